@@ -34,7 +34,7 @@ jobs:
           - what: stories from a thousand seeds
             run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/scenarios/test/every-fault.sim.test.ts --testTimeout=3600000
           - what: the promise about events from 200 seeds
-            run: npx vitest run event-promise.sim.nightly
+            run: npx vitest run delivery-guarantees.sim.nightly
           - what: whole histories of events from 500 seeds
             run: npx vitest run random-history.sim.nightly
           - what: whole histories of services from 500 seeds
@@ -44,13 +44,13 @@ jobs:
           - what: whole histories of members from 500 seeds
             run: npx vitest run member-history.sim.nightly
           - what: every earlier release replaced by this one, and back
-            run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run replacement.nightly
+            run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run rolling-migration.nightly
           - what: Vault, Nomad and random histories beside Consul
             run: >-
               micromamba create --yes --prefix "$PWD/.cache/conda" --file tools/interop/conda-forge.yml &&
               micromamba create --yes --prefix "$PWD/.cache/conda-nightly" --file tools/interop/conda-forge-nightly.yml &&
               apt-get update -qq && apt-get install -y -qq iproute2 &&
-              HISTORY_SEED=$((GITHUB_RUN_NUMBER * 200)) npx vitest run consul-programs.nightly consul-histories.nightly
+              HISTORY_SEED=$((GITHUB_RUN_NUMBER * 200)) npx vitest run consul-vault-nomad.nightly consul-histories.nightly
           - what: the acceptance tests of the npm package consul
             run: >-
               git clone https://github.com/silas/node-consul .cache/node-consul &&
@@ -58,7 +58,7 @@ jobs:
               npm install --prefix .cache/node-consul --ignore-scripts &&
               apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run consul-client.nightly
           - what: a day of churn
-            run: npx vitest run day.nightly
+            run: npx vitest run day-of-churn.nightly
           - what: four days of machines being replaced
             run: HISTORY_SEED=$GITHUB_RUN_NUMBER npx vitest run fleet-churn.sim.nightly
           - what: memory and descriptor leaks in real processes
@@ -66,7 +66,7 @@ jobs:
           - what: storms among 2,000 members
             run: NODE_OPTIONS=--max-old-space-size=8000 npx vitest run storms.nightly
           - what: plain joins from a hundred seeds
-            run: npx vitest run plain-joins.nightly --testTimeout=600000
+            run: npx vitest run standard-gossip-joins.nightly --testTimeout=600000
           - what: every finding of serf doctor
             run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 && npx vitest run doctor.nightly --testTimeout=600000
           - what: the Redis recipe beside plain Sentinel

@@ -36,8 +36,8 @@ const PARTS = [
   },
   {
     name: "doctor.cjs",
-    entry: "./packages/agent/src/doctor/agent-doctor.ts",
-    loadedBy: /^\.\/doctor\/agent-doctor\.ts$/,
+    entry: "./packages/agent/src/doctor/in-process-doctor.ts",
+    loadedBy: /^\.\/doctor\/in-process-doctor\.ts$/,
   },
   {
     name: "mdns.cjs",

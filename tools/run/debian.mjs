@@ -50,7 +50,7 @@ try {
 }
 
 function manualPage() {
-  const script = join(root, "tools", "site", "src", "print-manual-page.ts");
+  const script = join(root, "tools", "site", "src", "print-man-page.ts");
   return execFileSync(process.execPath, [toolScript("tsx", "tsx"), script], { cwd: root });
 }
 

@@ -41,7 +41,7 @@ const status = run(
     // in advance.
     "--bytecode",
     "--format=cjs",
-    // As on Node (apps/agent/src/engine.ts): an idle agent is never optimised, a busy one within a
+    // As on Node (apps/agent/src/v8-tuning.ts): an idle agent is never optimised, a busy one within a
     // second.
     "--compile-jit-policy=20",
     // Settings come from flags and from files that the operator names, never from the current folder.

@@ -7,7 +7,7 @@ const words = process.argv.slice(2);
 Object.defineProperty(process, "title", {
   get: () => "serf",
   set(title) {
-    require("../../apps/cli/src/one-file/process-title.ts").showTitle(title);
+    require("../../apps/cli/src/standalone-binary/process-title.ts").showTitle(title);
   },
 });
 // The start of an agent does not need the code of the commands. Only they print help and version.
@@ -17,7 +17,7 @@ if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test
   require("../../apps/cli/dist/bundle/agent.cjs").main(words.slice(1));
   // By then, an agent that joins at its start has probably done so.
   setTimeout(() => {
-    require("../../apps/cli/src/one-file/start-pages.ts").giveBackStartPages();
+    require("../../apps/cli/src/standalone-binary/release-startup-memory.ts").giveBackStartPages();
   }, 2_000).unref();
 } else if (words[0] === "licenses") {
   // A package has these in a file beside the code.

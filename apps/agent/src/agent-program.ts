@@ -20,16 +20,16 @@ import { FullNode, SettingError } from "@x/gateway/node/internal";
 import { longDelay } from "@x/swim/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
-import { tuneEngine } from "./engine.ts";
-import { unwritableFileWarnings } from "./file-advice.ts";
-import { keepSampling, sampleProcess } from "./process-gauges.ts";
-import { formatInWords, ProgramOutput } from "./program-output.ts";
+import { tuneV8 } from "./v8-tuning.ts";
+import { unwritableFileWarnings } from "./unwritable-file-warnings.ts";
+import { startSampling, sampleProcess } from "./process-gauges.ts";
+import { logFormatFromArgs, ProgramOutput } from "./program-output.ts";
 import { type ReadConfig, readConfig } from "./read-config.ts";
 import { Reloader } from "./reload.ts";
-import { ServiceNotifier } from "./service-notify.ts";
+import { SystemdNotifier } from "./systemd-notify.ts";
 import { SignalLoop } from "./signal-loop.ts";
-import { startAdvice } from "./start-advice.ts";
-import { placedFaults } from "./start-checks.ts";
+import { startupErrorAdvice } from "./startup-error-advice.ts";
+import { errorsWithOrigin } from "./preflight-checks.ts";
 
 /**
  * Runs an agent until it is told to stop.
@@ -46,17 +46,17 @@ export async function runAgentProgram(
     read = await readConfig(words);
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
-    const output = new ProgramOutput(world, formatInWords(words));
+    const output = new ProgramOutput(world, logFormatFromArgs(words));
     output.writeErr(`${error.message}\n`, "ERR");
-    if (!output.isJson) output.say(world.usage);
+    if (!output.isJson) output.printStatus(world.usage);
     output.writeErr(flagAdvice(error, agentFlags), "ERR");
     return 1;
   }
   const output = new ProgramOutput(world, read.config.logFormat);
-  for (const fault of read.faults) output.say(fault, "ERR");
+  for (const fault of read.faults) output.printStatus(fault, "ERR");
   if (read.faults.length > 0) return 1;
-  for (const notice of read.notices) output.say(notice, "WARN");
-  for (const each of read.brokenFiles) output.say(brokenFileText(each), "ERR");
+  for (const notice of read.notices) output.printStatus(notice, "WARN");
+  for (const each of read.brokenFiles) output.printStatus(brokenFileText(each), "ERR");
   const stopWarnings = output.isJson
     ? world.onWarning?.((text) => output.writeErr(text, "WARN"))
     : undefined;
@@ -86,7 +86,7 @@ async function startAndRun(
   try {
     const node = await FullNode.open(config, {
       log,
-      say: (text) => output.say(text),
+      say: (text) => output.printStatus(text),
       onAgentStart: () => signals.listen(),
       onEnd: (kind) => signals.noteEnd(kind),
       async onReloadRequest() {
@@ -104,7 +104,10 @@ async function startAndRun(
     log.openGate();
     log.close();
     const place = error.field === undefined ? "" : origin(error.field);
-    output.say(`${startText(error, origin)}${place}${startAdvice(error, config)}`, "ERR");
+    output.printStatus(
+      `${startText(error, origin)}${place}${startupErrorAdvice(error, config)}`,
+      "ERR",
+    );
     return 1;
   }
   return program.run();
@@ -127,7 +130,7 @@ class AgentProgram {
   readonly #metrics: Metrics;
   readonly #reloader: Reloader;
   readonly #signals: SignalLoop;
-  readonly #service: ServiceNotifier;
+  readonly #systemd: SystemdNotifier;
 
   constructor(node: FullNode, { world, output, signals, words }: ProgramParts) {
     const { agent, log, metrics } = node.parts;
@@ -139,7 +142,7 @@ class AgentProgram {
     this.#metrics = metrics;
     this.#signals = signals;
     this.#reloader = new Reloader(words, { ...node.parts, output });
-    this.#service = new ServiceNotifier(process.env, (text) => log.log("WARN", "agent", text));
+    this.#systemd = new SystemdNotifier(process.env, (text) => log.log("WARN", "agent", text));
   }
 
   /** Joins, prints the log, and handles signals until the end. @returns the exit code. */
@@ -149,10 +152,10 @@ class AgentProgram {
     const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
     for (const text of unwritableFileWarnings(config, process.env)) logFault("WARN", text);
     const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));
-    const stopSampling = keepSampling(this.#metrics, (text) => logFault("WARN", text));
+    const stopSampling = startSampling(this.#metrics, (text) => logFault("WARN", text));
     // First answer programs that wait for the RPC port.
     setImmediate(() => {
-      tuneEngine();
+      tuneV8();
       this.#agent.prepareEncryption();
     });
     let gate: NodeJS.Timeout | undefined;
@@ -161,8 +164,8 @@ class AgentProgram {
       const hasJoined = await this.#signals.untilSignal(this.#join());
       if (hasJoined !== true) return await this.#end(1);
       this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
-      gate = setTimeout(() => this.#log.openGate(), GATE_DELAY_MS);
-      this.#service.tellWhenReady(this.#agent);
+      gate = setTimeout(() => this.#log.openGate(), LOG_GATE_DELAY_MS);
+      this.#systemd.notifyWhenReady(this.#agent);
       return await this.#end(await this.#loop());
     } finally {
       clearTimeout(gate);
@@ -176,14 +179,15 @@ class AgentProgram {
 
   async #join(): Promise<boolean> {
     const { startJoin, replayOnJoin } = this.#agent.config;
-    if (startJoin.length > 0) this.#output.say(`Joining cluster...(replay: ${replayOnJoin})`);
+    if (startJoin.length > 0)
+      this.#output.printStatus(`Joining cluster...(replay: ${replayOnJoin})`);
     try {
       const count = await this.#node.join();
       if (count > 0)
         this.#output.write(`    Join completed. Synced with ${count} initial agents\n`);
       return true;
     } catch (error) {
-      this.#output.say((error as Error).message, "ERR");
+      this.#output.printStatus((error as Error).message, "ERR");
       const advice = "-join makes one attempt; use -retry-join to retry until a member responds";
       this.#log.log("INFO", "agent", advice);
       this.#log.openGate();
@@ -204,7 +208,7 @@ class AgentProgram {
           return 0;
         case "member-closed":
           this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
-          this.#output.say(
+          this.#output.printStatus(
             "This member was shut down because another running member has the same name. See the log " +
               "for its address. Stop that member, or choose a unique -node name.",
             "ERR",
@@ -219,7 +223,7 @@ class AgentProgram {
             this.#output.writeErr(this.#metrics.dump(), "INFO");
             break;
           }
-          this.#output.say(`Caught signal: ${signalText(cause.signal)}`);
+          this.#output.printStatus(`Caught signal: ${signalText(cause.signal)}`);
           if (cause.signal === "SIGHUP") await this.reload();
           else return this.#isGraceful(cause.signal) ? this.#leaveGracefully() : 1;
           break;
@@ -236,15 +240,15 @@ class AgentProgram {
 
   /** @returns 0 after a complete leave; 1 after a second signal, or if the leave takes too long. */
   async #leaveGracefully(): Promise<number> {
-    this.#output.say("Gracefully shutting down agent...");
+    this.#output.printStatus("Gracefully shutting down agent...");
     // Deviation: the reference stops waiting after 3 s, although a leave may take longer (agent
     // specification §7). Here the limit includes both broadcasts and the pause after them.
     const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
-    const giveUp = this.#hurry().then(() => 1);
+    const giveUp = this.#waitForForcedStop().then(() => 1);
     const left = this.#agent.leave().then(
       () => 0,
       (error: unknown) => {
-        this.#output.say(`Error: ${(error as Error).message}`, "ERR");
+        this.#output.printStatus(`Error: ${(error as Error).message}`, "ERR");
         return undefined;
       },
     );
@@ -257,30 +261,30 @@ class AgentProgram {
   }
 
   /** Resolves at a further signal during the stop. Then no events wait for their scripts either. */
-  async #hurry(): Promise<void> {
+  async #waitForForcedStop(): Promise<void> {
     await this.#signals.secondSignal();
     this.#agent.abandonHandlers();
   }
 
   /** For the signal and for `serf reload`. */
   async reload(): Promise<ReloadOutcome> {
-    void this.#service.tell("reloading");
+    void this.#systemd.notify("reloading");
     try {
       return await this.#reloader.reload();
     } finally {
-      void this.#service.tell("ready");
+      void this.#systemd.notify("ready");
     }
   }
 
   async #end(exitCode: number): Promise<number> {
-    const told = this.#service.tell("stopping");
-    void this.#hurry();
+    const told = this.#systemd.notify("stopping");
+    void this.#waitForForcedStop();
     let hasClosed = true;
     try {
       await this.#node.close();
     } catch (error) {
       // For example a full disk, on which the last lines of the snapshot are missing.
-      this.#output.say(`Error shutting down: ${errnoText(error)}`, "ERR");
+      this.#output.printStatus(`Error shutting down: ${errnoText(error)}`, "ERR");
       hasClosed = false;
     }
     await told;
@@ -289,7 +293,7 @@ class AgentProgram {
 }
 
 /** Delays the first log lines, so that programs that wait for the RPC port are answered before. */
-const GATE_DELAY_MS = 30;
+const LOG_GATE_DELAY_MS = 30;
 
 /** Time for the pause after the two broadcasts of a leave, with a reserve. */
 const LEAVE_MARGIN_MS = 3_000;
@@ -307,7 +311,7 @@ function startText(error: AgentError, origin: ReadConfig["origin"]): string {
   if (error instanceof SettingError) return error.message;
   if (error.code === "setup-failed") {
     const { cause, message } = error;
-    const faults = cause instanceof AggregateError ? placedFaults(cause, origin) : [message];
+    const faults = cause instanceof AggregateError ? errorsWithOrigin(cause, origin) : [message];
     return `Failed to setup the Serf agent: ${faults.join("\n")}`;
   }
   if (error.code !== "start-failed") return error.message;

@@ -21,9 +21,9 @@ export interface OutputStream {
 export class BoundedOutput {
   readonly #stream: OutputStream;
   readonly #onLoss: (lineCount: number) => void;
-  #gathered = "";
+  #batch = "";
   #waitingLength = 0;
-  #lostCount = 0;
+  #droppedCount = 0;
 
   /** @param onLoss - called when the reader has caught up, if lines were dropped. */
   constructor(stream: OutputStream, onLoss: (lineCount: number) => void) {
@@ -37,24 +37,24 @@ export class BoundedOutput {
    * about 10,000 new members take 5 ms of processor time in one write, and 115 ms one by one.
    */
   write(text: string): void {
-    if (this.#gathered === "") setImmediate(() => this.flush());
-    this.#gathered += text;
+    if (this.#batch === "") setImmediate(() => this.flush());
+    this.#batch += text;
   }
 
   /** Writes the text of this turn now. */
   flush(): void {
-    const text = this.#gathered;
-    this.#gathered = "";
+    const text = this.#batch;
+    this.#batch = "";
     if (text === "") return;
     if (this.#waitingLength >= OUTPUT_BYTES_LIMIT) {
-      this.#lostCount += Math.max(1, text.split("\n").length - 1);
+      this.#droppedCount += Math.max(1, text.split("\n").length - 1);
       return;
     }
     const { length } = text;
     this.#waitingLength += length;
     this.#stream.write(text, () => {
       this.#waitingLength -= length;
-      if (this.#waitingLength === 0 && this.#lostCount > 0) this.#tellLoss();
+      if (this.#waitingLength === 0 && this.#droppedCount > 0) this.#reportDroppedLines();
     });
   }
 
@@ -70,9 +70,9 @@ export class BoundedOutput {
     });
   }
 
-  #tellLoss(): void {
-    const lineCount = this.#lostCount;
-    this.#lostCount = 0;
+  #reportDroppedLines(): void {
+    const lineCount = this.#droppedCount;
+    this.#droppedCount = 0;
     this.#onLoss(lineCount);
   }
 }

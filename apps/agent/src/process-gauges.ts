@@ -5,7 +5,7 @@
  */
 import type { Metrics } from "@x/agent";
 import { errnoText } from "@x/agent/internal";
-import { garbageCollector, SpareHeap } from "./spare-heap.ts";
+import { garbageCollector, IdleGc } from "./idle-gc.ts";
 
 /** The same interval as in the reference, for daemons that draw curves. */
 const SINK_INTERVAL_MS = 1_000;
@@ -20,14 +20,14 @@ const DUMP_INTERVAL_MS = 10_000;
  * @param warn - called when measuring begins to fail.
  * @returns a function that stops this.
  */
-export function keepSampling(metrics: Metrics, warn: (text: string) => void): () => void {
+export function startSampling(metrics: Metrics, warn: (text: string) => void): () => void {
   const collect = garbageCollector();
-  const spareHeap = collect === undefined ? undefined : new SpareHeap(collect);
+  const spareHeap = collect === undefined ? undefined : new IdleGc(collect);
   let wasMeasured = true;
   const timer = setInterval(
     () => {
       const { memory, failure } = sampleProcess(metrics);
-      if (memory !== undefined) spareHeap?.look(memory.heapTotal);
+      if (memory !== undefined) spareHeap?.observe(memory.heapTotal);
       else if (wasMeasured) warn(`Failed to collect process metrics: ${failure}`);
       wasMeasured = memory !== undefined;
     },

@@ -2,16 +2,16 @@
 import { journalPriorities } from "@x/agent/formats/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { BoundedOutput } from "./bounded-output.ts";
-import { redirectWarnings, surviveSideFaults } from "./process-faults.ts";
+import { redirectWarnings, surviveUncaughtErrors } from "./uncaught-errors.ts";
 
 /** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
 const dumpSignal = process.platform === "win32" ? "SIGBREAK" : "SIGUSR1";
 const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP", dumpSignal];
 /** They do not mean "stop", but Node would end at the first, and open its debugger at the second. */
-const KEPT_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", dumpSignal];
+const NON_TERMINATING_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", dumpSignal];
 
 /** How long an agent that ends waits for the reader of its output. */
-const LAST_OUTPUT_MS = 5_000;
+const FLUSH_TIMEOUT_MS = 5_000;
 
 /** The process, with a way to wait for its output. */
 export interface ProcessWorld extends AgentWorld {
@@ -34,10 +34,10 @@ export function processWorld(usage: () => string): ProcessWorld {
   process.on("exit", () => opened.stdout?.flush());
   // One that comes during the start waits until the program listens.
   const early = new Set<NodeJS.Signals>();
-  for (const signal of KEPT_SIGNALS) process.on(signal, () => early.add(signal));
+  for (const signal of NON_TERMINATING_SIGNALS) process.on(signal, () => early.add(signal));
   return {
     writeOut: (text) => open("stdout").write(text),
-    written: () => open("stdout").written(LAST_OUTPUT_MS),
+    written: () => open("stdout").written(FLUSH_TIMEOUT_MS),
     writeErr(text) {
       // On a terminal, an error stands below the text that came before it.
       opened.stdout?.flush();
@@ -50,7 +50,7 @@ export function processWorld(usage: () => string): ProcessWorld {
     },
     onFault(report) {
       reportFault = report;
-      return surviveSideFaults(report);
+      return surviveUncaughtErrors(report);
     },
     onWarning: redirectWarnings,
     onSignal(handler) {

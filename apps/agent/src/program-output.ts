@@ -21,7 +21,7 @@ export class ProgramOutput {
   }
 
   /** One step or fault of the program: `==> text`. */
-  say(text: string, level: LogLevel = "INFO"): void {
+  printStatus(text: string, level: LogLevel = "INFO"): void {
     this.write(`==> ${text}\n`, level);
   }
 
@@ -41,7 +41,7 @@ export class ProgramOutput {
 }
 
 /** The format that a command line asks for, if it has a fault that keeps it from being read. */
-export function formatInWords(words: readonly string[]): string {
+export function logFormatFromArgs(words: readonly string[]): string {
   return (
     [...words.join("\0").matchAll(/(?:^|\0)--?log-format[=\0]([^\0]*)/g)].at(-1)?.[1] ?? "text"
   );

@@ -18,11 +18,11 @@ import {
   restartWarning,
 } from "@x/agent/internal";
 import { changedTokenFiles, type NodeParts } from "@x/gateway/node/internal";
-import { foreignAddressWarnings } from "./foreign-addresses.ts";
-import { joinFaults } from "./list-checks.ts";
-import { listenerClashes } from "./listener-clashes.ts";
+import { nonLocalAddressWarnings } from "./non-local-addresses.ts";
+import { joinAddressErrors } from "./validate-joins-and-handlers.ts";
+import { findPortConflicts } from "./port-conflicts.ts";
 import type { ProgramOutput } from "./program-output.ts";
-import { placedFaults, runChecks, startChecks } from "./start-checks.ts";
+import { errorsWithOrigin, runChecks, preflightChecks } from "./preflight-checks.ts";
 
 /** The parts that a reload changes. */
 export interface ReloadedParts extends NodeParts {
@@ -31,13 +31,13 @@ export interface ReloadedParts extends NodeParts {
 
 /** Reloads one agent, and prints what it has done. */
 export class Reloader {
-  readonly #words: readonly string[];
+  readonly #args: readonly string[];
   readonly #parts: ReloadedParts;
   #last: Promise<unknown> = Promise.resolve();
 
   /** @param words - the command line of the agent. */
   constructor(words: readonly string[], parts: ReloadedParts) {
-    this.#words = words;
+    this.#args = words;
     this.#parts = parts;
   }
 
@@ -45,13 +45,14 @@ export class Reloader {
   reload(): Promise<ReloadOutcome> {
     const reloaded = this.#last.then(async () => {
       const { agent, output } = this.#parts;
-      output.say("Reloading configuration...");
+      output.printStatus("Reloading configuration...");
       const logged: string[] = [];
       const outcome = await this.#apply((text) => logged.push(text));
       agent.files.reloadFailedAt = outcome.faults.length > 0 ? new Date().toISOString() : undefined;
-      for (const notice of outcome.notices) output.say(notice, "WARN");
-      for (const fault of outcome.faults) output.say(fault, "ERR");
-      for (const key of outcome.restartKeys) output.say(`Warning: ${restartWarning(key)}`, "WARN");
+      for (const notice of outcome.notices) output.printStatus(notice, "WARN");
+      for (const fault of outcome.faults) output.printStatus(fault, "ERR");
+      for (const key of outcome.restartKeys)
+        output.printStatus(`Warning: ${restartWarning(key)}`, "WARN");
       return { ...outcome, notices: [...outcome.notices, ...logged] };
     });
     this.#last = reloaded.catch(() => undefined);
@@ -60,32 +61,33 @@ export class Reloader {
 
   async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
     const { agent, log } = this.#parts;
-    const examined = examineConfig(this.#words, hostname);
+    const examined = examineConfig(this.#args, hostname);
     // As in the reference, an unknown log level is the one fault that lets all else be applied.
     const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
     const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
     const config = reloadedConfig(agent.config, next);
-    const checks = startChecks.filter(({ isForReload }) => isForReload);
+    const checks = preflightChecks.filter(({ isForReload }) => isForReload);
     const ofNow = [
       ...examined.faults,
       ...examined.brokenFiles.map(({ fault }) => fault),
       ...(await runChecks(checks, { ...examined, config })),
     ];
-    const ofStart = (await startFaults({ ...examined, config: next })).filter(
+    const ofStart = (await preflightErrors({ ...examined, config: next })).filter(
       (text) => !ofNow.includes(text),
     );
     // A full disk or a token's file that is gone has not come with this change, and must not block it.
-    const old = ofStart.length > 0 ? await startFaults({ ...examined, config: agent.config }) : [];
+    const old =
+      ofStart.length > 0 ? await preflightErrors({ ...examined, config: agent.config }) : [];
     const faults = [...ofNow, ...ofStart.filter((text) => !old.includes(text))];
     // An agent starts with a seed that is no address, so a reload must not fail for it.
     const warnings = [
       ...ofStart.filter((text) => old.includes(text)),
-      ...joinFaults(examined, ["retryJoin"]),
+      ...joinAddressErrors(examined, ["retryJoin"]),
     ];
     const notices = [
       ...examined.notices,
       ...warnings.map((text) => `Warning: ${text}`),
-      ...(await foreignAddressWarnings(examined, [...ofNow, ...ofStart])),
+      ...(await nonLocalAddressWarnings(examined, [...ofNow, ...ofStart])),
     ];
     const refused = (all: readonly string[]): ReloadOutcome => {
       return {
@@ -100,7 +102,7 @@ export class Reloader {
     try {
       await agent.reload(config, onWarning);
     } catch (error) {
-      return refused([...faults, ...placedFaults(error, examined.origin)]);
+      return refused([...faults, ...errorsWithOrigin(error, examined.origin)]);
     }
     agent.files.broken = [];
     const fileKeys = [
@@ -117,11 +119,11 @@ export class Reloader {
 }
 
 /** What `serf validate` finds beyond the values themselves, and a start would stop at. */
-async function startFaults(examined: ExaminedConfig): Promise<readonly string[]> {
+async function preflightErrors(examined: ExaminedConfig): Promise<readonly string[]> {
   const found = [
-    ...(await runChecks(startChecks, examined)),
-    ...(await listenerClashes(examined)),
-    ...joinFaults(examined, ["startJoin"]),
+    ...(await runChecks(preflightChecks, examined)),
+    ...(await findPortConflicts(examined)),
+    ...joinAddressErrors(examined, ["startJoin"]),
   ];
   return [...new Set(found)];
 }

@@ -3,18 +3,18 @@ import type { NodeEnd } from "@x/gateway/node";
 import type { AgentWorld } from "./agent-world.ts";
 
 /** The causes that the program must handle. */
-export type Cause =
+export type LoopEvent =
   | { readonly kind: "signal"; readonly signal: NodeJS.Signals }
   | { readonly kind: NodeEnd };
 
 /** How many causes may wait while another one is handled. Further ones are dropped. */
-export const WAITING_LIMIT = 64;
+export const QUEUE_LIMIT = 64;
 
 type Signals = readonly NodeJS.Signals[];
 
 /** A queue of causes with one reader. */
 export class SignalLoop {
-  readonly #waiting: Cause[] = [];
+  readonly #queue: LoopEvent[] = [];
   readonly #world: Pick<AgentWorld, "onSignal">;
   #stopListening: (() => void) | undefined;
   #wake: (() => void) | undefined;
@@ -38,9 +38,9 @@ export class SignalLoop {
   }
 
   /** Waits for the next cause. */
-  async next(): Promise<Cause> {
+  async next(): Promise<LoopEvent> {
     for (;;) {
-      const cause = this.#waiting.shift();
+      const cause = this.#queue.shift();
       if (cause !== undefined) return cause;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -73,7 +73,7 @@ export class SignalLoop {
 
   /** A signal that is still in the queue counts too. */
   #nextOf(signals: Signals): Promise<void> {
-    if (this.#waiting.some((cause) => cause.kind === "signal" && signals.includes(cause.signal))) {
+    if (this.#queue.some((cause) => cause.kind === "signal" && signals.includes(cause.signal))) {
       return Promise.resolve();
     }
     return new Promise((resolve) => {
@@ -81,8 +81,8 @@ export class SignalLoop {
     });
   }
 
-  #push(cause: Cause): void {
-    if (this.#waiting.length < WAITING_LIMIT) this.#waiting.push(cause);
+  #push(cause: LoopEvent): void {
+    if (this.#queue.length < QUEUE_LIMIT) this.#queue.push(cause);
     this.#wake?.();
     this.#wake = undefined;
   }

@@ -1,10 +1,10 @@
 /** Finds every fault that would keep an agent from starting or joining, and starts nothing. */
 import { savedFileWarnings, serviceWarnings } from "@x/agent/internal";
-import { foreignAddressWarnings } from "./foreign-addresses.ts";
-import { handlerWarnings, joinFaults } from "./list-checks.ts";
-import { listenerClashes } from "./listener-clashes.ts";
+import { nonLocalAddressWarnings } from "./non-local-addresses.ts";
+import { handlerWarnings, joinAddressErrors } from "./validate-joins-and-handlers.ts";
+import { findPortConflicts } from "./port-conflicts.ts";
 import { readConfig } from "./read-config.ts";
-import { runChecks, startChecks } from "./start-checks.ts";
+import { runChecks, preflightChecks } from "./preflight-checks.ts";
 
 const NO_FILE_WARNING =
   "No configuration file was read, so only flags and defaults were checked. Specify files with -config-file or -config-dir.";
@@ -36,8 +36,8 @@ export async function validateConfig(
 ): Promise<Validation> {
   const read = await readConfig(words);
   // A check may find again what the values alone have shown.
-  const faults = [...new Set([...read.faults, ...(await runChecks(startChecks, read))])];
-  const foreign = await foreignAddressWarnings(read, faults);
+  const faults = [...new Set([...read.faults, ...(await runChecks(preflightChecks, read))])];
+  const foreign = await nonLocalAddressWarnings(read, faults);
   const ofServices = (await serviceWarnings(read.config)).map(
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
@@ -49,8 +49,8 @@ export async function validateConfig(
     faults: [
       ...faults,
       ...read.brokenFiles.map(({ fault }) => fault),
-      ...(await listenerClashes(read)),
-      ...joinFaults(read, ["startJoin", "retryJoin"]),
+      ...(await findPortConflicts(read)),
+      ...joinAddressErrors(read, ["startJoin", "retryJoin"]),
     ],
     notices: [
       ...read.notices,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SignalLoop, WAITING_LIMIT } from "../src/signal-loop.ts";
+import { SignalLoop, QUEUE_LIMIT } from "../src/signal-loop.ts";
 
 /** Signals as a test sends them. */
 function start() {
@@ -68,8 +68,8 @@ describe("SignalLoop (agent specification §7)", () => {
 
   it("keeps no more causes than its limit", async () => {
     const { loop, send } = start();
-    for (let count = 0; count < WAITING_LIMIT + 10; count += 1) send("SIGHUP");
-    for (let count = 0; count < WAITING_LIMIT; count += 1) await loop.next();
+    for (let count = 0; count < QUEUE_LIMIT + 10; count += 1) send("SIGHUP");
+    for (let count = 0; count < QUEUE_LIMIT; count += 1) await loop.next();
 
     const next = loop.next();
     send("SIGTERM");

@@ -8,9 +8,9 @@ import { render, type ComponentChild, type FunctionComponent } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { ClusterModel } from "./model/cluster-model.ts";
 import type { MemberView } from "./model/member-view.ts";
-import { areSpreadOut } from "./model/distances.ts";
+import { areSpreadOut } from "./model/latency-spread.ts";
 import { memberFilter } from "./model/member-filter.ts";
-import { titleOf } from "./model/summary.ts";
+import { titleOf } from "./model/cluster-summary.ts";
 import type { ClusterSource } from "./source/cluster-source.ts";
 import { ChartsPanel } from "./view/charts-panel.tsx";
 import { DoctorDrawer } from "./view/doctor-drawer.tsx";
@@ -18,8 +18,8 @@ import { EventDrawer } from "./view/event-drawer.tsx";
 import { Headline } from "./view/headline.tsx";
 import { HelpDrawer } from "./view/help-drawer.tsx";
 import { KeyDrawer } from "./view/key-drawer.tsx";
-import { listenToKeys } from "./view/keyboard.ts";
-import { useModel, useNow } from "./view/live-model.ts";
+import { listenToKeys } from "./view/keyboard-shortcuts.ts";
+import { useModel, useNow } from "./view/model-hooks.ts";
 import { LogDrawer } from "./view/log-drawer.tsx";
 import { MapPanel } from "./view/map-panel.tsx";
 import { MemberDrawer } from "./view/member-drawer.tsx";
@@ -27,10 +27,10 @@ import { ShortNames } from "./view/member-name.tsx";
 import { MembersPanel } from "./view/members-panel.tsx";
 import { QueryDrawer } from "./view/query-drawer.tsx";
 import { ServicesPanel } from "./view/services-panel.tsx";
-import type { Side } from "./view/side.ts";
+import type { Side } from "./view/side-panels.ts";
 import { TimelinePanel } from "./view/timeline-panel.tsx";
 import { TopBar, usablePanels } from "./view/top-bar.tsx";
-import { UnlockForm } from "./view/unlock-form.tsx";
+import { TokenForm } from "./view/token-form.tsx";
 
 export type { ClusterModel } from "./model/cluster-model.ts";
 export type { MemberView } from "./model/member-view.ts";
@@ -87,7 +87,7 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
   if (connection.kind === "locked") {
     return (
       <main>
-        <UnlockForm wasRefused={connection.wasRefused} unlock={(key) => source.unlock?.(key)} />
+        <TokenForm wasRefused={connection.wasRefused} unlock={(key) => source.unlock?.(key)} />
       </main>
     );
   }

@@ -7,7 +7,7 @@ import { AgentGroup, type AgentProcess } from "../../../tools/interop/src/agent-
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
-import { takePicture } from "./support/pictures.ts";
+import { takeScreenshot } from "./support/screenshots.ts";
 
 const HOSTILE = "<img src=x onerror=alert(1)>";
 
@@ -75,7 +75,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
 
     await panel.getByText("3 responded, 3 of 3 members acknowledged.").waitFor();
     await panel.getByText("here", { exact: true }).waitFor();
-    await takePicture(page, "dashboard-query.png");
+    await takeScreenshot(page, "dashboard-query.png");
     await closePanel(page);
   });
 

@@ -13,8 +13,8 @@ import { Keyring } from "@x/swim";
 import type { Aead } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
 import type { Happening, SourceMember } from "@x/dashboard/source";
-import { knownTo, knowsAll } from "./known-members.ts";
-import { plannedMember, roundTrips } from "./network-plan.ts";
+import { knownTo, knowsAll } from "./partial-membership.ts";
+import { plannedMember, roundTrips } from "./network-topology.ts";
 import type { LabSetup } from "./worker-messages.ts";
 
 /** At first all datagrams are lost: members would announce themselves to others that know them already. */

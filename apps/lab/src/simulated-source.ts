@@ -10,7 +10,7 @@ import type {
 } from "@x/dashboard/source";
 import { type ServiceJson, serviceJson } from "@x/serf/services";
 import { portTagCatalogue } from "@x/services/internal";
-import type { Call, Command, LabSetup, LabState, News } from "./worker-messages.ts";
+import type { Call, Command, LabSetup, LabState, WorkerUpdate } from "./worker-messages.ts";
 
 interface PendingCall {
   readonly resolve: (keys: KeyResult | undefined) => void;
@@ -41,7 +41,7 @@ export class SimulatedSource implements ClusterSource {
   /** @param workerUrl - the address of the worker's program. */
   constructor(workerUrl: string, setup: LabSetup) {
     this.#worker = new Worker(workerUrl);
-    this.#worker.onmessage = ({ data }: MessageEvent<News>) => this.#hear(data);
+    this.#worker.onmessage = ({ data }: MessageEvent<WorkerUpdate>) => this.#hear(data);
     this.command({ kind: "start", setup });
   }
 
@@ -117,7 +117,7 @@ export class SimulatedSource implements ClusterSource {
     });
   }
 
-  #hear(news: News): void {
+  #hear(news: WorkerUpdate): void {
     const observer = this.#observer;
     switch (news.kind) {
       case "state":

@@ -4,8 +4,8 @@
  * On a slow machine the simulation becomes slower, but the page still reacts.
  */
 import { LabCluster, recordOf } from "./lab-cluster.ts";
-import { answerCall } from "./lab-calls.ts";
-import type { Command, News } from "./worker-messages.ts";
+import { handleCall } from "./call-handler.ts";
+import type { Command, WorkerUpdate } from "./worker-messages.ts";
 
 /** How long the simulation runs before messages are handled. */
 const SLICE_MS = 25;
@@ -17,12 +17,12 @@ const LISTS_EVERY_MS = 2_000;
 const DEBT_LIMIT_MS = 500;
 
 interface WorkerScope {
-  postMessage(news: News): void;
+  postMessage(news: WorkerUpdate): void;
   onmessage: ((event: MessageEvent<Command>) => void) | null;
 }
 
 const scope = self as unknown as WorkerScope;
-const tell = (news: News): void => scope.postMessage(news);
+const tell = (news: WorkerUpdate): void => scope.postMessage(news);
 
 let lab: LabCluster | undefined;
 let speed = 1;
@@ -86,6 +86,6 @@ scope.onmessage = ({ data }) => {
   if (data.kind === "pause") lab.pause(data.names);
   if (data.kind === "resume") lab.resume(data.names);
   if (data.kind === "cut-off") lab.cut(data.names);
-  if (data.kind === "call") answerCall(lab, data.id, data.call, tell);
+  if (data.kind === "call") handleCall(lab, data.id, data.call, tell);
   toldMs = 0;
 };

@@ -51,7 +51,7 @@ export interface LabState {
   readonly cutOff: readonly string[];
 }
 
-export type News =
+export type WorkerUpdate =
   | { readonly kind: "state"; readonly state: LabState }
   | { readonly kind: "members"; readonly members: readonly SourceMember[]; readonly atMs: number }
   | { readonly kind: "happened"; readonly happening: Happening }

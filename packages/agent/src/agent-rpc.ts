@@ -1,7 +1,7 @@
 /** Opens the RPC port of an agent, and warns if it is not protected. */
 import { AgentError } from "./agent-error.ts";
 import { parsePort, splitHostPort } from "./formats/host-port.ts";
-import { listenFault } from "./rpc/server/session/rpc-listener.ts";
+import { listenError } from "./rpc/server/session/rpc-listener.ts";
 import {
   type RpcServer,
   type RpcServerOptions,
@@ -29,7 +29,7 @@ export async function openRpc(
     for (const text of rpcWarnings(exposure)) log.log("WARN", "agent", text);
     return server;
   } catch (error) {
-    const text = `Error starting RPC listener: ${listenFault(rpcAddress, error)}`;
+    const text = `Error starting RPC listener: ${listenError(rpcAddress, error)}`;
     throw new AgentError("listener-failed", text, { cause: error, field: "rpcAddress" });
   }
 }

@@ -17,51 +17,51 @@ import { type AgentStartOptions, completeParts, startConfig } from "./start/agen
 import { operatorCommands } from "./backend/operator-commands.ts";
 import { openRpc } from "./agent-rpc.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
-import { type AgentFiles, agentFiles, setUpAgent } from "./start/agent-setup.ts";
+import { type AgentFiles, agentFiles, setUpAgent } from "./start/load-tags-and-keys.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
-import { configChanges, reloadedConfig, restartWarning } from "./config/running-config.ts";
+import { configChanges, reloadedConfig, restartWarning } from "./config/config-reload.ts";
 import { openDiscovery } from "./agent-discovery.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import { reportedEvent, type EventOrLoss } from "./events/agent-event.ts";
 import { EventFanout } from "./events/event-fanout.ts";
 import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
-import { stopAfterLastEvents } from "./handler/last-events.ts";
+import { stopAndFlushEvents } from "./handler/flush-on-shutdown.ts";
 import { rpcEnvironment } from "./handler/rpc-environment.ts";
 import { agentLines, limitLines } from "./log/line-limit.ts";
-import { ServiceLog } from "./log/service-log.ts";
+import { ServiceChangeLog } from "./log/service-change-log.ts";
 import type { RpcServer } from "./rpc/server/session/rpc-server.ts";
 import type { ServiceCalls } from "@x/services/internal";
-import { confirmAnswer } from "./services/confirm-query.ts";
-import { fileFaultStats } from "./services/file-faults.ts";
-import { agentCalls } from "./services/member/agent-calls.ts";
+import { confirmResponse } from "./services/drain-confirmation-query.ts";
+import { stateFileErrorStats } from "./services/state-file-errors.ts";
+import { createServiceCalls } from "./services/member/service-calls.ts";
 import { AgentServices } from "./services/member/agent-services.ts";
-import { futureAddress } from "./services/member/own-address.ts";
+import { predictAdvertiseAddress } from "./services/member/default-check-address.ts";
 import { JoinRetries } from "./joining/join-retries.ts";
 import {
-  AgentMemory,
-  findMemory,
-  type FoundMemory,
+  PersistentCatalogue,
+  loadSavedCatalogue,
+  type LoadedCatalogue,
   type MemberReport,
-} from "./start/agent-memory.ts";
-import { LeftOut } from "./start/left-out.ts";
+} from "./start/persistent-catalogue.ts";
+import { UnusedSettings } from "./start/unused-settings.ts";
 import { memberOptions } from "./start/member-options.ts";
-import { levelOf } from "./start/program-log.ts";
+import { levelOf } from "./start/logger-adapter.ts";
 import type { Readiness } from "./readiness.ts";
-import { ReadinessWatch } from "./joining/readiness-watch.ts";
-import { warnOfPlainGossip } from "./start/security-warnings.ts";
-import { startFault } from "./start/start-fault.ts";
-import { quantityMetrics } from "./telemetry/quantity-names.ts";
-import { answersVersionQuery } from "./telemetry/version-query.ts";
+import { ReadinessTracker } from "./joining/readiness-tracker.ts";
+import { warnOfUnencryptedGossip } from "./start/security-warnings.ts";
+import { describeStartupError } from "./start/startup-error.ts";
+import { quantityMetrics } from "./telemetry/metric-names.ts";
+import { handleVersionQuery } from "./telemetry/version-query.ts";
 
 /** Events that are dropped for slow scripts and clients count like those that the member itself has lost. */
 const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 
 interface StartedParts {
   readonly own: AgentServices;
-  readonly found: FoundMemory | undefined;
-  readonly serviceLog: ServiceLog;
+  readonly found: LoadedCatalogue | undefined;
+  readonly serviceLog: ServiceChangeLog;
   readonly files: AgentFiles;
 }
 
@@ -76,10 +76,10 @@ export class Agent {
   readonly #serf: LocalSerf;
   readonly #handlers: HandlerRunner;
   readonly #events: EventFanout;
-  readonly #own: AgentServices;
-  readonly #readiness: ReadinessWatch;
-  readonly #memory: AgentMemory;
-  readonly #leftOut = new LeftOut();
+  readonly #localServices: AgentServices;
+  readonly #readiness: ReadinessTracker;
+  readonly #persistentCatalogue: PersistentCatalogue;
+  readonly #unusedSettings = new UnusedSettings();
   #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
   #mdns: MdnsDiscovery | undefined;
@@ -97,9 +97,9 @@ export class Agent {
     this.#config = parts.config;
     this.#serf = serf;
     this.#events = events;
-    this.#own = own;
+    this.#localServices = own;
     this.files = files;
-    this.services = agentCalls(own, serf);
+    this.services = createServiceCalls(own, serf);
     const { config, log, metrics } = parts;
     this.#handlers = new HandlerRunner(config.eventHandlers.flatMap(parseHandlerSpec), {
       self: () => serf.localMember,
@@ -114,12 +114,12 @@ export class Agent {
     events.subscribeLosses((event) => this.#handlers.handle(event));
     // The former name of a machine is never missing.
     if (found?.saved?.formerName !== undefined) serf.giveUpMissing?.(found.saved.formerName);
-    this.#readiness = new ReadinessWatch({
+    this.#readiness = new ReadinessTracker({
       serf,
       config,
       log: agentLines(log),
     });
-    this.#memory = new AgentMemory({
+    this.#persistentCatalogue = new PersistentCatalogue({
       serf,
       config,
       readiness: this.#readiness,
@@ -134,13 +134,14 @@ export class Agent {
       handlers: () => this.#handlers.handlers,
       persistTags: () => {},
       changeTags: (next) => own.changeTags(next),
-      agentStats: () => ({ ...own.stats, ...fileFaultStats(files) }),
+      agentStats: () => ({ ...own.stats, ...stateFileErrorStats(files) }),
       services: this.services,
       onJoined: () => this.#retries?.noteJoined(),
       onJoinOutcomes: (outcomes) => this.#readiness.noteAnswers(outcomes),
       readiness: () => this.readiness,
-      catalogue: this.#memory.catalogue,
-      onCatalogueReader: () => serviceLog.follow(this.#memory.catalogue.read().catalogue),
+      catalogue: this.#persistentCatalogue.catalogue,
+      onCatalogueReader: () =>
+        serviceLog.follow(this.#persistentCatalogue.catalogue.read().catalogue),
       runningAgent: this,
       operator: operatorCommands(this, parts),
       leave: () => this.leave(),
@@ -161,11 +162,11 @@ export class Agent {
     const { config, network, log } = parts;
     const setup = await setUpAgent(config, agentLines(log));
     const own = await AgentServices.start(config, setup.tags, {
-      advertised: () => futureAddress(network),
+      advertised: () => predictAdvertiseAddress(network),
       log: agentLines(log),
     });
-    const found = await findMemory(config, agentLines(log));
-    const serviceLog = new ServiceLog(config.nodeName, agentLines(log));
+    const found = await loadSavedCatalogue(config, agentLines(log));
+    const serviceLog = new ServiceChangeLog(config.nodeName, agentLines(log));
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
     // Events may come before the agent's constructor has run. They wait for its listeners.
@@ -190,28 +191,30 @@ export class Agent {
     } catch (error) {
       await own.close();
       const context = { bind: network.bind, snapshotPath: config.snapshotPath };
-      const { text, field } = startFault(error, context);
+      const { text, field } = describeStartupError(error, context);
       throw new AgentError("start-failed", text, { cause: error, field });
     }
-    warnOfPlainGossip(serf, config, log);
+    warnOfUnencryptedGossip(serf, config, log);
     const files = agentFiles(config, setup.keyring);
     const agent: Agent = new Agent(parts, serf, events, { own, found, serviceLog, files });
     follow = (report) => {
       agent.#readiness.handleReport(report);
-      agent.#memory.handleReport(report);
+      agent.#persistentCatalogue.handleReport(report);
     };
     for (const report of earlyReports.splice(0)) follow(report);
     await own.attach(serf);
     const answering = { config, log, keyKeeping: setup.keyKeeping };
     deliver = (event) => {
       if (event.kind !== "query") return events.handle(event);
-      agent.#memory.catalogue.answer(event);
-      const confirmation = confirmAnswer(event, () => agent.#memory.catalogue.read());
+      agent.#persistentCatalogue.catalogue.answer(event);
+      const confirmation = confirmResponse(event, () =>
+        agent.#persistentCatalogue.catalogue.read(),
+      );
       if (respondWithin(event, serf.localMember.name, () => confirmation)) return;
-      if (!answersVersionQuery(event, answering) && !own.answers(event)) events.handle(event);
+      if (!handleVersionQuery(event, answering) && !own.handleQuery(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);
-    if (given.isFullNode !== true) agent.#leftOut.watch(config, given);
+    if (given.isFullNode !== true) agent.#unusedSettings.watch(config, given);
     return agent;
   }
 
@@ -230,7 +233,10 @@ export class Agent {
 
   /** Whether the agent is still waiting for its cluster, and why. */
   get readiness(): Readiness {
-    return { ...this.#readiness.readiness, missingMembers: this.#memory.catalogue.missingMembers };
+    return {
+      ...this.#readiness.readiness,
+      missingMembers: this.#persistentCatalogue.catalogue.missingMembers,
+    };
   }
 
   /**
@@ -254,13 +260,13 @@ export class Agent {
       ignoreOldEvents: !this.#config.replayOnJoin,
       onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("start_join", outcomes),
     });
-    this.#leftOut.noteUsed("startJoin", joined);
+    this.#unusedSettings.noteUsed("startJoin", joined);
     return joined;
   }
 
   /** @throws {AgentError} `listener-failed`, with the text for the operator. */
   async startDiscovery(): Promise<void> {
-    this.#leftOut.noteUsed("discover");
+    this.#unusedSettings.noteUsed("discover");
     this.#mdns = await openDiscovery(this.#parts, this.#serf.localMember.endpoint, (addresses) =>
       this.backend.join(addresses, {
         ignoreOldEvents: !this.#parts.config.replayOnJoin,
@@ -280,11 +286,11 @@ export class Agent {
   ): Promise<void> {
     const { config, metrics } = this.#parts;
     if (config.disableRpc) return;
-    this.#leftOut.noteRpc({ ...options, authKey });
+    this.#unusedSettings.noteRpc({ ...options, authKey });
     const onDrop = (count: number): void => metrics.count(LOST_EVENTS, count);
     const settings = { ...options, authKey, backend: this.backend, onDrop };
     this.#rpc = await openRpc(this.#parts, settings, this.#serf);
-    await this.#own.rpcStarted(rpcEnvironment(this.rpcAddress ?? "", authKey));
+    await this.#localServices.rpcStarted(rpcEnvironment(this.rpcAddress ?? "", authKey));
   }
 
   /** Loads the encryption code in advance, so that the first join need not wait for it. */
@@ -313,7 +319,7 @@ export class Agent {
    * @param onExhausted - called when all attempts have failed and no other live member is known.
    */
   startRetryJoin(onExhausted: () => void): void {
-    this.#leftOut.noteUsed("retryJoin");
+    this.#unusedSettings.noteUsed("retryJoin");
     const { log, network } = this.#parts;
     const defaultPort = network.bind.port || this.#serf.localMember.endpoint.port;
     this.#retries ??= new JoinRetries(
@@ -362,7 +368,7 @@ export class Agent {
     const { restartKeys } = configChanges(this.#config, startConfig(next));
     const level = config.logLevel === this.#config.logLevel ? undefined : levelOf(config);
     const handlers = config.eventHandlers.flatMap(parseHandlerSpec);
-    const warnings = await this.#own.reload(config);
+    const warnings = await this.#localServices.reload(config);
     this.#config = config;
     this.#handlers.setHandlers(handlers);
     this.#retries?.reload(config);
@@ -370,7 +376,7 @@ export class Agent {
     for (const text of unapplied) log.log("WARN", "agent", text);
     for (const text of [...warnings, ...unapplied]) onWarning?.(text);
     // The reload has succeeded, also if the cluster is slow to hear of it.
-    await this.#own.announce().catch((error: unknown) => {
+    await this.#localServices.announce().catch((error: unknown) => {
       log.log("WARN", "agent", `Failed to announce the new tags: ${(error as Error).message}`);
     });
     if (level !== undefined) log.setLevel(level);
@@ -395,11 +401,11 @@ export class Agent {
     const { log } = this.#parts;
     this.#retries?.stop();
     this.#readiness.close();
-    this.#leftOut.close();
-    const saving = Promise.all([this.#own.close(), this.#memory.close()]);
+    this.#unusedSettings.close();
+    const saving = Promise.all([this.#localServices.close(), this.#persistentCatalogue.close()]);
     this.#mdns?.close();
     this.#events.beginStop();
-    await stopAfterLastEvents(this.#serf, this.#handlers, async () => {
+    await stopAndFlushEvents(this.#serf, this.#handlers, async () => {
       await this.#rpc?.close();
       log.log("INFO", "agent", "requesting serf shutdown");
     });

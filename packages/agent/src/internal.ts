@@ -5,7 +5,7 @@
  */
 export { type BrokenFile, brokenFileText } from "./config/hcl-definitions.ts";
 export { examineConfig, type ExaminedConfig, type ExaminedFiles } from "./config/load-config.ts";
-export { configChanges, reloadedConfig, restartWarning } from "./config/running-config.ts";
+export { configChanges, reloadedConfig, restartWarning } from "./config/config-reload.ts";
 export { limitLines } from "./log/line-limit.ts";
 export { isLogLevel } from "./log/log-level.ts";
 export { formatLogJson } from "./log/log-line.ts";
@@ -13,6 +13,6 @@ export {
   checkServices,
   savedFileWarnings,
   serviceWarnings,
-} from "./services/member/check-services.ts";
-export { checkSetup } from "./start/check-setup.ts";
+} from "./services/member/validate-services.ts";
+export { checkSetup } from "./start/validate-setup.ts";
 export { errnoText } from "@x/serf/node/internal";

@@ -2,7 +2,7 @@
  * Whether an agent still waits for its cluster, and why.
  *
  * A member that has just started knows only itself, and `ClusterWait` of `@x/swim` says when its wait is
- * over. An agent reports this as its `Readiness`, with the evidence (`readiness-watch.ts`). What its list
+ * over. An agent reports this as its `Readiness`, with the evidence (`readiness-tracker.ts`). What its list
  * is worth then is another question, which `list-state.ts` of `@x/services` answers.
  */
 import type { MissingMember } from "@x/serf";

@@ -8,7 +8,7 @@ import { readSecret } from "@x/agent/formats/internal";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
 import { AUTHENTICATION_REQUIRED } from "@x/agent/rpc-client/internal";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
-import { shownText } from "./format/shown-text.ts";
+import { sanitiseText } from "./format/sanitise.ts";
 import { readInput, type Terminal, writeLog } from "./terminal.ts";
 
 /** The commands of HashiCorp Serf that connect to an agent. Scripts may compare their output. */
@@ -52,8 +52,8 @@ export function fail(terminal: Terminal, text: string): number {
   // An agent's error may quote other members.
   if (terminal.environment["SERF_ERRORS"] === "stderr") {
     const isInteractive = terminal.isErrInteractive === true;
-    writeLog(terminal, "ERR", shownText({ isInteractive }, text));
-  } else writeLog(terminal, "ERR", shownText(terminal, text), "stdout");
+    writeLog(terminal, "ERR", sanitiseText({ isInteractive }, text));
+  } else writeLog(terminal, "ERR", sanitiseText(terminal, text), "stdout");
   return exitFailure;
 }
 

@@ -1,7 +1,7 @@
 /** Finds the members that a change of keys would lock out. */
 import { fetchPrograms } from "@x/agent/doctor";
 import type { RpcClient } from "@x/agent/rpc-client";
-import { namesText } from "./warnings.ts";
+import { formatNameList } from "./warnings.ts";
 
 /** An autoscaled cluster may list hundreds of members that have left. */
 const LEFT_NAME_LIMIT = 10;
@@ -16,16 +16,16 @@ export async function keyringWarnings(client: RpcClient): Promise<string[]> {
   const silent = names.filter((name) => !programs.has(name));
   const forgetful = names.filter((name) => (programs.get(name)?.keys ?? "file") !== "file");
   return [
-    silent.length > 0 && `no response from ${namesText(silent)}.`,
+    silent.length > 0 && `no response from ${formatNameList(silent)}.`,
     forgetful.length > 0 &&
-      `there is no keyring file on ${namesText(forgetful)}. After a restart, such a member ` +
+      `there is no keyring file on ${formatNameList(forgetful)}. After a restart, such a member ` +
         "reverts to encrypt_key and is locked out if the cluster uses another key. Set " +
         "keyring_file instead.",
   ].filter((text) => text !== false);
 }
 
 /** A member that was away while a key was installed cannot read the others once they use it. */
-export async function lackWarnings(client: RpcClient, key: string): Promise<string[]> {
+export async function missingKeyWarnings(client: RpcClient, key: string): Promise<string[]> {
   const { keys, memberCount } = await client.listKeys();
   const count = Object.hasOwn(keys, key) ? (keys[key] ?? 0) : 0;
   // The change itself fails for a key that nobody has, and says why.

@@ -6,7 +6,7 @@
 import { FlagError, parseFlags } from "@x/agent/flags";
 import { flagAdvice } from "@x/agent/flags/internal";
 import { didYouMean } from "@x/agent/formats/internal";
-import { writeHelp } from "./advice.ts";
+import { writeHelp } from "./usage-hints.ts";
 import {
   type Command,
   type CommandEntry,
@@ -15,7 +15,7 @@ import {
   type Invocation,
 } from "./command.ts";
 import { commandTable } from "./command-table.ts";
-import { shownText } from "./format/shown-text.ts";
+import { sanitiseText } from "./format/sanitise.ts";
 import type { Terminal } from "./terminal.ts";
 import { overview, usage } from "./usage.ts";
 
@@ -75,7 +75,7 @@ export async function runCli(
 
 function adviseCommand(terminal: Terminal, name: string, entries: readonly CommandEntry[]): void {
   const names = entries.map((entry) => entry.name);
-  const word = shownText({ isInteractive: true }, name);
+  const word = sanitiseText({ isInteractive: true }, name);
   terminal.writeErr(`There is no command "${word}".${didYouMean(name, names)}\n`);
 }
 

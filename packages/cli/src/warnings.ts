@@ -23,7 +23,7 @@ export function warn(terminal: Terminal, warnings: readonly string[]): void {
 }
 
 /** `a, b and 4 more`. */
-export function namesText(names: readonly string[]): string {
+export function formatNameList(names: readonly string[]): string {
   const listed = names.toSorted().slice(0, NAME_LIMIT).join(", ");
   return names.length > NAME_LIMIT ? `${listed} and ${names.length - NAME_LIMIT} more` : listed;
 }
@@ -34,7 +34,7 @@ export function namesText(names: readonly string[]): string {
  *
  * @returns a text such as `lb-1 (failed), lb-2 (suspected)`; `undefined` if it reaches all.
  */
-export async function findUnreached(client: RpcClient): Promise<string | undefined> {
+export async function findUnreachable(client: RpcClient): Promise<string | undefined> {
   // A member may go from suspected to failed between the two answers, so they come in this order.
   const readiness = await client.readiness();
   const failed = await client.membersFiltered({ status: "failed" });
@@ -43,7 +43,8 @@ export async function findUnreached(client: RpcClient): Promise<string | undefin
     ...failed.map(({ name }) => [name, "failed"] as const),
     ...(readiness?.missingMembers ?? []).map(({ name }) => [name, "missing"] as const),
   ]);
-  if (states.size > 0) return namesText([...states].map(([name, state]) => `${name} (${state})`));
+  if (states.size > 0)
+    return formatNameList([...states].map(([name, state]) => `${name} (${state})`));
   return readiness?.isInDoubt === true ? "the cluster that it is configured to join" : undefined;
 }
 
@@ -51,13 +52,13 @@ export async function findUnreached(client: RpcClient): Promise<string | undefin
  * As `findUnreached`, for commands that scripts run very often. While the agent has company and no
  * member has failed, it takes one small request, and does not notice suspected and missing members.
  */
-export async function findUnreachedQuickly(client: RpcClient): Promise<string | undefined> {
+export async function findUnreachableQuickly(client: RpcClient): Promise<string | undefined> {
   const { members, failed = "0" } = (await client.stats())["serf"] ?? {};
-  return members === "1" || failed !== "0" ? findUnreached(client) : undefined;
+  return members === "1" || failed !== "0" ? findUnreachable(client) : undefined;
 }
 
 /** The warning for a change that these members have not heard of; none if all are reached. */
-export function unheardWarnings(unreached: string | undefined, change: string): string[] {
+export function unreachableWarnings(unreached: string | undefined, change: string): string[] {
   if (unreached === undefined) return [];
   return [`the agent cannot reach ${unreached}, so ${change} may not have propagated there.`];
 }

@@ -71,7 +71,7 @@ export class TransmitLimitedQueue {
   constructor(options: TransmitLimitedQueueOptions) {
     const { retransmitMultiplier, memberCount } = options;
     const { limit = DEFAULT_QUEUE_LIMIT, maxPayloadBytes = DEFAULT_MAX_PAYLOAD_BYTES } = options;
-    checkWhole("retransmitMultiplier", retransmitMultiplier, 0);
+    checkInteger("retransmitMultiplier", retransmitMultiplier, 0);
     if (typeof memberCount !== "function") {
       throw new TypeError(
         `memberCount must be a function that returns the cluster size, got ${String(memberCount)}`,
@@ -119,7 +119,7 @@ export class TransmitLimitedQueue {
       return;
     }
     const replaced = this.#replacedBy(broadcast);
-    for (const item of replaced) this.#withdraw(item);
+    for (const item of replaced) this.#removeKeepingKey(item);
     // Make room before adding the new rumour, so that it is not dropped itself.
     const pruned = this.#removeLast(this.#limit - 1);
     // Choose the id last, because ids begin again at 1 when the queue has become empty.
@@ -154,7 +154,7 @@ export class TransmitLimitedQueue {
     copies: number = 1,
   ): Uint8Array[] {
     checkPacketSpace(overheadBytes, limitBytes);
-    checkWhole("copies", copies, 1);
+    checkInteger("copies", copies, 1);
     const payloads: Uint8Array[] = [];
     let freeBytes = limitBytes - overheadBytes;
     if (this.#size === 0 || freeBytes <= 0) return payloads;
@@ -185,7 +185,7 @@ export class TransmitLimitedQueue {
     }
     // Put them back only now, so that no rumour is twice in the packet.
     for (const item of again) this.#tier(item.transmits).insert(item);
-    for (const item of enough) this.#forget(item);
+    for (const item of enough) this.#removeFromIndex(item);
     this.#dropEmptyTiers();
     if (enough.length > 0 || known.length > 0) {
       notifyAll({ items: enough, reason: "transmitted" }, { items: known, reason: "overheard" });
@@ -210,7 +210,7 @@ export class TransmitLimitedQueue {
     limitBytes: number,
   ): Uint8Array[] {
     const { handOuts, isOverheard } = choice;
-    checkWhole("handOuts", handOuts, 1);
+    checkInteger("handOuts", handOuts, 1);
     checkPacketSpace(overheadBytes, limitBytes);
     const taken: QueuedBroadcast[] = [];
     const tier = this.#tiers[0];
@@ -246,7 +246,7 @@ export class TransmitLimitedQueue {
    * @throws {RangeError} if `copies` is not a whole number >= 1.
    */
   countAsSent(key: string, copies: number = 1): boolean {
-    checkWhole("copies", copies, 1);
+    checkInteger("copies", copies, 1);
     const item = this.#named.get(key);
     if (item === undefined) return false;
     const limit = retransmitLimit(this.#multiplier, this.#memberCount());
@@ -270,7 +270,7 @@ export class TransmitLimitedQueue {
    * @throws {RangeError} if `worth` is not a whole number >= 0.
    */
   overhear(key: string, worth: number, leastTransmits: number = 0): boolean {
-    checkWhole("worth", worth, 0);
+    checkInteger("worth", worth, 0);
     const item = this.#named.get(key);
     if (item === undefined || item.transmits < leastTransmits) return false;
     item.credit += worth;
@@ -322,7 +322,7 @@ export class TransmitLimitedQueue {
       this.#tier(item.transmits).insert(item);
       return true;
     }
-    this.#forget(item);
+    this.#removeFromIndex(item);
     return false;
   }
 
@@ -346,15 +346,15 @@ export class TransmitLimitedQueue {
       for (const item of tier.removeLast(excess)) removed.push(item);
       this.#dropEmptyTiers();
     }
-    if (removed.length > this.#size / 2) this.#forgetMost(removed);
-    else for (const item of removed) this.#forget(item);
+    if (removed.length > this.#size / 2) this.#rebuildIndex(removed);
+    else for (const item of removed) this.#removeFromIndex(item);
     return removed;
   }
 
   /**
    * Fills the map again with the few that stay. This is much faster than deleting most keys of a large map.
    */
-  #forgetMost(removed: readonly QueuedBroadcast[]): void {
+  #rebuildIndex(removed: readonly QueuedBroadcast[]): void {
     for (const item of removed) if (item.isUnnamed) this.#unnamed.delete(item);
     this.#size -= removed.length;
     this.#named.clear();
@@ -366,12 +366,12 @@ export class TransmitLimitedQueue {
   }
 
   #remove(item: QueuedBroadcast): void {
-    this.#withdraw(item);
+    this.#removeKeepingKey(item);
     if (item.name !== undefined) this.#named.delete(item.name);
   }
 
   /** Removes an item, but not its name. The caller must delete the name or give it to another item. */
-  #withdraw(item: QueuedBroadcast): void {
+  #removeKeepingKey(item: QueuedBroadcast): void {
     this.#tiers[item.transmits]?.remove(item);
     if (item.isUnnamed) this.#unnamed.delete(item);
     this.#size -= 1;
@@ -379,7 +379,7 @@ export class TransmitLimitedQueue {
   }
 
   /** Removes an item that is in no tier any more from the maps. */
-  #forget(item: QueuedBroadcast): void {
+  #removeFromIndex(item: QueuedBroadcast): void {
     if (item.name !== undefined) this.#named.delete(item.name);
     if (item.isUnnamed) this.#unnamed.delete(item);
     this.#size -= 1;
@@ -400,7 +400,7 @@ export class TransmitLimitedQueue {
   }
 }
 
-function checkWhole(name: string, value: number, least: number): void {
+function checkInteger(name: string, value: number, least: number): void {
   if (Number.isSafeInteger(value) && value >= least) return;
   throw new RangeError(`${name} must be an integer >= ${least}, got ${value}`);
 }
@@ -408,7 +408,7 @@ function checkWhole(name: string, value: number, least: number): void {
 const NOTHING: readonly QueuedBroadcast[] = Object.freeze([]);
 
 /** Rumours that have left the queue for the same reason. */
-interface Ending {
+interface FinishedBatch {
   readonly items: readonly QueuedBroadcast[];
   readonly reason: FinishReason;
 }
@@ -417,18 +417,18 @@ interface Ending {
  * Calls all `finished` hooks, even if one of them throws. Otherwise one error would make other callers wait
  * for ever. The first error is thrown at the end.
  */
-function notifyAll(...endings: readonly Ending[]): void {
-  const mistakes: unknown[] = [];
+function notifyAll(...endings: readonly FinishedBatch[]): void {
+  const errors: unknown[] = [];
   for (const { items, reason } of endings) {
     for (const item of items) {
       try {
         item.broadcast.finished?.(reason);
       } catch (error) {
-        mistakes.push(error);
+        errors.push(error);
       }
     }
   }
-  if (mistakes.length > 0) throw mistakes[0];
+  if (errors.length > 0) throw errors[0];
 }
 
 function checkPacketSpace(overheadBytes: number, limitBytes: number): void {

@@ -232,20 +232,20 @@ function withoutFirst(root: QueuedBroadcast): QueuedBroadcast | undefined {
 /** Restores the AVL bound at a node whose two subtrees keep it and differ by at most two levels. */
 function balanced(node: QueuedBroadcast): QueuedBroadcast {
   const { before, after } = node;
-  const lean = heightOf(before) - heightOf(after);
-  if (lean > 1 && before !== undefined) {
-    if (heightOf(before.before) < heightOf(before.after)) node.before = raiseAfter(before);
-    return raiseBefore(node);
+  const balanceFactor = heightOf(before) - heightOf(after);
+  if (balanceFactor > 1 && before !== undefined) {
+    if (heightOf(before.before) < heightOf(before.after)) node.before = rotateLeft(before);
+    return rotateRight(node);
   }
-  if (lean < -1 && after !== undefined) {
-    if (heightOf(after.after) < heightOf(after.before)) node.after = raiseBefore(after);
-    return raiseAfter(node);
+  if (balanceFactor < -1 && after !== undefined) {
+    if (heightOf(after.after) < heightOf(after.before)) node.after = rotateRight(after);
+    return rotateLeft(node);
   }
   setHeight(node);
   return node;
 }
 
-function raiseBefore(node: QueuedBroadcast): QueuedBroadcast {
+function rotateRight(node: QueuedBroadcast): QueuedBroadcast {
   const top = node.before;
   if (top === undefined) throw new InvariantError("rotation without an earlier subtree");
   node.before = top.after;
@@ -255,7 +255,7 @@ function raiseBefore(node: QueuedBroadcast): QueuedBroadcast {
   return top;
 }
 
-function raiseAfter(node: QueuedBroadcast): QueuedBroadcast {
+function rotateLeft(node: QueuedBroadcast): QueuedBroadcast {
   const top = node.after;
   if (top === undefined) throw new InvariantError("rotation without a later subtree");
   node.after = top.before;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { TransmitLimitedQueue } from "../src/index.ts";
-import { RumourMill } from "./support/rumours.ts";
+import { BroadcastFactory } from "./support/broadcast-factory.ts";
 
 it("countAsSent counts the rumour of a key, and not another one of the same length", () => {
-  const mill = new RumourMill();
+  const mill = new BroadcastFactory();
   const queue = new TransmitLimitedQueue({ retransmitMultiplier: 3, memberCount: () => 1 });
   for (const key of ["a", "b"]) queue.enqueue(mill.rumour(key, 5, { key }));
 

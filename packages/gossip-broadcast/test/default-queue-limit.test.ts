@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { TransmitLimitedQueue } from "../src/index.ts";
-import { payloadOf } from "./support/rumours.ts";
+import { payloadOf } from "./support/broadcast-factory.ts";
 
 describe("TransmitLimitedQueue", () => {
   it("holds 131,072 rumours and no more unless told otherwise", () => {

@@ -1,11 +1,11 @@
 import { seeds } from "@x/simulator";
 import { describe, expect, it } from "vitest";
-import { GossipingCrowd } from "./support/gossiping-crowd.ts";
-import { payloadOf } from "./support/rumours.ts";
+import { GossipCluster } from "./support/gossip-cluster.ts";
+import { payloadOf } from "./support/broadcast-factory.ts";
 
 describe("a rumour in a crowd of 200 that only gossips", () => {
   it.each(seeds(100))("is heard by all but one in a thousand, then silence (seed %i)", (seed) => {
-    const crowd = new GossipingCrowd({ seed, memberCount: 200, retransmitMultiplier: 4 });
+    const crowd = new GossipCluster({ seed, memberCount: 200, retransmitMultiplier: 4 });
     const rumour = payloadOf(60);
 
     crowd.tell(0, rumour);
@@ -31,7 +31,7 @@ describe("a rumour in a crowd of 200 that only gossips", () => {
 
       for (const seed of seeds(100, 1_000)) {
         const options = { seed, memberCount: 200, retransmitMultiplier, lossRatio };
-        const crowd = new GossipingCrowd(options);
+        const crowd = new GossipCluster(options);
         const rumour = payloadOf(60);
         crowd.tell(0, rumour);
         crowd.runUntilQuiet(60);
@@ -47,7 +47,7 @@ describe("a rumour in a crowd of 200 that only gossips", () => {
     let complete = 0;
 
     for (const seed of seeds(100)) {
-      const crowd = new GossipingCrowd({ seed, memberCount: 200, retransmitMultiplier: 1 });
+      const crowd = new GossipCluster({ seed, memberCount: 200, retransmitMultiplier: 1 });
       const rumour = payloadOf(60);
       crowd.tell(0, rumour);
       crowd.runUntilQuiet(40);
@@ -58,7 +58,7 @@ describe("a rumour in a crowd of 200 that only gossips", () => {
   });
 
   it("spreads 300 rumours at once as well as one, with packets of 1400 bytes", () => {
-    const crowd = new GossipingCrowd({ seed: 7, memberCount: 50, retransmitMultiplier: 4 });
+    const crowd = new GossipCluster({ seed: 7, memberCount: 50, retransmitMultiplier: 4 });
     const rumours = Array.from({ length: 300 }, (_, index) => payloadOf(40 + (index % 80), index));
 
     rumours.forEach((rumour, index) => crowd.tell(index % 50, rumour));
@@ -70,7 +70,7 @@ describe("a rumour in a crowd of 200 that only gossips", () => {
 
   it("spreads in the same way with the same seed", () => {
     const packets = [1, 2].map(() => {
-      const crowd = new GossipingCrowd({ seed: 3, memberCount: 100, retransmitMultiplier: 2 });
+      const crowd = new GossipCluster({ seed: 3, memberCount: 100, retransmitMultiplier: 2 });
       crowd.tell(0, payloadOf(9));
       return [crowd.runUntilQuiet(40), crowd.packetCount];
     });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TransmitLimitedQueue, type Broadcast } from "../src/index.ts";
 import { NaiveQueue } from "./support/naive-queue.ts";
-import { payloadOf } from "./support/rumours.ts";
+import { payloadOf } from "./support/broadcast-factory.ts";
 
 type Step =
   | {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { TransmitLimitedQueue, type Broadcast, type FinishReason } from "../src/index.ts";
-import { payloadOf, RumourMill } from "./support/rumours.ts";
+import { payloadOf, BroadcastFactory } from "./support/broadcast-factory.ts";
 
 function queueFor(memberCount: number, retransmitMultiplier = 1): TransmitLimitedQueue {
   return new TransmitLimitedQueue({ retransmitMultiplier, memberCount: () => memberCount });
@@ -8,7 +8,7 @@ function queueFor(memberCount: number, retransmitMultiplier = 1): TransmitLimite
 
 describe("TransmitLimitedQueue order (broadcast queue specification §3)", () => {
   it("sends the longer first, and of equally long ones the newer", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     for (const [label, length] of [
       ["short", 5],
@@ -25,7 +25,7 @@ describe("TransmitLimitedQueue order (broadcast queue specification §3)", () =>
   });
 
   it("sends rumours that were sent less often before longer ones", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 3);
     queue.enqueue(mill.rumour("told, long", 9));
     queue.take(0, 100);
@@ -37,7 +37,7 @@ describe("TransmitLimitedQueue order (broadcast queue specification §3)", () =>
   });
 
   it("sends a renewed rumour as the newest of its length, and counts it once", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     for (const key of ["test", "foo", "bar"]) queue.enqueue(mill.rumour(key, 3, { key }));
     queue.enqueue(mill.rumour("test again", 3, { key: "test" }));
@@ -60,7 +60,7 @@ describe("TransmitLimitedQueue.take (broadcast queue specification §4.2)", () =
   });
 
   it("gives packets of 3, 3, 2 and then none with a limit of two hand-outs", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(10);
     for (let index = 0; index < 4; index += 1) queue.enqueue(mill.rumour(`r${index}`, 18));
 
@@ -71,7 +71,7 @@ describe("TransmitLimitedQueue.take (broadcast queue specification §4.2)", () =
   });
 
   it("fills the gap with what is smaller: the example of the specification", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1, 2);
     [2, 4, 2, 3, 4].forEach((length, index) =>
       queue.enqueue(mill.rumour(`${length}#${index}`, length)),
@@ -89,7 +89,7 @@ describe("TransmitLimitedQueue.take (broadcast queue specification §4.2)", () =
   });
 
   it("fills the rest with a rumour that was sent more often, if no newer one fits", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 3);
     queue.enqueue(mill.rumour("told, small", 2));
     queue.take(0, 10);
@@ -100,7 +100,7 @@ describe("TransmitLimitedQueue.take (broadcast queue specification §4.2)", () =
   });
 
   it("sends everything once even if there are no members", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(0, 4);
     queue.enqueue(mill.rumour("alone", 3));
 
@@ -168,7 +168,7 @@ describe("TransmitLimitedQueue.take (broadcast queue specification §4.2)", () =
 
 describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", () => {
   it("starts newer news from no transmits", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 2);
     queue.enqueue(mill.rumour("old", 4, { key: "m1" }));
     queue.take(0, 10);
@@ -181,7 +181,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
   });
 
   it("invalidates unnamed rumours by predicate, and never named or unique ones", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     const everything = (): boolean => true;
     queue.enqueue(mill.rumour("unnamed 1", 3, { invalidates: () => false }));
@@ -197,7 +197,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
   });
 
   it("lets a rumour with an empty key invalidate unnamed ones, but is found under no key", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     queue.enqueue(mill.rumour("unnamed", 3, { invalidates: () => false }));
 
@@ -228,7 +228,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
   });
 
   it("loses nothing when a replacement empties the queue (reference issue 322)", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     queue.enqueue(mill.rumour("first", 3, { key: "a" }));
     queue.enqueue(mill.rumour("first again", 3, { key: "a" }));
@@ -246,7 +246,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
   });
 
   it("refuses a rumour that fits into no packet, and keeps the older one with its key", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = new TransmitLimitedQueue({
       retransmitMultiplier: 1,
       memberCount: () => 1,
@@ -289,7 +289,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
   });
 
   it("drops the last in order when a new rumour comes to a full queue", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = new TransmitLimitedQueue({
       retransmitMultiplier: 1,
       memberCount: () => 1,
@@ -310,7 +310,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
   });
 
   it("drops nothing from a full queue if the new rumour replaces an old one", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = new TransmitLimitedQueue({
       retransmitMultiplier: 1,
       memberCount: () => 1,
@@ -338,7 +338,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
 
 describe("TransmitLimitedQueue.prune, remove and reset (broadcast queue specification §4.3, §4.4)", () => {
   it("prunes the oldest of equal ones and keeps the newest", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     for (const label of ["a", "b", "c", "d"]) queue.enqueue(mill.rumour(label, 4));
 
@@ -349,7 +349,7 @@ describe("TransmitLimitedQueue.prune, remove and reset (broadcast queue specific
   });
 
   it("prunes those that were sent most often first, then the shortest", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 9);
     queue.enqueue(mill.rumour("told, long", 9));
     queue.take(0, 10);
@@ -371,7 +371,7 @@ describe("TransmitLimitedQueue.prune, remove and reset (broadcast queue specific
   });
 
   it("removes by key", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     queue.enqueue(mill.rumour("a", 4, { key: "a" }));
     queue.enqueue(mill.rumour("b", 4, { key: "b" }));
@@ -384,7 +384,7 @@ describe("TransmitLimitedQueue.prune, remove and reset (broadcast queue specific
   });
 
   it("resets everything, calls each `finished`, and can be used again", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 3);
     queue.enqueue(mill.rumour("named", 4, { key: "a" }));
     queue.take(0, 10);
@@ -401,7 +401,7 @@ describe("TransmitLimitedQueue.prune, remove and reset (broadcast queue specific
 
 describe("Broadcast.finished (broadcast queue specification §5)", () => {
   it("may call the queue, which is consistent by then", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     const sizes: number[] = [];
     queue.enqueue({
@@ -436,7 +436,7 @@ describe("Broadcast.finished (broadcast queue specification §5)", () => {
   });
 
   it("is called for all rumours even if one throws, and the error is not lost", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     queue.enqueue(mill.rumour("a", 4));
     queue.enqueue({
@@ -453,7 +453,7 @@ describe("Broadcast.finished (broadcast queue specification §5)", () => {
   });
 
   it("changes nothing if a predicate throws", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(1);
     queue.enqueue(mill.rumour("unnamed", 4, { invalidates: () => true }));
 
@@ -473,7 +473,7 @@ describe("Broadcast.finished (broadcast queue specification §5)", () => {
 
 describe("TransmitLimitedQueue.overhear", () => {
   it("counts repetitions of others as our own transmits, and ends a rumour at the limit", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 4);
     queue.enqueue(mill.rumour("a", 3, { key: "a" }));
     queue.take(0, 100);
@@ -506,7 +506,7 @@ describe("TransmitLimitedQueue.overhear", () => {
 
 describe("TransmitLimitedQueue.takeFresh", () => {
   it("takes rumours that were never sent for several members, repeated by others or not", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 4);
     for (const key of ["told", "heard", "new"]) {
       if (key === "heard") queue.take(0, 100);
@@ -542,7 +542,7 @@ describe("TransmitLimitedQueue.takeFresh", () => {
 
 describe("TransmitLimitedQueue, in rare turns", () => {
   it("still finds by key the few rumours that stay when most are pruned", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 3);
     for (const key of ["a", "b", "c"]) queue.enqueue(mill.rumour(key, 4, { key }));
 
@@ -552,7 +552,7 @@ describe("TransmitLimitedQueue, in rare turns", () => {
   });
 
   it("ends a rumour that its owner has sent often enough, and not sooner", () => {
-    const mill = new RumourMill();
+    const mill = new BroadcastFactory();
     const queue = queueFor(9, 2);
     queue.enqueue(mill.rumour("a", 4, { key: "a" }));
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { InvariantError } from "../src/index.ts";
 import { QueuedBroadcast, TransmitTier } from "../src/transmit-tier.ts";
-import { payloadOf } from "./support/rumours.ts";
+import { payloadOf } from "./support/broadcast-factory.ts";
 
 function itemOf(lengthBytes: number, id: number): QueuedBroadcast {
   return new QueuedBroadcast({ payload: payloadOf(lengthBytes) }, id);

@@ -12,15 +12,15 @@
  * members that can hear; nothing is queued while there is no other member.
  *
  * Deviation: with eager gossip, a copy of a join that comes back from another member counts as one
- * transmission of our own. `ordered-queue.ts` has a similar rule for events and queries.
+ * transmission of our own. `fifo-broadcast-queue.ts` has a similar rule for events and queries.
  *
  * Source: Serf specification §7, §8.3, §15; its weaknesses 10 to 12.
  */
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import type { NewsVerdict } from "@x/swim";
-import type { SerfQuantity } from "./core/measure.ts";
-import { ownedBytes } from "./core/owned-bytes.ts";
-import { OrderedQueue } from "./ordered-queue.ts";
+import type { SerfQuantity } from "./core/metric-types.ts";
+import { unshareBytes } from "./core/unshare-bytes.ts";
+import { FifoBroadcastQueue } from "./fifo-broadcast-queue.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 
 /** What the queues need to know about their member. */
@@ -68,13 +68,13 @@ export class BroadcastQueues {
   readonly #urgent: TransmitLimitedQueue;
   readonly #queues: {
     readonly intent: TransmitLimitedQueue;
-    readonly query: OrderedQueue;
-    readonly event: OrderedQueue;
+    readonly query: FifoBroadcastQueue;
+    readonly event: FifoBroadcastQueue;
   };
   /** In the reference's order. The leader changes with every packet. */
-  readonly #turns: readonly (TransmitLimitedQueue | OrderedQueue)[];
-  #lead = 0;
-  #newsCount = 0;
+  readonly #roundRobinOrder: readonly (TransmitLimitedQueue | FifoBroadcastQueue)[];
+  #leadIndex = 0;
+  #localBroadcastCount = 0;
   #hasNewJoin = false;
   readonly #pruned: Record<QueueName, number> = { intent: 0, event: 0, query: 0 };
 
@@ -85,10 +85,10 @@ export class BroadcastQueues {
     this.#urgent = new TransmitLimitedQueue({ ...shared, limit: URGENT_LIMIT });
     this.#queues = {
       intent: new TransmitLimitedQueue(shared),
-      query: new OrderedQueue(shared),
-      event: new OrderedQueue(shared),
+      query: new FifoBroadcastQueue(shared),
+      event: new FifoBroadcastQueue(shared),
     };
-    this.#turns = [this.#queues.intent, this.#queues.query, this.#queues.event];
+    this.#roundRobinOrder = [this.#queues.intent, this.#queues.query, this.#queues.event];
   }
 
   get payloadBytesLimit(): number {
@@ -122,9 +122,9 @@ export class BroadcastQueues {
   }
 
   /** @returns the number of own messages queued since the last call. If any, gossip at once. */
-  takeNewsCount(): number {
-    const newsCount = this.#newsCount;
-    this.#newsCount = 0;
+  takeLocalBroadcastCount(): number {
+    const newsCount = this.#localBroadcastCount;
+    this.#localBroadcastCount = 0;
     return newsCount;
   }
 
@@ -141,14 +141,14 @@ export class BroadcastQueues {
       finished();
       return;
     }
-    this.#newsCount += 1;
+    this.#localBroadcastCount += 1;
     const key = intentKey(intent);
     this.#queues.intent.remove(key);
     this.#urgent.enqueue({ key, payload, finished: () => finished() });
   }
 
   queueIntent(intent: IntentSubject, payload: Uint8Array): void {
-    this.queueNews("intent", payload, intentKey(intent));
+    this.queueLocal("intent", payload, intentKey(intent));
   }
 
   /** Queues a join intent. It is not urgent: SWIM spreads the same member's arrival quickly. */
@@ -157,13 +157,13 @@ export class BroadcastQueues {
   }
 
   /** Queues news of this member. @param key - identifies the message. */
-  queueNews(queue: QueueName, payload: Uint8Array, key: string): void {
-    if (this.#queue(queue, payload, key)) this.#newsCount += 1;
+  queueLocal(queue: QueueName, payload: Uint8Array, key: string): void {
+    if (this.#queue(queue, payload, key)) this.#localBroadcastCount += 1;
   }
 
   /** Queues a copy of news that another member has sent us. @returns the verdict for SWIM. */
   forward(queue: QueueName, received: Uint8Array, key: string): NewsVerdict {
-    if (!this.#queue(queue, ownedBytes(received), key)) return NOT_FORWARDED;
+    if (!this.#queue(queue, unshareBytes(received), key)) return NOT_FORWARDED;
     const countAsSent = (): void => {
       this.#options.measure?.("message-sent-bytes", received.length);
       this.#queues[queue].countAsSent(key);
@@ -172,33 +172,33 @@ export class BroadcastQueues {
   }
 
   /** Another member sent us a copy of this event or query. @returns the verdict for SWIM. */
-  overhear(queue: "event" | "query", key: string): NewsVerdict {
-    if (this.#options.isOverhearing) this.#queues[queue].overhear(key);
+  noteDuplicate(queue: "event" | "query", key: string): NewsVerdict {
+    if (this.#options.isOverhearing) this.#queues[queue].noteDuplicate(key);
     return DUPLICATE;
   }
 
   /** Another member sent us a copy of the newest intent about this member, which is a join. */
-  overhearJoin(intent: IntentSubject): void {
+  noteDuplicateJoin(intent: IntentSubject): void {
     if (this.#options.isOverhearing) this.#queues.intent.overhear(intentKey(intent), 1, 1);
   }
 
   /** Fills one packet: first with what this member waits for, then from the queues, which take turns to lead. */
   take(overheadBytes: number, limitBytes: number): Uint8Array[] {
     const taken = this.#urgent.take(overheadBytes, limitBytes);
-    let freeBytes = limitBytes - bytesWith(taken, overheadBytes);
-    const { length } = this.#turns;
-    const lead = this.#lead;
+    let freeBytes = limitBytes - totalBytesWithOverhead(taken, overheadBytes);
+    const { length } = this.#roundRobinOrder;
+    const lead = this.#leadIndex;
     let hasMovedOn = false;
     for (let turn = 0; turn < length && freeBytes > overheadBytes; turn += 1) {
       const index = (lead + turn) % length;
-      const queue = this.#turns[index];
+      const queue = this.#roundRobinOrder[index];
       if (queue === undefined || queue.size === 0) continue;
       const part = queue.take(overheadBytes, freeBytes);
       if (part.length === 0) continue;
       // The queue after the first one that had something to send leads the next packet.
-      if (!hasMovedOn) this.#lead = (index + 1) % length;
+      if (!hasMovedOn) this.#leadIndex = (index + 1) % length;
       hasMovedOn = true;
-      freeBytes -= bytesWith(part, overheadBytes);
+      freeBytes -= totalBytesWithOverhead(part, overheadBytes);
       for (const payload of part) taken.push(payload);
     }
     return taken;
@@ -208,7 +208,7 @@ export class BroadcastQueues {
   takeFresh(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[] {
     const { event, query } = this.#queues;
     const queries = query.takeFresh(overheadBytes, limitBytes, copies);
-    const freeBytes = limitBytes - bytesWith(queries, overheadBytes);
+    const freeBytes = limitBytes - totalBytesWithOverhead(queries, overheadBytes);
     return [...queries, ...event.takeFresh(overheadBytes, freeBytes, copies)];
   }
 
@@ -232,7 +232,7 @@ export class BroadcastQueues {
   /** Empties all queues. Callers that wait are informed. */
   clear(): void {
     this.#urgent.reset();
-    for (const queue of this.#turns) queue.reset();
+    for (const queue of this.#roundRobinOrder) queue.reset();
   }
 
   /** @returns whether it was queued. */
@@ -244,7 +244,7 @@ export class BroadcastQueues {
       return false;
     }
     const queue = this.#queues[name];
-    if (queue instanceof OrderedQueue) {
+    if (queue instanceof FifoBroadcastQueue) {
       queue.add(key, payload);
       if (this.#options.isOverhearing) queue.limitBacklog(this.#options.nowMs());
     } else queue.enqueue({ key, payload });
@@ -267,7 +267,7 @@ export function intentKey({ node, prune }: IntentSubject): string {
   return prune === true ? `${node}\n` : node;
 }
 
-function bytesWith(payloads: readonly Uint8Array[], overheadBytes: number): number {
+function totalBytesWithOverhead(payloads: readonly Uint8Array[], overheadBytes: number): number {
   let bytes = 0;
   for (const payload of payloads) bytes += payload.length + overheadBytes;
   return bytes;

@@ -28,7 +28,7 @@ export class CoordinateExchange {
   readonly #client: CoordinateClient;
   readonly #byName = new Map<string, Coordinate>();
   #payload: Uint8Array | undefined;
-  #payloadOf: Coordinate | undefined;
+  #encodedCoordinate: Coordinate | undefined;
   #recordedAtMs = -Infinity;
 
   constructor(context: SerfContext) {
@@ -39,7 +39,7 @@ export class CoordinateExchange {
   }
 
   /** Own coordinate. */
-  get own(): Coordinate {
+  get localCoordinate(): Coordinate {
     return this.#client.coordinate;
   }
 
@@ -49,14 +49,14 @@ export class CoordinateExchange {
   }
 
   /** The coordinate of a member, if known. The own one is always known. */
-  of(name: string): Coordinate | undefined {
+  coordinateOf(name: string): Coordinate | undefined {
     return name === this.#context.name ? this.#client.coordinate : this.#byName.get(name);
   }
 
   /** Estimated round-trip time in milliseconds between two members whose coordinates are known. */
   rttMs(from: string, to: string): number | undefined {
-    const a = this.of(from);
-    const b = this.of(to);
+    const a = this.coordinateOf(from);
+    const b = this.coordinateOf(to);
     if (a === undefined || b === undefined || !areCompatible(a, b)) return undefined;
     return estimatedRttSeconds(a, b) * 1_000;
   }
@@ -64,9 +64,9 @@ export class CoordinateExchange {
   /** The payload of the next ack. It is encoded again only after the coordinate has moved. */
   ackPayload(): Uint8Array {
     const { coordinate } = this.#client;
-    if (this.#payload === undefined || this.#payloadOf !== coordinate) {
+    if (this.#payload === undefined || this.#encodedCoordinate !== coordinate) {
       this.#payload = encodePingPayload(coordinate);
-      this.#payloadOf = coordinate;
+      this.#encodedCoordinate = coordinate;
     }
     return this.#payload;
   }

@@ -57,7 +57,7 @@ export type SerfErrorCode =
   | "invalid-name";
 
 /** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
-export const REFUSAL = "failed to respond to key query:";
+export const RESPOND_ERROR_MESSAGES = "failed to respond to key query:";
 
 /** An operation of Serf failed. */
 export class SerfError extends Error {

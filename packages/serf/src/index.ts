@@ -5,20 +5,20 @@
  * This entry point is the pure core, for simulators and for transports of your own. Programs on
  * Node.js use `@x/serf/node`. Read the sources in this order: `serf.ts` (connects the parts),
  * `membership.ts` and `member-registry.ts` (the members and their status), `user-event.ts`,
- * `query.ts` (asking), `query-responder.ts` (answering), `broadcast-queues.ts` (what is sent next).
+ * `query-sender.ts` (asking), `query-responder.ts` (answering), `broadcast-queues.ts` (what is sent next).
  *
  * @packageDocumentation
  */
 export { payloadText } from "@x/swim";
 export type { Payload, TagsInput } from "./core/arguments.ts";
-export type { MeasureListener, SerfQuantity } from "./core/measure.ts";
+export type { MeasureListener, SerfQuantity } from "./core/metric-types.ts";
 export { SerfError, type SerfErrorCode } from "./errors.ts";
 export type { KeyOutcome, KeyQueryOptions } from "./keys/key-manager.ts";
 export type { KeyManager } from "./keys/key-manager.ts";
 export type { Member, MemberStatus, Tags } from "./member.ts";
 export type { MissingMember } from "./members/missing-members.ts";
 export type { QueryParameters } from "./queries/query-parameters.ts";
-export type { QueryEnd, QueryHandle, QueryListener } from "./queries/query.ts";
+export type { QueryEnd, QueryHandle, QueryListener } from "./queries/query-sender.ts";
 export { Serf } from "./serf.ts";
 export type {
   InstanceState,

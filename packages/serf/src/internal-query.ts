@@ -4,9 +4,9 @@
  * Source: Serf specification §11.
  */
 import { decodeName } from "@x/swim/wire/internal";
-import { askerOf } from "./queries/answer-courier.ts";
+import { requesterOf } from "./queries/response-sender.ts";
 import { SerfError } from "./errors.ts";
-import type { EventChain } from "./events/event-chain.ts";
+import type { DeliveryPipeline } from "./events/delivery-pipeline.ts";
 import { KEY_QUERIES, type KeyOperation, type KeyResponder } from "./keys/key-responder.ts";
 import type { RegistryEntry } from "./members/member-registry.ts";
 import { isDirect } from "./queries/direct-query.ts";
@@ -22,12 +22,12 @@ const KEY_OPERATIONS = Object.keys(KEY_QUERIES) as KeyOperation[];
 /** Answers internal queries, and passes the others to the user. */
 export class InternalQueries {
   readonly #context: SerfContext;
-  readonly #chain: EventChain;
+  readonly #pipeline: DeliveryPipeline;
   readonly #keys: KeyResponder;
 
-  constructor(context: SerfContext, chain: EventChain, keys: KeyResponder) {
+  constructor(context: SerfContext, pipeline: DeliveryPipeline, keys: KeyResponder) {
     this.#context = context;
-    this.#chain = chain;
+    this.#pipeline = pipeline;
     this.#keys = keys;
   }
 
@@ -37,31 +37,31 @@ export class InternalQueries {
     // A direct query has not used its time up, so the snapshot must not hear of that.
     const isRecorded = !isDirect(query.message);
     if (!name.startsWith(INTERNAL_QUERY_PREFIX)) {
-      if (isRecorded) this.#chain.raise(eventOf(query, nowMs), nowMs);
+      if (isRecorded) this.#pipeline.raise(eventOf(query, nowMs), nowMs);
       else this.#context.outbox.emit(eventOf(query, nowMs));
       return;
     }
-    if (isRecorded) this.#chain.recordQuery(lamportTime);
+    if (isRecorded) this.#pipeline.recordQuery(lamportTime);
     try {
-      this.#answer(query, nowMs);
+      this.#respond(query, nowMs);
     } catch (error) {
       // A foreign query may have a deadline in the past, or allow only answers that are too short.
       if (!(error instanceof SerfError)) throw error;
-      const asker = askerOf(query.message)?.endpoint;
+      const asker = requesterOf(query.message)?.endpoint;
       this.#context.report({ kind: "answer-failed", query: name, asker, message: error.message });
     }
   }
 
-  #answer(query: DeliveredQuery, nowMs: number): void {
+  #respond(query: DeliveredQuery, nowMs: number): void {
     const { name } = query.message;
     const operation = KEY_OPERATIONS.find((known) => KEY_QUERIES[known] === name);
     if (operation !== undefined) return this.#keys.answer(operation, query, nowMs);
-    if (name === "_serf_conflict") return this.#answerConflict(query, nowMs);
+    if (name === "_serf_conflict") return this.#respondToConflict(query, nowMs);
     // The ack of a ping was the whole answer.
     if (name !== "_serf_ping") this.#context.report({ kind: "internal-query-unknown", name });
   }
 
-  #answerConflict(query: DeliveredQuery, nowMs: number): void {
+  #respondToConflict(query: DeliveredQuery, nowMs: number): void {
     const disputed = decodeName(query.payload);
     // The two members that share the name have no vote.
     if (disputed === this.#context.name) return;

@@ -6,8 +6,8 @@
 export { eventBytes } from "./core/event-bytes.ts";
 export { Base64Error, decodeBase64, encodeBase64 } from "./keys/base64.ts";
 export { Re2Error } from "./queries/re2-expression.ts";
-export { leadsToOwnMachine } from "./joining/misleading-address.ts";
-export { answerBytes, respondWithin } from "./services/answer-room.ts";
+export { pointsToLocalMachine } from "./joining/self-address-check.ts";
+export { answerBytes, respondWithin } from "./services/response-size-limit.ts";
 export { encodeSerfMessage } from "./wire/message-codec.ts";
 export { misleadingAddressText } from "./report-text.ts";
 export { isSwimReport } from "./serf-report.ts";

@@ -7,22 +7,22 @@ import type { Directive, Swim, SwimEnvironment, SwimReport } from "@x/swim";
 import { ReportLimit, TimerTable } from "@x/swim/core/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { BroadcastQueues } from "./broadcast-queues.ts";
-import { FirstMeeting } from "./core/first-meeting.ts";
-import { LAMPORT_JUMP, LamportClock, type TimeSource } from "./core/lamport-clock.ts";
-import { Lineage } from "./events/beginning/lineage.ts";
-import type { SerfQuantity } from "./core/measure.ts";
+import { FirstSyncBarrier } from "./core/first-sync-barrier.ts";
+import { CLOCK_JUMP_THRESHOLD, LamportClock, type TimeSource } from "./core/lamport-clock.ts";
+import { ClusterLineage } from "./events/start-offset/cluster-lineage.ts";
+import type { SerfQuantity } from "./core/metric-types.ts";
 import { randomId } from "./core/random-id.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
 import { MissingMembers } from "./members/missing-members.ts";
 import type { LamportTime, SerfEvent } from "./serf-event.ts";
 import type { ResolvedSerfOptions } from "./serf-options.ts";
 import {
-  provokedReports,
+  rateLimitedReports,
   serfReportLevel,
   type LossCause,
   type SerfReport,
 } from "./serf-report.ts";
-import { WaitingReplies } from "./waiting-replies.ts";
+import { JitteredReplies } from "./jittered-replies.ts";
 
 /** The information that the snapshot keeps about a query. */
 export interface QuerySighting {
@@ -115,7 +115,7 @@ export interface SerfEnvironment extends SwimEnvironment {
   readonly snapshot?: SnapshotPort;
   readonly recovered?: RecoveredState;
   /**
-   * Receives metric samples (see `core/measure.ts`). It must not throw or call back into the state
+   * Receives metric samples (see `core/metric-types.ts`). It must not throw or call back into the state
    * machine.
    */
   measure?(quantity: SerfQuantity, value: number, subject?: string): void;
@@ -176,8 +176,8 @@ export class SerfContext {
   readonly registry: MemberRegistry = new MemberRegistry();
   readonly missing: MissingMembers = new MissingMembers(this);
   readonly timers: TimerTable = new TimerTable();
-  readonly firstMeeting: FirstMeeting = new FirstMeeting(this.timers);
-  readonly replies: WaitingReplies = new WaitingReplies(this.timers);
+  readonly firstSync: FirstSyncBarrier = new FirstSyncBarrier(this.timers);
+  readonly replies: JitteredReplies = new JitteredReplies(this.timers);
   readonly outbox: Outbox = new Outbox();
   readonly clocks: Clocks = {
     member: new LamportClock(),
@@ -185,9 +185,9 @@ export class SerfContext {
     query: new LamportClock(),
   };
   readonly queues: BroadcastQueues;
-  #lineage: Lineage | undefined;
+  #lineage: ClusterLineage | undefined;
   readonly #reportLimit: ReportLimit<SerfReport> = new ReportLimit<SerfReport>(
-    provokedReports,
+    rateLimitedReports,
     serfReportLevel,
   );
   #state: InstanceState = "alive";
@@ -235,19 +235,19 @@ export class SerfContext {
     this.#state = state;
   }
 
-  get lineage(): Lineage {
+  get lineage(): ClusterLineage {
     const restored = this.environment.recovered?.cluster;
     return (this.#lineage ??=
       restored === undefined
-        ? new Lineage(
+        ? new ClusterLineage(
             randomId(this.name, () => this.random()),
             "new",
           )
-        : new Lineage(restored, "restored"));
+        : new ClusterLineage(restored, "restored"));
   }
 
   /** Whether this member gives its events serials, and repairs. If not, it handles events as the reference does. */
-  get isNumbering(): boolean {
+  get usesEventIds(): boolean {
     return this.options.swim.eagerGossip;
   }
 
@@ -268,7 +268,7 @@ export class SerfContext {
     const own = this.clocks[clock];
     const from = own.time;
     if (source === "snapshot" ? own.restore(lamportTime) : own.witness(lamportTime, source)) {
-      if (own.time - from > LAMPORT_JUMP) {
+      if (own.time - from > CLOCK_JUMP_THRESHOLD) {
         this.report({ kind: "clock-jumped", clock, from, to: lamportTime });
       }
       return true;

@@ -9,7 +9,7 @@
 import {
   argumentKinds,
   checkOptions,
-  plainTags,
+  normaliseTags,
   type ArgumentKind,
   type TagsInput,
 } from "./core/arguments.ts";
@@ -21,7 +21,7 @@ import {
 } from "@x/swim";
 import { SerfError } from "./errors.ts";
 import type { Member, Tags } from "./member.ts";
-import { validateMemberName } from "./members/name-rules.ts";
+import { validateMemberName } from "./members/name-validation.ts";
 import { encodeTags, TAG_BYTES_LIMIT } from "./wire/tag-codec.ts";
 
 /** The oldest protocol version of Serf that this package speaks. Source: Serf specification §18. */
@@ -271,7 +271,7 @@ export type ResolvedSerfOptions = SerfOptions &
 type Settings = Omit<ResolvedSerfOptions, "name" | "tags" | "swim">;
 
 /** Option → default, least and greatest value. */
-const NUMBERS = {
+const NUMERIC_OPTIONS = {
   broadcastTimeoutMs: [5_000, 1, Infinity],
   leavePropagateDelayMs: [1_000, 0, Infinity],
   stuckLeavingMs: [60_000, 0, Infinity],
@@ -314,10 +314,9 @@ export const DEFAULTS: Settings = {
   resolveNameConflicts: true,
   disableCoordinates: false,
   validateNames: false,
-  ...(Object.fromEntries(Object.entries(NUMBERS).map(([name, [value]]) => [name, value])) as Record<
-    keyof typeof NUMBERS,
-    number
-  >),
+  ...(Object.fromEntries(
+    Object.entries(NUMERIC_OPTIONS).map(([name, [value]]) => [name, value]),
+  ) as Record<keyof typeof NUMERIC_OPTIONS, number>),
 };
 
 const { callback, flag, record, text, unchecked } = argumentKinds;
@@ -354,7 +353,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     Object.entries(input).filter(([, value]) => value !== undefined),
   ) as unknown as SerfOptionsInput;
   const { tags: givenTags = {}, swim, ...rest } = given;
-  const tags = plainTags("tags", givenTags);
+  const tags = normaliseTags("tags", givenTags);
   const settings = { ...DEFAULTS, ...rest };
   checkBounds(settings);
   const nameProblem = validateMemberName(input.name, settings.validateNames);
@@ -368,7 +367,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     ...swim,
     ...(!wantsLostMembers && { lostMemberLimit: 0 }),
     name: input.name,
-    meta: checkedTags(tags, settings.protocolVersion),
+    meta: encodeTagsWithinLimit(tags, settings.protocolVersion),
     // Every version of Serf since 0.3 speaks version 2 of SWIM.
     protocolVersion: swim.protocolVersion ?? 2,
     delegateProtocolMin: SERF_PROTOCOL_MIN,
@@ -388,8 +387,8 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
 }
 
 /** Encodes tags. @throws {SerfError} `tags-too-large`, with the reference's text. */
-export function checkedTags(tags: TagsInput, protocolVersion: number): Uint8Array {
-  const meta = encodeTags(plainTags("tags", tags), protocolVersion);
+export function encodeTagsWithinLimit(tags: TagsInput, protocolVersion: number): Uint8Array {
+  const meta = encodeTags(normaliseTags("tags", tags), protocolVersion);
   if (meta.length > TAG_BYTES_LIMIT) {
     throw new SerfError(
       "tags-too-large",
@@ -414,8 +413,8 @@ function checkBounds(settings: Settings): void {
       { cause: { option: "userEventSizeLimit" } },
     );
   }
-  for (const [option, [, least, greatest]] of Object.entries(NUMBERS)) {
-    const value = settings[option as keyof typeof NUMBERS];
+  for (const [option, [, least, greatest]] of Object.entries(NUMERIC_OPTIONS)) {
+    const value = settings[option as keyof typeof NUMERIC_OPTIONS];
     if (typeof value === "number" && value >= least && value <= greatest) continue;
     throw new RangeError(
       `${option} must be between ${least} and ${greatest}, got ${String(value)}`,

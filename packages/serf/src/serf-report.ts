@@ -252,7 +252,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
  * Reports that others can cause without limit, so their rate is limited. Those that are counted
  * anyway and appear only in the debug log are not in this list.
  */
-export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
+export const rateLimitedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",
   "clock-jumped",
   "event-numbers-jumped",

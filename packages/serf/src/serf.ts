@@ -6,7 +6,7 @@
  * core it has no clock and no socket: each call takes the time, and results come by callback.
  *
  * This file creates and connects the parts; each part has its own file. Read next: `membership.ts`,
- * `message-intake.ts`, `query.ts`, `query-responder.ts`.
+ * `message-dispatcher.ts`, `query-sender.ts`, `query-responder.ts`.
  * Source: the whole Serf specification.
  */
 import {
@@ -21,30 +21,37 @@ import {
 } from "@x/swim";
 import type { Coordinate } from "@x/vivaldi";
 import type { Payload, TagsInput } from "./core/arguments.ts";
-import { AnswerCourier } from "./queries/answer-courier.ts";
+import { ResponseSender } from "./queries/response-sender.ts";
 import { CoordinateExchange } from "./coordinate-exchange.ts";
-import { Departure, type AnnouncementSettled, type UnsentListener } from "./members/departure.ts";
+import {
+  LeaveCoordinator,
+  type AnnouncementSettled,
+  type UnsentListener,
+} from "./members/leave-coordinator.ts";
 import { SerfError } from "./errors.ts";
-import { EventChain } from "./events/event-chain.ts";
+import { DeliveryPipeline } from "./events/delivery-pipeline.ts";
 import { IntentBuffer } from "./members/intent-buffer.ts";
 import { InternalQueries } from "./internal-query.ts";
-import { keepSearching } from "./joining/address-search.ts";
-import { failedMembers, recentlyFailedMembers } from "./joining/failed-members.ts";
-import { Joins } from "./joining/joins.ts";
+import { startReconnectLoop } from "./joining/reconnect-loop.ts";
+import {
+  failedMemberSource,
+  recentlyFailedMemberSource,
+} from "./joining/reconnect-failed-members.ts";
+import { JoinQueue } from "./joining/join-queue.ts";
 import { completeOptions, completeSnapshot } from "./compat/core-arguments.ts";
-import { SnapshotMembers } from "./joining/snapshot-members.ts";
+import { SnapshotRejoin } from "./joining/snapshot-rejoin.ts";
 import { KeyManager } from "./keys/key-manager.ts";
 import { KeyResponder } from "./keys/key-responder.ts";
 import { type MemberWatcher, toMember } from "./members/member-registry.ts";
 import type { Member } from "./member.ts";
 import { Membership } from "./members/membership.ts";
 import type { MissingMember } from "./members/missing-members.ts";
-import { MessageIntake } from "./inbound/message-intake.ts";
+import { MessageDispatcher } from "./inbound/message-dispatcher.ts";
 import { NameConflicts } from "./queries/name-conflict.ts";
 import { PushPullState } from "./inbound/push-pull-state.ts";
 import { QueryResponder } from "./queries/query-responder.ts";
 import type { QueryParameters } from "./queries/query-parameters.ts";
-import { Queries, type QueryHandle, type QueryListener } from "./queries/query.ts";
+import { Queries, type QueryHandle, type QueryListener } from "./queries/query-sender.ts";
 import { Reaper } from "./members/reaper.ts";
 import {
   SerfContext,
@@ -53,41 +60,45 @@ import {
   type SerfEnvironment,
 } from "./serf-context.ts";
 import type { SerfEvent } from "./serf-event.ts";
-import { checkedTags, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
+import {
+  encodeTagsWithinLimit,
+  type ResolvedSerfOptions,
+  type SerfOptions,
+} from "./serf-options.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
-import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
+import { createSwimDelegate, type DelegateParts } from "./inbound/swim-delegate.ts";
 import { UserEvents } from "./events/user-event.ts";
-import { Upkeep } from "./upkeep.ts";
+import { PeriodicTasks } from "./periodic-tasks.ts";
 
 /** One member of a Serf cluster, as a state machine without a clock or a socket. */
 export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   readonly #context: SerfContext;
   readonly #swim: Swim;
-  readonly #chain: EventChain;
+  readonly #pipeline: DeliveryPipeline;
   readonly #membership: Membership;
   readonly #userEvents: UserEvents;
   readonly #queries: Queries;
   readonly #responder: QueryResponder;
-  readonly #joins: Joins;
-  readonly #departure: Departure;
+  readonly #joins: JoinQueue;
+  readonly #leaves: LeaveCoordinator;
   readonly #coordinates: CoordinateExchange | undefined;
-  readonly #upkeep: Upkeep;
+  readonly #periodicTasks: PeriodicTasks;
   /** Installs, uses, removes and lists keys on all members. */
   readonly keys: KeyManager;
 
   /** @param given - from `resolveSerfOptions`. */
   constructor(given: SerfOptions, environment: SerfEnvironment) {
     const options = completeOptions(given);
-    const hooks = swimHooks(options, () => parts);
+    const hooks = createSwimDelegate(options, () => parts);
     this.#swim = new Swim(options.swim, environment, hooks);
     const snapshot = environment.snapshot && completeSnapshot(environment.snapshot);
     const context = (this.#context = new SerfContext(options, environment, this.#swim, snapshot));
     this.#coordinates = options.disableCoordinates ? undefined : new CoordinateExchange(context);
-    const chain = (this.#chain = new EventChain(context));
+    const pipeline = (this.#pipeline = new DeliveryPipeline(context));
     const intents = new IntentBuffer(options.intentNameLimit);
     const membership = new Membership(context, {
       intents,
-      chain,
+      pipeline,
       erased: (name, endpoint) => {
         this.#coordinates?.forget(name);
         this.#joins.seeds.forget(endpoint);
@@ -95,35 +106,35 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
       unknownLeft: (intent) => this.#joins.seeds.noteUnknownLeave(intent),
     });
     this.#membership = membership;
-    this.#userEvents = new UserEvents(context, chain);
+    this.#userEvents = new UserEvents(context, pipeline);
     this.#queries = new Queries(context, (message, encoded, nowMs) => {
       if (this.#responder.handle(message, encoded, nowMs).kind === "new") {
         this.#swim.requestGossip(nowMs);
       }
     });
-    const courier = new AnswerCourier(context, (message, nowMs) =>
+    const responseSender = new ResponseSender(context, (message, nowMs) =>
       this.#queries.handleResponse(message, nowMs),
     );
-    const internal = new InternalQueries(context, chain, new KeyResponder(context));
-    this.#responder = new QueryResponder(context, courier, (query, nowMs) =>
+    const internal = new InternalQueries(context, pipeline, new KeyResponder(context));
+    this.#responder = new QueryResponder(context, responseSender, (query, nowMs) =>
       internal.receive(query, nowMs),
     );
-    this.#joins = new Joins(context, membership, this.#userEvents.own);
-    this.#departure = new Departure(context, membership, this.#userEvents);
-    this.#upkeep = new Upkeep(context, new Reaper(context, membership, intents));
+    this.#joins = new JoinQueue(context, membership, this.#userEvents.localSession);
+    this.#leaves = new LeaveCoordinator(context, membership, this.#userEvents);
+    this.#periodicTasks = new PeriodicTasks(context, new Reaper(context, membership, intents));
     this.keys = new KeyManager(context, this.#queries);
     // Delayed, since the vote may end while SWIM handles a message.
     const loseName = (nowMs: number): void =>
       void context.timers.set(nowMs, (atMs) => this.#stop("name-conflict", atMs));
-    const parts: HookParts = {
+    const parts: DelegateParts = {
       context,
       membership,
-      intake: new MessageIntake(context, {
+      dispatcher: new MessageDispatcher(context, {
         membership,
         userEvents: this.#userEvents,
         responder: this.#responder,
         queries: this.#queries,
-        courier,
+        responseSender,
       }),
       userEvents: this.#userEvents,
       joins: this.#joins,
@@ -146,12 +157,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
       }
     }
     this.#swim.start(nowMs);
-    this.#upkeep.start();
-    keepSearching(context, this.#joins.seeds);
-    keepSearching(context, failedMembers(context, this.#membership));
-    keepSearching(context, recentlyFailedMembers(context, this.#membership));
+    this.#periodicTasks.start();
+    startReconnectLoop(context, this.#joins.seeds);
+    startReconnectLoop(context, failedMemberSource(context, this.#membership));
+    startReconnectLoop(context, recentlyFailedMemberSource(context, this.#membership));
     if (recovered === undefined) return;
-    new SnapshotMembers(context, this.#membership).rejoin(recovered, nowMs);
+    new SnapshotRejoin(context, this.#membership).rejoin(recovered, nowMs);
   }
 
   /**
@@ -159,8 +170,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    * queries are held for a limited time.
    */
   expectCluster(nowMs: number): void {
-    this.#enter(nowMs).firstMeeting.expect(nowMs);
-    this.#joins.sought.expect();
+    this.#enter(nowMs).firstSync.expectJoin(nowMs);
+    this.#joins.targetCluster.expectRetries();
   }
 
   /**
@@ -174,7 +185,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {
-    this.#enter(nowMs).firstMeeting.expect(nowMs);
+    this.#enter(nowMs).firstSync.expectJoin(nowMs);
     this.#joins.join(targets, options, nowMs, settled);
   }
 
@@ -184,7 +195,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    */
   leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
-    this.#departure.leave(nowMs, settled, onUnsent);
+    this.#leaves.leave(nowMs, settled, onUnsent);
   }
 
   /**
@@ -198,7 +209,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     settled: AnnouncementSettled,
   ): void {
     this.#enter(nowMs);
-    this.#departure.forceLeave(name, options, nowMs, settled);
+    this.#leaves.forceLeave(name, options, nowMs, settled);
   }
 
   /** Replaces all tags, even on timeout. @throws {SerfError} `tags-too-large`, `not-alive`. */
@@ -207,7 +218,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     if (state === "shutdown") {
       throw new SerfError("not-alive", "cannot set tags after shutdown: start a new member");
     }
-    const meta = checkedTags(tags, options.protocolVersion);
+    const meta = encodeTagsWithinLimit(tags, options.protocolVersion);
     this.#swim.updateMeta(meta, { timeoutMs: options.broadcastTimeoutMs }, nowMs, settled);
   }
 
@@ -231,13 +242,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    * more.
    */
   get hasRoomForEvent(): boolean {
-    return this.#userEvents.pace.hasRoom;
+    return this.#userEvents.rateLimiter.hasRoom;
   }
 
   /** @param settled - called once: as soon as `hasRoomForEvent` is true, or on shutdown. */
   waitForEventRoom(nowMs: number, settled: () => void): void {
     this.#enter(nowMs);
-    this.#userEvents.pace.waitForRoom(settled);
+    this.#userEvents.rateLimiter.waitForRoom(settled);
   }
 
   /** @throws {SerfError} `query-unsupported`, `query-too-large`, `query-limit`. */
@@ -332,7 +343,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    * `undefined` if it is unknown or coordinates are disabled.
    */
   coordinate(name: string = this.#context.name): Coordinate | undefined {
-    return this.#coordinates?.of(name);
+    return this.#coordinates?.coordinateOf(name);
   }
 
   /** Estimated round-trip time in milliseconds; `to` is this member by default. */
@@ -372,7 +383,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   handleTimeout(nowMs: number): void {
     const { timers } = this.#enter(nowMs);
     timers.runDue(nowMs);
-    this.#chain.handleTimeout(nowMs);
+    this.#pipeline.handleTimeout(nowMs);
     this.#swim.handleTimeout(nowMs);
   }
 
@@ -380,17 +391,17 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return Math.min(
       this.#swim.nextDeadlineMs(),
       this.#context.timers.nextDueMs,
-      this.#chain.nextDeadlineMs(),
+      this.#pipeline.nextDeadlineMs(),
     );
   }
 
   takeDirectives(): readonly SerfDirective[] {
     const { queues, outbox, nowMs, state } = this.#context;
     if (state !== "shutdown") {
-      const newsCount = queues.takeNewsCount();
+      const newsCount = queues.takeLocalBroadcastCount();
       if (newsCount > 0) this.#swim.requestGossip(nowMs, false, newsCount);
       if (queues.takeNewJoin()) this.#swim.requestGossip(nowMs, true);
-      this.#upkeep.recordClockSoon();
+      this.#periodicTasks.recordClockSoon();
     }
     const directives: SerfDirective[] = outbox.take();
     for (const directive of this.#swim.takeDirectives()) {
@@ -412,9 +423,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     if (state !== "left") outbox.report({ kind: "shutdown-without-leave" });
     this.#context.state = "shutdown";
     const unsentCount = this.#userEvents.stop(nowMs);
-    this.#chain.flush();
+    this.#pipeline.flush();
     this.#queries.endAll();
-    this.#departure.abandon();
+    this.#leaves.abandon();
     queues.clear();
     timers.clear();
     this.#swim.shutdown(nowMs);

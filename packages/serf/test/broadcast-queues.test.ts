@@ -45,8 +45,8 @@ function kindsOf(packet: readonly Uint8Array[]): string {
 describe("BroadcastQueues, sharing packets", () => {
   it("puts intents, queries and events in one packet if there are few", () => {
     const { queues } = queuesOf();
-    queues.queueNews("event", message("e", 1), "e1");
-    queues.queueNews("query", message("q", 1), "q1");
+    queues.queueLocal("event", message("e", 1), "e1");
+    queues.queueLocal("query", message("q", 1), "q1");
     queues.queueIntent({ node: "a" }, message("i", 1));
 
     expect(kindsOf(queues.take(3, 1_395))).toBe("iqe");
@@ -56,8 +56,8 @@ describe("BroadcastQueues, sharing packets", () => {
     const { queues } = queuesOf();
     for (let index = 0; index < 200; index += 1) {
       queues.queueIntent({ node: `m${index}` }, message("i", index));
-      queues.queueNews("query", message("q", index), `q${index}`);
-      queues.queueNews("event", message("e", index), `e${index}`);
+      queues.queueLocal("query", message("q", index), `q${index}`);
+      queues.queueLocal("event", message("e", index), `e${index}`);
     }
 
     const packets = Array.from({ length: 6 }, () => kindsOf(queues.take(3, 1_395)));
@@ -69,7 +69,7 @@ describe("BroadcastQueues, sharing packets", () => {
     const { queues } = queuesOf();
     queues.queueIntent({ node: "a" }, message("i", 1));
     for (let index = 0; index < 10; index += 1)
-      queues.queueNews("event", message("e", index), `e${index}`);
+      queues.queueLocal("event", message("e", index), `e${index}`);
 
     expect(kindsOf(queues.take(3, 1_395))).toBe("iee");
   });
@@ -78,7 +78,7 @@ describe("BroadcastQueues, sharing packets", () => {
     const { queues } = queuesOf({ depthLimit: 50 });
     for (let index = 0; index < 400; index += 1) {
       queues.queueIntent({ node: `m${index}` }, message("i", index));
-      queues.queueNews("event", message("e", index), `e${index}`);
+      queues.queueLocal("event", message("e", index), `e${index}`);
     }
     let isFinished = false;
     queues.queueUrgent({ node: "self" }, new Uint8Array([0x21]), () => (isFinished = true));
@@ -100,35 +100,35 @@ describe("BroadcastQueues, hearing its own news from others", () => {
 
   it("counts every returning copy of an event or query as sent, except the first", () => {
     const { queues } = queuesOf();
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);
-    for (let copy = 0; copy < 4; copy += 1) queues.overhear("event", "e1");
+    for (let copy = 0; copy < 4; copy += 1) queues.noteDuplicate("event", "e1");
 
     expect(packetsUntilSilent(queues)).toBe(8 - 1 - 3);
 
-    queues.queueNews("query", message("q", 1), "q1");
+    queues.queueLocal("query", message("q", 1), "q1");
     queues.take(3, 1_395);
-    queues.overhear("query", "q1");
-    queues.overhear("query", "q1");
+    queues.noteDuplicate("query", "q1");
+    queues.noteDuplicate("query", "q1");
 
     expect(packetsUntilSilent(queues)).toBe(8 - 1 - 1);
   });
 
   it("does not shorten news that it has not sent yet, or that has not come back", () => {
     const { queues } = queuesOf();
-    queues.queueNews("event", message("e", 1), "e1");
-    for (let copy = 0; copy < 9; copy += 1) queues.overhear("event", "e1");
-    queues.overhear("event", "e2");
-    queues.overhear("query", "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
+    for (let copy = 0; copy < 9; copy += 1) queues.noteDuplicate("event", "e1");
+    queues.noteDuplicate("event", "e2");
+    queues.noteDuplicate("query", "e1");
 
     expect(packetsUntilSilent(queues)).toBe(8);
   });
 
   it("ignores returned copies without eager gossip", () => {
     const { queues } = queuesOf({ isOverhearing: false });
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);
-    for (let copy = 0; copy < 3; copy += 1) queues.overhear("event", "e1");
+    for (let copy = 0; copy < 3; copy += 1) queues.noteDuplicate("event", "e1");
 
     expect(packetsUntilSilent(queues)).toBe(7);
   });
@@ -139,7 +139,7 @@ describe("BroadcastQueues, limits", () => {
     const { queues, reports } = queuesOf({ depthLimit: 20 });
 
     for (let index = 0; index < 50; index += 1) {
-      queues.queueNews("event", message("e", index), `e${index}`);
+      queues.queueLocal("event", message("e", index), `e${index}`);
       expect(queues.depth("event")).toBeLessThanOrEqual(20);
     }
     queues.check();
@@ -150,7 +150,7 @@ describe("BroadcastQueues, limits", () => {
   it("warns of a deep queue", () => {
     const { queues, reports } = queuesOf();
     for (let index = 0; index < 128; index += 1)
-      queues.queueNews("query", message("q", index), `q${index}`);
+      queues.queueLocal("query", message("q", index), `q${index}`);
 
     queues.check();
 
@@ -171,7 +171,7 @@ describe("BroadcastQueues, limits", () => {
   it("drops and reports news that fits into no packet", () => {
     const { queues, reports } = queuesOf({ bytes: 399 });
 
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
 
     expect(queues.depth("event")).toBe(0);
     expect(reports).toEqual([{ kind: "broadcast-too-large", queue: "event", bytes: 400 }]);
@@ -181,19 +181,19 @@ describe("BroadcastQueues, limits", () => {
     const { queues } = queuesOf({ memberCount: 1 });
     let isFinished = false;
 
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
     queues.queueUrgent({ node: "self" }, message("i", 1), () => (isFinished = true));
 
     expect(queues.take(3, 1_395)).toEqual([]);
     expect(isFinished).toBe(true);
-    expect(queues.takeNewsCount()).toBe(0);
+    expect(queues.takeLocalBroadcastCount()).toBe(0);
   });
 
   it("empties the queues when all others have gone, and informs waiting callers", () => {
     const { queues, members } = queuesOf();
     let isFinished = false;
     queues.queueUrgent({ node: "self" }, message("i", 1), () => (isFinished = true));
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
     members.count = 1;
 
     queues.check();
@@ -206,33 +206,33 @@ describe("BroadcastQueues, limits", () => {
     const { queues } = queuesOf();
     queues.queueJoin({ node: "a" }, message("i", 1));
 
-    expect(queues.takeNewsCount()).toBe(0);
+    expect(queues.takeLocalBroadcastCount()).toBe(0);
     expect(queues.takeNewJoin()).toBe(true);
     expect(queues.takeNewJoin()).toBe(false);
 
     queues.queueIntent({ node: "a" }, message("i", 2));
 
-    expect(queues.takeNewsCount()).toBe(1);
+    expect(queues.takeLocalBroadcastCount()).toBe(1);
     expect(queues.takeNewJoin()).toBe(false);
   });
 
   it("reports new news only once", () => {
     const { queues } = queuesOf();
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
 
-    expect(queues.takeNewsCount()).toBe(1);
-    expect(queues.takeNewsCount()).toBe(0);
+    expect(queues.takeLocalBroadcastCount()).toBe(1);
+    expect(queues.takeLocalBroadcastCount()).toBe(0);
   });
 });
 
 describe("BroadcastQueues, in a stream of events", () => {
   it("hands out new events and queries without older ones and without intents", () => {
     const { queues } = queuesOf();
-    queues.queueNews("event", message("e", 1), "e1");
+    queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);
     queues.queueIntent({ node: "a" }, message("i", 1));
-    queues.queueNews("event", message("e", 2), "e2");
-    queues.queueNews("query", message("q", 1), "q1");
+    queues.queueLocal("event", message("e", 2), "e2");
+    queues.queueLocal("query", message("q", 1), "q1");
 
     expect(queues.takeFresh(3, 1_395, 1)).toEqual([message("q", 1), message("e", 2)]);
     expect(queues.takeFresh(3, 1_395, 1)).toEqual([]);
@@ -248,7 +248,7 @@ describe("BroadcastQueues, in a stream of events", () => {
 
     for (let index = 0; index < 300; index += 1) {
       nowMs += pauseMs;
-      queues.queueNews("event", message("e", index), `e${index}`);
+      queues.queueLocal("event", message("e", index), `e${index}`);
       if (isSent) expect(queues.takeFresh(3, 1_395, 1)).toHaveLength(1);
     }
     queues.check();

@@ -33,10 +33,12 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
 
     coordinates.handlePing(BAR, 30, encodePingPayload(ORIGIN), 0);
 
-    expect(coordinates.of("bar")).toMatchObject({ vector: ORIGIN.vector });
-    expect(coordinates.own).not.toEqual(ORIGIN);
+    expect(coordinates.coordinateOf("bar")).toMatchObject({ vector: ORIGIN.vector });
+    expect(coordinates.localCoordinate).not.toEqual(ORIGIN);
     expect(coordinates.ackPayload()).not.toEqual(before);
-    expect(decodePingPayload(coordinates.ackPayload()).vector).toEqual(coordinates.own.vector);
+    expect(decodePingPayload(coordinates.ackPayload()).vector).toEqual(
+      coordinates.localCoordinate.vector,
+    );
     expect(coordinates.rttMs("bar", "self")).toBeGreaterThan(0);
   });
 
@@ -51,8 +53,8 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
 
     coordinates.handlePing(BAR, rttMs, payload, 0);
 
-    expect(coordinates.of("bar")).toBeUndefined();
-    expect(coordinates.own).toMatchObject(ORIGIN);
+    expect(coordinates.coordinateOf("bar")).toBeUndefined();
+    expect(coordinates.localCoordinate).toMatchObject(ORIGIN);
     expect(parts.settle().reported("coordinate-rejected")).toHaveLength(1);
     expect(coordinates.ackPayload().length).toBeGreaterThan(0);
   });
@@ -67,11 +69,11 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
     const { coordinates } = exchange();
     coordinates.handlePing(swimMember("ghost"), 10, encodePingPayload(ORIGIN), 0);
     coordinates.handlePing(BAR, 10, encodePingPayload(ORIGIN), 0);
-    expect(coordinates.of("ghost")).toBeUndefined();
+    expect(coordinates.coordinateOf("ghost")).toBeUndefined();
 
     coordinates.forget("bar");
 
-    expect(coordinates.of("bar")).toBeUndefined();
+    expect(coordinates.coordinateOf("bar")).toBeUndefined();
     expect(coordinates.rttMs("self", "bar")).toBeUndefined();
   });
 
@@ -92,10 +94,10 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
       lamportTime: 0n,
       eventLamportTime: 0n,
       queryLamportTime: 0n,
-      coordinate: coordinates.own,
+      coordinate: coordinates.localCoordinate,
     };
     const next = exchange({ environment: { recovered } });
 
-    expect(next.coordinates.own.vector).toEqual(coordinates.own.vector);
+    expect(next.coordinates.localCoordinate.vector).toEqual(coordinates.localCoordinate.vector);
   });
 });

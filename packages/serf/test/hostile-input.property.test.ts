@@ -43,7 +43,7 @@ describe("hostile input", () => {
         (messages) => {
           const parts = new SerfParts().joined("bar").joined("node-a");
           for (const bytes of messages) {
-            parts.intake.handle(bytes, parts.nowMs);
+            parts.dispatcher.handle(bytes, parts.nowMs);
             parts.pushPull.merge(bytes, false, parts.nowMs);
             for (const event of parts.settle().events.splice(0)) {
               // Its deadline may lie in the past: then the answer is refused to the user, who knows.
@@ -104,8 +104,8 @@ describe("hostile input", () => {
         coalesce: true,
       });
 
-    parts.intake.handle(event(9_216 - "big".length), 0);
-    parts.intake.handle(event(65_537), 0);
+    parts.dispatcher.handle(event(9_216 - "big".length), 0);
+    parts.dispatcher.handle(event(65_537), 0);
 
     expect(parts.settle().story()).toEqual(["member-join bar", "user big"]);
     expect(parts.reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
@@ -135,13 +135,13 @@ describe("hostile input", () => {
 
     parts.pushPull.merge(state, false, parts.nowMs);
     for (let index = 0; index < 10_000; index += 1) {
-      parts.intake.handle(new Uint8Array([0xff]), parts.nowMs);
+      parts.dispatcher.handle(new Uint8Array([0xff]), parts.nowMs);
     }
     parts.settle();
 
     expect(parts.reported("intent-buffer-full")).toHaveLength(100);
     expect(parts.reported("message-rejected")).toHaveLength(100);
-    parts.advance(1_000).intake.handle(new Uint8Array([0xff]), parts.nowMs);
+    parts.advance(1_000).dispatcher.handle(new Uint8Array([0xff]), parts.nowMs);
     expect(parts.settle().reports.slice(-2)).toMatchObject([
       { kind: "reports-suppressed", of: "message-rejected", count: 9_900 },
       { kind: "message-rejected" },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { validateMemberName } from "../src/members/name-rules.ts";
+import { validateMemberName } from "../src/members/name-validation.ts";
 import { resolveSerfOptions, type SerfOptionsInput } from "../src/serf-options.ts";
 
 function resolve(overrides: Partial<SerfOptionsInput> = {}): ReturnType<typeof resolveSerfOptions> {

@@ -19,5 +19,5 @@ export type { InstanceEntry } from "./definitions/service-entry.ts";
 export { Catalogue } from "./reader/catalogue.ts";
 export type { CatalogueView } from "./reader/catalogue-view.ts";
 export type { ListState } from "./reader/list-state.ts";
-export type { CatalogueService } from "./reader/traffic-rule.ts";
+export type { CatalogueService } from "./reader/instance-selection.ts";
 export { type Instance, instanceAddress } from "./instance/instance.ts";

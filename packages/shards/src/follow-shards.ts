@@ -3,7 +3,7 @@ import type { LocalSerf } from "@x/serf/node";
 import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { type LongTimer, onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
-import { candidates, type ListedMember, type Selection } from "./candidates.ts";
+import { eligibleMembers, type ListedMember, type Selection } from "./eligible-members.ts";
 import { PauseGuard } from "./pause-guard.ts";
 import { Shards } from "./shards.ts";
 
@@ -32,9 +32,9 @@ export interface FollowShardsOptions<Member = ListedMember> extends Selection<Me
 }
 
 const DEFAULT_SETTLE_MS = 250;
-const LONGEST_WAIT_FACTOR = 4;
+const MAX_DEBOUNCE_FACTOR = 4;
 /** Even without any settling, gossip that was lost needs some rounds. */
-const SHORTEST_LAG_MS = 1_000;
+const MIN_LAG_MS = 1_000;
 
 const { callback, number, record, text } = argumentKinds;
 const KINDS = {
@@ -63,7 +63,7 @@ export function followShards<Member extends ListedMember>(
   checkFollowOptions(member.localMember, options);
   const { settleMs = DEFAULT_SETTLE_MS } = options;
   const { clock = systemClock } = member;
-  const lagMs = Math.max(SHORTEST_LAG_MS, LONGEST_WAIT_FACTOR * settleMs);
+  const lagMs = Math.max(MIN_LAG_MS, MAX_DEBOUNCE_FACTOR * settleMs);
   const guard = new PauseGuard({ member, clock, lagMs, onChange: () => update() });
   const shards = new Shards(member.localMember.name, {
     serf: "query" in member ? (member as object as LocalSerf) : undefined,
@@ -73,19 +73,19 @@ export function followShards<Member extends ListedMember>(
     guard,
   });
   const { signal } = shards;
-  let quiet: LongTimer | undefined;
-  let latest: LongTimer | undefined;
+  let debounceTimer: LongTimer | undefined;
+  let maxWaitTimer: LongTimer | undefined;
 
   const stopTimers = (): void => {
-    quiet?.cancel();
-    latest?.cancel();
-    latest = undefined;
+    debounceTimer?.cancel();
+    maxWaitTimer?.cancel();
+    maxWaitTimer = undefined;
   };
   const update = (): void => {
     guard.check();
     stopTimers();
-    const isUnsure = guard.isHolding || member.isReady === false;
-    shards.update(isUnsure ? [] : candidates(member.members, options));
+    const mayBeStale = guard.isHolding || member.isReady === false;
+    shards.update(mayBeStale ? [] : eligibleMembers(member.members, options));
   };
   const follow = async (): Promise<void> => {
     try {
@@ -93,9 +93,9 @@ export function followShards<Member extends ListedMember>(
       for await (const { kind } of member.events(reading)) {
         // An overflow may hide a change.
         if (!kind.startsWith("member-") && kind !== "overflow") continue;
-        quiet?.cancel();
-        quiet = clock.startTimer(update, settleMs);
-        latest ??= clock.startTimer(update, LONGEST_WAIT_FACTOR * settleMs);
+        debounceTimer?.cancel();
+        debounceTimer = clock.startTimer(update, settleMs);
+        maxWaitTimer ??= clock.startTimer(update, MAX_DEBOUNCE_FACTOR * settleMs);
       }
     } catch (error) {
       if (!signal.aborted) throw error;

@@ -12,7 +12,7 @@ const FNV_PRIME = 0x0100_0193;
 const UTF8 = new TextEncoder();
 
 /** @returns 32 bits, as a signed number. */
-export function hashText(text: string): number {
+export function hashString(text: string): number {
   let hash = FNV_OFFSET | 0;
   for (let index = 0; index < text.length; index += 1) {
     const code = text.charCodeAt(index);

@@ -57,7 +57,7 @@ type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | nul
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 /** The pause before a member is asked again that still names a failed owner. */
-const AGAIN_MS = 100;
+const RETRY_DELAY_MS = 100;
 /** If this many owners of a key fail at once, a call waits until the shards have heard of it. */
 const SUCCESSOR_LIMIT = 8;
 /** How long a call waits for a member that was paused, in multiples of `lagMs`. That needs about two. */
@@ -79,8 +79,8 @@ export class OwnerQuery<Question, Answer> {
     const { parseQuestion = trusted<Question>, parseAnswer = trusted<Answer> } = options;
     this.#shards = shards;
     this.#query = defineQuery(name, {
-      parseQuestion: (value) => readCall(value, parseQuestion),
-      parseAnswer: (value) => readReply(value, parseAnswer),
+      parseQuestion: (value) => parseRequest(value, parseQuestion),
+      parseAnswer: (value) => parseReply(value, parseAnswer),
     });
   }
 
@@ -123,9 +123,9 @@ export class OwnerQuery<Question, Answer> {
     const endMs = clock.nowMs() + (options.timeoutMs || DEFAULT_TIMEOUT_MS);
     const leftMs = (): number => Math.max(1, endMs - clock.nowMs());
     let owner = this.#shards.ownership().owner(key);
-    let hasFollowed = false;
+    let wasRedirected = false;
     for (;;) {
-      owner ??= await this.#livingOwner(key, leftMs(), options.signal);
+      owner ??= await this.#waitForLiveOwner(key, leftMs(), options.signal);
       let reply: Reply<Answer>;
       try {
         const asking = { ...options, timeoutMs: leftMs() };
@@ -133,30 +133,30 @@ export class OwnerQuery<Question, Answer> {
       } catch (error) {
         if (!isGone(error) || clock.nowMs() >= endMs) throw error;
         // The call begins anew with the next owner, whose key may move as well.
-        [owner, hasFollowed] = [undefined, false];
+        [owner, wasRedirected] = [undefined, false];
         continue;
       }
       if ("value" in reply) return reply.value;
       // The one that was asked may learn of a failure seconds later than this member.
       const isBehind = reply.owner !== null && this.#hasFailed(reply.owner);
       if (isBehind && leftMs() > 2 * this.#shards.lagMs) {
-        await this.#shards.until(() => false, AGAIN_MS, options.signal);
+        await this.#shards.until(() => false, RETRY_DELAY_MS, options.signal);
         owner = undefined;
         continue;
       }
-      if (hasFollowed || reply.owner === null) {
+      if (wasRedirected || reply.owner === null) {
         throw new SerfError(
           "no-owner",
           `${shownValue(owner)} does not own ${shownValue(key)}: membership has not converged yet, so retry later`,
         );
       }
-      hasFollowed = true;
+      wasRedirected = true;
       owner = this.#isAlive(reply.owner) ? reply.owner : undefined;
     }
   }
 
   /** The shards learn of a failure a little later than their member does, so this asks the member too. */
-  async #livingOwner(key: string, limitMs: number, signal?: AbortSignal): Promise<string> {
+  async #waitForLiveOwner(key: string, limitMs: number, signal?: AbortSignal): Promise<string> {
     const find = (): string | undefined =>
       this.#shards
         .ownership()
@@ -192,12 +192,15 @@ function trusted<Value>(value: unknown): Value {
   return value as Value;
 }
 
-function readCall<Question>(value: unknown, parse: Parse<Question>): readonly [string, Question] {
+function parseRequest<Question>(
+  value: unknown,
+  parse: Parse<Question>,
+): readonly [string, Question] {
   if (Array.isArray(value) && typeof value[0] === "string") return [value[0], parse(value[1])];
   throw new TypeError("the payload must contain a key and a request");
 }
 
-function readReply<Answer>(reply: unknown, parse: Parse<Answer>): Reply<Answer> {
+function parseReply<Answer>(reply: unknown, parse: Parse<Answer>): Reply<Answer> {
   if (typeof reply === "object" && reply !== null) {
     if ("value" in reply) return { value: parse(reply.value) };
     if ("owner" in reply) return { owner: typeof reply.owner === "string" ? reply.owner : null };

@@ -8,11 +8,11 @@
  * Source: rendezvous hashing (Thaler and Ravishankar, 1996).
  */
 import { argumentKinds, checkArgument, shownValue } from "@x/swim/core/internal";
-import { hashText } from "./hash.ts";
+import { hashString } from "./hash.ts";
 
 /** For how many keys the owner is remembered. The README says what this gains. */
-const REMEMBERED_KEYS = 8_192;
-const LONGEST_REMEMBERED_KEY = 256;
+const CACHE_SIZE = 8_192;
+const MAX_CACHED_KEY_LENGTH = 256;
 
 /**
  * The owners of all keys among a fixed list of names. It never changes.
@@ -25,25 +25,24 @@ export class Ownership {
   readonly members: readonly string[];
   readonly #masks: Int32Array;
   readonly #factors: Int32Array;
-  readonly #remembered = new Map<string, string>();
+  readonly #cache = new Map<string, string>();
 
   /** @param names - in any order. @throws {TypeError} unless they are texts. */
   constructor(names: Iterable<string>) {
     const given = typeof names === "string" ? names : [...new Set(names)];
     checkArgument("names", given, argumentKinds.texts);
     this.members = Object.freeze([...given].sort());
-    this.#masks = Int32Array.from(this.members, hashText);
-    this.#factors = Int32Array.from(this.members, (name) => hashText(`*${name}`) | 1);
+    this.#masks = Int32Array.from(this.members, hashString);
+    this.#factors = Int32Array.from(this.members, (name) => hashString(`*${name}`) | 1);
   }
 
   /** @returns `undefined` if there are no names. @throws {TypeError} unless the key is text. */
   owner(key: string): string | undefined {
-    const known = this.#remembered.get(key);
+    const known = this.#cache.get(key);
     if (known !== undefined) return known;
-    const owner = this.members[this.#best(hashKey(key))];
-    if (this.#remembered.size >= REMEMBERED_KEYS) this.#remembered.clear();
-    if (owner !== undefined && key.length <= LONGEST_REMEMBERED_KEY)
-      this.#remembered.set(key, owner);
+    const owner = this.members[this.#highestScoreIndex(hashKey(key))];
+    if (this.#cache.size >= CACHE_SIZE) this.#cache.clear();
+    if (owner !== undefined && key.length <= MAX_CACHED_KEY_LENGTH) this.#cache.set(key, owner);
     return owner;
   }
 
@@ -73,7 +72,7 @@ export class Ownership {
   }
 
   /** Of equal scores the first name wins. */
-  #best(hash: number): number {
+  #highestScoreIndex(hash: number): number {
     const masks = this.#masks;
     const factors = this.#factors;
     let best = 0;
@@ -94,5 +93,5 @@ function scoreOf(hash: number, mask: number, factor: number): number {
 
 function hashKey(key: string): number {
   if (typeof key !== "string") checkArgument("key", key, argumentKinds.text);
-  return hashText(key);
+  return hashString(key);
 }

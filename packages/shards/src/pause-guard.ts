@@ -7,11 +7,11 @@
 import { type LongTimer, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 /** A lookup does not use an older answer. This is half the lowest pause threshold that a member's options can yield. */
-const ANSWER_AGE_LIMIT_MS = 50;
+const MAX_POLL_AGE_MS = 50;
 /** If the timer has not run for this long, the program is blocked and its events are waiting. */
-const BLOCKED_MS = 2 * LOOK_INTERVAL_MS;
+const BLOCKED_MS = 2 * POLL_INTERVAL_MS;
 
 /** What a guard watches. */
 export interface PauseGuardOptions {
@@ -31,7 +31,7 @@ export class PauseGuard {
   readonly #nowMs: () => number;
   #isRunning = false;
   #isHolding = false;
-  #lookedMs: number;
+  #polledMs: number;
   /** When the timer last ran, or `onChange` last made up for a blocked program. */
   #refreshedMs: number;
 
@@ -39,8 +39,8 @@ export class PauseGuard {
     const { clock } = options;
     this.#options = options;
     this.#nowMs = clock === systemClock ? () => Date.now() : () => clock.nowMs();
-    this.#lookedMs = this.#nowMs();
-    this.#refreshedMs = this.#lookedMs;
+    this.#polledMs = this.#nowMs();
+    this.#refreshedMs = this.#polledMs;
   }
 
   get isHolding(): boolean {
@@ -52,33 +52,33 @@ export class PauseGuard {
     const { clock, member } = this.#options;
     if (member.catchUp === undefined) return;
     let timer: LongTimer;
-    const look = (): void => {
-      timer = clock.startTimer(look, LOOK_INTERVAL_MS);
-      this.#look();
-      this.#refreshedMs = this.#lookedMs;
+    const poll = (): void => {
+      timer = clock.startTimer(poll, POLL_INTERVAL_MS);
+      this.#poll();
+      this.#refreshedMs = this.#polledMs;
     };
     signal.addEventListener("abort", () => {
       this.#isRunning = false;
       timer.cancel();
     });
     this.#isRunning = true;
-    look();
+    poll();
   }
 
   /** Called before each lookup. It usually costs one reading of the clock. */
   check(): void {
-    if (this.#isRunning && this.#ageOf(this.#lookedMs) > ANSWER_AGE_LIMIT_MS) this.#look();
+    if (this.#isRunning && this.#ageOf(this.#polledMs) > MAX_POLL_AGE_MS) this.#poll();
   }
 
   #ageOf(timeMs: number): number {
     return Math.abs(this.#nowMs() - timeMs);
   }
 
-  #look(): void {
+  #poll(): void {
     const { lagMs, member, onChange } = this.#options;
     const [wasHolding, wasBlocked] = [this.#isHolding, this.#ageOf(this.#refreshedMs) > BLOCKED_MS];
-    this.#lookedMs = this.#nowMs();
-    if (wasBlocked) this.#refreshedMs = this.#lookedMs;
+    this.#polledMs = this.#nowMs();
+    if (wasBlocked) this.#refreshedMs = this.#polledMs;
     this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
     // A member in a thread has gone on while this program was blocked, and its events still wait.
     if (wasBlocked || this.#isHolding !== wasHolding) onChange();

@@ -100,7 +100,7 @@ export class Shards implements Disposable {
     name: string | undefined,
     service: string | undefined = this.#followed?.service,
   ): string | undefined {
-    const { serf } = this.#withSerf("address");
+    const { serf } = this.#requireSerf("address");
     checkArgument("service", service, argumentKinds.text);
     const member = name === undefined ? undefined : serf.member(name);
     const instance =
@@ -120,7 +120,7 @@ export class Shards implements Disposable {
     name: string,
     options: OwnerQueryOptions<Question, Answer> = {},
   ): OwnerQuery<Question, Answer> {
-    const { serf, clock, lagMs, guard } = this.#withSerf("query");
+    const { serf, clock, lagMs, guard } = this.#requireSerf("query");
     const until = async (condition: () => boolean, limitMs: number, signal?: AbortSignal) => {
       const done = new AbortController();
       const timer = clock.startTimer(() => done.abort(), limitMs);
@@ -208,7 +208,7 @@ export class Shards implements Disposable {
     this.close();
   }
 
-  #withSerf(call: string): Followed & { readonly serf: LocalSerf } {
+  #requireSerf(call: string): Followed & { readonly serf: LocalSerf } {
     const followed = this.#followed;
     if (followed?.serf !== undefined) return { ...followed, serf: followed.serf };
     throw new TypeError(
@@ -240,16 +240,16 @@ export class Shards implements Disposable {
     done = new AbortController(),
   ): Promise<void> {
     return new Promise((resolve) => {
-      const look = (): void => {
+      const recheck = (): void => {
         if (signal?.aborted === true || this.signal.aborted || condition()) done.abort();
       };
-      look();
+      recheck();
       if (done.signal.aborted) return resolve();
-      this.#listeners.add(look);
-      signal?.addEventListener("abort", look);
+      this.#listeners.add(recheck);
+      signal?.addEventListener("abort", recheck);
       done.signal.addEventListener("abort", () => {
-        this.#listeners.delete(look);
-        signal?.removeEventListener("abort", look);
+        this.#listeners.delete(recheck);
+        signal?.removeEventListener("abort", recheck);
         resolve();
       });
     });

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Ownership } from "@x/shards";
-import { hashText } from "../src/hash.ts";
+import { hashString } from "../src/hash.ts";
 
 /** Computed from the formulas in the README, by another program than this package. */
 const vectors = JSON.parse(
@@ -18,7 +18,7 @@ describe("Ownership", () => {
     const ownership = new Ownership(vectors.names);
 
     for (const { key, hash, owners } of vectors.keys) {
-      expect(hashText(key) >>> 0).toBe(hash);
+      expect(hashString(key) >>> 0).toBe(hash);
       expect(ownership.owners(key, Infinity)).toEqual(owners.map((index) => vectors.names[index]));
     }
   });

@@ -18,7 +18,9 @@ async function startPair(context: TestContext, address: string, host: string, is
   const other = await startSerf({ ...SHARED, name: NAMES[1], bind });
   const join = `${host}:${other.localMember.endpoint.port}`;
   const options = JSON.stringify({ ...SHARED, name: NAMES[0], bind, join, key, isInThread });
-  const child = fork(new URL("support/sleeper.mjs", import.meta.url), [options], { execArgv: [] });
+  const child = fork(new URL("support/pausing-member.mjs", import.meta.url), [options], {
+    execArgv: [],
+  });
   context.onTestFinished(() => {
     child.kill("SIGKILL");
     return other.close();

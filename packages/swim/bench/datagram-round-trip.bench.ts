@@ -2,17 +2,17 @@
 import { bench, describe } from "vitest";
 import { NodeDriver } from "../src/node/driver/node-driver.ts";
 import { SocketTransport } from "../src/node/transport/socket-transport.ts";
-import { ToyCore } from "../test/node/support/toy-core.ts";
+import { StubCore } from "../test/node/support/stub-core.ts";
 
 const ROUND_TRIPS = 1_000;
 const payload = new Uint8Array(300);
 
-async function drive(core: ToyCore): Promise<NodeDriver<string, string>> {
+async function drive(core: StubCore): Promise<NodeDriver<string, string>> {
   const transport = await SocketTransport.bind({ bindAddress: "127.0.0.1", bindPort: 0 });
   return new NodeDriver(core, transport);
 }
 
-const [asking, answering] = [new ToyCore(), new ToyCore()];
+const [asking, answering] = [new StubCore(), new StubCore()];
 const asker = await drive(asking);
 const answerer = await drive(answering);
 
@@ -22,7 +22,7 @@ describe("1,000 datagram round trips of 300 bytes on loopback, one process", () 
   }
 
   function roundTrips(windowSize: number): Promise<void> {
-    const send = (core: ToyCore, { localEndpoint: target }: NodeDriver<string, string>): void =>
+    const send = (core: StubCore, { localEndpoint: target }: NodeDriver<string, string>): void =>
       core.want({ kind: "send-datagram", target, bytes: payload });
     answering.onInput = () => {
       answering.datagrams.length = 0;

@@ -1,6 +1,6 @@
 /** What the parts of one core share: settings, member table, timers, outbox. */
 import { LocalHealth } from "./core/local-health.ts";
-import type { SwimQuantity } from "./core/measure.ts";
+import type { SwimQuantity } from "./core/metrics.ts";
 import { guardedDelegate } from "./guarded-delegate.ts";
 import { MemberRecordPool } from "./members/member-record.ts";
 import { MemberTable } from "./members/member-table.ts";
@@ -33,7 +33,7 @@ export interface SwimEnvironment {
    */
   readonly crc32?: Crc32 | undefined;
   /**
-   * Receives metric samples (see `core/measure.ts`). It must not throw or call back into the state
+   * Receives metric samples (see `core/metrics.ts`). It must not throw or call back into the state
    * machine.
    */
   measure?(quantity: SwimQuantity, value: number): void;

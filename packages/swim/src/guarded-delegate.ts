@@ -2,7 +2,7 @@
  * Keeps the faults of a program's hooks out of the core. Hooks read what other members send, so without this
  * any member could end the process with a message that a `JSON.parse` cannot read.
  */
-import { isBytes, shownValue } from "./core/arguments.ts";
+import { isBytes, shownValue } from "./core/argument-validation.ts";
 import type { Outbox } from "./core/outbox.ts";
 import { warnOfMisspelling } from "./core/unknown-option.ts";
 import { InvariantError } from "./errors.ts";
@@ -11,49 +11,55 @@ import type { SwimDelegate } from "./swim-delegate.ts";
 type HookName = Exclude<keyof SwimDelegate, "isTrusted">;
 
 /** What the core needs from a hook. */
-interface Answer {
+interface ResultContract {
   readonly expected: string;
   accepts(result: unknown): boolean;
   /** What the core gets in place of the result of a hook that has failed. */
   readonly fallback?: unknown;
 }
 
-const NOTHING: Answer = { expected: "nothing", accepts: () => true };
-const AT_ONCE: Answer = { expected: "a synchronous result", accepts: (one) => !isPromise(one) };
-const VETO: Answer = { ...AT_ONCE, fallback: "the hook that validates this member failed" };
-const BYTES: Answer = {
+const NOTHING: ResultContract = { expected: "nothing", accepts: () => true };
+const SYNCHRONOUS: ResultContract = {
+  expected: "a synchronous result",
+  accepts: (one) => !isPromise(one),
+};
+const VETO: ResultContract = {
+  ...SYNCHRONOUS,
+  fallback: "the hook that validates this member failed",
+};
+const BYTES: ResultContract = {
   expected: "a Uint8Array",
   accepts: (result) => result === undefined || result === null || isBytes(result),
 };
-const BROADCASTS: Answer = {
+const BROADCASTS: ResultContract = {
   expected: "an array of Uint8Array",
   accepts: (result) => Array.isArray(result) && result.every(isBytes),
   fallback: [],
 };
 
 /** Of two hooks with similar names, the more common one is first: a warning suggests the first that fits. */
-const ANSWERS: Readonly<Record<HookName, Answer>> = {
+const HOOK_CONTRACTS: Readonly<Record<HookName, ResultContract>> = {
   handleUserMessage: NOTHING,
   takeBroadcasts: BROADCASTS,
   localState: BYTES,
   mergeRemoteState: NOTHING,
-  hasBroadcasts: AT_ONCE,
+  hasBroadcasts: SYNCHRONOUS,
   handleMemberEvent: NOTHING,
   handleConflict: NOTHING,
   vetoMerge: VETO,
   vetoAlive: VETO,
   ackPayload: BYTES,
   handlePingCompleted: NOTHING,
-  judgeUserMessage: AT_ONCE,
-  skipsUserMessage: AT_ONCE,
+  judgeUserMessage: SYNCHRONOUS,
+  skipsUserMessage: SYNCHRONOUS,
   replyToUserMessage: BYTES,
-  needsRounds: AT_ONCE,
-  hasFreshBroadcasts: AT_ONCE,
+  needsRounds: SYNCHRONOUS,
+  hasFreshBroadcasts: SYNCHRONOUS,
   takeFreshBroadcasts: BROADCASTS,
   messageForPromptMember: BYTES,
 };
 
-const HOOK_NAMES = Object.keys(ANSWERS) as HookName[];
+const HOOK_NAMES = Object.keys(HOOK_CONTRACTS) as HookName[];
 
 /** The message of an error may quote what another member has sent. */
 const MESSAGE_CHARACTERS = 500;
@@ -71,7 +77,7 @@ export function guardedDelegate(delegate: SwimDelegate, outbox: Outbox): SwimDel
 }
 
 function guardedHook(delegate: SwimDelegate, hook: HookName, outbox: Outbox): unknown {
-  const answer = ANSWERS[hook];
+  const contract = HOOK_CONTRACTS[hook];
   const report = (error: unknown): void => {
     // The hook has called the core, and the fault is ours.
     if (error instanceof InvariantError) throw error;
@@ -83,11 +89,11 @@ function guardedHook(delegate: SwimDelegate, hook: HookName, outbox: Outbox): un
     try {
       const result = (delegate[hook] as (...given: unknown[]) => unknown).apply(delegate, given);
       if (isPromise(result)) result.then(undefined, report);
-      if (answer.accepts(result)) return result;
-      throw new TypeError(`the hook must return ${answer.expected}, got ${shownValue(result)}`);
+      if (contract.accepts(result)) return result;
+      throw new TypeError(`the hook must return ${contract.expected}, got ${shownValue(result)}`);
     } catch (error) {
       report(error);
-      return answer.fallback;
+      return contract.fallback;
     }
   };
 }

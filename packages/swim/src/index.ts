@@ -12,7 +12,7 @@
 // Members, and what happens to them.
 export type { Member, MemberState, ProtocolVersions } from "./member.ts";
 export type { SwimEvent } from "./swim-event.ts";
-export { payloadText, type Payload } from "./core/arguments.ts";
+export { payloadText, type Payload } from "./core/argument-validation.ts";
 export type { Endpoint } from "./core/protocol-core.ts";
 
 // Settings and keys.
@@ -21,7 +21,7 @@ export { resolveSwimOptions, type ResolvedSwimOptions } from "./option-defaults.
 export { Keyring, KeyringError, type KeyringErrorCode } from "./keyring.ts";
 
 // Errors, and facts for a log.
-export type { SwimQuantity, TrafficQuantity } from "./core/measure.ts";
+export type { SwimQuantity, TrafficQuantity } from "./core/metrics.ts";
 export { SwimError, type SeedFailure, type SwimErrorCode } from "./errors.ts";
 export {
   swimReportLevel,

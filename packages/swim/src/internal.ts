@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { parseJoinAddress } from "./calls/address-syntax.ts";
+export { parseJoinAddress } from "./calls/parse-join-address.ts";
 export {
   type ArgumentKind,
   argumentKinds,
@@ -11,14 +11,14 @@ export {
   checkOptions,
   payloadBytes,
   shownValue,
-} from "./core/arguments.ts";
+} from "./core/argument-validation.ts";
 export { minSuspicionMs } from "./claims/suspicion.ts";
-export { ReportLimit } from "./core/report-limit.ts";
+export { ReportLimit } from "./core/report-rate-limit.ts";
 export { type Timer, TimerTable } from "./core/timer-table.ts";
 export { TokenBucket } from "./core/token-bucket.ts";
 export { MemberRecordPool } from "./members/member-record.ts";
-export { NetworkList } from "./network-list.ts";
+export { NetworkList } from "./cidr-allowlist.ts";
 export { type DetectionTiming, profileTiming } from "./option-defaults.ts";
-export { FEW_MEMBERS, sharedWaitMs } from "./core/shared-wait.ts";
+export { JITTER_THRESHOLD_MEMBERS, clusterJitterMs } from "./core/jitter.ts";
 export { LineLimit } from "./core/line-limit.ts";
 export type { ReportTexts } from "./report-text.ts";

@@ -1,7 +1,7 @@
 /** The default value and the bounds of each option. Source: behaviour specification §14, §16. */
-import { argumentKinds, checkOptions, payloadBytes } from "./core/arguments.ts";
+import { argumentKinds, checkOptions, payloadBytes } from "./core/argument-validation.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "./member-limits.ts";
-import { NetworkList } from "./network-list.ts";
+import { NetworkList } from "./cidr-allowlist.ts";
 import type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";
 import { addressBytes, isMemberAddress } from "./wire/ip.ts";
 import { encodeName } from "./wire/utf8.ts";
@@ -24,7 +24,7 @@ export type ResolvedSwimOptions = SwimOptions & Required<Pick<SwimOptions, "repe
  * The default value, or one for each of `PROFILES`; the least value; the greatest value. The default
  * of `bindPort` is the advertised port.
  */
-const NUMBERS: Readonly<
+const NUMERIC_OPTIONS: Readonly<
   Record<NumericOption, readonly [number | readonly number[], least: number, greatest: number]>
 > = {
   streamTimeoutMs: [[10_000, 30_000, 1_000], 1, DAY_MS],
@@ -70,7 +70,7 @@ const NUMBERS: Readonly<
 
 const LABEL_LIMIT_BYTES = 255;
 
-const OTHERS = {
+const NON_NUMERIC_DEFAULTS = {
   nameSource: true,
   mappedAddress: false,
   meta: new Uint8Array(0),
@@ -95,7 +95,7 @@ const OPTIONAL = ["profile", "name", "advertiseEndpoint", "keyring", "disableStr
 
 /** The names of all options of the protocol. @internal */
 export const swimOptionNames: readonly string[] = [
-  ...Object.keys({ ...NUMBERS, ...OTHERS }),
+  ...Object.keys({ ...NUMERIC_OPTIONS, ...NON_NUMERIC_DEFAULTS }),
   ...OPTIONAL,
 ];
 
@@ -112,22 +112,22 @@ const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKi
 export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions {
   checkOptions("the membership layer", input, KINDS);
   const { profile = "lan", ...given } = input;
-  const numbers = Object.keys(NUMBERS).map((name) => [
+  const numbers = Object.keys(NUMERIC_OPTIONS).map((name) => [
     name,
     defaultOf(name as NumericOption, profile),
   ]);
   const options = {
     profile,
-    ...OTHERS,
+    ...NON_NUMERIC_DEFAULTS,
     ...Object.fromEntries(numbers),
     bindPort: input.advertiseEndpoint.port,
     // An option that is `undefined` gets its default value.
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
-    meta: payloadBytes(given.meta, "meta") ?? OTHERS.meta,
+    meta: payloadBytes(given.meta, "meta") ?? NON_NUMERIC_DEFAULTS.meta,
   } as ResolvedSwimOptions;
   checkNumbers(options);
   checkIdentity(options);
-  checkTexts(options);
+  checkMetaAndLabel(options);
   return Object.freeze(options);
 }
 
@@ -147,14 +147,14 @@ export function profileTiming(profile: SwimProfile = "lan"): DetectionTiming {
 }
 
 function defaultOf(name: NumericOption, profile: SwimProfile): number {
-  const [defaults] = NUMBERS[name];
+  const [defaults] = NUMERIC_OPTIONS[name];
   const value = typeof defaults === "number" ? defaults : defaults[PROFILES.indexOf(profile)];
   if (value !== undefined) return value;
   throw new TypeError(`profile must be "lan", "wan" or "local", got ${JSON.stringify(profile)}`);
 }
 
 function checkNumbers(options: ResolvedSwimOptions): void {
-  for (const [name, [, least, greatest]] of Object.entries(NUMBERS)) {
+  for (const [name, [, least, greatest]] of Object.entries(NUMERIC_OPTIONS)) {
     const value = options[name as NumericOption] ?? Number.NaN;
     const hasFractions = name.endsWith("Ms") || name === "userBroadcastShare";
     if (!hasFractions && !Number.isInteger(value)) {
@@ -177,7 +177,7 @@ function checkNumbers(options: ResolvedSwimOptions): void {
   }
 }
 
-function checkTexts(options: SwimOptions): void {
+function checkMetaAndLabel(options: SwimOptions): void {
   if (options.meta.length > META_LIMIT_BYTES) {
     throw new RangeError(
       `meta must be at most ${META_LIMIT_BYTES} bytes, got ${options.meta.length}`,

@@ -101,7 +101,7 @@ export interface SwimDelegate {
   ackPayload?(): Uint8Array | undefined;
   /**
    * Returns a user message to piggyback on the ack to a member that uses eager gossip
-   * (`gossip/prompt-members.ts`). It is never sent to HashiCorp memberlist peers, and is omitted if
+   * (`gossip/eager-peers.ts`). It is never sent to HashiCorp memberlist peers, and is omitted if
    * it does not fit in the packet.
    */
   messageForPromptMember?(nowMs: number): Uint8Array | undefined;

@@ -6,7 +6,7 @@
  *
  * Source: behaviour specification §16 (defaults), §14 (limits).
  */
-import type { Payload } from "./core/arguments.ts";
+import type { Payload } from "./core/argument-validation.ts";
 import type { Keyring } from "./keyring.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { WireLimits } from "./wire/index.ts";

@@ -10,22 +10,22 @@ import { createContext, type CoreContext, type SwimEnvironment } from "./core-co
 import type { Directive } from "./core/directive.ts";
 import { DirectMessages, type PingOutcome, type Recipient } from "./calls/direct-messages.ts";
 import type { Dissemination } from "./gossip/dissemination.ts";
-import { createGossip } from "./gossip/spread/create-gossip.ts";
+import { createGossip } from "./gossip/strategies/create-gossip.ts";
 import { InvariantError, SwimError } from "./errors.ts";
 import { InboundDatagrams } from "./inbound/inbound-datagrams.ts";
 import { InboundStream } from "./inbound/inbound-streams.ts";
 import { joinCluster, type JoinOutcome, type JoinTarget } from "./exchange/join.ts";
 import type { Keyring } from "./keyring.ts";
-import { OwnAnnouncements, type AnnouncementSettled } from "./calls/leave.ts";
+import { SelfAnnouncer, type AnnouncementSettled } from "./calls/self-announcer.ts";
 import type { Member } from "./member.ts";
 import { Membership } from "./claims/membership.ts";
-import { PingAnswers } from "./detector/ping-answers.ts";
+import { PingResponder } from "./detector/ping-responder.ts";
 import { Prober } from "./detector/probe.ts";
 import { ProbeOrder } from "./members/probe-order.ts";
 import type { Datagram, DatagramFailure, ProtocolCore, StreamEvent } from "./core/protocol-core.ts";
 import { PushPull } from "./exchange/push-pull.ts";
 import { Reaper } from "./exchange/reaper.ts";
-import { ReturnCalls } from "./exchange/return-calls.ts";
+import { RejoinVerifier } from "./exchange/rejoin-verifier.ts";
 import { StreamTable } from "./streams/stream-table.ts";
 import type { SwimDelegate } from "./swim-delegate.ts";
 import type { SwimEvent } from "./swim-event.ts";
@@ -46,7 +46,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   readonly #pushPull: PushPull;
   readonly #prober: Prober;
   readonly #reaper: Reaper;
-  readonly #own: OwnAnnouncements;
+  readonly #selfAnnouncer: SelfAnnouncer;
   readonly #direct: DirectMessages;
   #phase: "new" | "running" | "shut-down" = "new";
 
@@ -56,17 +56,20 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     const order = new ProbeOrder(context.random);
     this.#context = context;
     this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUpSoon(nowMs));
-    const { prompt, spread } = this.#dissemination;
-    this.#acks = new AckTable(context, prompt.pingMark);
-    const answers = new PingAnswers(context, this.#dissemination, this.#acks, (pinger, nowMs) =>
-      this.#pushPull.unknownPingers.note(pinger, nowMs),
+    const { eagerPeers, strategy } = this.#dissemination;
+    this.#acks = new AckTable(context, eagerPeers.capabilityBit);
+    const pingResponder = new PingResponder(
+      context,
+      this.#dissemination,
+      this.#acks,
+      (pinger, nowMs) => this.#pushPull.unknownPingerSync.note(pinger, nowMs),
     );
     this.#membership = new Membership(context, this.#dissemination, order, {
       sendAccusation: (row, isFirst, nowMs) => this.#prober.sendAccusation(row, isFirst, nowMs),
       refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
       suspicionReceived: (suspect) => this.#prober.prioritise(suspect),
-      memberDeparted: () => this.#own.handleDeparture(),
-      call: (member, heardIn, nowMs) => returnCalls.plan(member, heardIn, nowMs),
+      memberDeparted: () => this.#selfAnnouncer.handleDeparture(),
+      verifyRejoin: (member, channel, nowMs) => rejoinVerifier.schedule(member, channel, nowMs),
     });
     this.#streams = new StreamTable(context, (streamId, remote, nowMs) => {
       const parts = {
@@ -76,8 +79,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
       };
       return new InboundStream(context, parts, streamId, remote, nowMs);
     });
-    this.#pushPull = new PushPull(context, this.#membership, this.#streams, spread);
-    const returnCalls = new ReturnCalls(context, this.#pushPull);
+    this.#pushPull = new PushPull(context, this.#membership, this.#streams, strategy);
+    const rejoinVerifier = new RejoinVerifier(context, this.#pushPull);
     this.#prober = new Prober(context, {
       membership: this.#membership,
       dissemination: this.#dissemination,
@@ -87,11 +90,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
       pushPull: this.#pushPull,
     });
     this.#reaper = new Reaper(context, this.#membership, this.#pushPull);
-    this.#own = new OwnAnnouncements(context, this.#membership);
+    this.#selfAnnouncer = new SelfAnnouncer(context, this.#membership);
     this.#direct = new DirectMessages(context, this.#dissemination, this.#acks, this.#streams);
     this.#inbound = new InboundDatagrams(context, {
       membership: this.#membership,
-      answers,
+      pingResponder,
       acks: this.#acks,
       dissemination: this.#dissemination,
     });
@@ -133,7 +136,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     settled: AnnouncementSettled,
   ): void {
     this.#requireRunning();
-    this.#own.leave(options.timeoutMs, nowMs, settled);
+    this.#selfAnnouncer.leave(options.timeoutMs, nowMs, settled);
   }
 
   /**
@@ -150,7 +153,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     if (meta.length > META_LIMIT_BYTES) {
       throw new RangeError(`meta must be at most ${META_LIMIT_BYTES} bytes, got ${meta.length}`);
     }
-    this.#own.updateMeta(meta, options.timeoutMs, nowMs, settled);
+    this.#selfAnnouncer.updateMeta(meta, options.timeoutMs, nowMs, settled);
   }
 
   /** Measures a round trip, waiting `probeTimeoutMs`. */
@@ -197,7 +200,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   /** Whether every live member is known to use eager gossip. O(n). */
   get isEveryonePrompt(): boolean {
-    return this.#dissemination.prompt.isEverybody;
+    return this.#dissemination.eagerPeers.areAllEager;
   }
 
   /**
@@ -205,8 +208,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
    * is off locally.
    */
   choosePromptMember(): Member | undefined {
-    const { prompt } = this.#dissemination;
-    const row = prompt.isSelf ? prompt.choose() : undefined;
+    const { eagerPeers } = this.#dissemination;
+    const row = eagerPeers.isLocalEager ? eagerPeers.choose() : undefined;
     return row === undefined ? undefined : this.#context.table.member(row);
   }
 
@@ -236,7 +239,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** Exchanges state with a random live member now. @param merged - not called if that fails. @internal */
   refreshState(nowMs: number, merged: (nowMs: number) => void): void {
     if (this.#phase !== "running") return;
-    this.#pushPull.exchangeWithAny(nowMs, (failure, endMs) => {
+    this.#pushPull.exchangeWithRandomPeer(nowMs, (failure, endMs) => {
       if (failure === undefined) merged(endMs);
     });
   }

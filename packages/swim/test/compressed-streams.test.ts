@@ -2,13 +2,19 @@
 import { describe, expect, it } from "vitest";
 import type { StreamId, SwimDelegate } from "@x/swim";
 import { MessageType } from "@x/swim/wire";
-import { asked, entries, startJoin, state, stepUntilAnswered } from "./support/exchanges.ts";
-import { LoneCore } from "./support/lone-core.ts";
+import {
+  asked,
+  entries,
+  startJoin,
+  state,
+  stepUntilAnswered,
+} from "./support/push-pull-helpers.ts";
+import { CoreHarness } from "./support/core-harness.ts";
 
 /** A core whose layer above adds so many bytes, which compress well. */
-function coreWith(memberCount: number, userStateBytes: number): LoneCore {
+function coreWith(memberCount: number, userStateBytes: number): CoreHarness {
   const delegate: SwimDelegate = { localState: () => new Uint8Array(userStateBytes) };
-  const core = new LoneCore({ compress: true, delegate });
+  const core = new CoreHarness({ compress: true, delegate });
   // Itself is one of them.
   core.dialWith(state(entries(memberCount - 1)));
   core.advance(0);
@@ -16,7 +22,7 @@ function coreWith(memberCount: number, userStateBytes: number): LoneCore {
   return core;
 }
 
-function isCompressed(core: LoneCore, streamId: StreamId): boolean {
+function isCompressed(core: CoreHarness, streamId: StreamId): boolean {
   const written = core.directives.find(
     (directive) => directive.kind === "write-stream" && directive.streamId === streamId,
   );
@@ -24,7 +30,7 @@ function isCompressed(core: LoneCore, streamId: StreamId): boolean {
   return written.bytes[0] === MessageType.compress;
 }
 
-function answerOf(core: LoneCore): StreamId {
+function answerOf(core: CoreHarness): StreamId {
   const { id } = core.dialWith(state([]));
   stepUntilAnswered(core, id);
   return id;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createTestNetwork } from "@x/swim/testing";
-import { aliveOf, LoneCore, type LoneCoreSettings } from "./support/lone-core.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
 
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `web-${i}`);
 const SEEDS = [1, 2, 3, 4, 5];
@@ -46,13 +46,13 @@ describe("a killed member of a small cluster", () => {
   });
 });
 
-function coreWith(peerCount: number, settings: LoneCoreSettings): LoneCore {
-  const core = new LoneCore({ probeIntervalMs: 1_000, ...settings });
+function coreWith(peerCount: number, settings: CoreHarnessSettings): CoreHarness {
+  const core = new CoreHarness({ probeIntervalMs: 1_000, ...settings });
   for (const [index, name] of namesOf(peerCount).entries()) core.receive(aliveOf(name, index + 2));
   return core;
 }
 
-function suspect(core: LoneCore, node: string): void {
+function suspect(core: CoreHarness, node: string): void {
   core.receive({ kind: "suspect", incarnation: 1, node, from: "web-0" });
 }
 
@@ -60,7 +60,7 @@ describe("the probe after another member's suspicion", () => {
   /** With this random number, the round robin starts in the middle of the list. */
   const environment = { random: () => 0.5 };
 
-  function nextTarget(core: LoneCore): string | undefined {
+  function nextTarget(core: CoreHarness): string | undefined {
     core.advance(1_000);
     return core.takeMessages().find((message) => message.kind === "ping")?.node;
   }

@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest";
 import type { SwimDelegate } from "@x/swim";
 import { seededRandom } from "./support/cluster.ts";
-import { aliveOf, LoneCore } from "./support/lone-core.ts";
-import { calmCore, drainRumours, fillTable, namesIn, news } from "./support/rumours.ts";
+import { aliveOf, CoreHarness } from "./support/core-harness.ts";
+import { idleCore, drainRumours, fillTable, namesIn, news } from "./support/gossip-helpers.ts";
 
 const ROUNDS = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 
 /** Whether the core has set a timer within an interval. */
-function isAwake(core: LoneCore): boolean {
+function isAwake(core: CoreHarness): boolean {
   return core.swim.nextDeadlineMs() - core.nowMs <= 200;
 }
 
@@ -32,7 +32,7 @@ describe("regular rounds", () => {
       false,
     ],
   ])("%s", (_what, delegate, goesOn) => {
-    const core = calmCore(5, { ...ROUNDS, delegate });
+    const core = idleCore(5, { ...ROUNDS, delegate });
 
     core.receive(aliveOf("m2", 2, { incarnation: 2 }));
     expect(isAwake(core)).toBe(true);
@@ -43,7 +43,7 @@ describe("regular rounds", () => {
   });
 
   it.each([false, true])("do not exist where nobody is to be told (eager: %s)", (eagerGossip) => {
-    const core = new LoneCore({ ...ROUNDS, eagerGossip, gossipFanout: 0 });
+    const core = new CoreHarness({ ...ROUNDS, eagerGossip, gossipFanout: 0 });
     fillTable(core, 5);
 
     expect(isAwake(core)).toBe(false);
@@ -61,7 +61,7 @@ describe("regular rounds", () => {
       judgeUserMessage: ([byte]) =>
         byte === 1 ? { kind: "new", countAsSent: () => {} } : { kind: "duplicate" },
     };
-    const core = calmCore(5, { ...ROUNDS, delegate, environment: { random: () => 0.5 } });
+    const core = idleCore(5, { ...ROUNDS, delegate, environment: { random: () => 0.5 } });
     expect(isAwake(core)).toBe(false);
 
     core.receive(bytes.map((byte) => ({ kind: "user", payload: Uint8Array.of(byte) }) as const));
@@ -78,7 +78,11 @@ describe("regular rounds", () => {
       return [];
     };
     const environment = { random: () => 0.5 };
-    const core: LoneCore = new LoneCore({ ...ROUNDS, delegate: { takeBroadcasts }, environment });
+    const core: CoreHarness = new CoreHarness({
+      ...ROUNDS,
+      delegate: { takeBroadcasts },
+      environment,
+    });
     fillTable(core, 1);
 
     core.advance(1_050);
@@ -88,7 +92,7 @@ describe("regular rounds", () => {
   });
 
   it("and answers have all new news if nothing else sends it", () => {
-    const core = calmCore(140, ROUNDS);
+    const core = idleCore(140, ROUNDS);
     news(core, 2, 10);
 
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
@@ -102,7 +106,7 @@ describe("the dead in a regular round", () => {
   function toldOfDeath(seed: number, retransmitMultiplier: number): readonly number[] {
     const random = seededRandom(seed);
     const environment = { random };
-    const core = calmCore(2, { ...ROUNDS, retransmitMultiplier, environment });
+    const core = idleCore(2, { ...ROUNDS, retransmitMultiplier, environment });
     core.receive({ kind: "dead", incarnation: 1, node: "m2", from: "m3" });
     core.advance(5_000);
     const sent = core.takeSent();

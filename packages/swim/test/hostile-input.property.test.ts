@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodeMessage, type DatagramMessage } from "@x/swim/wire";
-import { aliveOf, endpoint, LoneCore } from "./support/lone-core.ts";
+import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
 
 const names = fc.constantFrom("self", "a", "b", "c", "", "x\u0000", "y".repeat(300));
 const u32 = fc.oneof(fc.nat(3), fc.constant(0xffff_ffff), fc.nat(0xffff_ffff));
@@ -62,7 +62,7 @@ describe("a core", () => {
     const steps = fc.array(fc.tuple(message, fc.nat(3_000)), { maxLength: 60 });
     fc.assert(
       fc.property(steps, (sequence) => {
-        const core = new LoneCore({ probeIntervalMs: 1_000, gossipIntervalMs: 200 });
+        const core = new CoreHarness({ probeIntervalMs: 1_000, gossipIntervalMs: 200 });
         const incarnations = new Map<string, number>();
         for (const [it, pauseMs] of sequence) {
           core.receive(it, endpoint(9));
@@ -92,7 +92,7 @@ describe("a core", () => {
     fc.assert(
       fc.property(arbitrary, ([list, shuffled]) => {
         const views = [list, shuffled].map((order) => {
-          const core = new LoneCore();
+          const core = new CoreHarness();
           core.receive(aliveOf("a", 2));
           for (const { incarnation, isAlive } of order) {
             core.receive(
@@ -123,7 +123,7 @@ describe("a core", () => {
           return encoded;
         }),
     );
-    const core = new LoneCore({ probeIntervalMs: 1_000 });
+    const core = new CoreHarness({ probeIntervalMs: 1_000 });
     fc.assert(
       fc.property(bytes, (it) => {
         core.call(() => core.swim.handleDatagram({ bytes: it, source: endpoint(9) }, core.nowMs));

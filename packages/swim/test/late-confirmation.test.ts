@@ -1,24 +1,29 @@
 import { describe, expect, it } from "vitest";
-import { aliveOf, endpoint, LoneCore, type LoneCoreSettings } from "./support/lone-core.ts";
+import {
+  aliveOf,
+  endpoint,
+  CoreHarness,
+  type CoreHarnessSettings,
+} from "./support/core-harness.ts";
 
 /**
  * A member that knows a, b, c and d and hears that b suspects a. Two could confirm: of the waits of
  * 24 s, 11.381 s and 4 s the first is under way. It accuses nobody itself.
  */
-function told(settings: LoneCoreSettings = {}): LoneCore {
-  const core = new LoneCore({ probeIntervalMs: 0, ...settings });
+function told(settings: CoreHarnessSettings = {}): CoreHarness {
+  const core = new CoreHarness({ probeIntervalMs: 0, ...settings });
   core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
   accuse(core, "b");
   core.takeSent();
   return core;
 }
 
-function accuse(core: LoneCore, from: string): void {
+function accuse(core: CoreHarness, from: string): void {
   core.receive({ kind: "suspect", incarnation: 1, node: "a", from });
 }
 
 /** The state of the suspect just before this time has passed, and after it. */
-function statesAround(core: LoneCore, durationMs: number): readonly (string | undefined)[] {
+function statesAround(core: CoreHarness, durationMs: number): readonly (string | undefined)[] {
   core.advance(durationMs - 1);
   const before = core.swim.member("a")?.state;
   core.advance(1);
@@ -26,7 +31,7 @@ function statesAround(core: LoneCore, durationMs: number): readonly (string | un
 }
 
 /** Lets time pass in which everybody answers our pings. */
-function passAnswered(core: LoneCore, durationMs: number): void {
+function passAnswered(core: CoreHarness, durationMs: number): void {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 100) {
     for (const { messages, target } of core.takeSent()) {
       const [first] = messages;

@@ -1,8 +1,8 @@
 /** How well packets are filled with news of both layers. */
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
-import { aliveOf, LoneCore, type LoneCoreSettings } from "./support/lone-core.ts";
-import { calmCore, drainRumours, EAGER, fillTable } from "./support/rumours.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
+import { idleCore, drainRumours, EAGER, fillTable } from "./support/gossip-helpers.ts";
 
 const PLAIN = { compress: false } as const;
 const CHECKSUM_BYTES = 5;
@@ -14,14 +14,14 @@ const greedy = {
   ],
 } as const;
 
-function ping(core: LoneCore): void {
+function ping(core: CoreHarness): void {
   core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
 }
 
 describe("a packet with room for the layer above", () => {
   it.each([0, 1, 100, 300])("is full to the budget behind an ack of %i bytes", (ackBytes) => {
     const delegate = { ...greedy, ackPayload: () => new Uint8Array(ackBytes) };
-    const core = new LoneCore({ ...PLAIN, delegate });
+    const core = new CoreHarness({ ...PLAIN, delegate });
     ping(core);
     ping(core);
 
@@ -31,7 +31,7 @@ describe("a packet with room for the layer above", () => {
   });
 
   it("is full to the budget behind news, with a checksum for those who check it", () => {
-    const core = new LoneCore({
+    const core = new CoreHarness({
       ...PLAIN,
       delegate: greedy,
       gossipIntervalMs: 200,
@@ -49,7 +49,7 @@ describe("a packet with room for the layer above", () => {
   });
 
   it("is full to the budget with a label as well", () => {
-    const core = new LoneCore({ ...PLAIN, delegate: greedy, label: "blue" });
+    const core = new CoreHarness({ ...PLAIN, delegate: greedy, label: "blue" });
     ping(core);
 
     expect(core.takeSent()[0]?.bytes.length).toBe(1_400 - CHECKSUM_BYTES);
@@ -66,7 +66,7 @@ describe("a packet with room for the layer above", () => {
         return [];
       },
     };
-    const core = new LoneCore({ ...PLAIN, delegate, datagramBytes: 512 });
+    const core = new CoreHarness({ ...PLAIN, delegate, datagramBytes: 512 });
     drainRumours(core);
     limits.length = 0;
 
@@ -86,7 +86,7 @@ describe("what the layer above gives", () => {
     readonly limitBytes: number;
   } {
     let offered = 0;
-    const core = new LoneCore({
+    const core = new CoreHarness({
       ...PLAIN,
       delegate: {
         takeBroadcasts: (_overheadBytes, limitBytes) => {
@@ -130,8 +130,8 @@ describe("what the layer above gives", () => {
 
 describe("news", () => {
   /** Whether an alive message of so many bytes is queued. */
-  function isQueued(messageBytes: number, settings: LoneCoreSettings): boolean {
-    const core = new LoneCore({ ...PLAIN, datagramBytes: 512, ...settings });
+  function isQueued(messageBytes: number, settings: CoreHarnessSettings): boolean {
+    const core = new CoreHarness({ ...PLAIN, datagramBytes: 512, ...settings });
     const before = core.swim.broadcastQueueDepth;
     const bare = aliveOf("x".repeat(200), 2, { meta: new Uint8Array(100) });
     const metaBytes = 100 + messageBytes - encodeMessage(bare).length;
@@ -157,7 +157,7 @@ describe("the checksum", () => {
   const CHECKSUM = 12;
 
   it("is not in answers, because the other side may not know it", () => {
-    const core = new LoneCore(PLAIN);
+    const core = new CoreHarness(PLAIN);
     core.receive(aliveOf("a", 9));
     core.takeSent();
 
@@ -169,7 +169,7 @@ describe("the checksum", () => {
   });
 
   it("is on messages to a member that checks it, and on none to others", () => {
-    const core = new LoneCore(PLAIN);
+    const core = new CoreHarness(PLAIN);
     core.receive([aliveOf("new", 2), aliveOf("old", 3, { versions: OLD })]);
     core.takeSent();
     const firstByteTo = (name: string, number: number): number | undefined => {
@@ -186,14 +186,14 @@ describe("the checksum", () => {
 
 describe("an ack", () => {
   const one = (): Uint8Array[] => [Uint8Array.of(1)];
-  const hasUserMessage = (core: LoneCore): boolean => {
+  const hasUserMessage = (core: CoreHarness): boolean => {
     core.takeSent();
     ping(core);
     return core.takeMessages().some(({ kind }) => kind === "user");
   };
 
   it("has nothing of a layer above that says that it has nothing", () => {
-    const core = calmCore(2, { delegate: { takeBroadcasts: one, hasBroadcasts: () => false } });
+    const core = idleCore(2, { delegate: { takeBroadcasts: one, hasBroadcasts: () => false } });
 
     expect(hasUserMessage(core)).toBe(false);
   });
@@ -201,7 +201,7 @@ describe("an ack", () => {
   it.each([true, false])("leaves only new messages to a fast round that is near: %s", (isFresh) => {
     let hasFresh = false;
     const delegate = { takeBroadcasts: one, hasFreshBroadcasts: () => hasFresh };
-    const core = calmCore(2, { ...EAGER, delegate });
+    const core = idleCore(2, { ...EAGER, delegate });
     core.call(() => core.swim.requestGossip(core.nowMs));
     core.advance(0);
 
@@ -218,7 +218,7 @@ describe("an ack", () => {
       takeBroadcasts: (_overheadBytes: number, limitBytes: number) =>
         limitBytes > 200 ? payloads : [new Uint8Array(0)],
     };
-    const core = new LoneCore({ ...PLAIN, delegate });
+    const core = new CoreHarness({ ...PLAIN, delegate });
     ping(core);
     fillTable(core, 100);
     payloads = [new Uint8Array(150)];

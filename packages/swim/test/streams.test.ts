@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { encodeStream } from "@x/swim/wire";
-import { endpoint, entryOf, LoneCore } from "./support/lone-core.ts";
+import { endpoint, entryOf, CoreHarness } from "./support/core-harness.ts";
 import { packetSettings } from "./support/packet-settings.ts";
 
 const PAYLOAD = Uint8Array.of(1, 2, 3);
 
-function data(core: LoneCore, streamId: number, ...bytes: number[]): void {
+function data(core: CoreHarness, streamId: number, ...bytes: number[]): void {
   const chunk = Uint8Array.from(bytes);
   core.call(() => core.swim.handleStream({ kind: "data", streamId, bytes: chunk }, core.nowMs));
 }
 
 describe("an accepted connection (wire specification §11)", () => {
   it("answers a ping", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     const { id, reply } = core.dialWith({ kind: "ping", sequenceNumber: 8, node: "self" });
 
@@ -24,7 +24,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("is closed without an answer when the ping is for another", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     const { id, reply } = core.dialWith({ kind: "ping", sequenceNumber: 8, node: "other" });
 
@@ -35,7 +35,7 @@ describe("an accepted connection (wire specification §11)", () => {
 
   it("delivers a user message, but not an empty one", () => {
     const received: Uint8Array[] = [];
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegate: { handleUserMessage: (payload) => void received.push(payload) },
     });
 
@@ -47,7 +47,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("is closed after a message that is not a request", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     const { id } = core.dialWith({ kind: "error", error: "boo" });
 
@@ -56,7 +56,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("is closed after invalid bytes, with a report", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const id = core.accept();
 
     data(core, id, 99, 1, 2, 3);
@@ -66,7 +66,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("is closed without a report if no byte has arrived: a port check", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const id = core.accept();
 
     core.call(() => core.swim.handleStream({ kind: "ended", streamId: id }, core.nowMs));
@@ -76,7 +76,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("is answered and reported when its envelope holds nothing (wire specification §7)", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const id = core.accept();
 
     data(core, id, 0x09, 0x82, 0xa4, 0x41, 0x6c, 0x67, 0x6f, 0x00);
@@ -88,7 +88,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("is closed when the message is not complete in time", () => {
-    const core = new LoneCore({ streamTimeoutMs: 500 });
+    const core = new CoreHarness({ streamTimeoutMs: 500 });
     const id = core.accept();
     data(core, id, 6);
 
@@ -101,7 +101,7 @@ describe("an accepted connection (wire specification §11)", () => {
   });
 
   it("leaves no timer when it breaks", () => {
-    const core = new LoneCore({ gossipToTheDeadMs: 240_000 });
+    const core = new CoreHarness({ gossipToTheDeadMs: 240_000 });
     const before = core.swim.nextDeadlineMs();
     const id = core.accept();
     const failure = { code: "reset", message: "connection reset" } as const;
@@ -116,7 +116,7 @@ describe("an accepted connection (wire specification §11)", () => {
 
 describe("connections (behaviour specification §19.15)", () => {
   it("are refused beyond the limit for all, until one is closed", () => {
-    const core = new LoneCore({ inboundStreamLimit: 2 });
+    const core = new CoreHarness({ inboundStreamLimit: 2 });
     const ids = [core.accept(endpoint(2)), core.accept(endpoint(3)), core.accept(endpoint(4))];
 
     expect(ids.map((id) => core.hasClosed(id))).toEqual([false, false, true]);
@@ -127,7 +127,7 @@ describe("connections (behaviour specification §19.15)", () => {
   });
 
   it("are closed when all together use too much memory, until others have ended", () => {
-    const core = new LoneCore({ inboundStreamBytesLimit: 10 });
+    const core = new CoreHarness({ inboundStreamBytesLimit: 10 });
     const [first, second, third] = [core.accept(), core.accept(), core.accept()];
     // The start of a push/pull whose rest never comes: 06, a map of 3, the key "Join", ...
     const start = [0x06, 0x83, 0xa4, 0x4a, 0x6f, 0x69];
@@ -154,7 +154,7 @@ describe("connections (behaviour specification §19.15)", () => {
       userState: new Uint8Array(0),
     } as const;
     const bytes = encodeStream(state, packetSettings(), { role: "dialler", compress: true });
-    const core = new LoneCore({ inboundStreamBytesLimit: 60_000 });
+    const core = new CoreHarness({ inboundStreamBytesLimit: 60_000 });
     expect(bytes.length).toBeLessThan(10_000);
     const [first, second] = [core.accept(), core.accept()];
 
@@ -166,7 +166,7 @@ describe("connections (behaviour specification §19.15)", () => {
   });
 
   it("are refused beyond the limit for one address", () => {
-    const core = new LoneCore({ inboundStreamPerSourceLimit: 1 });
+    const core = new CoreHarness({ inboundStreamPerSourceLimit: 1 });
 
     const ids = [core.accept(endpoint(2)), core.accept(endpoint(2)), core.accept(endpoint(3))];
 
@@ -176,7 +176,7 @@ describe("connections (behaviour specification §19.15)", () => {
 
 describe("a message to one member (behaviour specification §10)", () => {
   it("is sent as one datagram without news", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.call(() => core.swim.sendBestEffort({ endpoint: endpoint(2) }, PAYLOAD, core.nowMs));
 
@@ -186,7 +186,7 @@ describe("a message to one member (behaviour specification §10)", () => {
   });
 
   it("goes out over a connection of its own, and settles when written", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     let outcome: unknown;
     core.call(() =>
       core.swim.sendReliable({ endpoint: endpoint(2) }, PAYLOAD, core.nowMs, (settled) => {
@@ -204,7 +204,7 @@ describe("a message to one member (behaviour specification §10)", () => {
   });
 
   it("fails with the reason when the connection fails, or takes too long", () => {
-    const core = new LoneCore({ streamTimeoutMs: 300 });
+    const core = new CoreHarness({ streamTimeoutMs: 300 });
     const outcomes: unknown[] = [];
     const send = (): number => {
       core.call(() =>
@@ -227,7 +227,7 @@ describe("a message to one member (behaviour specification §10)", () => {
   });
 
   it("is refused when too large, or without a name where names are required", () => {
-    const core = new LoneCore({ requireNames: true, wireLimits: { userMessageBytes: 10 } });
+    const core = new CoreHarness({ requireNames: true, wireLimits: { userMessageBytes: 10 } });
     const target = { name: "a", endpoint: endpoint(2) };
     const send = (bytes: number) => () =>
       core.swim.sendReliable(target, new Uint8Array(bytes), core.nowMs, () => {});
@@ -243,7 +243,7 @@ describe("a message to one member (behaviour specification §10)", () => {
   });
 
   it("may be a ping: it gives the round trip, or that nobody answered, and changes nothing", () => {
-    const core = new LoneCore({ probeTimeoutMs: 200 });
+    const core = new CoreHarness({ probeTimeoutMs: 200 });
     const outcomes: unknown[] = [];
     const ping = (): number => {
       core.call(() =>

@@ -8,8 +8,8 @@
 import type { VivaldiOptions } from "@x/vivaldi";
 import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { planetLabMatrix, planetLabSlices } from "../test/support/latency-matrices.ts";
-import type { PopulationPlan } from "../test/support/population.ts";
-import { Population } from "../test/support/population.ts";
+import type { PopulationPlan } from "../test/support/simulated-population.ts";
+import { Population } from "../test/support/simulated-population.ts";
 import { resultOf, shapes } from "../test/support/regions.ts";
 
 const REGION_SAMPLES = [20, 100, 1000];

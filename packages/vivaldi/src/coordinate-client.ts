@@ -1,21 +1,21 @@
 /**
  * The coordinate of one member. Each measured RTT moves it.
  *
- * An observation has four steps: check the input (`admission.ts`), filter the RTT (`latency-filter.ts`),
- * move the coordinate (`refined-motion.ts`, or `reference-motion.ts` without a refinement), and check the
+ * An observation has four steps: check the input (`input-validation.ts`), filter the RTT (`latency-filter.ts`),
+ * move the coordinate (`refined-update-rule.ts`, or `reference-update-rule.ts` without a refinement), and check the
  * result. The client does not send anything: send `coordinate` with your acks, and pass the coordinates of
  * others to `observe`.
  */
-import { isPlausibleRtt, judgeCoordinate } from "./admission.ts";
+import { isPlausibleRtt, validateCoordinate } from "./input-validation.ts";
 import type { Coordinate } from "./coordinate.ts";
 import { estimatedRttSeconds } from "./coordinate.ts";
 import type { Outcome, RejectionReason } from "./errors.ts";
 import { ACCEPTED } from "./errors.ts";
 import { LatencyFilter } from "./latency-filter.ts";
-import type { Motion } from "./motion.ts";
+import type { UpdateRule } from "./update-rule.ts";
 import { Position } from "./position.ts";
-import { ReferenceMotion } from "./reference-motion.ts";
-import { RefinedMotion } from "./refined-motion.ts";
+import { ReferenceUpdateRule } from "./reference-update-rule.ts";
+import { RefinedUpdateRule } from "./refined-update-rule.ts";
 import type { VivaldiOptions, VivaldiOptionsInput } from "./vivaldi-options.ts";
 import { resolveVivaldiOptions } from "./vivaldi-options.ts";
 
@@ -51,7 +51,7 @@ export class CoordinateClient {
   readonly #options: VivaldiOptions;
   readonly #position: Position;
   readonly #filter: LatencyFilter;
-  readonly #motion: Motion;
+  readonly #updateRule: UpdateRule;
   #snapshot: Coordinate | undefined;
   #accepted = 0;
   #rejected = 0;
@@ -72,15 +72,15 @@ export class CoordinateClient {
     const options = resolveVivaldiOptions(settings);
     this.#options = options;
     this.#position = new Position(options);
-    this.#motion =
+    this.#updateRule =
       options.refinement === undefined
-        ? new ReferenceMotion(options, this.#position, random)
-        : new RefinedMotion(options, options.refinement, this.#position, random);
+        ? new ReferenceUpdateRule(options, this.#position, random)
+        : new RefinedUpdateRule(options, options.refinement, this.#position, random);
     this.#filter = new LatencyFilter({
       size: options.latencyFilterSize,
       evenMedian: options.latencyFilterEvenMedian,
       trackedMembersLimit: options.trackedMembersLimit,
-      handleForgotten: (memberIndex) => this.#motion.forget(memberIndex),
+      handleForgotten: (memberIndex) => this.#updateRule.forget(memberIndex),
     });
   }
 
@@ -114,14 +114,14 @@ export class CoordinateClient {
    * @param rttSeconds - 0 to 10, otherwise it is refused.
    */
   observe(memberName: string, other: Coordinate, rttSeconds: number): Outcome {
-    const reason = this.#judge(other);
+    const reason = this.#validate(other);
     if (reason !== undefined) return this.#reject(reason);
     if (!isPlausibleRtt(rttSeconds)) return this.#reject("rtt-out-of-range");
 
     if (rttSeconds === 0) this.#zeroRtts++;
     const memberIndex = this.#filter.track(memberName);
     const filteredSeconds = this.#filter.observe(memberIndex, rttSeconds);
-    this.#motion.observe(memberIndex, other, filteredSeconds);
+    this.#updateRule.observe(memberIndex, other, filteredSeconds);
     this.#accepted++;
     this.#snapshot = undefined;
     if (!this.#position.isFinite) this.#reset();
@@ -151,7 +151,7 @@ export class CoordinateClient {
    * estimate is clamped, because an error of 0 would freeze the coordinate.
    */
   setCoordinate(coordinate: Coordinate): Outcome {
-    const reason = this.#judge(coordinate);
+    const reason = this.#validate(coordinate);
     if (reason !== undefined) return this.#reject(reason);
     const { defence, errorMax } = this.#options;
     const error =
@@ -159,7 +159,7 @@ export class CoordinateClient {
         ? coordinate.error
         : Math.min(Math.max(coordinate.error, defence.errorMin), errorMax);
     this.#moveTo({ ...coordinate, error });
-    this.#motion.handlePlaced();
+    this.#updateRule.handlePlaced();
     return ACCEPTED;
   }
 
@@ -185,9 +185,9 @@ export class CoordinateClient {
     return this.#filter.forget(memberName);
   }
 
-  #judge(coordinate: Coordinate): RejectionReason | undefined {
+  #validate(coordinate: Coordinate): RejectionReason | undefined {
     const { dimensionality, defence } = this.#options;
-    return judgeCoordinate(coordinate, dimensionality, defence?.coordinateBoundSeconds);
+    return validateCoordinate(coordinate, dimensionality, defence?.coordinateBoundSeconds);
   }
 
   #moveTo(coordinate: Coordinate): void {
@@ -204,7 +204,7 @@ export class CoordinateClient {
   #reset(): void {
     this.#resets++;
     this.#position.moveToOrigin();
-    this.#motion.handleReset();
+    this.#updateRule.handleReset();
   }
 
   static {

@@ -8,8 +8,8 @@
  * - Nothing that another member sends can throw, cause NaN, use up memory or move a member far.
  *
  * Reading order of the sources: `coordinate.ts` (a coordinate), `coordinate-client.ts` (the steps of an
- * observation), `reference-motion.ts` (the published method), `refined-motion.ts` (the default method),
- * `admission.ts` (the checks).
+ * observation), `reference-update-rule.ts` (the published method), `refined-update-rule.ts` (the default method),
+ * `input-validation.ts` (the checks).
  *
  * @packageDocumentation
  */
@@ -21,7 +21,7 @@ export {
   isFiniteCoordinate,
   rawDistanceSeconds,
 } from "./coordinate.ts";
-export { isCoordinate } from "./admission.ts";
+export { isCoordinate } from "./input-validation.ts";
 
 export type { CoordinateStats } from "./coordinate-client.ts";
 export { CoordinateClient } from "./coordinate-client.ts";

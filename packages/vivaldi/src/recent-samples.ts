@@ -2,7 +2,7 @@
  * Remembers the last coordinate and RTT of each recently measured member. There is only one sample per
  * member, so that no member has more influence because it sends more often.
  *
- * The samples are in typed arrays for speed, because `refined-motion.ts` reads about twenty of them per
+ * The samples are in typed arrays for speed, because `refined-update-rule.ts` reads about twenty of them per
  * observation. One slot is `vector…, height, adjustment, error, rtt`.
  */
 import type { Coordinate } from "./coordinate.ts";

@@ -247,15 +247,15 @@ function checkNames(prefix: string, given: object = {}, defaults: object = {}): 
 
 /** @throws {RangeError} naming the first option that cannot work, its value and its bounds. */
 function checkVivaldiOptions(options: VivaldiOptions): void {
-  requireWhole("dimensionality", options.dimensionality, 1, 64);
+  requireInteger("dimensionality", options.dimensionality, 1, 64);
   requireWithin("errorMax", options.errorMax, Number.MIN_VALUE, 1e3);
   requireWithin("errorGain", options.errorGain, Number.MIN_VALUE, 1);
   requireWithin("positionGain", options.positionGain, Number.MIN_VALUE, 1);
-  requireWhole("adjustmentWindowSize", options.adjustmentWindowSize, 0, 65_536);
+  requireInteger("adjustmentWindowSize", options.adjustmentWindowSize, 0, 65_536);
   requireWithin("heightMinSeconds", options.heightMinSeconds, 0, 1);
-  requireWhole("latencyFilterSize", options.latencyFilterSize, 1, 64);
+  requireInteger("latencyFilterSize", options.latencyFilterSize, 1, 64);
   requireWithin("gravityRho", options.gravityRho, Number.MIN_VALUE, Number.MAX_VALUE);
-  requireWhole("trackedMembersLimit", options.trackedMembersLimit, 1, 1 << 24);
+  requireInteger("trackedMembersLimit", options.trackedMembersLimit, 1, 1 << 24);
   if (options.defence !== undefined) checkDefence(options.defence, options.errorMax);
   if (options.refinement !== undefined) checkRefinement(options.refinement);
 }
@@ -267,8 +267,8 @@ function checkDefence(defence: DefenceOptions, errorMax: number): void {
 }
 
 function checkRefinement(refinement: RefinementOptions): void {
-  requireWhole("refinement.memorySize", refinement.memorySize, 1, 65_536);
-  requireWhole("refinement.replaysPerObservation", refinement.replaysPerObservation, 0, 65_536);
+  requireInteger("refinement.memorySize", refinement.memorySize, 1, 65_536);
+  requireInteger("refinement.replaysPerObservation", refinement.replaysPerObservation, 0, 65_536);
   requireWithin("refinement.replayGain", refinement.replayGain, 0, 1);
   requireWithin("refinement.gainBoost", refinement.gainBoost, 0, 1);
   requireWithin("refinement.settledError", refinement.settledError, 0, 1e3);
@@ -279,7 +279,7 @@ function checkRefinement(refinement: RefinementOptions): void {
   requireWithin("refinement.adjustmentPrior", refinement.adjustmentPrior, 0, 65_536);
 }
 
-function requireWhole(name: string, value: number, min: number, max: number): void {
+function requireInteger(name: string, value: number, min: number, max: number): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
   throw new RangeError(`${name} must be an integer from ${min} to ${max}, got ${value}`);
 }

@@ -16,7 +16,7 @@ import {
   planetLabSlices,
   splitMatrix,
 } from "./support/latency-matrices.ts";
-import { Population, medianOf } from "./support/population.ts";
+import { Population, medianOf } from "./support/simulated-population.ts";
 
 const truth = planetLabMatrix();
 

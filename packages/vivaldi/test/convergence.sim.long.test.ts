@@ -14,8 +14,8 @@ import {
   randomMatrix,
   splitMatrix,
 } from "./support/latency-matrices.ts";
-import type { Accuracy } from "./support/population.ts";
-import { Population, medianOf } from "./support/population.ts";
+import type { Accuracy } from "./support/simulated-population.ts";
+import { Population, medianOf } from "./support/simulated-population.ts";
 
 interface Spread {
   readonly network: string;

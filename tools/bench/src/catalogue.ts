@@ -12,9 +12,9 @@ import { AgentGroup, AgentProcess } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
 import { releasedProgram } from "../../interop/src/released-program.ts";
 import { RunningProgram } from "../../interop/src/running-program.ts";
-import { Crowd } from "./measure/crowd.ts";
-import { machine, shown, table, today, writeBlocks } from "./pages.ts";
-import { cpuMs } from "./process-figures.ts";
+import { FakeMembers } from "./measure/fake-members.ts";
+import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
+import { cpuMs } from "./resource-usage.ts";
 import { summarize } from "./statistics.ts";
 
 const MEMBER_COUNTS = [500, 5_000];
@@ -43,7 +43,7 @@ const titles = [
 ];
 const rows = titles.map((title, index) => [title, ...columns.map((cells) => cells[index] ?? "")]);
 const spread = commit === undefined ? await registrationText() : "";
-const catalogue = `${table([["Measurement", ...MEMBER_COUNTS.map((count) => `${shown(count)} members`)], ...rows])}
+const catalogue = `${table([["Measurement", ...MEMBER_COUNTS.map((count) => `${formatNumber(count)} members`)], ...rows])}
 
 \`npm run bench:catalogue\` measured this on ${today()} on ${machine()}. One real agent serves HTTP and DNS, and the other members are simulated by sending it gossip messages. Each member has ${SERVICES_PER_MEMBER} services, and each service has ${INSTANCES_PER_SERVICE} instances. CPU usage covers the whole agent and is a percentage of one core. ${spread}`;
 console.log(catalogue);
@@ -53,7 +53,7 @@ async function measure(memberCount: number): Promise<readonly string[]> {
   const [httpPort, dnsPort] = [await freePort(), await freePort()];
   const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
   const agent = await AgentProcess.start(program, { node: "own", flags });
-  const crowd = await Crowd.open(agent.bindPort);
+  const crowd = await FakeMembers.open(agent.bindPort);
   const resolver = new Resolver({ timeout: 20_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${dnsPort}`]);
   const ask = () => timed(() => resolver.resolve4("service-0.service.serf"));
@@ -146,7 +146,7 @@ async function registrationText(): Promise<string> {
 }
 
 function announce(
-  crowd: Crowd,
+  crowd: FakeMembers,
   { index, memberCount }: { readonly index: number; readonly memberCount: number },
   state: string,
 ): void {
@@ -158,7 +158,7 @@ function announce(
   crowd.announce(name, Object.fromEntries(tags));
 }
 
-async function gather(agent: AgentProcess, crowd: Crowd, memberCount: number): Promise<void> {
+async function gather(agent: AgentProcess, crowd: FakeMembers, memberCount: number): Promise<void> {
   for (let index = 0; index < memberCount; index += 1) {
     announce(crowd, { index, memberCount }, "passing");
     if (index % 10 === 0) await delay(20);

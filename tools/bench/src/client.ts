@@ -1,7 +1,7 @@
 /** `npm run bench:client`: benchmarks `serviceClient`, and writes the tables of `docs/bench/client.md`. */
 import { type CallRecord, FAULTS, runFault } from "./client/failover.ts";
 import { throughputRatios } from "./client/throughput.ts";
-import { machine, shown, table, today, writeBlocks } from "./pages.ts";
+import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
 import { summarize } from "./statistics.ts";
 
 const RUN_COUNT = 5;
@@ -16,7 +16,7 @@ async function failover(): Promise<string[][]> {
       const failed = (method: string) =>
         calls.filter((call) => !call.isOk && call.method === method);
       const columns = [calls, failed("GET"), failed("POST"), calls.filter((call) => call.ranTwice)];
-      rows.push([name, `\`${client}\``, ...columns.map(({ length }) => shown(length))]);
+      rows.push([name, `\`${client}\``, ...columns.map(({ length }) => formatNumber(length))]);
     }
   }
   return rows;

@@ -6,9 +6,14 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { type ApiAnswer, type ConsulApi, ConsulLab, idsIn } from "../../interop/src/consul-api.ts";
+import {
+  type ApiResponse,
+  type ConsulApi,
+  ConsulLab,
+  idsIn,
+} from "../../interop/src/consul-api.ts";
 import { condaProgram } from "../../interop/src/conda-programs.ts";
-import { machine, shown, table, today, writeBlocks } from "./pages.ts";
+import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
 import { summarize } from "./statistics.ts";
 
 const { values: options } = parseArgs({
@@ -34,7 +39,7 @@ function register({ writer }: Cluster, name: string): Promise<void> {
 }
 
 /** Reads as a tool does, each time with the last index, until the service has so many instances. */
-async function readUntil(api: ConsulApi, service: string, count: number): Promise<ApiAnswer> {
+async function readUntil(api: ConsulApi, service: string, count: number): Promise<ApiResponse> {
   for (let index = 0; ;) {
     const answer = await api.get(`health/service/${service}?passing&index=${index}&wait=30s`);
     if (idsIn(answer).length === count) return answer;
@@ -109,9 +114,10 @@ try {
     return [
       `Watch latency after ${change}`,
       ...sides.map(
-        ({ median, min, max }) => `${shown(median)} ms (${shown(min)} to ${shown(max)})`,
+        ({ median, min, max }) =>
+          `${formatNumber(median)} ms (${formatNumber(min)} to ${formatNumber(max)})`,
       ),
-      shown(ours / theirs),
+      formatNumber(ours / theirs),
     ];
   });
   const text = table([

@@ -10,11 +10,11 @@ import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { AgentProcess } from "../../interop/src/agent-process.ts";
 import { RunningProgram } from "../../interop/src/running-program.ts";
-import { installedProgram, temporaryFolder, useNodeDefaults } from "./installed.ts";
+import { installedProgram, temporaryFolder, useNodeDefaults } from "./install-package.ts";
 import { wait } from "./measure/measurement.ts";
 import { memberRequest, RawRpc } from "./measure/raw-rpc.ts";
-import { machine, shown, table, today, writeBlocks } from "./pages.ts";
-import { residentMib } from "./process-figures.ts";
+import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
+import { residentMib } from "./resource-usage.ts";
 import { summarize } from "./statistics.ts";
 
 const ROUND_COUNT = 5;
@@ -54,7 +54,7 @@ An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than
 }
 
 function row(title: string, [gateway, other]: Pair): readonly string[] {
-  return [title, shown(gateway), shown(other), (gateway / other).toFixed(2)];
+  return [title, formatNumber(gateway), formatNumber(other), (gateway / other).toFixed(2)];
 }
 
 /** The first round is not counted, so that all code has run before. */

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ourProgram } from "../../interop/src/programs.ts";
 import { BenchCluster } from "./bench-cluster.ts";
-import { cpuMs, networkCounters } from "./process-figures.ts";
+import { cpuMs, networkCounters } from "./resource-usage.ts";
 import { summarize } from "./statistics.ts";
 
 const MEMBER_COUNT = 6;

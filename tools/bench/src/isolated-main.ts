@@ -1,11 +1,11 @@
-/** The process that `isolated.ts` starts. Its argument is a job, and it prints the values: both as JSON. */
-import { alternate } from "./alternate.ts";
-import type { Job } from "./isolated.ts";
+/** The process that `run-in-namespace.ts` starts. Its argument is a job, and it prints the values: both as JSON. */
+import { runInterleaved } from "./run-interleaved.ts";
+import type { Job } from "./run-in-namespace.ts";
 import { detectionMeasurements } from "./measure/detection.ts";
 import { measurements } from "./measurements.ts";
 
 const { isShort, name, programs } = JSON.parse(process.argv[2] ?? "") as Job;
 const measurement = [...measurements, ...detectionMeasurements].find((each) => each.name === name);
 if (measurement === undefined) throw new Error(`there is no measurement ${name}`);
-const values = await alternate(measurement, programs, isShort);
+const values = await runInterleaved(measurement, programs, isShort);
 process.stdout.write(JSON.stringify(values), () => process.exit(0));

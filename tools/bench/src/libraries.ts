@@ -8,7 +8,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { machine, root, shown, table, today, writeBlocks } from "./pages.ts";
+import { machine, root, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
 import { summarize } from "./statistics.ts";
 
 interface Comparison {
@@ -132,7 +132,7 @@ const goVersion = execFileSync("go", ["env", "GOVERSION"], { encoding: "utf8" })
 const rows = comparisons.map((comparison) => {
   const ours = summarize(rounds.map((round) => ourMicroseconds(round.ours, comparison))).median;
   const theirs = summarize(rounds.flatMap(({ go }) => go.get(comparison.go) ?? [])).median / 1_000;
-  return [comparison.what, shown(ours), shown(theirs), (ours / theirs).toFixed(2)];
+  return [comparison.what, formatNumber(ours), formatNumber(theirs), (ours / theirs).toFixed(2)];
 });
 const head = ["Operation", "This project (µs)", "HashiCorp's Go library (µs)", "Ratio"];
 const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}. Results are medians of ${ROUND_COUNT} alternating rounds.`;

@@ -12,14 +12,14 @@ import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "../../interop/src/programs.ts";
-import type { Programs } from "./alternate.ts";
-import { currentConditions } from "./conditions.ts";
-import { installedProgram, oneFileProgram, useNodeDefaults } from "./installed.ts";
-import { measureIsolated } from "./isolated.ts";
+import type { Programs } from "./run-interleaved.ts";
+import { currentConditions } from "./run-conditions.ts";
+import { installedProgram, standaloneProgram, useNodeDefaults } from "./install-package.ts";
+import { measureIsolated } from "./run-in-namespace.ts";
 import { detectionMeasurements } from "./measure/detection.ts";
 import type { Measurement } from "./measure/measurement.ts";
 import { measurements, secondsOf } from "./measurements.ts";
-import { machine, root } from "./pages.ts";
+import { machine, root } from "./update-docs.ts";
 import { pagesOf, writePages } from "./report.ts";
 import { readAllResults, readResults, type Results, writeResults } from "./results.ts";
 
@@ -117,7 +117,7 @@ function programsFor(chosen: readonly Measurement[], reference: Program): Progra
   let programs: Programs = { ours, tuned: ours, reference, node };
   if (chosen.some(({ subjects }) => subjects?.includes("one-file"))) {
     try {
-      programs = { ...programs, "one-file": oneFileProgram() };
+      programs = { ...programs, "one-file": standaloneProgram() };
     } catch (error) {
       warn(`The program as one file is left out: ${String(error)}`);
     }

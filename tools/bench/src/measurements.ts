@@ -2,18 +2,18 @@
 import { join } from "./measure/join.ts";
 import { leave } from "./measure/leave.ts";
 import type { Measurement } from "./measure/measurement.ts";
-import { memberCalls } from "./measure/member-calls.ts";
+import { memberCalls } from "./measure/members-rpc.ts";
 import { restart } from "./measure/restart.ts";
 import { runningCost } from "./measure/running-cost.ts";
-import { spread, spreadOf100 } from "./measure/spread.ts";
-import { memory, start } from "./measure/start.ts";
-import { throughCrash } from "./measure/through-crash.ts";
+import { spread, spreadOf100 } from "./measure/dissemination-latency.ts";
+import { memory, start } from "./measure/startup.ts";
+import { throughputDuringCrash } from "./measure/throughput-during-crash.ts";
 
 export const measurements: readonly Measurement[] = [
   start,
   memory,
   spread,
-  throughCrash,
+  throughputDuringCrash,
   join,
   leave,
   restart,

@@ -3,7 +3,7 @@
  * greatest value, and a dot for the median. It is readable on light and dark backgrounds.
  */
 import { chart, type ChartFrame } from "./chart.ts";
-import { shown } from "./pages.ts";
+import { formatNumber } from "./update-docs.ts";
 import { summarize } from "./statistics.ts";
 
 /** The times of both programs, in milliseconds. */
@@ -48,6 +48,6 @@ function ranged(
   return (
     `<line class="${program}" x1="${x(min).toFixed(1)}" x2="${x(max).toFixed(1)}" y1="${y}" y2="${y}"/>` +
     `<circle class="${program}" cx="${x(median).toFixed(1)}" cy="${y}" r="4.5"/>` +
-    `<text class="value" x="${right.toFixed(1)}" y="${y + 4}">${shown(median)}</text>`
+    `<text class="value" x="${right.toFixed(1)}" y="${y + 4}">${formatNumber(median)}</text>`
   );
 }

@@ -9,8 +9,8 @@ import {
   headline,
   sectionRows,
   TUNED_CONFIG,
-} from "./figures.ts";
-import { type Blocks, root, shown, table, writeBlocks } from "./pages.ts";
+} from "./metric-definitions.ts";
+import { type Blocks, root, formatNumber, table, writeBlocks } from "./update-docs.ts";
 import { rangePlot } from "./range-plot.ts";
 import {
   type AllResults,
@@ -238,6 +238,6 @@ function withRange(figure: Figure, values: readonly number[]): string {
 }
 
 function valueText({ limitMs = Infinity, unit }: Figure, value: number): string {
-  if (value >= limitMs) return `over ${shown(unit === "s" ? limitMs / 1_000 : limitMs)}`;
-  return unit === "s" ? (value / 1_000).toFixed(2) : shown(value);
+  if (value >= limitMs) return `over ${formatNumber(unit === "s" ? limitMs / 1_000 : limitMs)}`;
+  return unit === "s" ? (value / 1_000).toFixed(2) : formatNumber(value);
 }

@@ -1,8 +1,8 @@
 /** The measured values of one run of the benchmark, and their file. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { FigureName } from "./figures.ts";
-import { root } from "./pages.ts";
+import type { FigureName } from "./metric-definitions.ts";
+import { root } from "./update-docs.ts";
 
 /**
  * What is measured: our agent with default settings, with `TUNED_CONFIG` or as a standalone binary,

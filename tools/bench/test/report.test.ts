@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { DETECTION_RUNS_MIN, figureNames, figures } from "../src/figures.ts";
-import { filledPage, root, withBlocks } from "../src/pages.ts";
+import { DETECTION_RUNS_MIN, figureNames, figures } from "../src/metric-definitions.ts";
+import { filledPage, root, withBlocks } from "../src/update-docs.ts";
 import { latencyPlot, pagesOf, runCount, valuesOf, verdictOf } from "../src/report.ts";
 import { readAllResults, type Values } from "../src/results.ts";
 

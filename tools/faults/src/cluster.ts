@@ -17,7 +17,7 @@ export interface FaultFigures {
 
 const pollMs = 100;
 /** After this long without agreement the time is given as this. */
-export const patienceMs = 120_000;
+export const waitTimeoutMs = 120_000;
 
 /**
  * Polls until the condition holds.
@@ -26,7 +26,7 @@ export const patienceMs = 120_000;
  */
 export async function timeUntil(
   holds: () => Promise<boolean>,
-  limitMs: number = patienceMs,
+  limitMs: number = waitTimeoutMs,
   pauseMs: number = pollMs,
 ): Promise<number | undefined> {
   const start = performance.now();
@@ -80,9 +80,9 @@ export class FaultCluster {
     return true;
   }
 
-  /** Waits until all members list all as alive. @returns how long it took, at most `patienceMs`. */
+  /** Waits until all members list all as alive. @returns how long it took, at most `waitTimeoutMs`. */
   async agreement(): Promise<number> {
-    return (await timeUntil(() => this.list(this.running, this.members, "alive"))) ?? patienceMs;
+    return (await timeUntil(() => this.list(this.running, this.members, "alive"))) ?? waitTimeoutMs;
   }
 
   /** Deliveries that are missing, of those that these events owe to these members. */

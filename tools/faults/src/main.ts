@@ -21,16 +21,16 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { currentConditions } from "../../bench/src/conditions.ts";
-import { DETECTION_RUNS_MIN, sectionRows } from "../../bench/src/figures.ts";
-import { machine, today, writeBlocks } from "../../bench/src/pages.ts";
+import { currentConditions } from "../../bench/src/run-conditions.ts";
+import { DETECTION_RUNS_MIN, sectionRows } from "../../bench/src/metric-definitions.ts";
+import { machine, today, writeBlocks } from "../../bench/src/update-docs.ts";
 import { serviceDetectionTable, writePages } from "../../bench/src/report.ts";
 import { writeResults as writeBenchResults } from "../../bench/src/results.ts";
 import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
 import { FaultCluster, pause } from "./cluster.ts";
-import { disturbances } from "./fault-injection/disturbances.ts";
+import { disturbances } from "./fault-injection/injected-faults.ts";
 import {
   measureDetection,
   measureRequests,
@@ -42,7 +42,7 @@ import { faultTable } from "./fault-table.ts";
 import { type Fault, faults } from "./faults.ts";
 import { measure } from "./measure.ts";
 import { FaultMember } from "./member.ts";
-import { createHosts } from "./test-network.ts";
+import { createHosts } from "./namespace-network.ts";
 
 const { values: options } = parseArgs({
   options: {

@@ -1,8 +1,13 @@
 /** `serf doctor` beside the most common faults. `doctor.nightly.test.ts` has all of them. */
 import { describe, it } from "vitest";
-import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
+import {
+  canRunScenarios,
+  expected,
+  runScenario,
+  SCENARIO_TIMEOUT_MS,
+} from "./doctor-expectations.ts";
 
-describe.skipIf(!canPlay())("serf doctor", () => {
+describe.skipIf(!canRunScenarios())("serf doctor", () => {
   it.concurrent.for([
     ["MTU 1100", "sick", {}],
     ["own MTU 1100", "seed", {}],
@@ -22,9 +27,9 @@ describe.skipIf(!canPlay())("serf doctor", () => {
     ["folder gone in its own mounts", "sick", { theirs: ["sick"] }],
   ] as const)(
     "names the cause once on each host, and its remedy ends it: %s",
-    { timeout: PLAY_LIMIT_MS },
+    { timeout: SCENARIO_TIMEOUT_MS },
     async ([scene, by, setup], { expect }) => {
-      expect(await play(scene, by, setup)).toEqual(expected[scene]);
+      expect(await runScenario(scene, by, setup)).toEqual(expected[scene]);
     },
   );
 });

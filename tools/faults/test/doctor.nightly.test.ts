@@ -1,8 +1,13 @@
-/** `serf doctor` beside every fault of `doctor-scenes.ts`, with the remedy of each host that has one. */
+/** `serf doctor` beside every fault of `doctor-scenarios.ts`, with the remedy of each host that has one. */
 import { describe, expect, it } from "vitest";
-import type { Play } from "../src/doctor-play.ts";
-import { scenes } from "../src/doctor-scenes.ts";
-import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
+import type { ScenarioRun } from "../src/run-doctor-scenario.ts";
+import { doctorScenarios } from "../src/doctor-scenarios.ts";
+import {
+  canRunScenarios,
+  expected,
+  runScenario,
+  SCENARIO_TIMEOUT_MS,
+} from "./doctor-expectations.ts";
 
 /** From there, a remedy cannot know the firewall, keyring file or new address of the sick host. */
 const ONLY_BY_SICK = new Set([
@@ -13,7 +18,7 @@ const ONLY_BY_SICK = new Set([
 ]);
 
 /** The scene, and each host whose remedy is typed. */
-function plays(names: readonly string[]): (readonly [string, Play["by"]])[] {
+function plays(names: readonly string[]): (readonly [string, ScenarioRun["by"]])[] {
   return names.flatMap((scene) =>
     (["sick", "seed"] as const)
       .filter((by) => (scene === "healthy" ? by === "sick" : expected[scene]?.[by]?.length))
@@ -22,8 +27,12 @@ function plays(names: readonly string[]): (readonly [string, Play["by"]])[] {
   );
 }
 
-const SETUPS: readonly (readonly [string, Pick<Play, "theirs" | "isIpv6">, readonly string[]])[] = [
-  ["our agents", {}, Object.keys(scenes)],
+const SETUPS: readonly (readonly [
+  string,
+  Pick<ScenarioRun, "theirs" | "isIpv6">,
+  readonly string[],
+])[] = [
+  ["our agents", {}, Object.keys(doctorScenarios)],
   [
     "IPv6",
     { isIpv6: true },
@@ -63,15 +72,15 @@ const SETUPS: readonly (readonly [string, Pick<Play, "theirs" | "isIpv6">, reado
 ];
 
 it("expects something of every scene", () => {
-  expect(Object.keys(expected).sort()).toEqual(Object.keys(scenes).sort());
+  expect(Object.keys(expected).sort()).toEqual(Object.keys(doctorScenarios).sort());
 });
 
-describe.skipIf(!canPlay()).each(SETUPS)("serf doctor with %s", (_, setup, names) => {
+describe.skipIf(!canRunScenarios()).each(SETUPS)("serf doctor with %s", (_, setup, names) => {
   it.concurrent.for(plays(names))(
     "names the cause once on each host: %s, with the remedy of %s",
-    { timeout: PLAY_LIMIT_MS },
+    { timeout: SCENARIO_TIMEOUT_MS },
     async ([scene, by], context) => {
-      context.expect(await play(scene, by, setup)).toEqual(expected[scene]);
+      context.expect(await runScenario(scene, by, setup)).toEqual(expected[scene]);
     },
   );
 });

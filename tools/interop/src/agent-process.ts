@@ -3,7 +3,7 @@
  */
 import { execFile } from "node:child_process";
 import { connectRpc } from "@x/agent/rpc-client";
-import { freePort, patienceMs, until } from "@x/test-support";
+import { freePort, waitTimeoutMs, until } from "@x/test-support";
 import type { Program } from "./programs.ts";
 import { cleanEnvironment, RunningProgram } from "./running-program.ts";
 
@@ -19,7 +19,7 @@ export function runCommand(
   words: readonly string[],
   options: { readonly env?: Record<string, string>; readonly timeoutMs?: number } = {},
 ): Promise<CommandResult> {
-  const { env, timeoutMs: timeout = patienceMs } = options;
+  const { env, timeoutMs: timeout = waitTimeoutMs } = options;
   return new Promise((resolve, reject) => {
     execFile(
       program.executable,

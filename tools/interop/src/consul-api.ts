@@ -8,7 +8,7 @@ import { quietConsul } from "./conda-programs.ts";
 import { ourProgram } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -39,7 +39,7 @@ export class ConsulApi {
     path: string,
     body?: unknown,
     signal?: AbortSignal,
-  ): Promise<ApiAnswer> {
+  ): Promise<ApiResponse> {
     const response = await fetch(`http://${this.address}/v1/${path}`, {
       method,
       headers: this.#headers,
@@ -51,7 +51,7 @@ export class ConsulApi {
     return { status, headers, index, text: await response.text() };
   }
 
-  get(path: string, signal?: AbortSignal): Promise<ApiAnswer> {
+  get(path: string, signal?: AbortSignal): Promise<ApiResponse> {
     return this.ask("GET", path, undefined, signal);
   }
 
@@ -69,7 +69,7 @@ export class ConsulApi {
 }
 
 /** The sorted ids of the instances in an answer of `health/service`. */
-export function idsIn({ text }: ApiAnswer): readonly string[] {
+export function idsIn({ text }: ApiResponse): readonly string[] {
   return (JSON.parse(text) as ServiceEntry[]).map(({ Service }) => Service.ID).toSorted();
 }
 

@@ -6,7 +6,7 @@ import { until } from "@x/test-support";
 import { type AgentProcess } from "./agent-process.ts";
 
 /** A user event as it was heard; the payload in Latin-1, so that any bytes can be compared. */
-export interface HeardEvent {
+export interface RecordedEvent {
   readonly name: string;
   readonly payload: string;
 }
@@ -50,7 +50,7 @@ export class EventRecorder implements AsyncDisposable {
   }
 
   /** User events whose name begins so, in the order heard. */
-  heard(prefix = ""): HeardEvent[] {
+  heard(prefix = ""): RecordedEvent[] {
     return this.#events.flatMap((event) =>
       event.kind === "user" && event.name.startsWith(prefix)
         ? [{ name: event.name, payload: Buffer.from(event.payload).toString("latin1") }]

@@ -1,6 +1,6 @@
 /** Programs that a test starts, reads, and ends. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { patienceMs, until } from "@x/test-support";
+import { waitTimeoutMs, until } from "@x/test-support";
 import type { Program } from "./programs.ts";
 
 /** The environment of this process, without the address of the user's own agent. */
@@ -86,7 +86,7 @@ export class RunningProgram {
 /** Runs a program to its end. @returns what it printed. */
 export function outputOf(executable: string, words: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
-    const options = { timeout: patienceMs, maxBuffer: 1 << 26 };
+    const options = { timeout: waitTimeoutMs, maxBuffer: 1 << 26 };
     execFile(executable, words, options, (error, stdout, stderr) => {
       if (error) reject(new Error(`${executable} ${words.join(" ")}: ${error.message}${stderr}`));
       else resolve(stdout);
@@ -95,14 +95,14 @@ export function outputOf(executable: string, words: readonly string[]): Promise<
 }
 
 /** An answer as `curl` tells of it. */
-export interface CurlAnswer {
+export interface CurlResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string;
 }
 
 /** Asks with `curl`. @param words - further options, such as `-X PATCH`. */
-export async function curl(url: string, ...words: readonly string[]): Promise<CurlAnswer> {
+export async function curl(url: string, ...words: readonly string[]): Promise<CurlResponse> {
   const format = "\n%{http_code} %{content_type}";
   const text = await outputOf("curl", ["-sSg", "-w", format, ...words, url]);
   const end = text.lastIndexOf("\n");

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { AgentGroup, runCommand } from "../src/agent-process.ts";
-import { type OutputForm, outputForm } from "../src/output-form.ts";
+import { type OutputForm, normaliseOutput } from "../src/normalise-output.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
@@ -78,7 +78,7 @@ const refusals: readonly Refusal[] = [
 
 async function refusal(program: Program, words: readonly string[]): Promise<OutputForm> {
   const result = await runCommand(program, ["agent", ...base, ...words]);
-  const form = outputForm(result, []);
+  const form = normaliseOutput(result, []);
   // What was logged before is shown by ours, to help; the reference hides it.
   return { ...form, stdout: form.stdout.replace(/^ {4}\d{4}\/[^]*?(?===>|$(?![^]))/gm, "") };
 }

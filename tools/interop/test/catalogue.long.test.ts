@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { followServices, type ServiceJson } from "@x/agent/services";
-import { freePort, patienceMs } from "@x/test-support";
+import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterAll, afterEach, expect, it, onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
 import { RunningProgram } from "../src/running-program.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -22,7 +22,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const TOKEN = "s3cret-token";
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
-const soon = { timeout: patienceMs, interval: 50 };
+const soon = { timeout: waitTimeoutMs, interval: 50 };
 
 function fileWith(name: string, content: object | string): string {
   const path = join(folder, name);

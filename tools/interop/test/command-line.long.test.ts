@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
-import { encryptKey as key, type Line, lines } from "../src/command-lines.ts";
-import { type OutputForm, outputForm, sortLines } from "../src/output-form.ts";
+import { encryptKey as key, type Line, lines } from "../src/cli-cases.ts";
+import { type OutputForm, normaliseOutput, sortLines } from "../src/normalise-output.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
@@ -66,12 +66,12 @@ async function run(cli: Program, line: Line, cluster: Cluster): Promise<OutputFo
   const { to = "plain", words } = line;
   const result =
     to === "none" ? await runCommand(cli, words) : await cluster.agent(to).command(cli, words);
-  const form = outputForm(result, []);
+  const form = normaliseOutput(result, []);
   const shape = (text: string): string => {
     const chosen = line.only === undefined ? text : line.only(text);
     return line.anyOrder === true ? sortLines(chosen) : chosen;
   };
-  // These agents have no keyring file. Only ours can say so; `key-change.long.test.ts` tests that.
+  // These agents have no keyring file. Only ours can say so; `key-rotation.long.test.ts` tests that.
   const stderr = form.stderr.replace(/^Warning: there is no keyring file on bar, foo\..*\n/, "");
   return { ...form, stdout: shape(form.stdout), stderr };
 }

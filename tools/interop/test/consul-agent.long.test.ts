@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
-import { freePort, patienceMs } from "@x/test-support";
+import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
 import { type AgentProcess, runCommand } from "../src/agent-process.ts";
@@ -16,7 +16,7 @@ import { curl, type RunningProgram } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const soon = { timeout: patienceMs, interval: 50 };
+const soon = { timeout: waitTimeoutMs, interval: 50 };
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
 
 let lab: ConsulLab;

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { ConsulLab } from "../src/consul-api.ts";
-import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
+import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
 import { ourProgram } from "../src/programs.ts";
 
 const checkout = fileURLToPath(new URL("../../../.cache/node-consul", import.meta.url));
@@ -33,11 +33,11 @@ function hasCheckout(): boolean {
   return false;
 }
 
-it.skipIf(!hasCheckout() || !canMakeNetworks())(
+it.skipIf(!hasCheckout() || !canCreateNamespaces())(
   "passes the acceptance tests of the npm package consul",
   { timeout: 400_000 },
   async () => {
-    const [lab, network] = [new ConsulLab(), await PrivateNetwork.open()];
+    const [lab, network] = [new ConsulLab(), await NetworkNamespace.open()];
     onTestFinished(async () => {
       await network.close();
       await lab.close();

@@ -6,7 +6,7 @@ import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo, Server as NetServer } from "node:net";
 import { join } from "node:path";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import { freePort, patienceMs } from "@x/test-support";
+import { freePort, waitTimeoutMs } from "@x/test-support";
 import { HealthImplementation } from "grpc-health-check";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
@@ -14,7 +14,7 @@ import { ConsulApi, ConsulLab, type OurMember } from "../src/consul-api.ts";
 import { ourProgram } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
 
-const soon = { timeout: patienceMs, interval: 50 };
+const soon = { timeout: waitTimeoutMs, interval: 50 };
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
 
 let lab: ConsulLab;

@@ -3,15 +3,15 @@
  * After each request both must answer alike, and the same waiting readers must wake. What this test
  * leaves out on purpose stands in docs/consul.md.
  */
-import { patienceMs } from "@x/test-support";
+import { waitTimeoutMs } from "@x/test-support";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { condaProgram } from "../src/conda-programs.ts";
-import { type ApiAnswer, type ConsulApi, ConsulLab } from "../src/consul-api.ts";
+import { type ApiResponse, type ConsulApi, ConsulLab } from "../src/consul-api.ts";
 
 const consul = condaProgram("consul") ?? "";
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
-const soon = { timeout: patienceMs / 3, interval: 10 };
+const soon = { timeout: waitTimeoutMs / 3, interval: 10 };
 const FIRST_SEED = Number(process.env["HISTORY_SEED"] ?? 1);
 const SEEDS = Array.from(
   { length: Number(process.env["HISTORIES"] ?? 200) },
@@ -159,7 +159,7 @@ const READS = [
   `agent/checks?filter=${encodeURIComponent("Status != passing and ServiceName == web")}`,
 ];
 
-/** tools/interop/test/consul-answers.long.test.ts compares the other fields. */
+/** tools/interop/test/consul-differential.long.test.ts compares the other fields. */
 const COMPARED =
   /^(?:(?:Service)?(?:ID|Name|Tags|Port|Meta|Address|TaggedAddresses|Weights|EnableTagOverride|Kind)|Passing|Warning|Service|Checks|CheckID|(?:Aggregated)?Status|Notes|version|grpc|web|order\.rpc)$/;
 
@@ -181,7 +181,7 @@ function essence(value: unknown): unknown {
   return Object.fromEntries(pairs.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function essenceOf(path: string, { status, text }: ApiAnswer): unknown {
+function essenceOf(path: string, { status, text }: ApiResponse): unknown {
   if (status === 404) return status;
   if (!/^[[{]/.test(text)) throw new Error(`${path}: ${text}`);
   const body = JSON.parse(text) as object;

@@ -2,13 +2,13 @@
  * Tools that no package registry of the tests has. These are the requests that their source sends,
  * as of August 2026, and the fields that it reads.
  */
-import { patienceMs } from "@x/test-support";
+import { waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ConsulApi, ConsulLab, idsIn, type OurMember } from "../src/consul-api.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
-const soon = { timeout: patienceMs, interval: 50 };
+const soon = { timeout: waitTimeoutMs, interval: 50 };
 const lab = new ConsulLab();
 let [reader, writer] = [] as unknown as [ConsulApi, ConsulApi];
 let web: WebService;

@@ -4,16 +4,16 @@ import { writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { freePort, patienceMs } from "@x/test-support";
+import { freePort, waitTimeoutMs } from "@x/test-support";
 import Consul from "consul";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { ConsulLab, type OurMember, type ServiceEntry } from "../src/consul-api.ts";
 import { condaProgram, quietTraefik } from "../src/conda-programs.ts";
 import { ourProgram } from "../src/programs.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const NODES = ["balancer", "ip-10-0-1-185.eu-west-1.compute.internal", "Web-2.Example.COM"];
-const soon = { timeout: patienceMs, interval: 50 };
+const soon = { timeout: waitTimeoutMs, interval: 50 };
 const [traefik, prometheus] = [condaProgram("traefik") ?? "", condaProgram("prometheus") ?? ""];
 
 const lab = new ConsulLab();

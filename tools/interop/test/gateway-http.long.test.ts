@@ -4,7 +4,7 @@
 import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
-import { curl, type CurlAnswer, RunningProgram } from "../src/running-program.ts";
+import { curl, type CurlResponse, RunningProgram } from "../src/running-program.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
@@ -52,7 +52,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
     ])("%s", (_, index) => {
       const base = (): string => places[index]?.base ?? "";
       const agent = (): AgentProcess => places[index]?.agent ?? own;
-      const post = (path: string, body: unknown, ...words: string[]): Promise<CurlAnswer> =>
+      const post = (path: string, body: unknown, ...words: string[]): Promise<CurlResponse> =>
         curl(`${base()}${path}`, "-d", JSON.stringify(body), ...words);
 
       it("lists members in the very words of the command", async () => {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort, patienceMs, until } from "@x/test-support";
+import { freePort, waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
 import { UNKNOWN_METRIC_HELP } from "../../../packages/gateway/src/metrics/metric-help.ts";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
@@ -93,7 +93,7 @@ scrape_configs:
         return data.result.map(({ value }) => Number(value[1]));
       };
       const becomes = (expression: string | undefined, ...expected: number[]): Promise<void> =>
-        expect.poll(() => values(expression), { timeout: patienceMs }).toEqual(expected);
+        expect.poll(() => values(expression), { timeout: waitTimeoutMs }).toEqual(expected);
       const silent = (job: string): string | undefined =>
         grafanaExpressions(job, "Unreachable agents")[0];
 

@@ -15,7 +15,7 @@ import { startSerf } from "@x/serf/node";
 import { until } from "@x/test-support";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
-import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
+import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
 import { RunningProgram } from "../src/running-program.ts";
 import { ourProgram } from "../src/programs.ts";
 
@@ -125,10 +125,10 @@ it("leaves a server running that prints after the command has ended", async () =
   await until("the server has printed", () => existsSync(survived));
 });
 
-it.skipIf(!canMakeNetworks())(
+it.skipIf(!canCreateNamespaces())(
   "checks and writes a file that is mounted into a read-only folder",
   async () => {
-    const network = await PrivateNetwork.open();
+    const network = await NetworkNamespace.open();
     try {
       const serf = [ours.executable, ...ours.words];
       const flags = ["-node=inside", "-bind=127.0.0.1", "-tag=role=web"];

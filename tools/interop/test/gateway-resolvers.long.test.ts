@@ -10,7 +10,7 @@ import { type RpcServer, startRpcServer } from "@x/agent";
 import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { member, ScriptedBackend } from "../../../packages/agent/test/support/scripted-backend.ts";
-import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
+import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 import { type RunningProgram } from "../src/running-program.ts";
 
@@ -35,15 +35,15 @@ const oddMembers = ["web/2", "app@host", "wéb", "x".repeat(70)].map((name, inde
   }),
 );
 
-describe.skipIf(!hasPrograms || !canMakeNetworks())("DNS for 150 members", () => {
+describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-resolvers-"));
   const write = (name: string, text: string): string => {
     writeFileSync(join(folder, name), text);
     return join(folder, name);
   };
   let rpc: RpcServer;
-  let server: PrivateNetwork;
-  let client: PrivateNetwork;
+  let server: NetworkNamespace;
+  let client: NetworkNamespace;
   let dns: RunningProgram;
 
   beforeAll(async () => {
@@ -51,7 +51,7 @@ describe.skipIf(!hasPrograms || !canMakeNetworks())("DNS for 150 members", () =>
     backend.memberList = [...members, ...oddMembers];
     const unix = { path: join(folder, "rpc"), mode: 0o600 };
     rpc = await startRpcServer({ host: "", port: 0, unix, backend });
-    [server, client] = await Promise.all([PrivateNetwork.open(), PrivateNetwork.open()]);
+    [server, client] = await Promise.all([NetworkNamespace.open(), NetworkNamespace.open()]);
     await server.link(client);
     // The client has an address on the server's network, and one on another network.
     await server.shell(`
@@ -166,7 +166,7 @@ frontend web
     await prometheus.kill();
   });
 
-  const dig = (network: PrivateNetwork, ...words: readonly string[]): Promise<string> =>
+  const dig = (network: NetworkNamespace, ...words: readonly string[]): Promise<string> =>
     network.run("dig", "+tries=3", "+time=3", ...words);
 
   it("answers from the address that was asked, also a new one and any loopback address", async () => {

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RpcClient } from "@x/agent/rpc-client";
-import { patienceMs, until } from "@x/test-support";
+import { waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup } from "../src/agent-process.ts";
 import { EventRecorder } from "../src/event-recorder.ts";
@@ -165,7 +165,7 @@ describe("a script of every kind", () => {
       tellTheStory(ours),
       reference === undefined ? undefined : tellTheStory(reference),
     ]);
-  }, 2 * patienceMs);
+  }, 2 * waitTimeoutMs);
 
   const own = {
     SERF_SELF_NAME: selfName,

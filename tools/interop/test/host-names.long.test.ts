@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
+import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 import { recipes } from "../src/recipe-cluster.ts";
 
@@ -27,13 +27,13 @@ const services = [
   ]),
 ];
 
-describe.skipIf(!hasPrograms || !canMakeNetworks())("instances with host names", () => {
+describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host names", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-host-names-"));
   const write = (name: string, text: string): string => {
     writeFileSync(join(folder, name), text);
     return join(folder, name);
   };
-  let network: PrivateNetwork;
+  let network: NetworkNamespace;
   const addressOf = (name: string): Promise<string | undefined> =>
     network.run("getent", "ahostsv4", name).then(
       (text) => text.split(" ")[0],
@@ -45,7 +45,7 @@ describe.skipIf(!hasPrograms || !canMakeNetworks())("instances with host names",
   };
 
   beforeAll(async () => {
-    network = await PrivateNetwork.open();
+    network = await NetworkNamespace.open();
     // glibc asks for IPv4 addresses only if the machine has one beside loopback.
     await network.shell(`
       ip address add 192.0.2.2/32 dev lo

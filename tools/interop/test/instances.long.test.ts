@@ -7,11 +7,11 @@ import { followServices, instanceAddress, shownState } from "@x/agent/services";
 import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
-import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
+import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
 import { curl, RunningProgram } from "../src/running-program.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -194,9 +194,9 @@ describe("our agent, with a key and a token", () => {
   });
 });
 
-describe.skipIf(!canMakeNetworks())("a name server that is silent for some names", () => {
+describe.skipIf(!canCreateNamespaces())("a name server that is silent for some names", () => {
   it("delays only the checks of those", async () => {
-    const network = await PrivateNetwork.open();
+    const network = await NetworkNamespace.open();
     onTestFinished(() => network.close());
     writeFileSync(join(folder, "resolv.conf"), "nameserver 127.0.0.1\nsearch internal\n");
     writeFileSync(join(folder, "hosts"), "127.0.0.1 listed.example\n");

@@ -2,7 +2,7 @@
  * The metrics of both programs after the same story: whoever has dashboards for the reference finds
  * every name in our agent too, with the same counts where those are certain.
  */
-import { patienceMs, until } from "@x/test-support";
+import { waitTimeoutMs, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
@@ -66,7 +66,7 @@ it.skipIf(reference === undefined)(
       ourFoo.signal("SIGUSR1");
       return [...theirs.keys()].filter((name) => !here.has(name) && !missingHere.includes(name));
     };
-    await expect.poll(missing, { timeout: patienceMs, interval: 500 }).toEqual([]);
+    await expect.poll(missing, { timeout: waitTimeoutMs, interval: 500 }).toEqual([]);
     const here = dumped(ourFoo);
     for (const name of ["serf.events", "serf.events.deploy", "serf.events.other", "serf.queries"]) {
       expect([name, here.get(name)]).toEqual([name, theirs.get(name)]);

@@ -5,7 +5,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { patienceMs, until } from "@x/test-support";
+import { waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { allList } from "../src/agent-process.ts";
@@ -97,7 +97,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           expect(await forceLeave("-prune")).toEqual(done);
           await bothList();
         }),
-      2 * patienceMs,
+      2 * waitTimeoutMs,
     );
 
     it.each(sides)(
@@ -109,7 +109,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           expect(await forceLeave("-prune")).toEqual(done);
           await bothList();
         }),
-      2 * patienceMs,
+      2 * waitTimeoutMs,
     );
   });
 
@@ -150,7 +150,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           expect(readFileSync(heard(1), "utf8")).toBe("first\nsecond\n");
           expect(readFileSync(heard(2), "utf8")).toBe("third\nfourth\n");
         }),
-      2 * patienceMs,
+      2 * waitTimeoutMs,
     );
   });
 
@@ -178,7 +178,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
             expect(stdout).toContain(twice.bind);
           }
         }),
-      2 * patienceMs,
+      2 * waitTimeoutMs,
     );
   });
 });

@@ -3,10 +3,10 @@
  * queries, keys and coordinates, each begun once from either side.
  */
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
-import { patienceMs, until } from "@x/test-support";
+import { waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
-import { EventRecorder, type HeardEvent } from "../src/event-recorder.ts";
+import { EventRecorder, type RecordedEvent } from "../src/event-recorder.ts";
 import { allList } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
@@ -118,7 +118,7 @@ async function sendLargest(recorder: EventRecorder, name: string): Promise<numbe
 describe.skipIf(reference === undefined)("a mixed cluster", () => {
   let cluster: MixedCluster;
   /** What every member must have heard, in the end exactly once. */
-  const sent: HeardEvent[] = [];
+  const sent: RecordedEvent[] = [];
   const largestPayloads: number[] = [];
 
   beforeAll(async () => {
@@ -283,7 +283,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
   });
 
   it("told nobody an event twice", () => {
-    const byName = (left: HeardEvent, right: HeardEvent): number =>
+    const byName = (left: RecordedEvent, right: RecordedEvent): number =>
       left.name < right.name ? -1 : Number(left.name > right.name);
     const expected = sent.toSorted(byName);
     expect(expected).toHaveLength(10);
@@ -346,6 +346,6 @@ describe.skipIf(reference === undefined)("keys of a mixed cluster", () => {
         await cluster.close();
       }
     },
-    2 * patienceMs,
+    2 * waitTimeoutMs,
   );
 });

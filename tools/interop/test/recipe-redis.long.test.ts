@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { PrivateNetwork } from "../src/private-network.ts";
+import { NetworkNamespace } from "../src/network-namespace.ts";
 import { commandsOf, recipes } from "../src/recipe-cluster.ts";
 import {
   canRunRedis,
@@ -13,7 +13,7 @@ import {
   slowly,
 } from "../src/redis-group.ts";
 import { compareWithSentinel } from "./redis/comparison.ts";
-import { crash, cutOfRedis, plannedSwitch, powerCut, quickRestart } from "./redis/faults.ts";
+import { crash, redisPartition, plannedSwitch, powerOutage, quickRestart } from "./redis/faults.ts";
 
 const UNIT_FOLDER = "/etc/systemd/system/redis-server.service.d";
 
@@ -65,10 +65,10 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
   });
 
   describe("beside plain Sentinel", () => {
-    const stalePromotion = powerCut(["primary", "stale replica", "replica"]);
+    const stalePromotion = powerOutage(["primary", "stale replica", "replica"]);
     compareWithSentinel(
       () => group,
-      [plannedSwitch, crash, quickRestart, cutOfRedis, stalePromotion],
+      [plannedSwitch, crash, quickRestart, redisPartition, stalePromotion],
     );
   });
 });
@@ -77,7 +77,7 @@ it.skipIf(!(await canRunRedis()))(
   "gives no reads to a Redis that is loading its data",
   async () => {
     const folder = mkdtempSync(join(tmpdir(), "redis-loading-"));
-    const network = await PrivateNetwork.open();
+    const network = await NetworkNamespace.open();
     onTestFinished(() => network.close().then(() => rmSync(folder, { recursive: true })));
     cpSync(join(recipes, "redis"), folder, { recursive: true });
     writeFileSync(join(folder, "password"), "pw");

@@ -8,7 +8,7 @@ import {
   slowly,
 } from "../src/redis-group.ts";
 import { compareWithSentinel } from "./redis/comparison.ts";
-import { cut, hang, lostDisk, ORDERS, powerCut } from "./redis/faults.ts";
+import { partition, hang, lostDisk, ORDERS, powerOutage } from "./redis/faults.ts";
 
 describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 3 * FAILOVER_MS }, () => {
   let group: RedisGroup;
@@ -26,6 +26,6 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 3 * FAILO
   afterAll(() => group[Symbol.asyncDispose]());
 
   describe("beside plain Sentinel", () => {
-    compareWithSentinel(() => group, [hang, cut, lostDisk, ...ORDERS.map(powerCut)]);
+    compareWithSentinel(() => group, [hang, partition, lostDisk, ...ORDERS.map(powerOutage)]);
   });
 });

@@ -23,7 +23,7 @@ import {
   startCluster,
   startMember,
 } from "../src/recipe-cluster.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { connectRpc } from "@x/agent/rpc-client";
-import { freePort, patienceMs, until } from "@x/test-support";
+import { freePort, waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
@@ -20,7 +20,7 @@ import {
   startCluster,
   startMember,
 } from "../src/recipe-cluster.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -126,12 +126,12 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
           const versions = Object.values(await tagValues(nth(agents, 1), "version"));
           return versions.length === 4 && versions.every((version) => version === "v2");
         },
-        3 * patienceMs,
+        3 * waitTimeoutMs,
       );
       expect(readFileSync(log, "utf8")).toBe("web-2 v2 1\nweb-3 v2 1\nweb-4 v2 1\nweb-5 v2 1\n");
       expect(await tagValues(nth(agents, 1), "serf.drain.web")).toEqual({});
     },
-    4 * patienceMs,
+    4 * waitTimeoutMs,
   );
 
   it("lists the living replicas, nearest first", async () => {

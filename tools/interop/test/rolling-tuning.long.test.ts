@@ -3,7 +3,7 @@ import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { type AgentProcess, allList } from "../src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../src/programs.ts";
-import { Stage } from "./every-entry/stage.ts";
+import { ScenarioHarness } from "./feature-coverage/scenario-harness.ts";
 
 const reference = referenceProgram();
 
@@ -12,7 +12,10 @@ it.skipIf(reference === undefined)(
   { timeout: 180_000 },
   async () => {
     if (reference === undefined) return;
-    const [ours, theirs] = [new Stage(ourProgram(), "file"), new Stage(reference, "file")];
+    const [ours, theirs] = [
+      new ScenarioHarness(ourProgram(), "file"),
+      new ScenarioHarness(reference, "file"),
+    ];
     onTestFinished(() => ours.close());
     onTestFinished(() => theirs.close());
     const seed = await theirs.start({ node_name: "hashicorp-1", profile: "lan" });

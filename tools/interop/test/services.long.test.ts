@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
 import { ourProgram, type Program, programOnPath, referenceProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
-import { WebService } from "../src/web-service.ts";
+import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { freePort, patienceMs } from "@x/test-support";
+import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterAll, afterEach, expect, it, onTestFinished } from "vitest";
 import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
@@ -12,7 +12,7 @@ import { cleanEnvironment, RunningProgram } from "../src/running-program.ts";
 const ours = ourProgram();
 const folder = mkdtempSync(join(tmpdir(), "serf-start-"));
 const group = new AgentGroup();
-const soon = { timeout: patienceMs };
+const soon = { timeout: waitTimeoutMs };
 const AGENT = [...ours.words, "agent", "-node=new", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
 
 afterEach(() => group.close());

@@ -21,7 +21,7 @@ import {
   type TestRunner,
   type TestRunnerCapabilities,
 } from "@stryker-mutator/api/test-runner";
-import { collectClaims, type Claim } from "./claims.ts";
+import { collectTests, type CollectedTest } from "./vitest-shim.ts";
 
 /** What the mutants read: which of them is on, and how often it may still be met. */
 interface Switchboard {
@@ -66,7 +66,7 @@ const HITS_FILE = ".mutation-hits.json";
 
 /** Calls the tests of one package. */
 export class InProcessRunner implements TestRunner {
-  #claims: readonly Claim[] | undefined;
+  #claims: readonly CollectedTest[] | undefined;
   /** By test and mutant: how often the test meets the place of the mutant. */
   #hits: MutantCoverage["perTest"] | undefined;
   /** Milliseconds each test took last: quick ones are asked first. */
@@ -94,7 +94,7 @@ export class InProcessRunner implements TestRunner {
   async mutantRun(options: MutantRunOptions): Promise<MutantRunResult> {
     const { activeMutant, mutantActivation, testFilter } = options;
     if (mutantActivation === "static") switchboard.activeMutant = activeMutant.id;
-    let claims: readonly Claim[];
+    let claims: readonly CollectedTest[];
     try {
       claims = await this.#load();
     } catch (error) {
@@ -118,7 +118,7 @@ export class InProcessRunner implements TestRunner {
     }
   }
 
-  async #firstFailure(asked: readonly Claim[], mutant: string): Promise<MutantRunResult> {
+  async #firstFailure(asked: readonly CollectedTest[], mutant: string): Promise<MutantRunResult> {
     this.#hits ??= JSON.parse(readFileSync(HITS_FILE, "utf8")) as MutantCoverage["perTest"];
     let nrOfTests = 0;
     for (const claim of asked) {
@@ -142,7 +142,7 @@ export class InProcessRunner implements TestRunner {
     return { status: MutantRunStatus.Survived, nrOfTests };
   }
 
-  async #run(claim: Claim): Promise<TestResult> {
+  async #run(claim: CollectedTest): Promise<TestResult> {
     const { id, title, file } = claim;
     const startMs = performance.now();
     let failure: unknown;
@@ -160,16 +160,16 @@ export class InProcessRunner implements TestRunner {
   }
 
   /** In a process that has run nothing yet, laws are taken for dear. */
-  #costOf({ id, file }: Claim): number {
+  #costOf({ id, file }: CollectedTest): number {
     return this.#costs.get(id) ?? (file.includes(".property.") ? 100 : 1);
   }
 
-  async #load(): Promise<readonly Claim[]> {
+  async #load(): Promise<readonly CollectedTest[]> {
     if (this.#claims !== undefined) return this.#claims;
     await import("../../run/property-seed.ts");
-    const all: Claim[] = [];
+    const all: CollectedTest[] = [];
     for (const file of testFiles()) {
-      all.push(...(await collectClaims(file, () => import(pathToFileURL(join(cwd(), file)).href))));
+      all.push(...(await collectTests(file, () => import(pathToFileURL(join(cwd(), file)).href))));
     }
     this.#claims = all;
     return all;

@@ -16,7 +16,7 @@ import {
   scoreOf,
   withFigures,
   type PackageSection,
-} from "./page.ts";
+} from "./results-page.ts";
 import { runStryker } from "./run-stryker.ts";
 
 const USAGE = `Usage: pnpm mutate [package …] [--files a.ts,b.ts] [--tests a,b] [--fresh] [--record] [--concurrency N]

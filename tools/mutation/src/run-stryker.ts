@@ -26,7 +26,7 @@ export interface StrykerRun {
 }
 
 const tsx = import.meta.resolve("tsx");
-const standIns = new URL("../stand-ins.mjs", import.meta.url).href;
+const standIns = new URL("../register-shims.mjs", import.meta.url).href;
 
 function pathFrom(relative: string): string {
   return fileURLToPath(new URL(relative, import.meta.url));
@@ -114,7 +114,7 @@ function optionsOf(run: StrykerRun, incrementalFile: string, reportFile: string)
   return {
     testRunner: "in-process",
     testRunnerNodeArgs: ["--conditions=@x/source", "--import", standIns],
-    plugins: [pathFrom("./in-process-runner.ts"), pathFrom("../texts.mjs")],
+    plugins: [pathFrom("./in-process-runner.ts"), pathFrom("../ignore-messages-plugin.mjs")],
     ignorers: ["texts"],
     mutate: sourcesOf(run),
     coverageAnalysis: "perTest",

@@ -6,13 +6,13 @@
  * A line refers to other exports by their entry point, so each line can be checked alone against
  * today's packages. Types that exports use but that are not exported have `-` as their entry point.
  *
- * Read next: `promise-program.ts`.
+ * Read next: `compatibility-program.ts`.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { compilerScript } from "./compiler.ts";
+import { compilerScript } from "./tsc-path.ts";
 import {
   parseDeclarationFile,
   type Declaration,

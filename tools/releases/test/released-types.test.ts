@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { brokenPromises } from "../src/broken-promises.ts";
+import { findBreakingChanges } from "../src/breaking-changes.ts";
 import { readReleases } from "../src/release-record.ts";
 
 /** Where releases contradict each other. Today's packages follow the later one. */
@@ -33,13 +33,13 @@ const INVENTED = [
 
 describe("the names and types of the releases", () => {
   const releases = readReleases();
-  const broken = brokenPromises(
+  const broken = findBreakingChanges(
     new Map([...releases, ["invented", INVENTED]]),
     process.env["TEST_BUILT"] === "1" ? "build" : "sources",
   );
   const isInvented = (text: string): boolean => text.startsWith("invented: ");
 
-  it("are all there, and none has narrowed (see src/promise-program.ts)", () => {
+  it("are all there, and none has narrowed (see src/compatibility-program.ts)", () => {
     const isKnown = (text: string): boolean => CONTRADICTIONS.some((each) => text.startsWith(each));
 
     expect([...releases.keys()].slice(0, 2)).toEqual(["38cab67", "c1e7e54"]);

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { freePort, patienceMs } from "@x/test-support";
+import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ourProgram } from "../../interop/src/programs.ts";
 import { outputOf, RunningProgram } from "../../interop/src/running-program.ts";
@@ -28,7 +28,7 @@ const path = (name: string): string => join(wine.folder, name);
 const read = (name: string): string =>
   existsSync(path(name)) ? readFileSync(path(name), "utf8") : "";
 const eventually = <T>(look: () => T | Promise<T>) =>
-  expect.poll(look, { timeout: patienceMs, interval: 250 });
+  expect.poll(look, { timeout: waitTimeoutMs, interval: 250 });
 
 /** Runs Node to its end. @returns what it has printed. */
 async function node(words: readonly string[], exitCode = 0): Promise<string> {

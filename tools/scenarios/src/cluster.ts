@@ -1,7 +1,7 @@
 /**
  * A simulated cluster of real cores: only SWIM, or Serf on top of it.
  *
- * It also works in a browser. Read next: `views.ts`, `scenario.ts`.
+ * It also works in a browser. Read next: `membership-views.ts`, `scenario.ts`.
  */
 import {
   resolveSerfOptions,
@@ -20,8 +20,8 @@ import {
 } from "@x/swim";
 import { MemberRecordPool } from "@x/swim/core/internal";
 import type { Aead, AliveMessage } from "@x/swim/wire";
-import { MemorySnapshot, type DiskError } from "./memory-snapshot.ts";
-import { Views } from "./views.ts";
+import { MemorySnapshot, type DiskError } from "./in-memory-snapshot.ts";
+import { MembershipViews } from "./membership-views.ts";
 
 export type Layer = "swim" | "serf";
 export type Core = Swim | Serf;
@@ -67,7 +67,7 @@ export function swimOf(core: Core): Swim {
 
 export class Cluster {
   readonly simulation: ClusterSimulation;
-  readonly views = new Views();
+  readonly views = new MembershipViews();
   readonly #setup: ClusterSetup;
   readonly #records: MemberRecordPool;
   readonly #lives = new Map<string, number>();

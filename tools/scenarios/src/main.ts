@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { argv, exit, stderr, stdout } from "node:process";
 import { SimulationError } from "@x/simulator";
-import { figuresOf, figuresText, samplesCsv } from "./figures.ts";
+import { figuresOf, figuresText, samplesCsv } from "./run-results.ts";
 import { planetlabRttMs } from "./planetlab.ts";
 import { ProgressLine } from "./progress.ts";
 import { reportHtml } from "./report-html.ts";

@@ -1,5 +1,5 @@
 /** Creates an HTML page about a run, with figures, plots, and the events of one member. */
-import { figuresOf } from "./figures.ts";
+import { figuresOf } from "./run-results.ts";
 import { LatencyPlane } from "@x/dashboard/latency-plane";
 import { quantile, type Spread } from "./measurements.ts";
 import { reportStyle } from "./report-style.ts";

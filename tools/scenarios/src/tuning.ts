@@ -1,6 +1,6 @@
 /** `npm run sim tuning`: prints the simulated results of `docs/tuning.md`, which describes the method. */
 import { stdout } from "node:process";
-import { table } from "../../bench/src/pages.ts";
+import { table } from "../../bench/src/update-docs.ts";
 import { summarize } from "../../bench/src/statistics.ts";
 import type { Cluster } from "./cluster.ts";
 import { formAtOnce } from "./formed-at-once.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { exploreAll } from "../src/explore/exhaustive.ts";
+import { exploreAll } from "../src/explore/model-checker.ts";
 import { exploreSwim } from "../src/explore/random-exploration.ts";
-import { SmallWorld, type Budget } from "../src/explore/small-world.ts";
+import { ThreeMemberModel, type Budget } from "../src/explore/three-member-model.ts";
 
 const budget: Budget = { drops: 2, duplicates: 1, crashes: 1, incarnation: 4, inFlight: 0 };
 
@@ -19,8 +19,8 @@ describe("the exhaustive explorer", () => {
   });
 
   it("counts two orders of independent deliveries as one state, and different ones as two", () => {
-    const worlds = [0, 1, 2].map(() => new SmallWorld({ ...budget, inFlight: 9 }));
-    const [first, second, third] = worlds as [SmallWorld, SmallWorld, SmallWorld];
+    const worlds = [0, 1, 2].map(() => new ThreeMemberModel({ ...budget, inFlight: 9 }));
+    const [first, second, third] = worlds as [ThreeMemberModel, ThreeMemberModel, ThreeMemberModel];
     for (const world of worlds) {
       while (world.choices().filter(({ kind }) => kind === "deliver").length < 2)
         world.apply({ kind: "tick" });

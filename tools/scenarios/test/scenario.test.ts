@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { figuresOf, figuresText, samplesCsv } from "../src/figures.ts";
+import { figuresOf, figuresText, samplesCsv } from "../src/run-results.ts";
 import { reportHtml } from "../src/report-html.ts";
 import { runScenario, shrinkFaults, type Outcome } from "../src/run-scenario.ts";
 import { checkScenario, type Scenario } from "../src/scenario.ts";

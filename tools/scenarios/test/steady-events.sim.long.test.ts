@@ -1,14 +1,14 @@
 import { Serf } from "@x/serf";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../src/cluster.ts";
-import { TalkingCluster } from "./support/talking-cluster.ts";
+import { EventLoadCluster } from "./support/event-load-cluster.ts";
 
 describe("steady user events among 16 members", () => {
   /** In the first second members learn how many events there are. */
   function figures(perSecond: number, isPlain: boolean): { datagrams: number; usualMs: number } {
-    const talking = new TalkingCluster(16, 3, () => isPlain);
-    talking.talk(perSecond, 1);
-    const datagrams = talking.talk(perSecond, 5);
+    const talking = new EventLoadCluster(16, 3, () => isPlain);
+    talking.sendEvents(perSecond, 1);
+    const datagrams = talking.sendEvents(perSecond, 5);
     talking.cluster.simulation.runFor(1_000);
     const times = talking.timesToAll();
     return { datagrams, usualMs: times[times.length >> 1] ?? Infinity };
@@ -32,18 +32,18 @@ describe("steady user events among 16 members", () => {
   });
 
   it("reach everybody soon if one member sends them all, wherever it stands in the ring", () => {
-    const talking = new TalkingCluster(16, 3);
+    const talking = new EventLoadCluster(16, 3);
 
-    for (const sender of talking.names) talking.talk(30, 1, [sender]);
+    for (const sender of talking.names) talking.sendEvents(30, 1, [sender]);
     talking.cluster.simulation.runFor(500);
 
     expect(talking.timesToAll().at(-1)).toBeLessThanOrEqual(500);
   });
 
   it.each([10, 20])("do not pile up in the queues: %i per second", (perSecond) => {
-    const talking = new TalkingCluster(16, 3);
+    const talking = new EventLoadCluster(16, 3);
 
-    talking.talk(perSecond, 15);
+    talking.sendEvents(perSecond, 15);
     expect(talking.longestEventQueue).toBeLessThan(128);
 
     talking.cluster.simulation.runFor(7_000);

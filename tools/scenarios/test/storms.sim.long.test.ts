@@ -5,11 +5,11 @@ import {
   newDocument,
   queryToAll,
   rollingDeploy,
-} from "../src/storms/situations.ts";
-import { WatchedCluster } from "../src/storms/watched-cluster.ts";
+} from "../src/storms/storm-scenarios.ts";
+import { InstrumentedCluster } from "../src/storms/instrumented-cluster.ts";
 
-function formed(memberCount: number): WatchedCluster {
-  return new WatchedCluster({ memberCount, seed: 1, gossip: "default" });
+function formed(memberCount: number): InstrumentedCluster {
+  return new InstrumentedCluster({ memberCount, seed: 1, gossip: "default" });
 }
 
 describe("members that react to the same news", () => {

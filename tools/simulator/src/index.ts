@@ -8,7 +8,7 @@
  *
  * @packageDocumentation
  */
-export { Campaign, type CampaignOptions, type SeedBatch } from "./campaign.ts";
+export { Campaign, type CampaignOptions, type SeedBatch } from "./seed-campaign.ts";
 export {
   injectFaults,
   planEndMs,
@@ -45,6 +45,6 @@ export type {
 export { Simulation } from "./simulation.ts";
 export type { StreamNetworkOptions } from "./stream-network.ts";
 export { Timeline, type Happening, type TimelineOptions } from "./timeline.ts";
-export { Traffic, type DropReason } from "./traffic.ts";
-export { textOf } from "./value-text.ts";
+export { Traffic, type DropReason } from "./traffic-counters.ts";
+export { textOf } from "./format-value.ts";
 export { TimedEvent, VirtualClock } from "./virtual-clock.ts";

@@ -1,7 +1,7 @@
 /** The interface between the network and its members, and their addresses. */
 import type { DatagramFailure, Endpoint, StreamEvent } from "./protocol-core.ts";
 import type { SeededRandom } from "./seeded-random.ts";
-import type { Traffic } from "./traffic.ts";
+import type { Traffic } from "./traffic-counters.ts";
 
 /** What a member needs to know about a stream when it passes events to its core. */
 export interface StreamHandle {

@@ -11,7 +11,7 @@ import type { LinkRules } from "./link-rules.ts";
 import type { AddressBook, NetworkPort } from "./network-port.ts";
 import type { Endpoint } from "./protocol-core.ts";
 import type { Timeline } from "./timeline.ts";
-import type { DropReason } from "./traffic.ts";
+import type { DropReason } from "./traffic-counters.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 /** The size of the IPv4 and UDP headers. They count for the MTU. */

@@ -18,7 +18,7 @@ import type {
 } from "./protocol-core.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 import { chargedBytes } from "./socket-buffer.ts";
-import { Traffic } from "./traffic.ts";
+import { Traffic } from "./traffic-counters.ts";
 import { TimedEvent, type VirtualClock } from "./virtual-clock.ts";
 
 /** Why a core was called. */

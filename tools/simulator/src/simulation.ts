@@ -17,8 +17,8 @@ import type { Checker, MemberOptions, SimulationOptions, Step } from "./simulati
 import { USUAL_SOCKET_BYTES } from "./socket-buffer.ts";
 import { StreamNetwork } from "./stream-network.ts";
 import { Timeline } from "./timeline.ts";
-import { Traffic } from "./traffic.ts";
-import { textOf } from "./value-text.ts";
+import { Traffic } from "./traffic-counters.ts";
+import { textOf } from "./format-value.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 /** An agent handles about ten small datagrams in a millisecond. */

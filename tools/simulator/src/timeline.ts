@@ -6,7 +6,7 @@
  */
 import crypto, { type Hash } from "node:crypto";
 import { fingerprint } from "./fingerprint.ts";
-import { textOf } from "./value-text.ts";
+import { textOf } from "./format-value.ts";
 
 /** The kinds of entries. Their order is part of the digest, so add new ones at the end. */
 const HAPPENINGS = [

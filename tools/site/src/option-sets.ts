@@ -1,7 +1,7 @@
 /** Finds the options objects that the public functions, constructors and methods of a package take. */
 import ts from "typescript-5";
 import { exportedNames, type Library } from "./exported-names.ts";
-import { checker, descriptionOf, exportedSymbol, isPublic } from "./source-program.ts";
+import { checker, descriptionOf, exportedSymbol, isPublic } from "./typescript-program.ts";
 
 /** One property of an options object. */
 export interface Option {

@@ -4,7 +4,7 @@
  */
 import { type ConfigKey, configKeys } from "../../../packages/agent/src/config/config-keys.ts";
 import { flagName, type SettingKind } from "../../../packages/agent/src/config/settings/setting.ts";
-import { shownDefault } from "../../../packages/agent/src/config/shown-config.ts";
+import { shownDefault } from "../../../packages/agent/src/config/redacted-config.ts";
 import { markdownTable } from "./markdown-table.ts";
 
 const kindNames: Readonly<Record<SettingKind, string>> = {

@@ -1,6 +1,6 @@
 /** Prints exported declarations without their bodies and private members, as a `.d.ts` file would. */
 import ts from "typescript-5";
-import { checker, descriptionOf, exportedSymbol, isPublic } from "./source-program.ts";
+import { checker, descriptionOf, exportedSymbol, isPublic } from "./typescript-program.ts";
 
 /** The declaration of one export, with all its overloads. The caller formats it. */
 export function signatureOf(file: string, name: string): string {

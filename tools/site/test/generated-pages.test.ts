@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { format } from "oxfmt";
 import { describe, expect, it } from "vitest";
 import site from "../../../docs/.vitepress/config.ts";
-import { callsPage } from "../src/calls-page.ts";
+import { callsPage } from "../src/http-and-rpc-page.ts";
 import { commandsPage } from "../src/commands-page.ts";
 import { markdownTable } from "../src/markdown-table.ts";
 import { settingsPage } from "../src/settings-page.ts";

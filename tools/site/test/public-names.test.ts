@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { format } from "oxfmt";
 import { describe, expect, it } from "vitest";
 import { exportedNames, libraries } from "../src/exported-names.ts";
-import { namesPage, summaryOf } from "../src/names-page.ts";
+import { apiPage, summaryOf } from "../src/api-page.ts";
 import { optionsPage } from "../src/options-page.ts";
 
 it("knows the packages", () => {
@@ -12,7 +12,7 @@ it("knows the packages", () => {
 });
 
 it("prints signatures without bodies or private members", () => {
-  const pages = libraries.map(namesPage).join("\n");
+  const pages = libraries.map(apiPage).join("\n");
 
   expect(pages).toMatch(/^function startSwim\(\w+\?: StartSwimOptions\): Promise<RunningSwim>;$/m);
   expect(pages).not.toMatch(/[ .]#[a-z]/);
@@ -33,7 +33,7 @@ it("lists the library options with their types and defaults", async () => {
 
 describe.each(libraries)("$name", (library) => {
   it("has every public name in its API.md, which the README names", async () => {
-    const { code } = await format("page.md", namesPage(library));
+    const { code } = await format("page.md", apiPage(library));
 
     await expect(code).toMatchFileSnapshot(join(library.folder, "API.md"));
     expect(readFileSync(join(library.folder, "README.md"), "utf8")).toContain("](API.md)");

@@ -2,17 +2,17 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { nameHash } from "../../../packages/serf/src/core/random-id.ts";
-import { Run } from "../../../packages/serf/src/events/run.ts";
-import { Runs } from "../../../packages/serf/src/events/runs.ts";
-import { encodeFailure } from "../../../packages/serf/src/node/typed/answer-failure.ts";
+import { SenderSession } from "../../../packages/serf/src/events/sender-session.ts";
+import { SessionTable } from "../../../packages/serf/src/events/session-table.ts";
+import { encodeErrorResponse } from "../../../packages/serf/src/node/typed/error-response.ts";
 import { DIRECT_FLAGS } from "../../../packages/serf/src/queries/direct-query.ts";
 import { encodeFilters } from "../../../packages/serf/src/wire/filter-codec.ts";
 import { encodeSerfMessage } from "../../../packages/serf/src/wire/message-codec.ts";
 import { encodeRepairMessage } from "../../../packages/serf/src/wire/repair-codec.ts";
-import { lineage as lineageFormat } from "../../../packages/serf/src/wire/run-codec.ts";
+import { lineage as lineageFormat } from "../../../packages/serf/src/wire/session-codec.ts";
 import {
   documentAnswer,
-  documentQuestion,
+  documentRequest,
 } from "../../../packages/services/src/announcement/document-query.ts";
 import { documentTag } from "../../../packages/services/src/announcement/state-tags.ts";
 import { instanceFields } from "../../../packages/services/src/instance/instance-fields.ts";
@@ -34,24 +34,24 @@ const event = {
 } as const;
 
 // The session after its first event, which was delivered at time 0.
-const session = new Run(SESSION, 0, 2);
-session.beginning = { state: "following", number: 1 };
-session.learnOrigin(70, 0);
-session.dates.noteLast(0, 7n, 8n);
-const sessions = new Runs();
-sessions.list(session, 0);
+const session = new SenderSession(SESSION, 0, 2);
+session.startOffset = { state: "following", number: 1 };
+session.setOrigin(70, 0);
+session.timestamps.noteLastEvent(0, 7n, 8n);
+const sessions = new SessionTable();
+sessions.activate(session, 0);
 
 const digest = {
   kind: "summary",
   from: "web-1",
   cluster: 70,
   salt: 9,
-  sums: sessions.sums(9, 0),
+  sums: sessions.checksums(9, 0),
 } as const;
 const document = hashedDocument([
   instanceFields({ service: "web", id: "web-green", port: 8081, serviceTags: ["v2"] }),
 ]);
-const pageRequest = documentQuestion(document.hash, 0);
+const pageRequest = documentRequest(document.hash, 0);
 
 const EXAMPLES: Readonly<Record<string, Uint8Array | readonly string[]>> = {
   hashes: ["web-1", "nœud"].flatMap((name) => [
@@ -113,7 +113,7 @@ const EXAMPLES: Readonly<Record<string, Uint8Array | readonly string[]>> = {
     payload: undefined,
     serial: { run: 77, number: 1 },
   }),
-  failure: encodeFailure(new Error("no"), { isTooLarge: false }),
+  failure: encodeErrorResponse(new Error("no"), { isTooLarge: false }),
   document: [
     textOf(document.bytes),
     ...Object.entries(documentTag({ hash: document.hash, states: ["passing"] })).map((tag) =>

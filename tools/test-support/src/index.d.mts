@@ -1,7 +1,7 @@
 type Condition = () => boolean | Promise<boolean>;
 
 /** How long anything may take before a test gives up; generous, since the machine may be busy. */
-export const patienceMs: number;
+export const waitTimeoutMs: number;
 
 /** Whether this machine has the address ::1. Skip a test that is specifically about IPv6 if it does not. */
 export const hasIpv6: boolean;

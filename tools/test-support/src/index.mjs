@@ -1,4 +1,4 @@
 /** `index.d.mts` documents these. */
 export { freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
-export { patienceMs, until } from "./until.mjs";
+export { waitTimeoutMs, until } from "./until.mjs";

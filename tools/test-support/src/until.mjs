@@ -1,11 +1,11 @@
 /** Waits for an effect of real sockets or programs. */
 
-export const patienceMs = 45_000;
+export const waitTimeoutMs = 45_000;
 
 const LONGEST_PAUSE_MS = 50;
 
 export async function until(...given) {
-  const [what, holds, withinMs = patienceMs] =
+  const [what, holds, withinMs = waitTimeoutMs] =
     typeof given[0] === "string" ? given : [String(given[0]), ...given];
   const startMs = performance.now();
   while (!(await holds())) {

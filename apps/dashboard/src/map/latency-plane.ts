@@ -10,7 +10,7 @@
  * Source: de Leeuw, "Applications of convex analysis to multidimensional scaling", 1977.
  */
 import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi";
-import { onPlane } from "./principal-axes.ts";
+import { projectOntoPlane } from "./pca-projection.ts";
 
 export interface Place {
   /** In milliseconds. */
@@ -98,7 +98,9 @@ export class LatencyPlane {
   /** The new plane is rotated and mirrored so that members stay near their old places. */
   #placeAll(coordinates: ReadonlyMap<string, Coordinate>): void {
     const all = [...coordinates.values()];
-    const starts = onPlane(all.map(({ vector }) => vector.map((seconds) => seconds * 1_000)));
+    const starts = projectOntoPlane(
+      all.map(({ vector }) => vector.map((seconds) => seconds * 1_000)),
+    );
     const placed = all.map((coordinate, index): Placed => {
       const [x, y] = starts[index] ?? [0, 0];
       return { x, y, coordinate };

@@ -5,8 +5,8 @@
 import type { Box, DotGroup } from "./dot-groups.ts";
 import type { MemberDot } from "./member-dot.ts";
 import type { MapColours } from "./dot-sprites.ts";
-import { scaleBarMs, type MapView, type Size } from "./map-view.ts";
-import { countText, rttText } from "../model/time-text.ts";
+import { scaleBarMs, type MapViewport, type Size } from "./map-viewport.ts";
+import { countText, rttText } from "../model/format-time.ts";
 
 const FONT = "12px system-ui, sans-serif";
 const LABEL_LIMIT = 40;
@@ -18,7 +18,7 @@ const PULSE_MS = 900;
 export interface Picture {
   readonly context: CanvasRenderingContext2D;
   readonly colours: MapColours;
-  readonly view: MapView;
+  readonly view: MapViewport;
   readonly size: Size;
 }
 

@@ -2,12 +2,12 @@
  * The map: a canvas on which distance means round-trip time. It is drawn only while something moves
  * or has changed.
  *
- * Read next: `latency-plane.ts` (the places of members), `free-cells.ts` (how dots avoid each
+ * Read next: `latency-plane.ts` (the places of members), `overlap-removal.ts` (how dots avoid each
  * other).
  */
 import type { Coordinate } from "@x/vivaldi";
 import type { MemberView } from "../model/member-view.ts";
-import { DotField, drawOrder } from "./dot-field.ts";
+import { DotLayout, drawOrder } from "./dot-layout.ts";
 import { groupsOf, waitingGroup, type DotGroup } from "./dot-groups.ts";
 import { makeSprites, readColours, type MapColours } from "./dot-sprites.ts";
 import { LatencyPlane, type Place } from "./latency-plane.ts";
@@ -20,7 +20,7 @@ import {
   type Picture,
   type Pulse,
 } from "./map-drawing.ts";
-import { MapView, type Size } from "./map-view.ts";
+import { MapViewport, type Size } from "./map-viewport.ts";
 import type { MemberDot } from "./member-dot.ts";
 
 const FADE_IN_MS = 400;
@@ -37,8 +37,8 @@ export class MemberMap {
   isCircle = true;
   /** The labels of members that are not labelled with their whole name. */
   shortNames: ReadonlyMap<string, string> = new Map();
-  readonly view = new MapView();
-  readonly field = new DotField();
+  readonly view = new MapViewport();
+  readonly field = new DotLayout();
   readonly #canvas: HTMLCanvasElement;
   /** Everything but the waves. It is drawn again only after a change, because it may have thousands of dots. */
   readonly #still = document.createElement("canvas");

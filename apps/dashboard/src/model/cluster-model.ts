@@ -2,7 +2,7 @@
  * All data that the page shows: members and their conditions, distances, events, and statistics
  * over time.
  *
- * A source updates it, and the views read it. Read next: `timeline.ts`, `summary.ts`.
+ * A source updates it, and the views read it. Read next: `timeline.ts`, `cluster-summary.ts`.
  */
 import type { ServiceJson } from "@x/serf/services";
 import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi";
@@ -16,9 +16,9 @@ import type {
   SourceMember,
   SourceObserver,
 } from "../source/cluster-source.ts";
-import { FigureHistory } from "./figure-history.ts";
+import { StatsHistory } from "./stats-history.ts";
 import { instanceChanges } from "./instance-changes.ts";
-import { LogLines } from "./log-lines.ts";
+import { LogBuffer } from "./log-buffer.ts";
 import { byName, isGone, type Condition, type MemberView } from "./member-view.ts";
 import { ServiceList } from "./services.ts";
 import { shortNamesOf } from "./short-names.ts";
@@ -50,8 +50,8 @@ interface Change {
 
 export class ClusterModel implements SourceObserver {
   readonly timeline = new Timeline();
-  readonly figureHistory = new FigureHistory();
-  readonly log = new LogLines();
+  readonly figureHistory = new StatsHistory();
+  readonly log = new LogBuffer();
   connection: Connection = { kind: "connecting" };
   figures: AgentFigures = {};
   services: ServiceList = new ServiceList([], new Map());

@@ -5,7 +5,7 @@
 import { type ServiceJson, shownState } from "@x/serf/services";
 import type { MemberHappening } from "../source/cluster-source.ts";
 import { instanceLabel, type InstanceView } from "./services.ts";
-import { numberText } from "./time-text.ts";
+import { numberText } from "./format-time.ts";
 
 /** An entry names at most so many instances of one member. */
 const NAMED_LIMIT = 4;

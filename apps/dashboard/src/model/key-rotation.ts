@@ -6,7 +6,7 @@
  * the cluster continues to work, because members can read messages with all their keys.
  */
 import type { ClusterSource, KeyChange, KeyResult } from "../source/cluster-source.ts";
-import { countText } from "./time-text.ts";
+import { countText } from "./format-time.ts";
 
 export type StepState = "waiting" | "running" | "done" | "stopped";
 

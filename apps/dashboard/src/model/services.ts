@@ -10,7 +10,7 @@ import { byName, type MemberView } from "./member-view.ts";
 export type InstanceView = InstanceJson & { readonly service: string };
 
 /** The word that the page shows for an instance. */
-export type ShownState = ReturnType<typeof shownState>;
+export type DisplayState = ReturnType<typeof shownState>;
 
 /**
  * - `down`: no instance gets traffic.
@@ -46,8 +46,8 @@ export const requestTargets: Readonly<
 };
 
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "last-resort", "degraded", "healthy"];
-const FAULTS: readonly ShownState[] = ["critical", "held", "failed"];
-const STATE_ORDER: readonly ShownState[] = [...FAULTS, "warning", "draining", "standby"];
+const FAULTS: readonly DisplayState[] = ["critical", "held", "failed"];
+const STATE_ORDER: readonly DisplayState[] = [...FAULTS, "warning", "draining", "standby"];
 /** Up to this number a card names each instance. */
 export const NAMED_LIMIT = 4;
 
@@ -98,17 +98,17 @@ export function hasDetails({ state }: InstanceJson): boolean {
 }
 
 /** What a service's card says about the instances that do not pass. */
-export interface Troubles {
+export interface ServiceProblems {
   readonly named: readonly InstanceView[];
   /** How many others there are in each state, the worst first. */
-  readonly unnamed: readonly { readonly state: ShownState; readonly count: number }[];
+  readonly unnamed: readonly { readonly state: DisplayState; readonly count: number }[];
 }
 
 /**
  * Names all instances that do not pass if they are few, and otherwise the first in each state. So
  * many failures never hide a drain, nor the output of a check.
  */
-export function troublesOf({ notPassing }: ServiceView): Troubles {
+export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
   if (notPassing.length <= NAMED_LIMIT) return { named: notPassing, unnamed: [] };
   const groups = STATE_ORDER.map((state) =>
     notPassing.filter((each) => shownState(each) === state),

@@ -51,7 +51,7 @@ export class TagChanges {
 }
 
 /** Whether the detail of an update says that a service has become critical. */
-export function tellsOfCritical(detail: string | undefined): boolean {
+export function mentionsCritical(detail: string | undefined): boolean {
   return detail?.includes(" is critical") === true;
 }
 

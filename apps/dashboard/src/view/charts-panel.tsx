@@ -3,11 +3,11 @@ import type { ComponentChild } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import type { FigureName } from "../model/figure-history.ts";
-import { clockText, numberText } from "../model/time-text.ts";
+import type { StatName } from "../model/stats-history.ts";
+import { clockText, numberText } from "../model/format-time.ts";
 
 interface Line {
-  readonly figure: FigureName;
+  readonly figure: StatName;
   readonly label: string;
   /** A colour from the style sheet. */
   readonly colour: string;

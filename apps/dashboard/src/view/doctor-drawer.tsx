@@ -1,9 +1,9 @@
 /** Shows the problems of the cluster, with the evidence and a command that solves each. */
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { countText } from "../model/time-text.ts";
+import { countText } from "../model/format-time.ts";
 import type { ClusterSource, Diagnosis } from "../source/cluster-source.ts";
-import { ActionNote } from "./action-note.tsx";
+import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
@@ -33,7 +33,7 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
         The agent probes members directly and indirectly, which can take several seconds. “Here”
         means this agent's machine.
       </p>
-      <ActionNote state={state} />
+      <ActionResult state={state} />
       {findings.map(({ problem, evidence, fix }, index) => (
         <section key={index} class="finding">
           <h3>

@@ -2,9 +2,9 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { countText } from "../model/time-text.ts";
+import { countText } from "../model/format-time.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
-import { ActionNote } from "./action-note.tsx";
+import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
@@ -63,7 +63,7 @@ export function EventDrawer({ model, source, close }: EventDrawerProps): Compone
         <button type="submit" class="main" disabled={state.kind === "running"}>
           Send event
         </button>
-        <ActionNote state={state} />
+        <ActionResult state={state} />
       </form>
     </Drawer>
   );

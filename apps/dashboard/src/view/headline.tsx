@@ -5,16 +5,16 @@
 import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { MemberView } from "../model/member-view.ts";
-import { entryText } from "../model/entry-text.ts";
+import { entryText } from "../model/timeline-entry-text.ts";
 import {
   caveatsOf,
   factsOf,
   type Quiet,
   type ServiceFact,
   type Summary,
-} from "../model/summary.ts";
+} from "../model/cluster-summary.ts";
 import type { TimelineEntry } from "../model/timeline.ts";
-import { countText, durationText, numberText, shortClockText } from "../model/time-text.ts";
+import { countText, durationText, numberText, shortClockText } from "../model/format-time.ts";
 import { MemberLink, MemberName } from "./member-name.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 

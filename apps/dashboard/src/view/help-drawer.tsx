@@ -2,7 +2,7 @@
 import type { ComponentChild } from "preact";
 import type { Condition } from "../model/member-view.ts";
 import { Drawer } from "./drawer.tsx";
-import { ConditionText } from "./member-sign.tsx";
+import { ConditionText } from "./condition-icon.tsx";
 
 const KEYS: readonly (readonly [string, string])[] = [
   ["/", "Search members"],

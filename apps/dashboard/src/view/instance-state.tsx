@@ -2,12 +2,12 @@
 import { shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import type { Condition } from "../model/member-view.ts";
-import type { InstanceView, ShownState } from "../model/services.ts";
-import { durationText, shortClockText } from "../model/time-text.ts";
-import { ConditionSign } from "./member-sign.tsx";
+import type { InstanceView, DisplayState } from "../model/services.ts";
+import { durationText, shortClockText } from "../model/format-time.ts";
+import { ConditionIcon } from "./condition-icon.tsx";
 
 /** Instances have the symbols and colours of members. */
-export const stateSigns: Readonly<Record<ShownState, Condition>> = {
+export const stateSigns: Readonly<Record<DisplayState, Condition>> = {
   passing: "alive",
   warning: "suspect",
   held: "suspect",
@@ -29,7 +29,7 @@ export function InstanceState({ instance, label }: InstanceStateProps): Componen
   const sign = stateSigns[state];
   return (
     <span class={`condition condition-${sign}`}>
-      <ConditionSign condition={sign} />
+      <ConditionIcon condition={sign} />
       {label !== undefined && <bdi>{label}</bdi>}
       {(label === undefined || state !== "passing") && <span>{state}</span>}
     </span>

@@ -10,7 +10,7 @@ import {
   type Rotation,
   type StepState,
 } from "../model/key-rotation.ts";
-import { countText } from "../model/time-text.ts";
+import { countText } from "../model/format-time.ts";
 import type { ClusterSource, KeyChange, KeyResult } from "../source/cluster-source.ts";
 import { messageOf } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";

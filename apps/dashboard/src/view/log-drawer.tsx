@@ -2,7 +2,7 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { linesWith, LOG_LEVELS, type LogLevel, type LogLine } from "../model/log-lines.ts";
+import { linesWith, LOG_LEVELS, type LogLevel, type LogLine } from "../model/log-buffer.ts";
 import { Drawer } from "./drawer.tsx";
 
 const LEVEL_WORDS: Readonly<Record<LogLevel, string>> = {

@@ -4,10 +4,10 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { listenToMap } from "../map/map-input.ts";
 import { MemberMap } from "../map/member-map.ts";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { areSpreadOut } from "../model/distances.ts";
-import { countText, rttText } from "../model/time-text.ts";
+import { areSpreadOut } from "../model/latency-spread.ts";
+import { countText, rttText } from "../model/format-time.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
-import { conditionWords } from "./member-sign.tsx";
+import { conditionWords } from "./condition-icon.tsx";
 
 export interface MapPanelProps {
   readonly model: ClusterModel;

@@ -3,14 +3,14 @@ import type { ComponentChild } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { isGone, type MemberView } from "../model/member-view.ts";
-import { clockText, countText, durationText, rttText } from "../model/time-text.ts";
+import { clockText, countText, durationText, rttText } from "../model/format-time.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
-import { ActionNote } from "./action-note.tsx";
+import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 import { MemberLink } from "./member-name.tsx";
 import { MemberServices } from "./member-services.tsx";
-import { ConditionText } from "./member-sign.tsx";
+import { ConditionText } from "./condition-icon.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 import { Entry } from "./timeline-panel.tsx";
 
@@ -205,7 +205,7 @@ function ForceLeave({
           </p>
         )
       )}
-      <ActionNote state={state} />
+      <ActionResult state={state} />
     </>
   );
 }

@@ -1,7 +1,7 @@
 /** The name of a member where room is scarce. Its tooltip and its panel have the whole name. */
 import { createContext, type ComponentChild, type Context } from "preact";
 import { useContext } from "preact/hooks";
-import { countText } from "../model/time-text.ts";
+import { countText } from "../model/format-time.ts";
 
 const NAMES_SHOWN = 3;
 

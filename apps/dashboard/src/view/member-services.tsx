@@ -7,7 +7,7 @@ import type { ClusterModel } from "../model/cluster-model.ts";
 import { isGone, type MemberView } from "../model/member-view.ts";
 import type { InstanceView } from "../model/services.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
-import { ActionNote } from "./action-note.tsx";
+import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
 import { useInstanceDetails } from "./instance-details.ts";
 import { InstanceFacts, InstanceState } from "./instance-state.tsx";
@@ -144,7 +144,7 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
           ))}
         </div>
       )}
-      <ActionNote state={state} />
+      <ActionResult state={state} />
     </>
   );
 }

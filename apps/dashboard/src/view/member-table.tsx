@@ -8,17 +8,17 @@
 import type { ComponentChild } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import type { MemberView } from "../model/member-view.ts";
-import { inOldOrder, inOrder, type Order, type SortKey } from "../model/member-order.ts";
+import { inOldOrder, sortMembers, type Order, type SortKey } from "../model/member-sort.ts";
 import {
   instanceLabel,
   type InstanceView,
   otherTags,
   type ServiceList,
 } from "../model/services.ts";
-import { rttText } from "../model/time-text.ts";
+import { rttText } from "../model/format-time.ts";
 import { InstanceState } from "./instance-state.tsx";
 import { MemberName, ShortNames } from "./member-name.tsx";
-import { ConditionText } from "./member-sign.tsx";
+import { ConditionText } from "./condition-icon.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
 const ROW_PX = 36;
@@ -58,7 +58,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   const isShort = members.length <= SHORT_LIST_LIMIT;
   const isSameOrder = last.current.order === order;
   const sorted =
-    isRead && isSameOrder ? inOldOrder(members, last.current.names) : inOrder(members, order);
+    isRead && isSameOrder ? inOldOrder(members, last.current.names) : sortMembers(members, order);
   last.current = { names: sorted.map(({ name }) => name), order };
 
   const measure = (): void => {

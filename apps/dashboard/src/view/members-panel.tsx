@@ -4,9 +4,9 @@ import type { RefObject } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { CONDITIONS, type MemberView } from "../model/member-view.ts";
-import { asCommand, asJson } from "../model/member-copies.ts";
-import { countText, numberText } from "../model/time-text.ts";
-import { conditionWords, ConditionSign } from "./member-sign.tsx";
+import { asCommand, asJson } from "../model/member-export.ts";
+import { countText, numberText } from "../model/format-time.ts";
+import { conditionWords, ConditionIcon } from "./condition-icon.tsx";
 import { MemberTable } from "./member-table.tsx";
 
 export interface MembersPanelProps {
@@ -50,7 +50,7 @@ export function MembersPanel(props: MembersPanelProps): ComponentChild {
               aria-pressed={search === condition}
               onClick={() => setSearch(search === condition ? "" : condition)}
             >
-              <ConditionSign condition={condition} />
+              <ConditionIcon condition={condition} />
               {numberText(model.counts[condition])} {conditionWords[condition]}
             </button>
           ))}

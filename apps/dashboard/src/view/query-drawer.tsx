@@ -3,7 +3,7 @@ import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { QueryTally, type AnswerGroup } from "../model/query-tally.ts";
-import { countText, numberText } from "../model/time-text.ts";
+import { countText, numberText } from "../model/format-time.ts";
 import type { ClusterSource, Question } from "../source/cluster-source.ts";
 import { messageOf } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";

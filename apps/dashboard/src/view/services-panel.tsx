@@ -7,10 +7,10 @@ import {
   instanceKey,
   NAMED_LIMIT,
   requestTargets,
-  troublesOf,
+  problemsOf,
   type ServiceView,
 } from "../model/services.ts";
-import { countText, numberText } from "../model/time-text.ts";
+import { countText, numberText } from "../model/format-time.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useInstanceDetails } from "./instance-details.ts";
 import { InstanceFacts, InstanceState, stateSigns } from "./instance-state.tsx";
@@ -62,7 +62,7 @@ interface CardProps extends Pick<ServicesPanelProps, "nowMs" | "open" | "filter"
 
 function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
   const { health, instances, lastResort, name, usableCount } = service;
-  const { named, unnamed } = troublesOf(service);
+  const { named, unnamed } = problemsOf(service);
   // Among many that stand by or fail, the few that get the traffic are news too.
   const passing = instances.filter(({ state }) => state === "passing");
   const active = named.length > 0 && passing.length <= ACTIVE_LIMIT ? passing : [];

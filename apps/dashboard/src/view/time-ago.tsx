@@ -1,6 +1,6 @@
 /** A time relative to now, such as "3 min ago". The exact time is in the tooltip and in copies. */
 import type { ComponentChild } from "preact";
-import { agoText, clockText } from "../model/time-text.ts";
+import { agoText, clockText } from "../model/format-time.ts";
 
 export function TimeAgo({
   atMs,

@@ -2,9 +2,9 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { entryText } from "../model/entry-text.ts";
-import { tellsOfCritical } from "../model/tag-changes.ts";
-import { clockText } from "../model/time-text.ts";
+import { entryText } from "../model/timeline-entry-text.ts";
+import { mentionsCritical } from "../model/tag-changes.ts";
+import { clockText } from "../model/format-time.ts";
 import type { TimelineEntry } from "../model/timeline.ts";
 import { MemberLink, MemberLinks } from "./member-name.tsx";
 import { TimeAgo } from "./time-ago.tsx";
@@ -84,7 +84,7 @@ export function Entry({ entry, nowMs, open }: EntryProps): ComponentChild {
   const { subject, verb } = entryText(entry);
   const names = "names" in entry ? entry.names : [];
   const [only] = names;
-  const look = "names" in entry && tellsOfCritical(entry.detail) ? "critical" : entry.kind;
+  const look = "names" in entry && mentionsCritical(entry.detail) ? "critical" : entry.kind;
   return (
     <li class={`entry entry-${look}`} title={clockText(entry.atMs)}>
       <span class="entry-mark" aria-hidden="true" />

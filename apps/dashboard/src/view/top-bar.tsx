@@ -3,7 +3,7 @@ import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { MemberName } from "./member-name.tsx";
-import type { PanelKind } from "./side.ts";
+import type { PanelKind } from "./side-panels.ts";
 
 const LABELS: Readonly<Record<PanelKind, string>> = {
   event: "Send event",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
-import { areSpreadOut } from "../../src/model/distances.ts";
-import { summaryOf } from "../../src/model/summary.ts";
+import { areSpreadOut } from "../../src/model/latency-spread.ts";
+import { summaryOf } from "../../src/model/cluster-summary.ts";
 import { record, records } from "../support/member-records.ts";
 
 function loaded(count: number): ClusterModel {

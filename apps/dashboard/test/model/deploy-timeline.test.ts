@@ -1,7 +1,7 @@
 import type { InstanceJson, ServiceJson } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
-import { entryText } from "../../src/model/entry-text.ts";
+import { entryText } from "../../src/model/timeline-entry-text.ts";
 import { record, servicesJson } from "../support/member-records.ts";
 
 const PASSING = { "service.web": "80:passing" };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
-import { troublesOf } from "../../src/model/services.ts";
-import { caveatsOf, factsOf, serviceFactsOf, titleOf } from "../../src/model/summary.ts";
+import { problemsOf } from "../../src/model/services.ts";
+import { caveatsOf, factsOf, serviceFactsOf, titleOf } from "../../src/model/cluster-summary.ts";
 import type { SourceMember } from "../../src/source/cluster-source.ts";
 import { record, servicesJson } from "../support/member-records.ts";
 
@@ -49,7 +49,7 @@ describe("the services of the page", () => {
       ["m4 critical", "m5 critical", "m0 failed", "m6 draining", "3 more failed"],
     ],
   ])("name an instance in every state that does not pass (%#)", (members, lines) => {
-    const cards = modelOf(...members).services.all.map(troublesOf);
+    const cards = modelOf(...members).services.all.map(problemsOf);
 
     expect(
       cards.flatMap(({ named, unnamed }) => [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { entryText } from "../../src/model/entry-text.ts";
+import { entryText } from "../../src/model/timeline-entry-text.ts";
 import { Timeline, TIMELINE_LIMIT } from "../../src/model/timeline.ts";
 import type { Happening, MemberHappeningKind } from "../../src/source/cluster-source.ts";
 

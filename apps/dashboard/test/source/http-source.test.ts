@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import type { Connection, SourceObserver } from "../../src/source/cluster-source.ts";
 import { HttpSource } from "../../src/source/http/http-source.ts";
-import { crowd, CrowdServer } from "../support/crowd-server.ts";
-import { tabStorage } from "../support/tab-storage.ts";
+import { crowd, FakeGateway } from "../support/fake-gateway.ts";
+import { fakeSessionStorage } from "../support/fake-session-storage.ts";
 
 /** Keeps what it hears until a test asks for it. */
 class Notes implements SourceObserver {
@@ -49,12 +49,12 @@ class Notes implements SourceObserver {
   logged(): void {}
 }
 
-async function follow(server: CrowdServer): Promise<{
+async function follow(server: FakeGateway): Promise<{
   readonly notes: Notes;
   readonly source: HttpSource;
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 }> {
-  const source = new HttpSource(new URL("../", server.url), tabStorage());
+  const source = new HttpSource(new URL("../", server.url), fakeSessionStorage());
   const notes = new Notes();
   const stop = source.watch(notes);
   return {
@@ -71,7 +71,7 @@ describe("HttpSource", () => {
   it.concurrent.each(["away", "away, its figures too"] as const)(
     "is lost while the agent is %s, and live again when it is back",
     async (away) => {
-      const server = await CrowdServer.start(crowd(3));
+      const server = await FakeGateway.start(crowd(3));
       await using page = await follow(server);
       await page.notes.next("live");
 
@@ -90,7 +90,7 @@ describe("HttpSource", () => {
   );
 
   it("shows what the gateway has kept to who opens the page while the agent is away", async () => {
-    const server = await CrowdServer.start(crowd(3));
+    const server = await FakeGateway.start(crowd(3));
     server.agent = "away";
     await using page = await follow(server);
 
@@ -101,7 +101,7 @@ describe("HttpSource", () => {
   it.each(["there", "away"] as const)(
     "asks for the key first, whether the agent is %s or not",
     async (state) => {
-      const server = await CrowdServer.start(crowd(3), "secret");
+      const server = await FakeGateway.start(crowd(3), "secret");
       server.agent = state;
       await using page = await follow(server);
 

@@ -1,11 +1,11 @@
 /** An agent tells most things twice, as an event and in its log. The page shows them once. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
-import { entryText } from "../../src/model/entry-text.ts";
+import { entryText } from "../../src/model/timeline-entry-text.ts";
 import { HttpSource } from "../../src/source/http/http-source.ts";
 import { LogReader } from "../../src/source/http/log-reader.ts";
-import { crowd, CrowdServer } from "../support/crowd-server.ts";
-import { tabStorage } from "../support/tab-storage.ts";
+import { crowd, FakeGateway } from "../support/fake-gateway.ts";
+import { fakeSessionStorage } from "../support/fake-session-storage.ts";
 
 const START_MS = Date.UTC(2020, 0, 1);
 const timeAt = (second: number): string => new Date(START_MS + second * 1_000).toISOString();
@@ -25,10 +25,10 @@ function timelineOf({ timeline }: ClusterModel): readonly string[] {
 
 describe("the log beside the events", () => {
   it("adds only what is older than they are, also if they arrive after it", async () => {
-    const server = await CrowdServer.start(crowd(3));
+    const server = await FakeGateway.start(crowd(3));
     const model = new ClusterModel();
     onTestFinished(() => server.close());
-    onTestFinished(new HttpSource(new URL("../", server.url), tabStorage()).watch(model));
+    onTestFinished(new HttpSource(new URL("../", server.url), fakeSessionStorage()).watch(model));
     const until = (isDone: () => boolean): Promise<boolean> => vi.waitUntil(isDone, 20_000);
     await until(() => server.hasReader("/v1/logs") && server.hasReader("/v1/events"));
 

@@ -14,10 +14,10 @@ import type { RpcBackend } from "../compat/rpc-backend.ts";
 import { AgentStats } from "./agent-stats.ts";
 import type { BackendParts } from "./backend-parts.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
-import { goQuote } from "../formats/literals.ts";
+import { goQuote } from "../formats/go-literals.ts";
 import { LineLimit } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
-import { type LogComponent, shownName } from "../log/log-line.ts";
+import { type LogComponent, nameForLog } from "../log/log-line.ts";
 import type {
   BackendKeys,
   BackendQuery,
@@ -26,7 +26,7 @@ import type {
 } from "../rpc/server/requests/backend.ts";
 import type { Readiness } from "../readiness.ts";
 import type { ServiceCalls } from "@x/services/internal";
-import type { OwnCatalogue } from "../services/reader/own-catalogue.ts";
+import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 
 /**
  * How many log lines of each level RPC clients may cause in ten seconds. Further ones are counted.
@@ -143,7 +143,7 @@ export class AgentBackend implements RpcBackend {
 
   async forceLeave(name: string, options: { readonly prune: boolean }): Promise<void> {
     const suffix = options.prune ? " (prune)" : "";
-    this.#log("INFO", `Force leaving node${suffix}: ${shownName(name)}`);
+    this.#log("INFO", `Force leaving node${suffix}: ${nameForLog(name)}`);
     try {
       await this.#parts.serf.forceLeave(name, options);
     } catch (error) {
@@ -159,7 +159,7 @@ export class AgentBackend implements RpcBackend {
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void {
     this.#log("DEBUG", () => {
       const shown = goQuote(decoder.decode(payload));
-      return `Requesting user event send: ${shownName(name)}. Coalesced: ${options.coalesce}. Payload: ${shown}`;
+      return `Requesting user event send: ${nameForLog(name)}. Coalesced: ${options.coalesce}. Payload: ${shown}`;
     });
     try {
       this.#parts.serf.userEvent(name, payload, options);
@@ -182,7 +182,7 @@ export class AgentBackend implements RpcBackend {
     const { name, payload, endEarly } = query;
     this.#log(
       "DEBUG",
-      `Requesting query send: ${shownName(name)}. Payload: ${goQuote(decoder.decode(payload ?? new Uint8Array()))}`,
+      `Requesting query send: ${nameForLog(name)}. Payload: ${goQuote(decoder.decode(payload ?? new Uint8Array()))}`,
     );
     if (name.startsWith(INTERNAL_PREFIX) && !(name === PING_QUERY && payload === undefined)) {
       throw new AgentError("refused", `Queries cannot contain the '${INTERNAL_PREFIX}' prefix`);
@@ -255,7 +255,7 @@ export class AgentBackend implements RpcBackend {
   }
 
   /** @internal */
-  get catalogue(): OwnCatalogue | undefined {
+  get catalogue(): LocalCatalogue | undefined {
     return this.#parts.catalogue;
   }
 

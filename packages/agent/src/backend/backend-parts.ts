@@ -7,7 +7,7 @@ import type { HandlerSpec } from "../handler/handler-spec.ts";
 import type { AgentLog } from "../log/agent-log.ts";
 import type { Readiness } from "../readiness.ts";
 import type { CallHost } from "../rpc/commands/calls.ts";
-import type { OwnCatalogue } from "../services/reader/own-catalogue.ts";
+import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 import type { Metrics } from "../telemetry/metrics.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
 
@@ -36,7 +36,7 @@ export interface BackendParts {
   readonly shutdown: () => void;
   // The backend only hands these on.
   readonly readiness: () => Readiness | undefined;
-  readonly catalogue?: OwnCatalogue | undefined;
+  readonly catalogue?: LocalCatalogue | undefined;
   readonly runningAgent?: CallHost["runningAgent"] | undefined;
   readonly operator?: OperatorCommands | undefined;
   readonly services?: ServiceCalls | undefined;

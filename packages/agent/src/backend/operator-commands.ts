@@ -1,8 +1,8 @@
 /** Carries out `serf reload`, `serf config` and `serf doctor` in an agent. */
 import { AgentError } from "../agent-error.ts";
-import type { ReloadOutcome } from "../config/running-config.ts";
-import { type ShownConfig, shownConfig } from "../config/shown-config.ts";
-import type { AgentDoctor, ExaminedAgent } from "../doctor/agent-doctor.ts";
+import type { ReloadOutcome } from "../config/config-reload.ts";
+import { type ShownConfig, shownConfig } from "../config/redacted-config.ts";
+import type { InProcessDoctor, ExaminedAgent } from "../doctor/in-process-doctor.ts";
 import type { Diagnosis } from "../doctor/rules/finding.ts";
 import type { AgentParts } from "../start/agent-parts.ts";
 
@@ -17,7 +17,7 @@ export interface OperatorCommands {
 
 /** @param agent - it is first read when a command comes. */
 export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): OperatorCommands {
-  let doctor: AgentDoctor | undefined;
+  let doctor: InProcessDoctor | undefined;
   return {
     async reload() {
       if (parts.onReloadRequest !== undefined) return parts.onReloadRequest();
@@ -29,8 +29,8 @@ export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): Opera
     config: () => shownConfig(agent.config),
     async diagnose(rpcAddress) {
       // Most agents never need this code.
-      const { AgentDoctor } = await import("../doctor/agent-doctor.ts");
-      doctor ??= new AgentDoctor(agent, parts.metrics);
+      const { InProcessDoctor } = await import("../doctor/in-process-doctor.ts");
+      doctor ??= new InProcessDoctor(agent, parts.metrics);
       return doctor.diagnose(rpcAddress);
     },
   };

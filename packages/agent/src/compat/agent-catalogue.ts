@@ -4,13 +4,13 @@ import {
   type Catalogue,
   type CatalogueView,
   type MemberNews,
-  READY_MS,
+  DEFAULT_READY_TIMEOUT_MS,
   type TaggedMember,
 } from "@x/services/internal";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";
-import { harmless } from "../formats/harmless.ts";
+import { harmless } from "../formats/escape-unprintable.ts";
 import type { AgentKnowledge, AgentLink, Readiness } from "../readiness.ts";
-import { answerOwnMember } from "../services/reader/own-catalogue.ts";
+import { respondToLocalMember } from "../services/reader/local-catalogue.ts";
 import {
   agentFacts,
   completing,
@@ -19,7 +19,7 @@ import {
   starting,
   toOriginal,
   toVerdict,
-} from "../services/reader/state-fields.ts";
+} from "../services/reader/list-state-conversion.ts";
 
 /** What an agent says at one moment. @internal */
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
@@ -34,7 +34,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
   readonly #reader: CatalogueReader<Member>;
   readonly #waitMs: number;
 
-  constructor(options: ReaderOptions, waitMs: number = READY_MS) {
+  constructor(options: ReaderOptions, waitMs: number = DEFAULT_READY_TIMEOUT_MS) {
     this.#waitMs = waitMs;
     const warn = (text: string): void => options.warn(harmless(text));
     this.#reader = new CatalogueReader({ ...options, warn, waitMs });
@@ -93,7 +93,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
     return this.#reader.whenFetched(limitMs);
   }
   answer(query: QueryEvent): void {
-    answerOwnMember(this.#reader, query);
+    respondToLocalMember(this.#reader, query);
   }
   close(): void {
     this.#reader.close();

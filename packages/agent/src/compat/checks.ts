@@ -29,10 +29,10 @@ import { CHECK_QUERY } from "../rpc/commands/service-queries.ts";
 import { definitionWarnings } from "../services/checks/definition-warnings.ts";
 import { commandOf } from "../services/checks/probes.ts";
 import { RunningCheck } from "../services/checks/running-check.ts";
-import { instanceAnswer } from "../services/member/member-answers.ts";
-import { MemberDriver, newMember, tried } from "../services/member/member-driver.ts";
-import { ownAddress } from "../services/member/own-address.ts";
-import { type RemoteChecksOptions, RemoteInstances } from "../services/member/remote-instances.ts";
+import { instanceQueryResponse } from "../services/member/instance-query-responder.ts";
+import { MemberDriver, newMember, applyOrThrow } from "../services/member/member-driver.ts";
+import { ownAddress } from "../services/member/default-check-address.ts";
+import { type RemoteChecksOptions, SidecarChecks } from "../services/member/sidecar-checks.ts";
 
 export type {
   /** @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`. */
@@ -188,7 +188,7 @@ export class ServiceChecks {
 
   /** The answer to the query `serf.check`; `undefined` if it names none of these services. */
   answer(payload: Uint8Array, memberName: string): Uint8Array | undefined {
-    return instanceAnswer(
+    return instanceQueryResponse(
       this.#driver.state,
       { name: CHECK_QUERY, payload },
       answerBytes(memberName),
@@ -208,10 +208,10 @@ export class ServiceChecks {
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export class RemoteChecks {
-  readonly #instances: RemoteInstances;
+  readonly #instances: SidecarChecks;
 
   constructor(services: readonly DeclaredService[], options: RemoteChecksOptions) {
-    this.#instances = new RemoteInstances(definitionsOf(services), options);
+    this.#instances = new SidecarChecks(definitionsOf(services), options);
   }
 
   /** Replaces the services, unless they do not fit. */
@@ -227,7 +227,7 @@ export class RemoteChecks {
 
 /** `ServiceChecks` has no document, so for its callers only port tags count. */
 function announceCritical(services: readonly DeclaredService[], tags: Tags): Announcement {
-  const { state } = tried(newMember(), { kind: "start", services: entriesOf(services) });
+  const { state } = applyOrThrow(newMember(), { kind: "start", services: entriesOf(services) });
   const announced = announcementOf(state, tags);
   if (!(DOCUMENT_TAG in announced.tags)) return announced;
   throw new RangeError("Tags and services do not fit into the limit of 512 bytes");

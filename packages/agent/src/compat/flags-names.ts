@@ -14,7 +14,7 @@ export {
   TagError,
   /** @deprecated Import it from `@x/agent/formats`. */
   parseTag,
-} from "../formats/tag-text.ts";
+} from "../formats/parse-tag.ts";
 export {
   /** @deprecated Use `loadConfig` of `@x/agent`. */
   agentFlags,
@@ -38,7 +38,7 @@ export {
 export {
   /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
   exactWords,
-} from "../config/exact-words.ts";
+} from "../config/raw-argv.ts";
 export {
   /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
   flagAdvice,
@@ -54,17 +54,17 @@ export {
   parseBooleanText,
   /** @deprecated Only our own packages need it. Copy it from the source. */
   parseIntegerText,
-} from "../formats/literals.ts";
+} from "../formats/go-literals.ts";
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   harmless,
-} from "../formats/harmless.ts";
+} from "../formats/escape-unprintable.ts";
 export {
   /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
   hideSecrets,
   /** @deprecated Use `loadConfig` of `@x/agent`. */
   readEncryptWord,
-} from "../config/secret-words.ts";
+} from "../config/secret-args.ts";
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   joinHostPort,

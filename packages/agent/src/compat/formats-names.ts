@@ -30,11 +30,11 @@ export {
   parseBooleanText,
   /** @deprecated Only our own packages need it. Copy it from the source. */
   parseIntegerText,
-} from "../formats/literals.ts";
+} from "../formats/go-literals.ts";
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   harmless,
-} from "../formats/harmless.ts";
+} from "../formats/escape-unprintable.ts";
 export {
   /** @deprecated Use `node:fs`. */
   readInputFile,

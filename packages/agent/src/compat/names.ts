@@ -30,17 +30,17 @@ export {
   checkServices,
   /** @deprecated Use `validateConfig` of `@x/agent-app`. */
   serviceWarnings,
-} from "../services/member/check-services.ts";
+} from "../services/member/validate-services.ts";
 export {
   /** @deprecated Use `validateConfig` of `@x/agent-app`. */
   checkSetup,
-} from "../start/check-setup.ts";
+} from "../start/validate-setup.ts";
 export {
   /** @deprecated Use `agent.reload`. */
   configChanges,
   /** @deprecated Use `agent.reload`. */
   reloadedConfig,
-} from "../config/running-config.ts";
+} from "../config/config-reload.ts";
 export {
   /** @deprecated Use the error's `message`. */
   errnoText,

@@ -92,7 +92,7 @@ export {
   type CheckQuery,
   /** @deprecated Use `serf services NAME -format=json`. */
   type AskCluster,
-} from "../rpc/client/check-query.ts";
+} from "../rpc/client/check-output-query.ts";
 export {
   /** @deprecated Use `serf services NAME -format=json`. */
   fetchCheckOutputs,
@@ -102,7 +102,7 @@ export {
   fetchMemberDrain,
   /** @deprecated Use `serf services NAME -format=json`. */
   type InstanceDetails,
-} from "../services/instance-query.ts";
+} from "../services/instance-details-query.ts";
 export {
   /** @deprecated Import it from `@x/serf/services`. */
   INSTANCE_STATES,
@@ -148,11 +148,11 @@ export {
 export {
   /** @deprecated Use `followServices`. */
   directness,
-} from "../services/reader/rpc-follower.ts";
+} from "../services/reader/catalogue-replicator.ts";
 export {
   /** @deprecated Use `client.services` of an RPC client. */
   tagDrains,
-} from "../rpc/client/tag-drains.ts";
+} from "../rpc/client/drain-via-tags.ts";
 export type {
   /** @deprecated Import it from `@x/gateway`. */
   AgentLink,

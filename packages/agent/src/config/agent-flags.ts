@@ -8,8 +8,8 @@ import type { PartialAgentConfig } from "./config-merge.ts";
 import { DurationError, parseDuration } from "@x/swim/words/internal";
 import { type FlagKind, type FlagSpec, parseFlags, valueFlag } from "./flag-syntax.ts";
 import { flagName, isSet, type Setting, type SettingKind } from "./settings/setting.ts";
-import { shownDefault } from "./shown-config.ts";
-import { parseTag, TagError } from "../formats/tag-text.ts";
+import { shownDefault } from "./redacted-config.ts";
+import { parseTag, TagError } from "../formats/parse-tag.ts";
 
 /** Files and directories share one list, which keeps the order in which they were given. */
 const CONFIG_LIST = { sharedList: "config" } as const;

@@ -9,7 +9,7 @@ import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
 import { didYouMean, DurationError, parseDuration } from "@x/swim/words/internal";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { isSet } from "./settings/setting.ts";
-import { HIDDEN, withoutUrlSecrets } from "./shown-config.ts";
+import { REDACTED, redactUrls } from "./redacted-config.ts";
 import type { JsonValue } from "@x/serf/node/internal";
 
 /** The value is valid JSON but not a valid configuration. `faults` has every error. */
@@ -31,7 +31,7 @@ export class ConfigDecodeError extends Error {
 }
 
 /** The errors of one file, by the form in which they are reported. */
-interface Faults {
+interface DecodeErrors {
   /** Wrong types and unknown keys: reported together. */
   readonly decoding: string[];
   /** Invalid durations: reported one by one. */
@@ -47,7 +47,7 @@ export function decodeConfig(value: JsonValue): PartialAgentConfig {
   if (!isObject(value)) {
     throw new ConfigDecodeError([`'' expected a map, got '${goKind(value)}'`], true);
   }
-  const faults: Faults = { decoding: [], durations: [] };
+  const faults: DecodeErrors = { decoding: [], durations: [] };
   decodeGroup(value, "", config, faults);
   const messages = [...faults.durations];
   if (faults.decoding.length > 0) {
@@ -65,7 +65,7 @@ function isConfigKey(name: string): boolean {
 }
 
 /** Deviation: the key's name is added to the reference's text, which does not contain it. */
-function decodeDuration(key: string, text: string, faults: Faults): number | undefined {
+function decodeDuration(key: string, text: string, faults: DecodeErrors): number | undefined {
   try {
     return parseDuration(text).ms;
   } catch (error) {
@@ -80,7 +80,7 @@ function decodeGroup(
   object: JsonObject,
   prefix: string,
   config: Record<string, unknown>,
-  faults: Faults,
+  faults: DecodeErrors,
 ): void {
   const unused = new Set(Object.keys(object));
   const take = (key: string): JsonValue => {
@@ -126,12 +126,12 @@ function decodeGroup(
 }
 
 /** @returns `undefined` for a duration that is not set, and for an invalid value, which is reported. */
-function decodeValue(entry: ConfigKey, value: JsonValue, faults: Faults): unknown {
+function decodeValue(entry: ConfigKey, value: JsonValue, faults: DecodeErrors): unknown {
   const { key, kind } = entry;
   const expected = (type: "boolean" | "number" | "string", goType: string): unknown => {
     if (typeof value === type) return value;
     // Deviation: the reference prints the value of a key or token too.
-    faults.decoding.push(wrongType(key, goType, value, entry.isSecret ? HIDDEN : undefined));
+    faults.decoding.push(wrongType(key, goType, value, entry.isSecret ? REDACTED : undefined));
     return undefined;
   };
   switch (kind) {
@@ -164,7 +164,7 @@ function decodeValue(entry: ConfigKey, value: JsonValue, faults: Faults): unknow
   }
 }
 
-function decodeList(key: string, value: JsonValue, faults: Faults): string[] {
+function decodeList(key: string, value: JsonValue, faults: DecodeErrors): string[] {
   if (!Array.isArray(value)) {
     faults.decoding.push(notAList(key, value));
     return [];
@@ -178,7 +178,7 @@ function decodeList(key: string, value: JsonValue, faults: Faults): string[] {
   return texts;
 }
 
-function decodeTags(key: string, value: JsonValue, faults: Faults): Record<string, string> {
+function decodeTags(key: string, value: JsonValue, faults: DecodeErrors): Record<string, string> {
   const tags = new Map<string, string>();
   if (!isObject(value)) {
     faults.decoding.push(`'${key}' expected a map, got '${goKind(value)}'`);
@@ -204,7 +204,7 @@ function wrongType(
   key: string,
   wanted: string,
   value: JsonValue,
-  shown = withoutUrlSecrets(goText(value)),
+  shown = redactUrls(goText(value)),
 ): string {
   const type = { slice: "[]interface {}", map: "map[string]interface {}" }[goKind(value)];
   return `'${key}' expected type '${wanted}', got unconvertible type '${type ?? goKind(value)}', value: '${shown}'`;

@@ -13,7 +13,7 @@ import {
   readTextFile,
 } from "@x/serf/node/internal";
 import type { DecodedText } from "@x/swim/internal";
-import { shownName } from "../log/log-line.ts";
+import { nameForLog } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
 import { mergeConfig, type PartialAgentConfig } from "./config-merge.ts";
@@ -23,7 +23,7 @@ import {
   hasDefinitions,
   type OptionalEntry,
   readHclEntries,
-  refusedEntries,
+  rejectedEntries,
 } from "./hcl-definitions.ts";
 
 /** The content of all configuration files, in the order of merging, and their errors. */
@@ -69,7 +69,7 @@ export function readConfigFiles(
         continue;
       }
       if (decoded.invalidLine !== undefined) {
-        notices.push(`Warning: ${invalidTextNotice(file, decoded.invalidLine)}`);
+        notices.push(`Warning: ${invalidEncodingWarning(file, decoded.invalidLine)}`);
       }
       try {
         const config = HCL_FILE.test(file)
@@ -79,7 +79,7 @@ export function readConfigFiles(
         if (isOptional) optional.push(...(config.services ?? []).map((entry) => ({ file, entry })));
       } catch (error) {
         if (error instanceof ConfigDecodeError) configs.push({ file, config: error.decoded });
-        const advice = file === path ? "" : foreignFileAdvice(error, path);
+        const advice = file === path ? "" : unrelatedFileAdvice(error, path);
         const whys = error instanceof ConfigDecodeError ? error.faults : [(error as Error).message];
         for (const fault of whys.map((why) => `Error decoding '${file}': ${why}${advice}`)) {
           if (isOptional && hasDefinitions(decoded.text)) brokenFiles.push({ file, fault });
@@ -94,7 +94,7 @@ export function readConfigFiles(
     mergeConfig,
     defaultAgentConfig,
   );
-  const refused = refusedEntries(optional, { ...rest, refusesTtl }, { notices, brokenFiles });
+  const refused = rejectedEntries(optional, { ...rest, refusesTtl }, { notices, brokenFiles });
   return { configs: without(configs, refused), faults, notices, brokenFiles };
 }
 
@@ -123,18 +123,18 @@ function readValue(file: string, text: string, notices: string[]): JsonValue {
   const value = readFirstJson(text, (key) => repeated.add(key));
   for (const key of [...repeated].slice(0, NAMED_KEY_LIMIT)) {
     notices.push(
-      `Warning: duplicate key '${shownName(key)}' in '${file}': only the last value is used`,
+      `Warning: duplicate key '${nameForLog(key)}' in '${file}': only the last value is used`,
     );
   }
   return value;
 }
 
 /** For a file with bytes that are neither UTF-8 nor UTF-16. */
-export function invalidTextNotice(file: string, line: number): string {
+export function invalidEncodingWarning(file: string, line: number): string {
   return `${file}, line ${line}: some characters are not valid UTF-8 and cannot be read. Save the file as UTF-8`;
 }
 
-function foreignFileAdvice(error: unknown, directory: string): string {
+function unrelatedFileAdvice(error: unknown, directory: string): string {
   if (!(error instanceof ConfigDecodeError) || !error.isForeign) return "";
   return (
     `\nThis file is not an agent configuration, but every *.json file in '${directory}' is ` +

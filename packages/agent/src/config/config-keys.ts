@@ -6,7 +6,7 @@ import { joiningSettings } from "./settings/joining.ts";
 import { memberSettings } from "./settings/member.ts";
 import { monitoringSettings } from "./settings/monitoring.ts";
 import { networkSettings } from "./settings/network.ts";
-import { oldSetting, type Setting, type Settings } from "./settings/setting.ts";
+import { legacySetting, type Setting, type Settings } from "./settings/setting.ts";
 
 export { defaultRpcAddress } from "./settings/member.ts";
 
@@ -30,7 +30,7 @@ export const fieldKeys: readonly (Setting & { readonly field: keyof AgentConfig 
 /** All keys that a file may have. */
 export const configKeys: readonly ConfigKey[] = [
   ...fieldKeys,
-  oldSetting("MsgpackUseNewTimeFormat", "boolean", false, {
+  legacySetting("MsgpackUseNewTimeFormat", "boolean", false, {
     help: "Accepted for compatibility with existing configuration files. It has no effect.",
   }),
 ];

@@ -8,7 +8,7 @@
  * Source: CLI specification §2.
  */
 import { DurationError, parseDuration } from "@x/swim/words/internal";
-import { goQuote, parseBooleanText, parseIntegerText } from "../formats/literals.ts";
+import { goQuote, parseBooleanText, parseIntegerText } from "../formats/go-literals.ts";
 
 /** The type of a flag's value. */
 export type FlagKind = "boolean" | "text" | "list" | "integer" | "duration";

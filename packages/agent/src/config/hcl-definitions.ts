@@ -10,15 +10,15 @@ import {
   applyChange,
   checksOf,
   emptyMember,
-  givenValue,
+  rawValue,
   type ServiceEntry,
   valueUnder,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
-import { shownName } from "../log/log-line.ts";
+import { nameForLog } from "../log/log-line.ts";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
-import { HclError, readHcl } from "./hcl.ts";
+import { HclError, parseHcl } from "./hcl-parser.ts";
 
 /** More than a member can use. Each may be tried by itself, which takes time. */
 const ENTRY_LIMIT = 512;
@@ -69,7 +69,7 @@ export function readHclEntries(
   notices: string[],
 ): readonly ServiceEntry[] {
   // JSON is valid HCL.
-  const content = text.trimStart().startsWith("{") ? readFirstJson(text) : readHcl(text);
+  const content = text.trimStart().startsWith("{") ? readFirstJson(text) : parseHcl(text);
   const others: string[] = [];
   const entries = Object.entries(content as Record<string, JsonValue>).flatMap(([key, value]) => {
     const kind = /^(service|check)s?$/.exec(key.toLowerCase())?.[1];
@@ -83,7 +83,7 @@ export function readHclEntries(
     const named = others.slice(0, NAMED_KEY_LIMIT);
     notices.push(
       `Warning: only services and checks are loaded from '${file}', ignoring ` +
-        `${named.map(shownName).join(", ")}. Move settings to a *.json ` +
+        `${named.map(nameForLog).join(", ")}. Move settings to a *.json ` +
         `file.${named.map((key) => consulKeyAdvice(key) ?? "").join("")}`,
     );
   }
@@ -99,7 +99,7 @@ export function readHclEntries(
  * @param found - gets each fault: as a warning, unless a check is left out and its instance is not.
  * @returns the entries that a start would refuse.
  */
-export function refusedEntries(
+export function rejectedEntries(
   optional: readonly OptionalEntry[],
   config: Pick<CompleteAgentConfig, "tags" | "protocol" | "services"> & EntryUser,
   found: { readonly notices: string[]; readonly brokenFiles: BrokenFile[] },
@@ -128,7 +128,7 @@ export function refusedEntries(
   const refused = new Set<ServiceEntry>();
   if (faultsOf([...config.services, ...entriesOf(optional)]).length === 0) return refused;
   const accepted = faultsOf(config.services).length === 0 ? [...config.services] : [];
-  for (const group of grouped(optional)) {
+  for (const group of groupByInstance(optional)) {
     const faults = faultsOf([...accepted, ...entriesOf(group)]);
     if (faults.length === 0) accepted.push(...entriesOf(group));
     else for (const entry of entriesOf(group)) refused.add(entry);
@@ -146,17 +146,19 @@ export function refusedEntries(
 }
 
 /** Each instance with its checks, and then each other check. */
-function grouped(optional: readonly OptionalEntry[]): readonly (readonly OptionalEntry[])[] {
+function groupByInstance(
+  optional: readonly OptionalEntry[],
+): readonly (readonly OptionalEntry[])[] {
   const groups: OptionalEntry[][] = [];
   const byId = new Map<unknown, OptionalEntry[]>();
   for (const each of optional.filter((one) => !isCheck(one))) {
     const service = valueUnder("service", each.entry);
-    const [id, group] = [givenValue(service, "id") ?? givenValue(service, "name"), [each]];
+    const [id, group] = [rawValue(service, "id") ?? rawValue(service, "name"), [each]];
     if (id !== undefined && !byId.has(id)) byId.set(id, group);
     groups.push(group);
   }
   for (const each of optional.filter(isCheck)) {
-    const group = byId.get(givenValue(valueUnder("check", each.entry), "service_id"));
+    const group = byId.get(rawValue(valueUnder("check", each.entry), "service_id"));
     if (group === undefined) groups.push([each]);
     else group.push(each);
   }

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { agentFlags } from "./agent-flags.ts";
-export { exactWords } from "./exact-words.ts";
+export { exactWords } from "./raw-argv.ts";
 export { flagAdvice, flagHelp, wrapText } from "./flag-help.ts";
 export { programVersion } from "./program-version.ts";
-export { hideSecrets, readEncryptWord } from "./secret-words.ts";
+export { hideSecrets, readEncryptWord } from "./secret-args.ts";

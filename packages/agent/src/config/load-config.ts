@@ -8,7 +8,7 @@ import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/interna
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
 import { readAgentFlags } from "./agent-flags.ts";
-import { findFaults, logLevelFault } from "./config-faults.ts";
+import { findConfigErrors, logLevelError } from "./config-validation.ts";
 import { readConfigFiles } from "./config-file.ts";
 import { mergeConfig, type PartialAgentConfig } from "./config-merge.ts";
 import { type BrokenFile, brokenFileText } from "./hcl-definitions.ts";
@@ -60,8 +60,8 @@ export interface ExaminedFiles extends ExaminedConfig {
   readonly fileCount: number;
 }
 
-const SHORTEST_RETRY_MS = 1_000;
-const SHORTEST_BROADCAST_TIMEOUT_MS = 1_000;
+const MIN_RETRY_MS = 1_000;
+const MIN_BROADCAST_TIMEOUT_MS = 1_000;
 
 /**
  * Reads a command line, and the configuration files that it names.
@@ -109,28 +109,28 @@ export function examineConfig(
     notices.push("Deprecation warning: 'Role' has been replaced with 'Tags'");
     changes.tags = { ...config.tags, role: config.role };
   }
-  if (config.retryIntervalMs < SHORTEST_RETRY_MS) {
+  if (config.retryIntervalMs < MIN_RETRY_MS) {
     notices.push(
       `Warning: 'RetryInterval' is too low. Setting to 1s${origins.of("retryIntervalMs")}`,
     );
-    changes.retryIntervalMs = SHORTEST_RETRY_MS;
+    changes.retryIntervalMs = MIN_RETRY_MS;
   }
-  if (config.broadcastTimeoutMs < SHORTEST_BROADCAST_TIMEOUT_MS) {
+  if (config.broadcastTimeoutMs < MIN_BROADCAST_TIMEOUT_MS) {
     notices.push(
       `Warning: 'BroadcastTimeout' is too low. Setting to 1s${origins.of("broadcastTimeoutMs")}`,
     );
-    changes.broadcastTimeoutMs = SHORTEST_BROADCAST_TIMEOUT_MS;
+    changes.broadcastTimeoutMs = MIN_BROADCAST_TIMEOUT_MS;
   }
   if (config.rejoinAfterLeave && config.snapshotPath === "") {
     notices.push("Warning: 'RejoinAfterLeave' enabled without snapshot file");
   }
-  const levelFault = logLevelFault(config.logLevel);
+  const levelFault = logLevelError(config.logLevel);
   if (levelFault !== undefined && options.keepLevel !== undefined) {
     notices.push(levelFault + origins.of("logLevel"));
     changes.logLevel = options.keepLevel;
   }
   config = { ...config, ...changes };
-  faults.push(...findFaults(config, origins));
+  faults.push(...findConfigErrors(config, origins));
   const { brokenFiles } = files;
   return {
     config,

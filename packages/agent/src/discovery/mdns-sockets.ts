@@ -4,7 +4,7 @@
  */
 import { networkInterfaces } from "node:os";
 import multicastDns, { type MulticastDNS } from "multicast-dns";
-import { plausibleSocket } from "./mdns-packet.ts";
+import { createFilteredSocket } from "./mdns-packet-filter.ts";
 
 /** IPv4 and IPv6 are handled separately, since either may be unavailable. */
 export type IpFamily = "ipv4" | "ipv6";
@@ -27,7 +27,7 @@ export async function openMulticast(
 ): Promise<MulticastDNS> {
   const options = familyOptions(family, interfaceName);
   const type = family === "ipv4" ? "udp4" : "udp6";
-  const socket = multicastDns({ ...options, socket: plausibleSocket(type), port });
+  const socket = multicastDns({ ...options, socket: createFilteredSocket(type), port });
   guardUpdates(socket);
   try {
     await new Promise<void>((resolve, reject) => {

@@ -15,7 +15,7 @@ import { AttachedNetworks } from "@x/swim/internal";
 import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { type IpFamily, multicastGroups, openMulticast } from "./mdns-sockets.ts";
-import { type Announcer, announcedHost, answersToQuery, serviceName } from "./service-records.ts";
+import { type Announcer, announcedHost, answersToQuery, serviceName } from "./mdns-records.ts";
 
 const MULTICAST_PORT = 5353;
 /** How many hosts are remembered. A network that announces more is flooding. */
@@ -37,7 +37,7 @@ export interface MdnsOptions extends Announcer {
   readonly quietMs?: number;
 }
 
-interface Asker {
+interface Querier {
   readonly socket: MulticastDNS;
   readonly group: string;
 }
@@ -46,31 +46,31 @@ interface Asker {
 export class MdnsDiscovery {
   readonly #options: MdnsOptions;
   readonly #listeners: readonly MulticastDNS[];
-  readonly #askers: readonly Asker[];
+  readonly #queriers: readonly Querier[];
   readonly #networks = new AttachedNetworks();
-  readonly #known = new Set<string>();
-  readonly #fresh = new Set<string>();
-  readonly #poll: NodeJS.Timeout;
-  #quiet: NodeJS.Timeout | undefined;
+  readonly #knownHosts = new Set<string>();
+  readonly #newHosts = new Set<string>();
+  readonly #pollTimer: NodeJS.Timeout;
+  #quietTimer: NodeJS.Timeout | undefined;
 
   private constructor(
     options: MdnsOptions,
     listeners: readonly MulticastDNS[],
-    askers: readonly Asker[],
+    askers: readonly Querier[],
   ) {
     this.#options = options;
     this.#listeners = listeners;
-    this.#askers = askers;
-    this.#known.add(joinHostPort(options.advertised.address, options.advertised.port));
+    this.#queriers = askers;
+    this.#knownHosts.add(joinHostPort(options.advertised.address, options.advertised.port));
     for (const listener of listeners) {
-      listener.on("query", (packet, source) => this.#answer(listener, packet, source));
+      listener.on("query", (packet, source) => this.#handleQuery(listener, packet, source));
     }
     for (const { socket } of askers) {
-      socket.on("response", (packet, source) => this.#learn(packet, source));
+      socket.on("response", (packet, source) => this.#handleResponse(packet, source));
     }
-    this.#ask();
-    this.#poll = setInterval(() => this.#ask(), options.pollIntervalMs ?? 60_000);
-    this.#poll.unref();
+    this.#sendQuery();
+    this.#pollTimer = setInterval(() => this.#sendQuery(), options.pollIntervalMs ?? 60_000);
+    this.#pollTimer.unref();
   }
 
   /**
@@ -81,7 +81,7 @@ export class MdnsDiscovery {
     const options = { ...given, log: limitLines("mDNS", given.log) };
     const { disableIpv4, disableIpv6, port = MULTICAST_PORT } = options;
     const listeners: MulticastDNS[] = [];
-    const askers: Asker[] = [];
+    const askers: Querier[] = [];
     const failures: string[] = [];
     for (const family of ["ipv4", "ipv6"] as const) {
       const listener = await open(family, port, options, (reason) => failures.push(reason));
@@ -99,13 +99,13 @@ export class MdnsDiscovery {
   }
 
   close(): void {
-    clearInterval(this.#poll);
-    clearTimeout(this.#quiet);
+    clearInterval(this.#pollTimer);
+    clearTimeout(this.#quietTimer);
     for (const listener of this.#listeners) listener.destroy();
-    for (const { socket } of this.#askers) socket.destroy();
+    for (const { socket } of this.#queriers) socket.destroy();
   }
 
-  #answer(
+  #handleQuery(
     listener: MulticastDNS,
     packet: QueryPacket,
     source: { readonly address: string; readonly port: number },
@@ -124,36 +124,40 @@ export class MdnsDiscovery {
     return isLinkLocal(address) || this.#networks.has(address);
   }
 
-  #ask(): void {
+  #sendQuery(): void {
     const question = { name: serviceName(this.#options.cluster), type: "PTR" } as const;
     const port = this.#options.port ?? MULTICAST_PORT;
-    for (const { socket, group } of this.#askers) {
+    for (const { socket, group } of this.#queriers) {
       socket.query({ questions: [question] }, { address: group, port }, (error) => {
         if (error) this.#options.log("ERR", `Failed to poll for new hosts: ${error.message}`);
       });
     }
   }
 
-  #learn(packet: ResponsePacket, source: { readonly address: string }): void {
+  #handleResponse(packet: ResponsePacket, source: { readonly address: string }): void {
     const host = announcedHost(packet, this.#options.cluster);
-    if (host === undefined || this.#known.has(host) || this.#known.size >= DISCOVERED_HOST_LIMIT) {
+    if (
+      host === undefined ||
+      this.#knownHosts.has(host) ||
+      this.#knownHosts.size >= DISCOVERED_HOST_LIMIT
+    ) {
       return;
     }
     if (!this.#isLocal(source.address)) return;
-    this.#known.add(host);
-    this.#fresh.add(host);
-    clearTimeout(this.#quiet);
-    this.#quiet = setTimeout(() => void this.#join(), this.#options.quietMs ?? 100);
+    this.#knownHosts.add(host);
+    this.#newHosts.add(host);
+    clearTimeout(this.#quietTimer);
+    this.#quietTimer = setTimeout(() => void this.#join(), this.#options.quietMs ?? 100);
   }
 
   async #join(): Promise<void> {
-    const hosts = [...this.#fresh];
-    this.#fresh.clear();
+    const hosts = [...this.#newHosts];
+    this.#newHosts.clear();
     try {
       const count = await this.#options.join(hosts);
       this.#options.log("INFO", `Joined ${count} hosts`);
     } catch (error) {
-      for (const host of hosts) this.#known.delete(host);
+      for (const host of hosts) this.#knownHosts.delete(host);
       this.#options.log("ERR", `Failed to join: ${(error as Error).message}`);
     }
   }

@@ -7,13 +7,13 @@
  * @packageDocumentation
  */
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
-import { type DiagnoseOptions, diagnoseOverRpc } from "./client-doctor.ts";
+import { type DiagnoseOptions, diagnoseOverRpc } from "./rpc-doctor.ts";
 import type { Diagnosis } from "./rules/finding.ts";
 
-export type { DiagnoseOptions } from "./client-doctor.ts";
+export type { DiagnoseOptions } from "./rpc-doctor.ts";
 export type { Diagnosis, Finding, FindingKind, ServiceCount } from "./rules/finding.ts";
-export { fetchPrograms } from "./collect/member-programs.ts";
-export type { AckedQuery, MemberProgram } from "./collect/member-programs.ts";
+export { fetchPrograms } from "./collect/member-versions.ts";
+export type { AckedQuery, MemberProgram } from "./collect/member-versions.ts";
 
 /**
  * Runs diagnostics on the cluster, which takes a few seconds if something is wrong. Our agent runs

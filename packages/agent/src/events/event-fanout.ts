@@ -6,7 +6,7 @@
 import type { AgentEventHandler, EventOrLoss, LossEvent } from "./agent-event.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { LineLimit } from "../log/line-limit.ts";
-import { shownName } from "../log/log-line.ts";
+import { nameForLog } from "../log/log-line.ts";
 
 /**
  * How many log lines about user events and queries may appear within `EVENT_WINDOW_MS`. Further ones
@@ -18,8 +18,8 @@ export const EVENT_WINDOW_MS = 10_000;
 
 /** `member-join`, `user-event: deploy`, `query: load`. */
 export function eventText(event: EventOrLoss): string {
-  if (event.kind === "user") return `user-event: ${shownName(event.name)}`;
-  return event.kind === "query" ? `query: ${shownName(event.name)}` : event.kind;
+  if (event.kind === "user") return `user-event: ${nameForLog(event.name)}`;
+  return event.kind === "query" ? `query: ${nameForLog(event.name)}` : event.kind;
 }
 
 /** Listeners are called synchronously, in the order of their subscription, and must not throw. */

@@ -21,7 +21,7 @@ export const namedKinds: ReadonlySet<string> = new Set([
  * The queries that our own programs send. Only a filter with their name receives them: the token for
  * services may send some of them with any text, and that must run nobody's script.
  */
-const OWN_QUERIES: ReadonlySet<string> = new Set([
+const INTERNAL_QUERIES: ReadonlySet<string> = new Set([
   "serf.check",
   "serf.confirm",
   "serf.document",
@@ -69,7 +69,7 @@ export function isValidFilter({ event }: EventFilter): boolean {
 
 /** Whether the filter matches an event of this kind and name (empty for member events). */
 export function matchesFilter(filter: EventFilter, kind: string, name: string): boolean {
-  if (kind === "query" && filter.name === "" && OWN_QUERIES.has(name)) return false;
+  if (kind === "query" && filter.name === "" && INTERNAL_QUERIES.has(name)) return false;
   if (filter.event === "*") return !namedKinds.has(kind);
   return filter.event === kind && (filter.name === "" || filter.name === name);
 }

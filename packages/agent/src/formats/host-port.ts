@@ -5,7 +5,7 @@
  */
 import { isIPv6 } from "node:net";
 import { isMalformedIpv4, splitAddress } from "@x/swim/address/internal";
-import { servicePort } from "./service-port.ts";
+import { servicePort } from "./named-ports.ts";
 
 /** The text is not an address. `message` is the reference's. */
 export class AddressError extends Error {
@@ -33,7 +33,7 @@ const MISSING_PORT = "missing port in address";
  * splitHostPort("[::1]:7946"); // => { host: "::1", port: "7946" }
  */
 export function splitHostPort(text: string): HostPort {
-  const fault = syntaxFault(text);
+  const fault = syntaxError(text);
   if (fault !== undefined) throw new AddressError(`address ${text}: ${fault}`);
   const { host, port = "" } = splitAddress(text);
   if (isMalformedIpv4(host)) {
@@ -50,11 +50,11 @@ export function splitHostPort(text: string): HostPort {
  * @throws {AddressError} as `splitHostPort`.
  */
 export function splitHostOptionalPort(text: string): HostPort {
-  return splitHostPort(syntaxFault(text) === MISSING_PORT ? `${text}:${DEFAULT_BIND_PORT}` : text);
+  return splitHostPort(syntaxError(text) === MISSING_PORT ? `${text}:${DEFAULT_BIND_PORT}` : text);
 }
 
 /** Why the text is neither `host:port` nor `[host]:port`. The order of the checks is the reference's. */
-function syntaxFault(text: string): string | undefined {
+function syntaxError(text: string): string | undefined {
   if (!text.includes(":")) return MISSING_PORT;
   const isBracketed = text.startsWith("[");
   const hostEnd = isBracketed ? text.indexOf("]") + 1 : text.indexOf(":");

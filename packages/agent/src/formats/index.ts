@@ -11,6 +11,6 @@
 export { joinHostPort } from "@x/swim/address/internal";
 export { type Duration, DurationError, parseDuration } from "@x/swim/words/internal";
 export { jsonText } from "./json.ts";
-export { parseTag, TagError } from "./tag-text.ts";
+export { parseTag, TagError } from "./parse-tag.ts";
 
 export * from "../compat/formats-names.ts";

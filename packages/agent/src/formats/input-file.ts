@@ -25,7 +25,7 @@ export async function readInputFile(path: string, limitBytes: number): Promise<U
 }
 
 /** Whether a value says where a secret is: `@PATH`, or `-` for standard input. */
-export function isSource(value: string): boolean {
+export function isSecretSource(value: string): boolean {
   return value === "-" || value.startsWith("@");
 }
 
@@ -41,7 +41,7 @@ export async function readSecret(
   readFile: (path: string, limitBytes: number) => Promise<Uint8Array> = readInputFile,
   what = "key",
 ): Promise<string> {
-  if (!isSource(value)) return value;
+  if (!isSecretSource(value)) return value;
   const path = value === "-" ? value : value.slice(1);
   const source = path === "-" ? "standard input" : path;
   const bytes = await readFile(path, SECRET_LIMIT_BYTES);

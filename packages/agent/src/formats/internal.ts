@@ -11,10 +11,10 @@ export {
   namedKinds,
   parseEventFilters,
 } from "./event-filter.ts";
-export { harmless } from "./harmless.ts";
-export { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "./hidden-commands.ts";
+export { harmless } from "./escape-unprintable.ts";
+export { hasJoinCommand, redactHandlerCommands, redactJoinCommand } from "./redact-commands.ts";
 export { readInputFile, readSecret } from "./input-file.ts";
-export { journalPriorities, type WithPriority } from "./journal.ts";
+export { journalPriorities, type WithPriority } from "./systemd-journal.ts";
 export { sortedKeys, unicodeJson } from "./json.ts";
-export { goQuote, parseBooleanText } from "./literals.ts";
+export { goQuote, parseBooleanText } from "./go-literals.ts";
 export { didYouMean } from "@x/swim/words/internal";

@@ -12,10 +12,10 @@ import { eventBytes } from "@x/serf/internal";
 import { BoundedQueue } from "@x/swim/queue/internal";
 import type { EventOrLoss } from "../events/agent-event.ts";
 import { matchesFilter } from "../formats/event-filter.ts";
-import { shownName } from "../log/log-line.ts";
+import { nameForLog } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import type { ShellOutcome } from "../shell/shell.ts";
-import { AnswerOrder, type AnswerTurn } from "./answer-order.ts";
+import { ResponseOrder, type ResponseTurn } from "./query-response-order.ts";
 import type { HandlerSpec } from "./handler-spec.ts";
 import type { Environment } from "./rpc-environment.ts";
 import { scriptEnvironment } from "./script-environment.ts";
@@ -45,19 +45,19 @@ export interface HandlerRunnerOptions {
 /** A script that runs longer causes a warning. */
 const SLOW_SCRIPT_MS = 1_000;
 /** A slow script delays the answers of later handlers by this at most. */
-const ANSWER_PATIENCE_MS = 60_000;
+const RESPONSE_TURN_TIMEOUT_MS = 60_000;
 
 /** An event for one script; queries have a turn for their answer. */
-interface WaitingEvent {
+interface QueuedEvent {
   readonly event: EventOrLoss;
-  readonly turn: AnswerTurn | undefined;
+  readonly turn: ResponseTurn | undefined;
 }
 
 /** Runs the matching scripts for each event. */
 export class HandlerRunner {
   readonly #options: HandlerRunnerOptions;
   /** A script has a queue only while it runs. */
-  readonly #queues = new Map<string, BoundedQueue<WaitingEvent>>();
+  readonly #queues = new Map<string, BoundedQueue<QueuedEvent>>();
   #handlers: readonly HandlerSpec[];
   #closed = false;
   /** Called when a script has no more events, and at the close. */
@@ -80,7 +80,7 @@ export class HandlerRunner {
   handle(event: EventOrLoss): void {
     if (this.#closed) return;
     const name = event.kind === "user" || event.kind === "query" ? event.name : "";
-    const order = event.kind === "query" ? new AnswerOrder() : undefined;
+    const order = event.kind === "query" ? new ResponseOrder() : undefined;
     for (const { filter, script } of this.#handlers) {
       if (matchesFilter(filter, event.kind, name)) {
         this.#enqueue(script, { event, turn: order?.next() });
@@ -126,7 +126,7 @@ export class HandlerRunner {
     this.#onIdle?.();
   }
 
-  #enqueue(script: string, waiting: WaitingEvent): void {
+  #enqueue(script: string, waiting: QueuedEvent): void {
     const queue = this.#queues.get(script);
     if (queue === undefined) return void this.#drain(script, waiting);
     if (queue.offer(waiting, eventBytes(waiting.event)) === "queued") return;
@@ -138,11 +138,11 @@ export class HandlerRunner {
   }
 
   /** Runs the script for `first`, and then for all events that come meanwhile. */
-  async #drain(script: string, first: WaitingEvent): Promise<void> {
+  async #drain(script: string, first: QueuedEvent): Promise<void> {
     const limits = { count: HANDLER_QUEUE_LIMIT, bytes: HANDLER_QUEUE_BYTES_LIMIT };
-    const queue = new BoundedQueue<WaitingEvent>(limits);
+    const queue = new BoundedQueue<QueuedEvent>(limits);
     this.#queues.set(script, queue);
-    let next: WaitingEvent | undefined = first;
+    let next: QueuedEvent | undefined = first;
     for (; next !== undefined && !this.#closed; next = queue.take()) await this.#run(script, next);
     if (queue.droppedCount > 0) {
       this.#options.log("WARN", `Script '${script}' missed ${queue.droppedCount} events`);
@@ -151,7 +151,7 @@ export class HandlerRunner {
     this.#onIdle?.();
   }
 
-  async #run(script: string, { event, turn }: WaitingEvent): Promise<void> {
+  async #run(script: string, { event, turn }: QueuedEvent): Promise<void> {
     const { log, nowMs } = this.#options;
     const startedMs = nowMs();
     const onSlow = (): void => log("WARN", `Script '${script}' slow, execution exceeding 1s`);
@@ -188,7 +188,7 @@ export class HandlerRunner {
     if (outcome.failure !== undefined) this.#logFailure(script, outcome, text);
     else if (kind === "query" && outcome.output.length > 0) {
       // Not awaited: the next event of this script need not wait for other scripts.
-      void turn?.comes(Math.min(event.timeoutMs / 2, ANSWER_PATIENCE_MS)).then(() => {
+      void turn?.comes(Math.min(event.timeoutMs / 2, RESPONSE_TURN_TIMEOUT_MS)).then(() => {
         this.#respond(event, outcome.output);
         turn.end();
       });
@@ -211,7 +211,7 @@ export class HandlerRunner {
       event.respond(output);
     } catch (error) {
       const why = (error as Error).message;
-      const name = shownName(event.name);
+      const name = nameForLog(event.name);
       this.#options.log("WARN", `Failed to respond to query 'query: ${name}': ${why}`);
     }
   }

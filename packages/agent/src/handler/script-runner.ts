@@ -9,7 +9,7 @@ import type { Environment } from "./rpc-environment.ts";
 /** Only the last bytes of a script's output are kept, up to this number. */
 export const SCRIPT_OUTPUT_LIMIT = 8192;
 
-const SIGNAL_WORDS: Partial<Record<NodeJS.Signals, string>> = {
+const SIGNAL_DESCRIPTIONS: Partial<Record<NodeJS.Signals, string>> = {
   SIGKILL: "killed",
   SIGTERM: "terminated",
   SIGINT: "interrupt",
@@ -45,6 +45,6 @@ export function runScript(script: string, run: ScriptRun): Promise<ShellOutcome>
     exitText: ({ exitCode, signalCode }) =>
       signalCode === null
         ? `exit status ${exitCode}`
-        : `signal: ${SIGNAL_WORDS[signalCode] ?? signalCode}`,
+        : `signal: ${SIGNAL_DESCRIPTIONS[signalCode] ?? signalCode}`,
   });
 }

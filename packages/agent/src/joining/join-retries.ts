@@ -1,22 +1,22 @@
 /**
- * Runs the search of `@x/swim` (`join-search.ts`) for `retry_join`. It adds the agent's sources of addresses
+ * Runs the search of `@x/swim` (`seed-poller.ts`) for `retry_join`. It adds the agent's sources of addresses
  * (`join-sources.ts`), its log lines, and reloads.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
-  type FirstAttempts,
-  type JoinList,
-  JoinSearch,
-  type ListedJoin,
+  type InitialJoinAttempts,
+  type SeedList,
+  SeedPoller,
+  type SeedListInfo,
   longDelay,
   type SearchingMember,
 } from "@x/swim/internal";
 import type { AddressOutcome } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
-import { withoutUrlSecrets } from "../config/shown-config.ts";
+import { redactUrls } from "../config/redacted-config.ts";
 import { readJoinList } from "./join-sources.ts";
 import type { LogLevel } from "../log/log-level.ts";
-import { outcomeText } from "./readiness-watch.ts";
+import { outcomeText } from "./readiness-tracker.ts";
 import { attemptLine } from "./retry-join.ts";
 
 /** The configuration values that it uses. */
@@ -39,7 +39,7 @@ export interface JoinRetriesOptions {
     options: {
       readonly ignoreOldEvents: boolean;
       readonly willRetry?: boolean;
-      readonly listed: ListedJoin;
+      readonly listed: SeedListInfo;
       readonly onOutcomes: (outcomes: Outcomes) => void;
     },
   ) => Promise<number>;
@@ -56,7 +56,7 @@ export class JoinRetries {
   readonly #options: JoinRetriesOptions;
   #config: RetryConfig;
   /** `undefined` after `stop`. */
-  #search: JoinSearch | undefined;
+  #search: SeedPoller | undefined;
   #outcomes: Outcomes = [];
 
   constructor(options: JoinRetriesOptions, config: RetryConfig) {
@@ -95,7 +95,7 @@ export class JoinRetries {
   #start(first: readonly string[]): void {
     const { join, log, member, onExhausted } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
-    const attempts: FirstAttempts = {
+    const attempts: InitialJoinAttempts = {
       readList: (signal) =>
         readJoinList(first, {
           signal,
@@ -121,7 +121,7 @@ export class JoinRetries {
       },
     };
     const keepsLooking = retryJoin.length > 0 && !retryJoinOnce;
-    this.#search = new JoinSearch({
+    this.#search = new SeedPoller({
       member,
       attempts: first.length > 0 ? attempts : undefined,
       readList: keepsLooking ? (signal) => readJoinList(retryJoin, { signal }) : undefined,
@@ -135,9 +135,9 @@ export class JoinRetries {
   }
 
   /** A command that hangs must not keep the agent from the other seeds. A success ends the attempts (`noteJoined`). */
-  #joinMeanwhile(slow: readonly string[], { addresses, origins }: JoinList): void {
+  #joinMeanwhile(slow: readonly string[], { addresses, origins }: SeedList): void {
     const { join, log } = this.#options;
-    log("INFO", `Still looking up members to join: ${withoutUrlSecrets(slow.join(", "))}`);
+    log("INFO", `Still looking up members to join: ${redactUrls(slow.join(", "))}`);
     if (addresses.length === 0) return;
     const { replayOnJoin, retryJoinOnce } = this.#config;
     const listed = { origins, isPolled: !retryJoinOnce };

@@ -11,10 +11,10 @@
  */
 import { resolve } from "node:path";
 import { errnoText, refuseSpecialFile } from "@x/serf/node/internal";
-import { decodeText, type JoinList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
+import { decodeText, type SeedList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
 import { joinHostPort } from "@x/swim/address/internal";
 import { readInputFile } from "../formats/input-file.ts";
-import { commandOutput } from "./join-command.ts";
+import { commandOutput } from "./exec-source.ts";
 
 /**
  * At most this many addresses of one entry are used. A few members are enough to find all others.
@@ -28,7 +28,7 @@ const SLOW_MS = 1_000;
 export const SOURCE_LIMIT_BYTES = 1_048_576;
 
 /** No address has more characters: a member's name, a host name, a port, and the marks between them. */
-const LONGEST_ADDRESS = 255 + 253 + 5 + 2;
+const MAX_ADDRESS_LENGTH = 255 + 253 + 5 + 2;
 
 /** What lookups need from the system. */
 export interface JoinSourceOptions {
@@ -41,7 +41,7 @@ export interface JoinSourceOptions {
   /** Returns numbers in [0, 1). Absent = `Math.random`. */
   readonly random?: () => number;
   /** Called once if some entries are slow: with those, and with the addresses that the others gave. */
-  readonly onSlow?: (entries: readonly string[], found: JoinList) => void;
+  readonly onSlow?: (entries: readonly string[], found: SeedList) => void;
 }
 
 /** Only with a path: `file:7946` is a host called `file`. */
@@ -51,9 +51,9 @@ const SOURCE_PATTERN = /^(file|exec):(?!\d*$)(.+)$/s;
 export async function readJoinList(
   entries: readonly string[],
   options: JoinSourceOptions = {},
-): Promise<JoinList> {
-  const lists: (JoinList | undefined)[] = [];
-  const found = (): JoinList => mergeLists(lists.filter((list) => list !== undefined));
+): Promise<SeedList> {
+  const lists: (SeedList | undefined)[] = [];
+  const found = (): SeedList => mergeLists(lists.filter((list) => list !== undefined));
   const slow = (): string[] => entries.filter((_, index) => lists[index] === undefined);
   const timer = setTimeout(() => options.onSlow?.(slow(), found()), SLOW_MS);
   await Promise.all(
@@ -63,7 +63,7 @@ export async function readJoinList(
   return found();
 }
 
-function mergeLists(lists: readonly JoinList[]): JoinList {
+function mergeLists(lists: readonly SeedList[]): SeedList {
   const origins = new Map(lists.flatMap((list) => [...(list.origins ?? [])]));
   return {
     addresses: [...new Set(lists.flatMap(({ addresses }) => addresses))],
@@ -72,15 +72,15 @@ function mergeLists(lists: readonly JoinList[]): JoinList {
   };
 }
 
-async function readEntry(entry: string, options: JoinSourceOptions): Promise<JoinList> {
+async function readEntry(entry: string, options: JoinSourceOptions): Promise<SeedList> {
   try {
     const words = await addressesOf(entry, options);
     if (words.length === 0) throw new Error("no addresses");
     // Each error about an address quotes it several times, at every attempt.
-    const addresses = words.filter((word) => word.length <= LONGEST_ADDRESS);
-    const fault = `an entry of more than ${LONGEST_ADDRESS} characters is not a valid address`;
+    const addresses = words.filter((word) => word.length <= MAX_ADDRESS_LENGTH);
+    const fault = `an entry of more than ${MAX_ADDRESS_LENGTH} characters is not a valid address`;
     return {
-      addresses: some(addresses, options.random ?? Math.random),
+      addresses: sampleAddresses(addresses, options.random ?? Math.random),
       unresolved: addresses.length < words.length ? [unresolvedOutcome(entry, fault)] : [],
       ...(entry.startsWith("_") && { origins: new Map(addresses.map((each) => [each, entry])) }),
     };
@@ -116,7 +116,7 @@ function addressesIn(bytes: Uint8Array): readonly string[] {
 /**
  * Each attempt uses a random selection, so that live members are found in a long list of dead ones.
  */
-function some(addresses: readonly string[], random: () => number): readonly string[] {
+function sampleAddresses(addresses: readonly string[], random: () => number): readonly string[] {
   if (addresses.length <= ADDRESS_LIMIT) return addresses;
   const start = Math.floor(random() * addresses.length);
   return [...addresses.slice(start), ...addresses.slice(0, start)].slice(0, ADDRESS_LIMIT);

@@ -1,5 +1,5 @@
 /** The reference's log lines for the attempts of `retry_join`. Source: agent specification §9. */
-import { type AttemptStep, repeatJoin } from "@x/swim/internal";
+import { type AttemptStep, joinWithBackoff } from "@x/swim/internal";
 import { durationText } from "@x/swim/words/internal";
 import type { LogLevel } from "../log/log-level.ts";
 
@@ -34,7 +34,7 @@ export interface RetryJoinOptions {
  * was aborted.
  */
 export function retryJoin(options: RetryJoinOptions): Promise<boolean> {
-  return repeatJoin({
+  return joinWithBackoff({
     ...options,
     join: () => options.join(options.addresses),
     hasCompany: () => options.hasCompany?.() === true,

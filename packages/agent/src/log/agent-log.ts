@@ -7,8 +7,8 @@
  * Source: agent specification §3 (gate), §4; RPC specification §7 (ring).
  */
 import { formatLogJson, formatLogLine, type LogComponent, type LogRecord } from "./log-line.ts";
-import { isShown, type LogLevel } from "./log-level.ts";
-import { type LogEntry, LogRing } from "./log-ring.ts";
+import { isLevelEnabled, type LogLevel } from "./log-level.ts";
+import { type LogEntry, LogRing } from "./log-ring-buffer.ts";
 
 /** A destination for log records besides the terminal. */
 export interface LogSink {
@@ -70,7 +70,7 @@ export class AgentLog {
   log(level: LogLevel, component: LogComponent, text: string | (() => string)): void {
     const record = new LazyRecord(this.#options.now(), level, component, text);
     this.ring.push(record);
-    if (!isShown(level, this.#level)) return;
+    if (!isLevelEnabled(level, this.#level)) return;
     for (const sink of this.#sinks) sink.write(record);
     if (this.#gated === undefined) {
       this.#options.writeTerminal(this.#shown(record));

@@ -16,7 +16,7 @@ export function isLogLevel(text: string): text is LogLevel {
 }
 
 /** Whether a line of `level` is shown if `least` is the lowest shown level. */
-export function isShown(level: LogLevel, least: LogLevel): boolean {
+export function isLevelEnabled(level: LogLevel, least: LogLevel): boolean {
   return RANKS[level] >= RANKS[least];
 }
 

@@ -23,7 +23,7 @@ export interface LogRecord {
   readonly text: string;
 }
 
-function two(value: number): string {
+function twoDigits(value: number): string {
   return String(value).padStart(2, "0");
 }
 
@@ -35,8 +35,8 @@ function two(value: number): string {
  */
 export function formatLogLine(record: LogRecord): string {
   const { time } = record;
-  const date = `${time.getFullYear()}/${two(time.getMonth() + 1)}/${two(time.getDate())}`;
-  const clock = `${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
+  const date = `${time.getFullYear()}/${twoDigits(time.getMonth() + 1)}/${twoDigits(time.getDate())}`;
+  const clock = `${twoDigits(time.getHours())}:${twoDigits(time.getMinutes())}:${twoDigits(time.getSeconds())}`;
   return `${date} ${clock} [${record.level}] ${record.component}: ${harmless(record.text)}`;
 }
 
@@ -51,9 +51,9 @@ export function formatLogJson(record: LogRecord): string {
 }
 
 /** The longest name in a log line, in characters. */
-export const SHOWN_NAME_LIMIT = 256;
+export const LOGGED_NAME_LIMIT = 256;
 
 /** The name of an event, a query or a member for a log line. Other members may have chosen it. */
-export function shownName(name: string): string {
-  return shortened(oneLine(name), SHOWN_NAME_LIMIT);
+export function nameForLog(name: string): string {
+  return shortened(oneLine(name), LOGGED_NAME_LIMIT);
 }

@@ -19,9 +19,9 @@ import { type LogComponent, oneLine, shortened } from "./log-line.ts";
  * How many lines of one such kind may appear within the period. Further ones are counted, and the
  * number is logged once.
  */
-export const PROVOKED_LINE_LIMIT = 20;
+export const PEER_TRIGGERED_LINE_LIMIT = 20;
 /** The period of that limit, in milliseconds. */
-export const PROVOKED_WINDOW_MS = 10_000;
+export const PEER_TRIGGERED_WINDOW_MS = 10_000;
 
 /** The limit for joins, for leaves, for failures and for reaps: a whole cluster may have each. */
 export const MEMBER_LINE_LIMIT = 2_000;
@@ -39,7 +39,7 @@ const LEVELS: Readonly<Record<ReportLevel, LogLevel>> = {
 };
 
 /** Kinds of reports that others on the network can cause without limit. */
-const PROVOKED_KINDS: ReadonlySet<string> = new Set([
+const PEER_TRIGGERED_KINDS: ReadonlySet<string> = new Set([
   "stream-accepted",
   "stream-rejected",
   "packet-rejected",
@@ -84,10 +84,10 @@ const SEPARATE_NAME_LIMIT = 64;
 /** Writes reports as log lines, with a separate limit for each kind. */
 export class ReportLog {
   readonly #write: (level: LogLevel, component: LogComponent, text: string) => void;
-  readonly #limits = new LineLimit(PROVOKED_LINE_LIMIT, PROVOKED_WINDOW_MS);
-  readonly #memberLimits = new LineLimit(MEMBER_LINE_LIMIT, PROVOKED_WINDOW_MS);
-  readonly #updateLimit = new LineLimit(UPDATE_LINE_LIMIT, PROVOKED_WINDOW_MS);
-  readonly #otherLimits = new LineLimit(LINE_LIMIT, PROVOKED_WINDOW_MS);
+  readonly #limits = new LineLimit(PEER_TRIGGERED_LINE_LIMIT, PEER_TRIGGERED_WINDOW_MS);
+  readonly #memberLimits = new LineLimit(MEMBER_LINE_LIMIT, PEER_TRIGGERED_WINDOW_MS);
+  readonly #updateLimit = new LineLimit(UPDATE_LINE_LIMIT, PEER_TRIGGERED_WINDOW_MS);
+  readonly #otherLimits = new LineLimit(LINE_LIMIT, PEER_TRIGGERED_WINDOW_MS);
 
   constructor(write: (level: LogLevel, component: LogComponent, text: string) => void) {
     this.#write = write;
@@ -105,7 +105,7 @@ export class ReportLog {
     const component = isSwimReport(report) ? "memberlist" : "serf";
     const [limit, kind] = this.#limitOf(report);
     const key = report.kind === "name-conflict" ? this.#conflictKey(component, report.name) : kind;
-    const reportHidden = this.#hiddenLine(level, component, kind);
+    const reportHidden = this.#suppressedLine(level, component, kind);
     if (!limit.allows(key, nowMs, reportHidden)) return;
     const text =
       report.kind === "address-misleads"
@@ -116,7 +116,7 @@ export class ReportLog {
 
   /** For what the sockets report: refused streams and errors. */
   handleTransport(report: TransportReport, nowMs: number): void {
-    const reportHidden = this.#hiddenLine("WARN", "memberlist", report.kind);
+    const reportHidden = this.#suppressedLine("WARN", "memberlist", report.kind);
     if (!this.#limits.allows(report.kind, nowMs, reportHidden)) return;
     this.#write("WARN", "memberlist", transportReportText(report));
   }
@@ -127,13 +127,16 @@ export class ReportLog {
 
   #limitOf(report: SerfReport | SwimReport): readonly [limit: LineLimit, kind: string] {
     if (report.kind !== "member-changed") {
-      return [PROVOKED_KINDS.has(report.kind) ? this.#limits : this.#otherLimits, report.kind];
+      return [
+        PEER_TRIGGERED_KINDS.has(report.kind) ? this.#limits : this.#otherLimits,
+        report.kind,
+      ];
     }
     const limit = report.change === "update" ? this.#updateLimit : this.#memberLimits;
     return [limit, `member-${report.change}`];
   }
 
-  #hiddenLine(level: LogLevel, component: LogComponent, kind: string): (count: number) => void {
+  #suppressedLine(level: LogLevel, component: LogComponent, kind: string): (count: number) => void {
     return (count) =>
       this.#write(level, component, `Suppressed ${count} more lines of this kind: ${kind}`);
   }

@@ -8,11 +8,11 @@ import { statSync } from "node:fs";
 import { connect } from "node:net";
 import type { Writable } from "node:stream";
 import type { LogSink } from "./agent-log.ts";
-import { LineOutput } from "./line-output.ts";
+import { ReconnectingWriter } from "./reconnecting-writer.ts";
 import type { LogRecord } from "./log-line.ts";
-import { harmless } from "../formats/harmless.ts";
+import { harmless } from "../formats/escape-unprintable.ts";
 import type { LogLevel } from "./log-level.ts";
-import { findLogger, startLogger } from "./logger-program.ts";
+import { findLogger, startLogger } from "./syslog-logger-process.ts";
 
 const FACILITIES = "KERN USER MAIL DAEMON AUTH SYSLOG LPR NEWS UUCP CRON AUTHPRIV FTP".split(" ");
 const FIRST_LOCAL_FACILITY = 16;
@@ -68,7 +68,7 @@ function singleSink(
   reopen: () => Promise<Writable>,
   format: (record: LogRecord) => string,
 ): LogSink {
-  const lines = new LineOutput(output, {
+  const lines = new ReconnectingWriter(output, {
     reopen,
     lossLine: (count) => format(lossRecord(count)),
   });

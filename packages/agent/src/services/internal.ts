@@ -7,10 +7,10 @@
  * @internal
  * @packageDocumentation
  */
-export { covers, objectOfText, targetText, wordOf } from "@x/services/internal";
+export { covers, parseShorthand, describeTarget, quoteIfNeeded } from "@x/services/internal";
 export { definitionWarnings, entryWarnings } from "./checks/definition-warnings.ts";
-export { findAddresses } from "./checks/host-connection.ts";
+export { findAddresses } from "./checks/resolve-and-connect.ts";
 export { RunningCheck } from "./checks/running-check.ts";
 export { readDefinitionFiles } from "./checks/service-files.ts";
-export { RemoteInstances } from "./member/remote-instances.ts";
+export { SidecarChecks } from "./member/sidecar-checks.ts";
 export { brokenFileText } from "../config/hcl-definitions.ts";

@@ -9,7 +9,7 @@
 import { type ChildProcess, execFile, spawn, type SpawnOptions } from "node:child_process";
 import type { Socket } from "node:net";
 import { startLongTimer } from "@x/swim/internal";
-import { findDescendants } from "./descendants.ts";
+import { findDescendants } from "./process-tree.ts";
 
 const TASKKILL_LIMIT_MS = 10_000;
 /** After a command has ended, its output counts as complete when nothing has come for this long. */
@@ -85,8 +85,8 @@ export interface ShellOutcome {
  */
 export async function runShell(command: string, run: ShellRun): Promise<ShellOutcome> {
   const { env, input, mergesOutput = false, signal } = run;
-  const output = new KeptOutput(run);
-  const errorOutput = new KeptOutput(run);
+  const output = new OutputBuffer(run);
+  const errorOutput = new OutputBuffer(run);
   let child: ChildProcess | undefined;
   let failure: string | undefined;
   let error: string | undefined;
@@ -106,7 +106,7 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
     child.stdout?.on("data", output.add);
     child.stderr?.on("data", (mergesOutput ? output : errorOutput).add);
     child.stdin?.on("error", ({ message }) => (inputError = message)).end(input);
-    failure = (await endOf(child, run, output)) ?? error;
+    failure = (await waitForExit(child, run, output)) ?? error;
     if (child.exitCode !== 0) failure ??= run.exitText(child, errorOutput.bytes().toString());
   } catch (thrown) {
     failure = (thrown as Error).message;
@@ -125,10 +125,10 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
 }
 
 /** Waits for the end of a run, and stops the command if it must. @returns why it was stopped. */
-function endOf(
+function waitForExit(
   child: ChildProcess,
   run: ShellRun,
-  output: KeptOutput,
+  output: OutputBuffer,
 ): Promise<string | undefined> {
   const { leftovers, signal, stopSignal = "SIGKILL", stopWaitMs = Infinity, timeoutMs } = run;
   return new Promise((resolve) => {
@@ -170,7 +170,7 @@ function endOf(
 }
 
 /** Calls `done` when no more output has come for a while, or after `leftMs`. */
-function afterLastOutput(output: KeptOutput, leftMs: number, done: () => void): void {
+function afterLastOutput(output: OutputBuffer, leftMs: number, done: () => void): void {
   const { totalBytes } = output;
   const look = (): void => {
     if (output.totalBytes === totalBytes || leftMs <= QUIET_MS) done();
@@ -181,21 +181,21 @@ function afterLastOutput(output: KeptOutput, leftMs: number, done: () => void): 
 }
 
 /** The first or the last bytes of an output. */
-class KeptOutput {
+class OutputBuffer {
   totalBytes = 0;
   readonly #limitBytes: number;
-  readonly #keepsLast: boolean;
+  readonly #keepsTail: boolean;
   #chunks: Buffer[] = [];
 
   constructor({ limitBytes, whenFull }: ShellRun) {
     this.#limitBytes = limitBytes;
-    this.#keepsLast = whenFull === "keep-last";
+    this.#keepsTail = whenFull === "keep-last";
   }
 
   readonly add = (chunk: Buffer): void => {
     const freeBytes = this.#limitBytes - this.totalBytes;
     this.totalBytes += chunk.length;
-    if (this.#keepsLast) {
+    if (this.#keepsTail) {
       this.#chunks = [Buffer.concat([...this.#chunks, chunk]).subarray(-this.#limitBytes)];
     } else if (freeBytes > 0) this.#chunks.push(chunk.subarray(0, freeBytes));
   };

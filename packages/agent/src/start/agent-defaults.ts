@@ -6,9 +6,9 @@ import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
 import { completeConfig } from "../config/complete-config.ts";
 import type { AgentLog } from "../log/agent-log.ts";
-import { type Logger, logKind, programLog } from "./program-log.ts";
+import { type Logger, logKind, toAgentLog } from "./logger-adapter.ts";
 import { Metrics } from "../telemetry/metrics.ts";
-import { checkPlaces } from "./misplaced-settings.ts";
+import { checkMisplacedSettings } from "./misplaced-settings.ts";
 
 /**
  * Options for `Agent.start`. By default the network is the one that the configuration names, the
@@ -43,13 +43,13 @@ export async function completeParts(
   close: () => void,
 ): Promise<CompleteAgentParts> {
   checkOptions("Agent.start", given, KINDS);
-  checkPlaces("Agent.start", given);
+  checkMisplacedSettings("Agent.start", given);
   const config = startConfig(given.config ?? {});
   return {
     ...given,
     config,
     network: given.network ?? (await resolveNetwork(config)),
-    log: programLog(config, given.log),
+    log: toAgentLog(config, given.log),
     metrics: given.metrics ?? new Metrics(() => Date.now(), ""),
     onShutdownRequest: given.onShutdownRequest ?? close,
   };

@@ -1,7 +1,7 @@
 /** What a program passes to an agent. */
 import type { AgentNetwork } from "../config/agent-network.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
-import type { ReloadOutcome } from "../config/running-config.ts";
+import type { ReloadOutcome } from "../config/config-reload.ts";
 import type { AgentLog } from "../log/agent-log.ts";
 import type { Metrics } from "../telemetry/metrics.ts";
 

@@ -3,6 +3,6 @@
  *
  * @packageDocumentation
  */
-export { logKind, programLog } from "./program-log.ts";
+export { logKind, toAgentLog } from "./logger-adapter.ts";
 export { startConfig } from "./agent-defaults.ts";
-export { checkPlaces } from "./misplaced-settings.ts";
+export { checkMisplacedSettings } from "./misplaced-settings.ts";

@@ -7,7 +7,7 @@ import type { StartSerfOptions } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
 import { joinHostPort } from "@x/swim/address/internal";
 import type { CompleteAgentParts } from "./agent-parts.ts";
-import type { AgentSetup } from "./agent-setup.ts";
+import type { AgentSetup } from "./load-tags-and-keys.ts";
 import { detectionTiming } from "../config/detection-timing.ts";
 import { ReportLog } from "../log/report-log.ts";
 import { CoreMetrics } from "../telemetry/core-metrics.ts";

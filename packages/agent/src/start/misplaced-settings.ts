@@ -6,7 +6,7 @@ import { fieldKeys } from "../config/config-keys.ts";
 const FIELDS = new Set<string>(fieldKeys.map(({ field }) => field));
 
 /** The field of each setting, by the names that it has in files and in `startSerf`. */
-const OTHER_NAMES = new Map<string, keyof AgentConfig>([
+const ALIASES = new Map<string, keyof AgentConfig>([
   ...fieldKeys.filter(({ key }) => !FIELDS.has(key)).map(({ key, field }) => [key, field] as const),
   ["name", "nodeName"],
   ["join", "startJoin"],
@@ -16,7 +16,7 @@ const OTHER_NAMES = new Map<string, keyof AgentConfig>([
 
 /** Where each name belongs that a program may give beside `config`. */
 const PLACES = new Map(
-  [...[...FIELDS].map((field) => [field, field] as const), ...OTHER_NAMES].map(([name, field]) => [
+  [...[...FIELDS].map((field) => [field, field] as const), ...ALIASES].map(([name, field]) => [
     name,
     `config.${field}`,
   ]),
@@ -31,7 +31,7 @@ const KEY_PLACES = ["config.encryptKey", "config.keyringFile"];
  *
  * @throws {TypeError} if the only key is a misplaced one.
  */
-export function checkPlaces(
+export function checkMisplacedSettings(
   call: string,
   options: { readonly config?: Partial<AgentConfig> },
 ): void {
@@ -60,6 +60,6 @@ export function checkPlaces(
   warnOfMisplacing(
     `the config of ${call}`,
     config,
-    new Map([...OTHER_NAMES, ["log", "log next to config"]]),
+    new Map([...ALIASES, ["log", "log next to config"]]),
   );
 }

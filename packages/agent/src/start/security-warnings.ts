@@ -55,7 +55,7 @@ function contains(networks: string, address: string): boolean {
 }
 
 /** Tells the operator if messages that are not encrypted may come from anywhere. */
-export function warnOfPlainGossip(
+export function warnOfUnencryptedGossip(
   serf: RunningSerf,
   config: { readonly encryptVerifyIncoming: boolean },
   log: Pick<AgentLog, "log">,

@@ -6,7 +6,7 @@
  */
 import type { Tags } from "@x/serf";
 import { isDrainTag, tagsWhere } from "@x/services/internal";
-import { parseTags, tagsText } from "./tags-file.ts";
+import { parseTags, formatTagsFile } from "./tags-file.ts";
 
 /** The content of the file. */
 export interface DrainFile {
@@ -28,11 +28,11 @@ export function parseDrainFile(text: string): DrainFile {
 }
 
 /** @returns `undefined` if there should be no file. */
-export function drainFileText({ drains, tagsPath, isCopy }: DrainFile): string | undefined {
+export function formatDrainFile({ drains, tagsPath, isCopy }: DrainFile): string | undefined {
   // Also without a drain, since the tags file may still have one that has ended.
-  if (tagsPath !== undefined && !isCopy) return tagsText({ ...drains, newer_than: tagsPath });
+  if (tagsPath !== undefined && !isCopy) return formatTagsFile({ ...drains, newer_than: tagsPath });
   if (Object.keys(drains).length === 0) return undefined;
-  return tagsText(tagsPath === undefined ? drains : { ...drains, copy_of: tagsPath });
+  return formatTagsFile(tagsPath === undefined ? drains : { ...drains, copy_of: tagsPath });
 }
 
 /** The tags of the tags file at this path, with the drains that last. */

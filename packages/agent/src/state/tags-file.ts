@@ -69,6 +69,6 @@ export function parseTags(text: string): Record<string, string> {
 }
 
 /** The text of a tags file: a JSON object with sorted keys. */
-export function tagsText(tags: Readonly<Record<string, string>>): string {
+export function formatTagsFile(tags: Readonly<Record<string, string>>): string {
   return jsonText(sortedKeys(tags));
 }

@@ -7,7 +7,7 @@
 import type { SerfQuantity, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
 import type { Metrics } from "./metrics.ts";
-import { quantityMetrics } from "./quantity-names.ts";
+import { quantityMetrics } from "./metric-names.ts";
 
 const MEMBER_NAMES = {
   join: ["serf", "member", "join"],

@@ -78,23 +78,23 @@ export interface SinkOptions {
 }
 
 /** Tells of a fault once, however long it lasts. */
-class Outage {
-  readonly #tell: (error: NodeJS.ErrnoException) => void;
-  #isTold = false;
+class OutageReporter {
+  readonly #report: (error: NodeJS.ErrnoException) => void;
+  #isReported = false;
 
   constructor(daemon: string, { onFault }: SinkOptions) {
     // If a name has several addresses and all fail, the error has only a code.
-    this.#tell = ({ message, code }) =>
+    this.#report = ({ message, code }) =>
       onFault?.(`Failed to send metrics to ${daemon}: ${message || code}`);
   }
 
   begin(error: Error): void {
-    if (!this.#isTold) this.#tell(error);
-    this.#isTold = true;
+    if (!this.#isReported) this.#report(error);
+    this.#isReported = true;
   }
 
   end(): void {
-    this.#isTold = false;
+    this.#isReported = false;
   }
 }
 
@@ -105,7 +105,7 @@ class Outage {
 class PacketSender {
   readonly #host: string;
   readonly #port: number;
-  readonly #outage: Outage;
+  readonly #outage: OutageReporter;
   readonly #lookup: NonNullable<SinkOptions["lookup"]>;
   readonly #sockets = new Map<number, DatagramSocket>();
   readonly #waiting: string[] = [];
@@ -116,7 +116,7 @@ class PacketSender {
 
   constructor(address: string, options: SinkOptions) {
     ({ host: this.#host, port: this.#port } = daemonAddress(address));
-    this.#outage = new Outage(`statsd at ${address}`, options);
+    this.#outage = new OutageReporter(`statsd at ${address}`, options);
     this.#lookup = options.lookup ?? lookUpAll;
     const family = isIP(this.#host);
     if (family === 0) return;
@@ -202,7 +202,7 @@ export function openStatsd(address: string, options: SinkOptions = {}): MetricSi
  */
 export function openStatsite(address: string, options: SinkOptions = {}): MetricSink {
   const { host, port } = daemonAddress(address);
-  const outage = new Outage(`statsite at ${address}`, options);
+  const outage = new OutageReporter(`statsite at ${address}`, options);
   let socket: Socket | undefined;
   let retry: NodeJS.Timeout | undefined;
   let isClosed = false;

@@ -15,7 +15,7 @@ export const VERSION_QUERY = "serf.version";
 const PROGRAM_NAME = "TypeScript Serf";
 
 /** The answer, as JSON. */
-export interface VersionAnswer {
+export interface VersionResponse {
   readonly program: string;
   readonly version: string;
   /** Such as `node v22.12.0`. */
@@ -36,18 +36,18 @@ export interface VersionAnswer {
 export type KeyKeeping = "file" | "configured" | "unsaved";
 
 /** What an answer needs of the agent. */
-interface AnsweringParts {
+interface VersionQueryParts {
   readonly config: { readonly packetSizeBytes: number };
   readonly log: Pick<AgentLog, "log">;
   readonly keyKeeping: () => KeyKeeping | undefined;
 }
 
 /** @returns whether the event was this query. Scripts do not get it then. */
-export function answersVersionQuery(event: AgentEvent, parts: AnsweringParts): boolean {
+export function handleVersionQuery(event: AgentEvent, parts: VersionQueryParts): boolean {
   if (event.kind !== "query" || event.name !== VERSION_QUERY) return false;
   const { config, log } = parts;
   const { bun } = process.versions;
-  const answer: VersionAnswer = {
+  const answer: VersionResponse = {
     program: PROGRAM_NAME,
     version: programVersion,
     runtime: bun === undefined ? `node ${process.version}` : `bun v${bun}`,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { membersJson } from "../../src/formats/json.ts";
-import { OwnCatalogue } from "../../src/services/reader/own-catalogue.ts";
+import { LocalCatalogue } from "../../src/services/reader/local-catalogue.ts";
 
 /** Slow probes make days affordable. The expiries keep their defaults. */
 export const SLOW_PROBES = { probeIntervalMs: 10_000, gossipIntervalMs: 5_000, compress: false };
@@ -14,7 +14,7 @@ export interface Machine {
   readonly name: string;
   readonly host: string;
   readonly serf: LocalSerf;
-  readonly catalogue: OwnCatalogue;
+  readonly catalogue: LocalCatalogue;
 }
 
 export class Fleet {
@@ -105,15 +105,15 @@ export class Fleet {
   }
 
   /** Counts what `CatalogueFile` would write, since that class runs in real time. */
-  #keepCatalogue(serf: LocalSerf): OwnCatalogue {
+  #keepCatalogue(serf: LocalSerf): LocalCatalogue {
     const { clock } = this.network;
-    const catalogue = new OwnCatalogue({ serf, clock, knowledge: () => undefined, warn() {} });
+    const catalogue = new LocalCatalogue({ serf, clock, knowledge: () => undefined, warn() {} });
     let isDue = false;
     const write = (): void => {
       isDue = false;
       for (const part of catalogue.parts()) this.cost.catalogueBytes += membersJson(part).length;
     };
-    catalogue.keep(undefined, () => {
+    catalogue.startTracking(undefined, () => {
       if (!isDue) clock.startTimer(write, 3_000);
       isDue = true;
     });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { findFaults } from "../../src/config/config-faults.ts";
+import { findConfigErrors } from "../../src/config/config-validation.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { detectionTiming } from "../../src/config/detection-timing.ts";
 import { ValueOrigins } from "../../src/config/value-origin.ts";
 
 function errorsOf(settings: object): readonly string[] {
-  return findFaults({ ...defaultAgentConfig, ...settings }, new ValueOrigins({}, []));
+  return findConfigErrors({ ...defaultAgentConfig, ...settings }, new ValueOrigins({}, []));
 }
 
 describe("the failure detection settings", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FlagError, type FlagSpec, parseFlags } from "../../src/config/flag-syntax.ts";
-import { goQuote, parseIntegerText } from "../../src/formats/literals.ts";
+import { goQuote, parseIntegerText } from "../../src/formats/go-literals.ts";
 
 const specs: readonly FlagSpec[] = [
   { name: "coalesce", kind: "boolean", help: "" },

@@ -9,7 +9,7 @@ import {
   MdnsDiscovery,
   type MdnsOptions,
 } from "../../src/discovery/mdns.ts";
-import { announcedHost, answersTo } from "../../src/discovery/service-records.ts";
+import { announcedHost, answersTo } from "../../src/discovery/mdns-records.ts";
 
 const me = {
   cluster: "clus",

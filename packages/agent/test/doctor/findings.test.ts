@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { parseChains } from "../../src/doctor/collect/firewall-chains.ts";
-import type { Examination, JoinAttempt, SeenMember } from "../../src/doctor/facts/examination.ts";
-import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/facts/log-lines.ts";
+import type {
+  Examination,
+  JoinAttempt,
+  ObservedMember,
+} from "../../src/doctor/facts/examination.ts";
+import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/facts/log-parser.ts";
 import {
   all,
   b,
@@ -15,7 +19,7 @@ import {
   onlyB,
   path,
   self,
-} from "../support/examinations.ts";
+} from "../support/doctor-fixtures.ts";
 
 function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
   const timed = lines.map((line) => (/^\d/.test(line) ? line : `10:00:00 ${line}`));
@@ -281,7 +285,7 @@ describe("findings about addresses", () => {
 });
 
 describe("findings about IPv4 and IPv6", () => {
-  const onIpv6 = (to: SeenMember): SeenMember => ({ ...to, address: `fd00::${to.name}` });
+  const onIpv6 = (to: ObservedMember): ObservedMember => ({ ...to, address: `fd00::${to.name}` });
   const having = (...addresses: string[]): Examination["network"] => ({
     ...network,
     interfaces: new Map(["127.0.0.1", "fe80::1", ...addresses].map((each) => [each, "ens5"])),
@@ -429,7 +433,7 @@ describe("findings about joins", () => {
 
   it("blame the key of this agent only if most members refuse it, tested or not", () => {
     const paths = all({ udp: "lost", refusal: "key" });
-    const blamed = (...well: SeenMember[]): string[] =>
+    const blamed = (...well: ObservedMember[]): string[] =>
       find({ paths, members: [self, b, c, d, ...well] }).map((finding) => finding.member);
 
     expect(blamed(member("e", 5))).toEqual(["a"]);

@@ -8,8 +8,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { certificateDates } from "../../src/formats/certificate-dates.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { findAgentProcess } from "../../src/doctor/collect/agent-process.ts";
-import { type AgentProcess, watchHost } from "../../src/doctor/collect/host.ts";
-import type { SeenMember } from "../../src/doctor/facts/examination.ts";
+import { type AgentProcess, watchHost } from "../../src/doctor/collect/host-resources.ts";
+import type { ObservedMember } from "../../src/doctor/facts/examination.ts";
 import { hostFindings } from "../../src/doctor/rules/host-findings.ts";
 
 let folder = "";
@@ -40,7 +40,7 @@ async function start(...words: readonly string[]) {
   children.push(child);
   const [ports] = (await once(child.stdout, "data")) as [Buffer];
   const [rpcPort = 0, port = 0] = ports.toString().split(" ").map(Number);
-  const self: SeenMember = { name: "a", address: "127.0.0.1", port, status: "alive", tags: {} };
+  const self: ObservedMember = { name: "a", address: "127.0.0.1", port, status: "alive", tags: {} };
   return { child, pid: child.pid, rpcPort, cluster: { self, members: [self] } };
 }
 

@@ -12,7 +12,7 @@ import {
   NOW_MS,
   onlyB,
   path,
-} from "../support/examinations.ts";
+} from "../support/doctor-fixtures.ts";
 
 const HOUR_MS = 3_600_000;
 const SILENT = { udp: "lost", tcp: "unanswered" } as const;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { AddressError, parsePort, splitHostPort } from "../../src/formats/host-port.ts";
-import { findService } from "../../src/formats/service-port.ts";
+import { findService } from "../../src/formats/named-ports.ts";
 
 describe("splitHostPort", () => {
   it.each(["010.001.002.003", "10.1.2", "127.1", "0x7f.0.0.1", "2130706433"])(

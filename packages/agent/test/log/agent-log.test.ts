@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { AgentLog, GATED_LINE_LIMIT } from "../../src/log/agent-log.ts";
 import { formatSyslogLine, facilityNumber } from "../../src/log/syslog.ts";
-import { LogRing } from "../../src/log/log-ring.ts";
+import { LogRing } from "../../src/log/log-ring-buffer.ts";
 
 const time = new Date(2026, 10, 23, 21, 2, 54);
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
-  PROVOKED_LINE_LIMIT,
-  PROVOKED_WINDOW_MS,
+  PEER_TRIGGERED_LINE_LIMIT,
+  PEER_TRIGGERED_WINDOW_MS,
   ReportLog,
   UPDATE_LINE_LIMIT,
 } from "../../src/log/report-log.ts";
@@ -37,11 +37,11 @@ describe("ReportLog", () => {
   it("limits lines that other members can cause, and later logs the number of the others", () => {
     const { log, lines } = start();
 
-    for (let count = 0; count < PROVOKED_LINE_LIMIT; count += 1) log.handle(provoked, 1_000);
+    for (let count = 0; count < PEER_TRIGGERED_LINE_LIMIT; count += 1) log.handle(provoked, 1_000);
     expect(lines).toHaveLength(20);
     for (let count = 0; count < 7; count += 1) log.handle(provoked, 1_001);
     expect(lines).toHaveLength(20);
-    log.handle(provoked, 1_000 + PROVOKED_WINDOW_MS);
+    log.handle(provoked, 1_000 + PEER_TRIGGERED_WINDOW_MS);
 
     expect(lines.slice(20)).toEqual([
       expect.stringContaining(
@@ -61,7 +61,7 @@ describe("ReportLog", () => {
 
     for (let count = 0; count < 1_000; count += 1) log.handleTransport(refused, 0);
 
-    expect(lines).toHaveLength(PROVOKED_LINE_LIMIT);
+    expect(lines).toHaveLength(PEER_TRIGGERED_LINE_LIMIT);
     expect(lines[0]).toBe(
       "[WARN] memberlist: Rejected a stream from=10.0.0.1:1 (inbound-stream-limit)",
     );
@@ -73,7 +73,7 @@ describe("ReportLog", () => {
 
     for (let count = 0; count < 1_000; count += 1) log.handle({ ...changed, change: "update" }, 0);
     log.handle({ ...changed, change: "failed" }, 1);
-    log.handle(provoked, PROVOKED_WINDOW_MS);
+    log.handle(provoked, PEER_TRIGGERED_WINDOW_MS);
 
     expect(lines.slice(UPDATE_LINE_LIMIT)).toEqual([
       expect.stringContaining("EventMemberFailed: web-1"),
@@ -100,7 +100,7 @@ describe("ReportLog", () => {
     }
     log.handle({ kind: "answer-unexpected", source, reason: "unknown" }, 0);
 
-    expect(lines).toHaveLength(PROVOKED_LINE_LIMIT + 50 + 1);
+    expect(lines).toHaveLength(PEER_TRIGGERED_LINE_LIMIT + 50 + 1);
   });
 
   it("does not let a conflict about one name hide that about another", () => {
@@ -113,7 +113,7 @@ describe("ReportLog", () => {
     for (let count = 0; count < 50; count += 1) conflict("web-1");
     conflict("db-1");
 
-    expect(lines).toHaveLength(PROVOKED_LINE_LIMIT + 1);
+    expect(lines).toHaveLength(PEER_TRIGGERED_LINE_LIMIT + 1);
     expect(lines.at(-1)).toBe(
       "[ERR] memberlist: Conflicting address for db-1. Mine: 10.0.0.1:1 Theirs: 10.0.0.2:1 Old state: 0",
     );

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { LogSink } from "../../src/log/agent-log.ts";
-import { PENDING_BYTES_LIMIT } from "../../src/log/line-output.ts";
+import { PENDING_BYTES_LIMIT } from "../../src/log/reconnecting-writer.ts";
 import type { LogLevel } from "../../src/log/log-level.ts";
 import { openSyslog } from "../../src/log/syslog.ts";
 

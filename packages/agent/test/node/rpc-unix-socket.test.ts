@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import { type RpcServer, startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
-import { listenFault } from "../../src/rpc/server/session/rpc-listener.ts";
+import { listenError } from "../../src/rpc/server/session/rpc-listener.ts";
 import { parseUnixAddress } from "../../src/rpc/unix-address.ts";
 import { member, ScriptedBackend } from "../support/scripted-backend.ts";
 
@@ -77,7 +77,7 @@ describe("RPC on a socket file", () => {
     writeFileSync(`${folder}/notes`, "keep me");
     const address = `unix:${folder}/${path}`;
 
-    const fault = await start(address).catch((error: unknown) => listenFault(address, error));
+    const fault = await start(address).catch((error: unknown) => listenError(address, error));
 
     expect(fault).toMatch(/^listen unix/);
     expect(fault).toContain(cause);

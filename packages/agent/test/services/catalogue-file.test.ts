@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import { CatalogueFile, readCatalogueFile } from "../../src/services/reader/catalogue-file.ts";
-import { toRpcMember } from "../../src/services/reader/own-catalogue.ts";
+import { toRpcMember } from "../../src/services/reader/local-catalogue.ts";
 import { member as plainMember } from "../support/members.ts";
 
 const member = toRpcMember(

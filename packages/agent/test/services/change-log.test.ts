@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { ChangeLog, GONE_LIMIT } from "../../src/services/reader/change-log.ts";
+import { ChangeLog, TOMBSTONE_LIMIT } from "../../src/services/reader/change-log.ts";
 
 /** A table of members with its log, and a reader that copies it in pages. */
 function start() {
@@ -59,8 +59,8 @@ it("forgets names that are gone, and makes a reader that has missed them begin a
   read(Infinity);
 
   change("first");
-  for (let at = 0; at < 10 * GONE_LIMIT; at += 1) change(`m${at}`);
+  for (let at = 0; at < 10 * TOMBSTONE_LIMIT; at += 1) change(`m${at}`);
 
   const { isFirst, names } = read(Infinity);
-  expect([isFirst, names.length <= 2 * GONE_LIMIT, copy]).toEqual([true, true, table]);
+  expect([isFirst, names.length <= 2 * TOMBSTONE_LIMIT, copy]).toEqual([true, true, table]);
 });

@@ -8,7 +8,7 @@ import {
   readServices,
   ServiceChecks,
 } from "../../src/compat/checks.ts";
-import { ownAddress } from "../../src/services/member/own-address.ts";
+import { ownAddress } from "../../src/services/member/default-check-address.ts";
 import { entryWarnings } from "../../src/services/checks/definition-warnings.ts";
 import { readDefinitionFiles } from "../../src/services/checks/service-files.ts";
 

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { addressesInHosts } from "../../src/services/checks/host-connection.ts";
+import { addressesInHosts } from "../../src/services/checks/resolve-and-connect.ts";
 import { RunningCheck } from "../../src/services/checks/running-check.ts";
 import { readDefinitions } from "@x/services/internal";
 import { freePort, until } from "@x/test-support";

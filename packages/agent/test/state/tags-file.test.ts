@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { KeptFile } from "../../src/state/kept-file.ts";
-import { readTagsFile, tagsText } from "../../src/state/tags-file.ts";
+import { StateFileWriter } from "../../src/state/state-file-writer.ts";
+import { readTagsFile, formatTagsFile } from "../../src/state/tags-file.ts";
 
 let path = "";
 let folder = "";
@@ -16,11 +16,11 @@ afterEach(() => {
 });
 
 async function writeTagsFile(to: string, tags: Record<string, string>): Promise<void> {
-  await new KeptFile({
+  await new StateFileWriter({
     empty: "{}",
     path: to,
     written: undefined,
-    content: () => tagsText(tags),
+    content: () => formatTagsFile(tags),
     onFault() {},
   }).close();
 }

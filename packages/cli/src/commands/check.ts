@@ -60,8 +60,11 @@ export const checkCommand: Command = {
 
 async function runChecks(invocation: Invocation): Promise<number> {
   const { terminal, flags } = invocation;
-  const { brokenFileText, readDefinitionFiles, RemoteInstances } =
-    await import("@x/agent/services/internal");
+  const {
+    brokenFileText,
+    readDefinitionFiles,
+    SidecarChecks: RemoteInstances,
+  } = await import("@x/agent/services/internal");
   const log = (level: LogLevel, text: string): void =>
     writeLog(terminal, level, `[${level}] ${harmless(text)}`);
   const read = (): ReturnType<typeof readDefinitionFiles> => {

@@ -3,7 +3,7 @@ import { unicodeJson } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";
 import { withFormat } from "../output-format.ts";
-import { shownJson } from "../format/shown-text.ts";
+import { sanitiseJson } from "../format/sanitise.ts";
 
 /** `serf config`. */
 export const configCommand: Command = {
@@ -28,7 +28,7 @@ export const configCommand: Command = {
               "is HashiCorp Serf or an older release.\n`serf info` shows its name, tags and handlers.",
           );
         }
-        terminal.writeOut(`${shownJson(terminal, unicodeJson(config, 2))}\n`);
+        terminal.writeOut(`${sanitiseJson(terminal, unicodeJson(config, 2))}\n`);
         return 0;
       }),
     ),

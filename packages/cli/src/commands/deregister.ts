@@ -1,11 +1,11 @@
 /** Removes a registered instance from a running agent. */
 import { harmless } from "@x/agent/formats/internal";
-import { wordOf } from "@x/agent/services/internal";
+import { quoteIfNeeded } from "@x/agent/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
-import { withLateFlags } from "../late-flags.ts";
+import { withTrailingFlags } from "../trailing-flags.ts";
 import { usage } from "../usage.ts";
-import { findUnreached, unheardWarnings, warn } from "../warnings.ts";
+import { findUnreachable, unreachableWarnings, warn } from "../warnings.ts";
 
 /** `serf deregister`. */
 export const deregisterCommand: Command = {
@@ -15,7 +15,7 @@ export const deregisterCommand: Command = {
     "Removes a registered service instance. Drain the instance first, so that in-flight " +
     "requests can finish.",
   flags: connectionFlags,
-  run: withLateFlags(async (invocation) => {
+  run: withTrailingFlags(async (invocation) => {
     const { terminal, positional } = invocation;
     const [id] = positional;
     if (!id || positional.length > 1) {
@@ -25,11 +25,11 @@ export const deregisterCommand: Command = {
       );
     }
     return withAgent(invocation, "Error deregistering", async (client) => {
-      const unreached = await findUnreached(client);
+      const unreached = await findUnreachable(client);
       const warnings: string[] = [];
       await client.services.deregister(id, { onWarning: (text) => warnings.push(text) });
-      terminal.writeOut(`Deregistered ${harmless(wordOf(id))}\n`);
-      warn(terminal, [...warnings, ...unheardWarnings(unreached, "this change")]);
+      terminal.writeOut(`Deregistered ${harmless(quoteIfNeeded(id))}\n`);
+      warn(terminal, [...warnings, ...unreachableWarnings(unreached, "this change")]);
       return 0;
     });
   }),

@@ -4,10 +4,10 @@ import type { Diagnosis, Finding } from "@x/agent/doctor";
 import { agentAddress, connectionFlags, withAgent } from "../agent-connection.ts";
 import { type Command, exitFailure, formatFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { LiveLines, paint } from "../format/live-lines.ts";
+import { LiveDisplay, paint } from "../format/live-display.ts";
 import { withFormat } from "../output-format.ts";
-import { lastResortNote } from "../format/service-line.ts";
-import { shownJson, shownText } from "../format/shown-text.ts";
+import { lastResortNote } from "../format/service-table.ts";
+import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
 /** `serf doctor`. */
 export const doctorCommand: Command = {
@@ -23,7 +23,7 @@ export const doctorCommand: Command = {
     withFormat(invocation, (format) =>
       withAgent(invocation, "Error examining the cluster", async (client) => {
         const { terminal } = invocation;
-        const live = new LiveLines(terminal);
+        const live = new LiveDisplay(terminal);
         if (format === "text") live.show([paint(terminal, "faint", "Examining the cluster ...")]);
         let diagnosis: Diagnosis;
         try {
@@ -39,9 +39,9 @@ export const doctorCommand: Command = {
         const { findings, memberCount, services = [], unchecked = [] } = diagnosis;
         if (format === "json") {
           const json = jsonText({ members: memberCount, services, findings, unchecked });
-          terminal.writeOut(`${shownJson(terminal, json)}\n`);
+          terminal.writeOut(`${sanitiseJson(terminal, json)}\n`);
         } else {
-          terminal.writeOut(shownText(terminal, diagnosisText(diagnosis)));
+          terminal.writeOut(sanitiseText(terminal, diagnosisText(diagnosis)));
         }
         return findings.length === 0 ? 0 : exitFailure;
       }),

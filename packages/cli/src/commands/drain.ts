@@ -7,24 +7,30 @@ import { emptyServices } from "@x/agent/readers/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { type DrainTarget, type FollowedServices, followServices } from "@x/agent/services";
 import { DEFAULT_DRAIN_REASON } from "@x/services/internal";
-import { targetText, wordOf } from "@x/agent/services/internal";
+import { describeTarget, quoteIfNeeded } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
 import {
   chooseMembers,
-  misspelt,
+  spellingHints,
   type Confirmers,
   readConfirmers,
   statusIn,
-} from "../confirmers.ts";
-import { askToConfirm } from "../confirmation.ts";
+} from "../drain-confirmers.ts";
+import { awaitConfirmations } from "../drain-confirmation.ts";
 import { watchDrain } from "../drain-watch.ts";
 import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
-import { findUnreached, namesText, strictFlag, unheardWarnings, warn } from "../warnings.ts";
+import {
+  findUnreachable,
+  formatNameList,
+  strictFlag,
+  unreachableWarnings,
+  warn,
+} from "../warnings.ts";
 
 const DEFAULT_WAIT_MS = 10_000;
-const LONGEST_WAIT_MS = 24 * 3_600_000;
+const MAX_WAIT_MS = 24 * 3_600_000;
 /** How long the documents of other members may delay the warning about a last instance. */
 const DOCUMENT_WAIT_MS = 2_000;
 const STRICT_STOP = "Error: -strict treats warnings as errors.";
@@ -78,7 +84,7 @@ export const drainCommand: Command = {
       const advice = "Use -service=NAME to select a service, and -off to end a drain.";
       return fail(terminal, `This command takes no arguments. ${advice}\n\n${usage(drainCommand)}`);
     }
-    const fault = flagFault(flags);
+    const fault = flagError(flags);
     if (fault !== undefined) return fail(terminal, `Error: ${fault}`);
     const target = {
       service: textFlag(flags, "service") || undefined,
@@ -98,7 +104,7 @@ export const drainCommand: Command = {
   },
 };
 
-function flagFault(flags: Invocation["flags"]): string | undefined {
+function flagError(flags: Invocation["flags"]): string | undefined {
   const { values, lists } = flags;
   // An empty variable in a script must not drain the whole member.
   const empty = ["service", "id"].find((name) => values.get(name) === "");
@@ -112,7 +118,7 @@ function flagFault(flags: Invocation["flags"]): string | undefined {
   }
   if (numberFlag(flags, "for", 1) < 1) return "-for must be at least 1ms";
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
-  return waitMs < 0 || waitMs > LONGEST_WAIT_MS ? "-wait must be between 0s and 24h" : undefined;
+  return waitMs < 0 || waitMs > MAX_WAIT_MS ? "-wait must be between 0s and 24h" : undefined;
 }
 
 async function start(
@@ -129,7 +135,7 @@ async function start(
   await announce(client, target, invocation);
   // Who has named the members that matter does not want to hear of the others.
   const mindsAll = confirmers === undefined || isStrict;
-  const warnings = mindsAll ? unheardWarnings(await findUnreached(client), "this drain") : [];
+  const warnings = mindsAll ? unreachableWarnings(await findUnreachable(client), "this drain") : [];
   // The drain comes first, since reading the services may take some time.
   await using services = await followServices(client, {
     waitMs: DOCUMENT_WAIT_MS,
@@ -175,15 +181,17 @@ async function announce(
 ): Promise<void> {
   const forMs = numberFlag(flags, "for", 0) || undefined;
   const reason = textFlag(flags, "reason");
-  const account = accountName(terminal);
+  const account = userName(terminal);
   const { warnings } = await client.services.drain({ ...target, reason, forMs, account });
   const until = forMs && new Date(Date.now() + forMs).toISOString().replace(/\.\d+/, "");
-  terminal.writeOut(`Draining ${harmless(targetText(target))}${until ? ` until ${until}` : ""}\n`);
+  terminal.writeOut(
+    `Draining ${harmless(describeTarget(target))}${until ? ` until ${until}` : ""}\n`,
+  );
   warn(terminal, warnings);
 }
 
 /** A drain that has been announced, and who must confirm it. */
-interface Confirmed {
+interface DrainToConfirm {
   readonly services: FollowedServices;
   readonly target: DrainTarget;
   readonly confirmers: Confirmers;
@@ -192,24 +200,26 @@ interface Confirmed {
 /** @returns why the deployment must not go on; nothing if it may. */
 async function confirm(
   client: RpcClient,
-  { services, target, confirmers }: Confirmed,
+  { services, target, confirmers }: DrainToConfirm,
   terminal: Terminal,
 ): Promise<readonly string[]> {
   const { asked, faults: unmatched } = chooseMembers(confirmers, services);
   const known = knownToBeEmpty(services, target);
   if (unmatched.length + known.length > 0) return [...unmatched, ...known];
   const question = { ...target, member: services.self };
-  const { confirmed, acknowledged, faults } = await askToConfirm(question, asked, {
+  const { confirmed, acknowledged, faults } = await awaitConfirmations(question, asked, {
     ask: (query) => client.query(query),
     statusOf: (name) => statusIn(services, name),
     nowMs: () => performance.now(),
     pause: delay,
   });
   const say = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
-  if (confirmed.length > 0) say(`Confirmed by ${namesText(confirmed)}`);
-  if (faults.length > 0) return [...faults, ...misspelt(confirmers, services)];
+  if (confirmed.length > 0) say(`Confirmed by ${formatNameList(confirmed)}`);
+  if (faults.length > 0) return [...faults, ...spellingHints(confirmers, services)];
   if (acknowledged.length === 0) return [];
-  say(`Acknowledged by ${namesText(acknowledged)}, which cannot confirm that the drain is applied`);
+  say(
+    `Acknowledged by ${formatNameList(acknowledged)}, which cannot confirm that the drain is applied`,
+  );
   return lastInstanceWarnings(services, target);
 }
 
@@ -220,9 +230,9 @@ async function end(
 ): Promise<number> {
   const { hasEnded, warnings } = await client.services.endDrain(target);
   const text = hasEnded ? "Ended the drain of" : "There is no drain of";
-  terminal.writeOut(`${text} ${harmless(targetText(target))}\n`);
+  terminal.writeOut(`${text} ${harmless(describeTarget(target))}\n`);
   warn(terminal, warnings);
-  const unheard = unheardWarnings(await findUnreached(client), "the end of this drain");
+  const unheard = unreachableWarnings(await findUnreachable(client), "the end of this drain");
   warn(terminal, unheard);
   const isStopped = booleanFlag(flags, "strict") && unheard.length > 0;
   return isStopped ? fail(terminal, `${STRICT_STOP} The drain has ended`) : 0;
@@ -231,7 +241,7 @@ async function end(
 /** The agent takes some seconds to notice a cut, so it is asked again. */
 async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   try {
-    return unheardWarnings(await findUnreached(client), "this drain");
+    return unreachableWarnings(await findUnreachable(client), "this drain");
   } catch (error) {
     return [`cannot check which members the agent can reach: ${errorText(error)}`];
   }
@@ -250,12 +260,12 @@ function lastInstanceWarnings(services: FollowedServices, target: DrainTarget): 
     ];
   }
   return emptyServices(services, { ...target, member: self }).map(
-    (name) => `the service ${wordOf(name)} has no usable instance left.`,
+    (name) => `the service ${quoteIfNeeded(name)} has no usable instance left.`,
   );
 }
 
 /** The person behind `sudo`, or else the account that runs the command. */
-function accountName({ environment }: Terminal): string | undefined {
+function userName({ environment }: Terminal): string | undefined {
   try {
     return environment["SUDO_USER"] || userInfo().username;
   } catch {

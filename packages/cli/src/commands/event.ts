@@ -4,7 +4,7 @@
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command } from "../command.ts";
 import { payloadFlag, readNamedPayload } from "../payload.ts";
-import { findUnreachedQuickly, unheardWarnings, warn } from "../warnings.ts";
+import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
 /** `serf event`. */
 export const eventCommand: Command = {
@@ -31,10 +31,10 @@ export const eventCommand: Command = {
     const { name, payload } = given;
     const coalesce = booleanFlag(flags, "coalesce", true);
     return withAgent(invocation, "Error sending event", async (client) => {
-      const unreached = await findUnreachedQuickly(client);
+      const unreached = await findUnreachableQuickly(client);
       await client.userEvent(name, payload, { coalesce });
       terminal.writeOut(`Event '${name}' dispatched! Coalescing enabled: ${coalesce}\n`);
-      warn(terminal, unheardWarnings(unreached, "this event"));
+      warn(terminal, unreachableWarnings(unreached, "this event"));
       return 0;
     });
   },

@@ -26,7 +26,7 @@ export const forceLeaveCommand: Command = {
       );
     }
     return withAgent(invocation, "Error force leaving", async (client) => {
-      if (terminal.isInteractive) terminal.writeErr(await surprise(client, name));
+      if (terminal.isInteractive) terminal.writeErr(await noEffectReason(client, name));
       await client.forceLeave(name, { prune: booleanFlag(flags, "prune") });
       return 0;
     });
@@ -34,7 +34,7 @@ export const forceLeaveCommand: Command = {
 };
 
 /** Why the command will change nothing, for people: scripts get no output. */
-async function surprise(client: RpcClient, name: string): Promise<string> {
+async function noEffectReason(client: RpcClient, name: string): Promise<string> {
   const member = (await client.membersFiltered({})).find((each) => each.name === name);
   if (member === undefined) return `No member has the name ${JSON.stringify(name)}.\n`;
   return member.status === "alive"

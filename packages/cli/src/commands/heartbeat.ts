@@ -2,7 +2,7 @@
 import { valueFlag } from "@x/agent/flags";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, textFlag } from "../command.ts";
-import { withLateFlags } from "../late-flags.ts";
+import { withTrailingFlags } from "../trailing-flags.ts";
 import { usage } from "../usage.ts";
 import { warn } from "../warnings.ts";
 
@@ -29,7 +29,7 @@ export const heartbeatCommand: Command = {
     valueFlag("text", "check", "id", "Check ID, required if the instance has several TTL checks."),
     ...connectionFlags,
   ],
-  run: withLateFlags(async (invocation) => {
+  run: withTrailingFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const [id] = positional;
     if (!id || positional.length > 1) {

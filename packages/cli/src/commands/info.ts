@@ -3,7 +3,7 @@ import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, textFlag } from "../command.ts";
-import { shownJson, shownText, withoutLineBreaks } from "../format/shown-text.ts";
+import { sanitiseJson, sanitiseText, escapeLineBreaks } from "../format/sanitise.ts";
 
 type Groups = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
@@ -11,7 +11,7 @@ function groupsText(groups: Groups): string {
   return Object.entries(sortedKeys(groups))
     .map(([name, figures]) => {
       const lines = Object.entries(sortedKeys(figures)).map(
-        ([key, value]) => `\t${withoutLineBreaks(`${key} = ${value}`)}\n`,
+        ([key, value]) => `\t${escapeLineBreaks(`${key} = ${value}`)}\n`,
       );
       return `${name}:\n${lines.join("")}`;
     })
@@ -34,13 +34,13 @@ export const infoCommand: Command = {
         const sorted = Object.entries(sortedKeys(groups)).map(
           ([name, figures]): [string, Record<string, string>] => [name, sortedKeys(figures)],
         );
-        terminal.writeOut(`${shownJson(terminal, jsonText(Object.fromEntries(sorted)))}\n`);
+        terminal.writeOut(`${sanitiseJson(terminal, jsonText(Object.fromEntries(sorted)))}\n`);
         return 0;
       }
       if (format !== "text") {
         return fail(terminal, `Encoding error: Invalid output format "${format}"`);
       }
-      terminal.writeOut(`${shownText(terminal, groupsText(groups))}\n`);
+      terminal.writeOut(`${sanitiseText(terminal, groupsText(groups))}\n`);
       return 0;
     });
   },

@@ -10,11 +10,11 @@ import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { shownJson, shownText, shownValue } from "../format/shown-text.ts";
-import { keyringWarnings, lackWarnings, leftMemberWarnings } from "../key-warnings.ts";
+import { sanitiseJson, sanitiseText, sanitiseValue } from "../format/sanitise.ts";
+import { keyringWarnings, missingKeyWarnings, leftMemberWarnings } from "../key-warnings.ts";
 import { readInput, type Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
-import { findUnreached, strictFlag, warn } from "../warnings.ts";
+import { findUnreachable, strictFlag, warn } from "../warnings.ts";
 
 interface KeyAction {
   readonly flag: string;
@@ -106,7 +106,7 @@ export const keysCommand: Command = {
       const isStrict = booleanFlag(flags, "strict");
       const warnings = await findWarnings(client, action, { isStrict });
       if (isStrict && action.flag === "use" && warnings.length === 0)
-        warnings.push(...(await lackWarnings(client, key)));
+        warnings.push(...(await missingKeyWarnings(client, key)));
       warn(terminal, warnings);
       if (isStrict && warnings.length > 0) {
         return fail(terminal, `${failure}: -strict treats warnings as errors. Nothing was changed`);
@@ -130,7 +130,7 @@ async function findWarnings(
 ): Promise<string[]> {
   // Without encryption the action itself fails, and says why.
   if ((await client.stats())["serf"]?.["encrypted"] !== "true") return [];
-  const unreached = await findUnreached(client);
+  const unreached = await findUnreachable(client);
   const outcome =
     flag === "list"
       ? "The keys of unreachable members are not listed."
@@ -152,7 +152,7 @@ function showJson(terminal: Terminal, { flag }: KeyAction, outcome: RpcKeyOutcom
     messages: sortedKeys(messages),
     ...(error !== undefined && { error }),
   };
-  terminal.writeOut(`${shownJson(terminal, jsonText(fields))}\n`);
+  terminal.writeOut(`${sanitiseJson(terminal, jsonText(fields))}\n`);
   return error === undefined ? 0 : exitFailure;
 }
 
@@ -160,7 +160,7 @@ function show(terminal: Terminal, action: KeyAction, outcome: RpcKeyOutcome): nu
   const messages = Object.entries(sortedKeys(outcome.messages));
   if (outcome.error !== undefined) {
     const rows = messages.map(([name, text]) => ["failed: ", name, text]);
-    const table = rows.length > 0 ? `${shownText(terminal, formatColumns(rows))}\n` : "";
+    const table = rows.length > 0 ? `${sanitiseText(terminal, formatColumns(rows))}\n` : "";
     return fail(terminal, `${table}\n${action.failed}: ${outcome.error}`);
   }
   terminal.writeOut(`==> ${action.last}\n`);
@@ -175,7 +175,7 @@ function show(terminal: Terminal, action: KeyAction, outcome: RpcKeyOutcome): nu
   // message.
   for (const [name, text] of messages) {
     // Standard error is usually a terminal, even if the output is not.
-    const line = shownValue({ isInteractive: true }, `Keys may be missing: ${name}: ${text}`);
+    const line = sanitiseValue({ isInteractive: true }, `Keys may be missing: ${name}: ${text}`);
     terminal.writeErr(`${line}\n`);
   }
   return 0;

@@ -2,10 +2,10 @@
 import { connectRpc, RpcError } from "@x/agent/rpc-client";
 import { connectionFlags, fail, rpcAddress, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
-import { findUnreachedQuickly, unheardWarnings, warn } from "../warnings.ts";
+import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
-const GONE_TRIES = 20;
-const GONE_DELAY_MS = 100;
+const EXIT_POLL_ATTEMPTS = 20;
+const EXIT_POLL_INTERVAL_MS = 100;
 
 /** `serf leave`. */
 export const leaveCommand: Command = {
@@ -24,33 +24,33 @@ export const leaveCommand: Command = {
       );
     }
     return withAgent(invocation, "Error leaving", async (client) => {
-      const unreached = await findUnreachedQuickly(client);
+      const unreached = await findUnreachableQuickly(client);
       try {
         await client.leave();
       } catch (error) {
         // An agent of the reference may stop before it has sent its answer. It has left
         // nevertheless.
         const isLost = error instanceof RpcError && error.code === "client-closed";
-        if (!isLost || !(await isGone(invocation))) throw error;
+        if (!isLost || !(await hasExited(invocation))) throw error;
       }
       terminal.writeOut("Graceful leave complete\n");
-      warn(terminal, unheardWarnings(unreached, "this leave"));
+      warn(terminal, unreachableWarnings(unreached, "this leave"));
       return 0;
     });
   },
 };
 
 /** Whether no program listens at the agent's address any more. */
-async function isGone(invocation: Invocation): Promise<boolean> {
+async function hasExited(invocation: Invocation): Promise<boolean> {
   const address = rpcAddress(invocation);
-  for (let attempt = 0; attempt < GONE_TRIES; attempt += 1) {
+  for (let attempt = 0; attempt < EXIT_POLL_ATTEMPTS; attempt += 1) {
     try {
       const client = await connectRpc({ address });
       await client.close();
     } catch (error) {
       if (error instanceof RpcError && error.code === "dial-failed") return true;
     }
-    await new Promise((resolve) => setTimeout(resolve, GONE_DELAY_MS));
+    await new Promise((resolve) => setTimeout(resolve, EXIT_POLL_INTERVAL_MS));
   }
   return false;
 }

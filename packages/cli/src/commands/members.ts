@@ -5,12 +5,12 @@ import { type ParsedFlags, valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
 import { memberJson, type MembersFilter, type RpcClient } from "@x/agent/rpc-client";
-import { readTags } from "../advice.ts";
+import { readTags } from "../usage-hints.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
-import { LiveLines, paint } from "../format/live-lines.ts";
-import { memberTable, sortMembers } from "../format/member-line.ts";
-import { shownJson, shownText } from "../format/shown-text.ts";
+import { LiveDisplay, paint } from "../format/live-display.ts";
+import { memberTable, sortMembers } from "../format/member-table.ts";
+import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
 const REPAINT_DELAY_MS = 50;
 const FAILURE = "Error retrieving members";
@@ -80,16 +80,16 @@ async function list(
 ): Promise<number> {
   const found = await client.membersFiltered(filter).catch((error: unknown) => {
     const text = errorText(error);
-    throw new Error(`${text}${faultyFlag(text, flags)}`, { cause: error });
+    throw new Error(`${text}${invalidFlag(text, flags)}`, { cause: error });
   });
   const members = sortMembers(found);
   const format = textFlag(flags, "format") || "text";
   if (format === "json") {
     const list = members.length === 0 ? null : members.map(memberJson);
-    terminal.writeOut(`${shownJson(terminal, jsonText({ members: list }))}\n`);
+    terminal.writeOut(`${sanitiseJson(terminal, jsonText({ members: list }))}\n`);
   } else if (format === "text") {
     const table = memberTable(members, booleanFlag(flags, "detailed"));
-    terminal.writeOut(`${shownText(terminal, table)}\n`);
+    terminal.writeOut(`${sanitiseText(terminal, table)}\n`);
   } else return fail(terminal, `Encoding error: Invalid output format "${format}"`);
   const status = filter.status ?? "";
   if (members.length > 0) return 0;
@@ -105,7 +105,7 @@ async function list(
 }
 
 /** Names the flag whose pattern the agent quotes in its error. */
-function faultyFlag(text: string, flags: ParsedFlags): string {
+function invalidFlag(text: string, flags: ParsedFlags): string {
   const quoted = /^Failed to compile regex: .*`(.+)`$/s.exec(text)?.[1];
   if (quoted === undefined) return "";
   const tags = (flags.lists.get("tag") ?? []).map((tag) => tag.slice(tag.indexOf("=") + 1));
@@ -133,13 +133,13 @@ async function watch(
   filter: MembersFilter,
   { terminal, flags }: Invocation,
 ): Promise<number> {
-  const lines = new LiveLines(terminal);
+  const lines = new LiveDisplay(terminal);
   const isDetailed = booleanFlag(flags, "detailed");
   const events = "member-join,member-leave,member-failed,member-update,member-reap";
   const show = async (): Promise<void> => {
     const members = sortMembers(await client.membersFiltered(filter));
     const alive = members.filter((member) => member.status === "alive").length;
-    const table = shownText(terminal, memberTable(members, isDetailed))
+    const table = sanitiseText(terminal, memberTable(members, isDetailed))
       .split("\n")
       .map((line, index) => paint(terminal, colourOf(members[index]?.status), line));
     lines.show([

@@ -11,7 +11,7 @@ import {
 import { connectionFlags, errorText, fail, failRequest, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { type GoValue, goSyntax } from "../format/go-syntax.ts";
-import { shownJson, shownText } from "../format/shown-text.ts";
+import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
 const QUEUE_LIMIT = 1024;
 
@@ -38,7 +38,7 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   const format = textFlag(flags, "format") || "text";
   if (format !== "text" && format !== "json") return fail(terminal, `Invalid format: ${format}`);
   const isJson = format === "json";
-  const shown = isJson ? shownJson : shownText;
+  const shown = isJson ? sanitiseJson : sanitiseText;
   const options = { signal: terminal.interrupt, bufferLimit: QUEUE_LIMIT };
   const wantsEvents = !booleanFlag(flags, "no-events");
   try {

@@ -3,7 +3,7 @@ import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { decodeText, type RpcAnswer, type RpcClient, type RpcQuery } from "@x/agent/rpc-client";
-import { readTags } from "../advice.ts";
+import { readTags } from "../usage-hints.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import {
   booleanFlag,
@@ -14,12 +14,12 @@ import {
   numberFlag,
   textFlag,
 } from "../command.ts";
-import { LiveLines, paint } from "../format/live-lines.ts";
-import { shownJson, shownText, withoutLineBreaks } from "../format/shown-text.ts";
+import { LiveDisplay, paint } from "../format/live-display.ts";
+import { sanitiseJson, sanitiseText, escapeLineBreaks } from "../format/sanitise.ts";
 import { payloadFlag, readNamedPayload } from "../payload.ts";
 
 const FAILURE = "Error sending query";
-const LARGEST_RELAY_FACTOR = 255;
+const MAX_RELAY_FACTOR = 255;
 
 /** `serf query`. */
 export const queryCommand: Command = {
@@ -61,11 +61,11 @@ export const queryCommand: Command = {
     const given = await readNamedPayload(queryCommand, "A query", invocation);
     if (given.fault !== undefined) return fail(terminal, given.fault);
     const relayFactor = numberFlag(flags, "relay-factor", 0);
-    if (relayFactor < 0 || relayFactor > LARGEST_RELAY_FACTOR) {
+    if (relayFactor < 0 || relayFactor > MAX_RELAY_FACTOR) {
       return fail(terminal, "Relay factor must be between 0 and 255");
     }
     return withAgent(invocation, FAILURE, (client) =>
-      ask(client, invocation, { ...given, filterTags: tags, relayFactor }),
+      runQuery(client, invocation, { ...given, filterTags: tags, relayFactor }),
     );
   },
 };
@@ -75,7 +75,7 @@ interface Tally {
   readonly responses: { readonly from: string; readonly payload: Uint8Array }[];
 }
 
-async function ask(
+async function runQuery(
   client: RpcClient,
   { terminal, flags }: Invocation,
   question: Pick<RpcQuery, "name" | "payload" | "filterTags" | "relayFactor">,
@@ -87,7 +87,7 @@ async function ask(
   const isText = format === "text";
   const wantsAcks = !booleanFlag(flags, "no-ack");
   const tally: Tally = { acks: [], responses: [] };
-  const live = new LiveLines(terminal);
+  const live = new LiveDisplay(terminal);
   let isDispatched = false;
   let failure: string | undefined;
   try {
@@ -106,7 +106,7 @@ async function ask(
     for await (const answer of answers) {
       live.clear();
       collect(tally, answer);
-      if (isText) terminal.writeOut(shownText(terminal, answerText(answer)));
+      if (isText) terminal.writeOut(sanitiseText(terminal, answerText(answer)));
       if (isText) live.show([paint(terminal, "faint", progressText(tally, wantsAcks))]);
     }
     live.clear();
@@ -120,7 +120,7 @@ async function ask(
   terminal.writeOut(
     isText
       ? totals(tally, wantsAcks)
-      : `${shownJson(terminal, tallyJson(tally, format === "base64"))}\n`,
+      : `${sanitiseJson(terminal, tallyJson(tally, format === "base64"))}\n`,
   );
   return failure === undefined ? 0 : fail(terminal, `Responses may be missing: ${failure}`);
 }
@@ -131,7 +131,7 @@ function collect(tally: Tally, answer: RpcAnswer): void {
 }
 
 function answerText(answer: RpcAnswer): string {
-  const from = withoutLineBreaks(answer.from);
+  const from = escapeLineBreaks(answer.from);
   if (answer.kind === "ack") return `Ack from '${from}'\n`;
   const text = decodeText(answer.payload);
   return `Response from '${from}': ${text.endsWith("\n") ? text.slice(0, -1) : text}\n`;

@@ -2,8 +2,8 @@
 import type { RpcClient } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, type Invocation } from "../command.ts";
-import { LiveLines, paint } from "../format/live-lines.ts";
-import { shownValue } from "../format/shown-text.ts";
+import { LiveDisplay, paint } from "../format/live-display.ts";
+import { sanitiseValue } from "../format/sanitise.ts";
 import type { Terminal } from "../terminal.ts";
 
 const TROUBLESHOOTING = `
@@ -38,7 +38,7 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
   let ackCount = 0;
   let lastAckMs = 0;
   const startMs = performance.now();
-  const progress = new LiveLines(terminal);
+  const progress = new LiveDisplay(terminal);
   try {
     const answers = client.query({ name: "_serf_ping", ack: true }, { signal: terminal.interrupt });
     await answers.ready;
@@ -46,7 +46,7 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
     for await (const answer of answers) {
       if (answer.kind !== "ack") continue;
       progress.clear();
-      const name = shownValue(terminal, answer.from);
+      const name = sanitiseValue(terminal, answer.from);
       ackCount += 1;
       lastAckMs = performance.now() - startMs;
       if (isVerbose) terminal.writeOut(`\tAck from '${name}'\n`);
@@ -86,7 +86,7 @@ function verdict(
   const list = (names: readonly string[]): string =>
     names
       .toSorted()
-      .map((name) => `\t${shownValue(terminal, name)}\n`)
+      .map((name) => `\t${sanitiseValue(terminal, name)}\n`)
       .join("");
   if (ackCount === live.size) {
     terminal.writeOut("Successfully contacted all live nodes\n");

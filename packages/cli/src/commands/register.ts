@@ -1,14 +1,14 @@
 /** Adds instances to a running agent. */
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
-import { objectOfText, readDefinitionFiles, wordOf } from "@x/agent/services/internal";
+import { parseShorthand, readDefinitionFiles, quoteIfNeeded } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { type Command, numberFlag } from "../command.ts";
-import { awaitPassing, stateLine } from "../instance-states.ts";
-import { withLateFlags } from "../late-flags.ts";
+import { awaitPassing, stateLine } from "../await-passing.ts";
+import { withTrailingFlags } from "../trailing-flags.ts";
 import { serviceFlag } from "../service-flag.ts";
 import { usage } from "../usage.ts";
-import { findUnreached, unheardWarnings, warn } from "../warnings.ts";
+import { findUnreachable, unreachableWarnings, warn } from "../warnings.ts";
 
 /** `serf register`. */
 export const registerCommand: Command = {
@@ -34,7 +34,7 @@ export const registerCommand: Command = {
     ),
     ...connectionFlags,
   ],
-  run: withLateFlags(async (invocation) => {
+  run: withTrailingFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const texts = flags.lists.get("service") ?? [];
     const id = flags.values.get("id");
@@ -48,7 +48,7 @@ export const registerCommand: Command = {
     const waitMs = numberFlag(flags, "wait", 0);
     if (waitMs < 0) return fail(terminal, "Error: -wait must not be negative");
     const withId = (text: string): unknown => {
-      const object = objectOfText(text);
+      const object = parseShorthand(text);
       return id === undefined || object === undefined ? text : { ...object, id };
     };
     let read: ReturnType<typeof readDefinitionFiles>;
@@ -64,14 +64,14 @@ export const registerCommand: Command = {
     return withAgent(invocation, "Error registering", async (client) => {
       const entries = read.definitions.map(({ entry }) => entry);
       const { ids, warnings } = await client.services.register(entries);
-      for (const each of ids) terminal.writeOut(`Registered ${harmless(wordOf(each))}\n`);
+      for (const each of ids) terminal.writeOut(`Registered ${harmless(quoteIfNeeded(each))}\n`);
       const checks = read.definitions.flatMap((each) => ("check" in each ? each.check.id : []));
       for (const each of checks)
-        terminal.writeOut(`Registered the check ${harmless(wordOf(each))}\n`);
+        terminal.writeOut(`Registered the check ${harmless(quoteIfNeeded(each))}\n`);
       warn(terminal, warnings);
       const states = await awaitPassing(client.services, ids, waitMs);
       for (const each of states) terminal.writeOut(`${stateLine(each)}\n`);
-      warn(terminal, unheardWarnings(await findUnreached(client), "this change"));
+      warn(terminal, unreachableWarnings(await findUnreachable(client), "this change"));
       if (!flags.values.has("wait") || states.every(({ state }) => state === "passing")) return 0;
       return fail(
         terminal,

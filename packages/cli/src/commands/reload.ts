@@ -4,7 +4,7 @@ import type { ReloadOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, exitFailure, formatFlag } from "../command.ts";
 import { withFormat } from "../output-format.ts";
-import { shownJson, shownText } from "../format/shown-text.ts";
+import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
 /** `serf reload`. */
 export const reloadCommand: Command = {
@@ -37,12 +37,12 @@ export const reloadCommand: Command = {
             warnings: notices,
             errors: faults,
           };
-          terminal.writeOut(`${shownJson(terminal, jsonText(json))}\n`);
+          terminal.writeOut(`${sanitiseJson(terminal, jsonText(json))}\n`);
           return faults.length === 0 ? 0 : exitFailure;
         }
         const text = outcomeText(outcome);
         if (faults.length > 0) return fail(terminal, text);
-        terminal.writeOut(`${shownText(terminal, text)}\n`);
+        terminal.writeOut(`${sanitiseText(terminal, text)}\n`);
         return 0;
       }),
     ),

@@ -5,7 +5,7 @@ import { DurationError, parseDuration } from "@x/agent/formats";
 import type { GatewayAgent, RemoteAgent, TemplateJob, TemplateRunnerOptions } from "@x/gateway";
 import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, textFlag } from "../command.ts";
-import { shownText } from "../format/shown-text.ts";
+import { sanitiseText } from "../format/sanitise.ts";
 import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
 import { type Terminal, writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
@@ -62,7 +62,7 @@ export const renderCommand: Command = {
     }
     const isFollowing = !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
     // Connecting may take seconds, and SIGHUP must not end the command meanwhile.
-    const hangUps = isFollowing ? new HangUps(terminal) : undefined;
+    const hangUps = isFollowing ? new SighupLatch(terminal) : undefined;
     let wait: Wait;
     let jobs: readonly TemplateJob[];
     try {
@@ -122,9 +122,9 @@ async function printAll(
   if (list === undefined) return refuse(terminal, agent);
   const { incomplete } = agent.link;
   if (incomplete)
-    terminal.writeErr(`Warning: this list is incomplete: ${shownText(terminal, incomplete)}\n`);
+    terminal.writeErr(`Warning: this list is incomplete: ${sanitiseText(terminal, incomplete)}\n`);
   for (const job of jobs) {
-    terminal.writeOut(`> ${job.spec.target}\n${shownText(terminal, job.render(list))}\n`);
+    terminal.writeOut(`> ${job.spec.target}\n${sanitiseText(terminal, job.render(list))}\n`);
   }
   return 0;
 }
@@ -133,7 +133,7 @@ async function printAll(
 async function writeAll(
   terminal: Terminal,
   options: TemplateRunnerOptions,
-  hangUps: HangUps | undefined,
+  hangUps: SighupLatch | undefined,
 ): Promise<number> {
   const { TemplateRunner } = await import("@x/gateway");
   const runner = new TemplateRunner({ ...options, ...loggers(terminal) });
@@ -164,19 +164,19 @@ function refuse(terminal: Terminal, { link }: GatewayAgent): number {
 }
 
 /** Keeps a SIGHUP until somebody listens. */
-class HangUps {
-  #hasCome = false;
+class SighupLatch {
+  #isPending = false;
   #listener: (() => void) | undefined;
 
   constructor(terminal: Terminal) {
     terminal.onHangUp?.(() => {
-      this.#hasCome = true;
+      this.#isPending = true;
       this.#listener?.();
     });
   }
 
   listen(listener: () => void): void {
     this.#listener = listener;
-    if (this.#hasCome) listener();
+    if (this.#isPending) listener();
   }
 }

@@ -15,15 +15,15 @@ import {
   textFlag,
 } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { instanceCells, lastResortNote, lineText, usableText } from "../format/service-line.ts";
-import { shownJson } from "../format/shown-text.ts";
-import { withLateFlags } from "../late-flags.ts";
+import { instanceCells, lastResortNote, lineText, usableText } from "../format/service-table.ts";
+import { sanitiseJson } from "../format/sanitise.ts";
+import { withTrailingFlags } from "../trailing-flags.ts";
 import { type Terminal, writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
-import { namesText, strictFlag } from "../warnings.ts";
+import { formatNameList, strictFlag } from "../warnings.ts";
 
 /** How long members have to send their documents, in milliseconds. */
-const DOCUMENTS_MS = 5_000;
+const DOCUMENT_TIMEOUT_MS = 5_000;
 /** How many missing members a warning names. */
 const NAMED_LIMIT = 10;
 
@@ -42,7 +42,7 @@ export const servicesCommand: Command = {
     formatFlag,
     ...connectionFlags,
   ],
-  run: withLateFlags(async (invocation) => {
+  run: withTrailingFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const format = textFlag(flags, "format") || "text";
     if (format !== "text" && format !== "json") {
@@ -67,7 +67,7 @@ async function readCatalogue(
   client: RpcClient,
   terminal: Terminal,
 ): Promise<CatalogueView<RpcMember>> {
-  const catalogue = await followServices(client, { waitMs: DOCUMENTS_MS });
+  const catalogue = await followServices(client, { waitMs: DOCUMENT_TIMEOUT_MS });
   const { incomplete, missing = [] } = catalogue;
   await catalogue.close();
   const warn = (text: string): void => terminal.writeErr(`Warning: ${lineText(text)}\n`);
@@ -98,7 +98,7 @@ function listServices(catalogue: CatalogueView, { terminal, flags }: Invocation)
   const services = catalogue.services();
   if (textFlag(flags, "format") === "json") {
     const json = jsonText({ services: services.map((each) => serviceJson(each)) });
-    terminal.writeOut(`${shownJson(terminal, json)}\n`);
+    terminal.writeOut(`${sanitiseJson(terminal, json)}\n`);
   } else if (services.length > 0) {
     const rows = services.map((each) => [
       lineText(each.name),
@@ -125,7 +125,7 @@ async function listInstances(
   const json = serviceJson(service, details);
   const { instances } = json;
   if (textFlag(flags, "format") === "json") {
-    terminal.writeOut(`${shownJson(terminal, jsonText(json))}\n`);
+    terminal.writeOut(`${sanitiseJson(terminal, jsonText(json))}\n`);
   } else {
     const hasIds = instances.some(({ id }) => !isSameService(id, name));
     const rows = instances.map((each) =>
@@ -155,5 +155,5 @@ function strictError(service: string, instances: readonly InstanceJson[]): strin
   const advice = unusable.some(({ state }) => state === "failed")
     ? " If a failed member is permanently gone, run 'serf force-leave NAME'."
     : "";
-  return `"${service}" has unusable instances: ${namesText(labels)}.${advice}`;
+  return `"${service}" has unusable instances: ${formatNameList(labels)}.${advice}`;
 }

@@ -2,11 +2,11 @@
  * Changes the tags of a running agent. Source: CLI specification §5.9.
  */
 import { valueFlag } from "@x/agent/flags";
-import { readTags } from "../advice.ts";
+import { readTags } from "../usage-hints.ts";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 import { usage } from "../usage.ts";
-import { findUnreachedQuickly, unheardWarnings, warn } from "../warnings.ts";
+import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
 /** `serf tags`. */
 export const tagsCommand: Command = {
@@ -26,10 +26,10 @@ export const tagsCommand: Command = {
     return withAgent(invocation, "Error setting tags", async (client) => {
       const set = readTags(invocation, "set", "value");
       if (typeof set === "string") return fail(terminal, set);
-      const unreached = await findUnreachedQuickly(client);
+      const unreached = await findUnreachableQuickly(client);
       await client.updateTags({ set, deleted });
       terminal.writeOut("Successfully updated agent tags\n");
-      warn(terminal, unheardWarnings(unreached, "this change"));
+      warn(terminal, unreachableWarnings(unreached, "this change"));
       return 0;
     });
   },

@@ -8,15 +8,15 @@ import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { LiveLines, paint } from "../format/live-lines.ts";
-import { tagsText } from "../format/member-line.ts";
+import { LiveDisplay, paint } from "../format/live-display.ts";
+import { tagsText } from "../format/member-table.ts";
 import { ServiceOverview } from "../format/service-overview.ts";
-import { shownText } from "../format/shown-text.ts";
+import { sanitiseText } from "../format/sanitise.ts";
 
 /** How often values that cause no events are read, in milliseconds. */
 const REFRESH_MS = 2_000;
 /** How long the first screen waits for the documents of members, in milliseconds. */
-const DOCUMENTS_MS = 2_000;
+const DOCUMENT_TIMEOUT_MS = 2_000;
 const EVENT_COUNT = 5;
 /** For how many members round-trip times are shown, since each needs a call. */
 const RTT_COUNT = 100;
@@ -48,10 +48,10 @@ export interface ClusterOverview {
 async function watch(client: RpcClient, invocation: Invocation): Promise<number> {
   const { terminal } = invocation;
   const events: string[] = [];
-  const screen = new LiveLines(terminal);
+  const screen = new LiveDisplay(terminal);
   const quit = (terminal.isInteractive ? terminal.quit : undefined) ?? terminal.interrupt;
   const services = new ServiceOverview((query) => client.query(query));
-  const catalogue = await followServices(client, { waitMs: DOCUMENTS_MS });
+  const catalogue = await followServices(client, { waitMs: DOCUMENT_TIMEOUT_MS });
   const show = async (): Promise<void> => {
     const overview = await readOverview(client, events);
     const lines = [
@@ -103,7 +103,7 @@ async function readOverview(
     client.members(),
     client.readiness(),
   ]);
-  const sorted = members.toSorted(byTrouble);
+  const sorted = members.toSorted(bySeverity);
   const rttMs = new Map<string, number>();
   const own = await client.coordinate(stats["agent"]?.["name"] ?? "");
   if (own !== undefined) {
@@ -117,11 +117,11 @@ async function readOverview(
   return { stats, members: sorted, readiness, rttMs, events };
 }
 
-const TROUBLES = ["failed", "leaving", "alive", "left"];
+const SEVERITY_ORDER = ["failed", "leaving", "alive", "left"];
 
 /** Members with problems come first. Otherwise the order is by name. */
-function byTrouble(left: RpcMember, right: RpcMember): number {
-  const difference = TROUBLES.indexOf(left.status) - TROUBLES.indexOf(right.status);
+function bySeverity(left: RpcMember, right: RpcMember): number {
+  const difference = SEVERITY_ORDER.indexOf(left.status) - SEVERITY_ORDER.indexOf(right.status);
   return difference === 0 ? (left.name < right.name ? -1 : 1) : difference;
 }
 
@@ -130,7 +130,7 @@ export function overviewLines(
   { stats, members, readiness, rttMs, events }: ClusterOverview,
   { terminal }: Pick<Invocation, "terminal">,
 ): readonly string[] {
-  const cell = (text: string): string => shownText(terminal, text).replaceAll(/[\n\t]/g, " ");
+  const cell = (text: string): string => sanitiseText(terminal, text).replaceAll(/[\n\t]/g, " ");
   const counts = ["alive", "failed", "leaving", "left"].map((status) => {
     const count = members.filter((member) => member.status === status).length;
     return paint(terminal, count > 0 ? colourOf(status) : "faint", `${count} ${status}`);
@@ -138,7 +138,7 @@ export function overviewLines(
   const missingCount = readiness?.missingMembers.length ?? 0;
   if (missingCount > 0) counts.push(paint(terminal, "bad", `${missingCount} missing`));
   const serf = stats["serf"] ?? {};
-  const trouble = troubleOf(readiness, Number(serf["health_score"] ?? 0));
+  const trouble = staleViewWarning(readiness, Number(serf["health_score"] ?? 0));
   const queues = ["intent", "event", "query"].map(
     (name) => `${name} ${serf[`${name}_queue`] ?? 0}`,
   );
@@ -169,7 +169,10 @@ export function overviewLines(
 }
 
 /** Why the screen may not show the cluster as it is. */
-function troubleOf(readiness: Readiness | undefined, healthScore: number): string | undefined {
+function staleViewWarning(
+  readiness: Readiness | undefined,
+  healthScore: number,
+): string | undefined {
   if (readiness?.isReady === false) return `not ready: ${readiness.reason}`;
   if (readiness?.isInDoubt === true) return `incomplete view: ${readiness.reason}`;
   return healthScore === 0 ? undefined : `degraded (health score ${healthScore})`;

@@ -5,7 +5,7 @@ import type { RpcMember } from "@x/agent/rpc-client";
 import { connectionFlags, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { shownJson, shownText } from "../format/shown-text.ts";
+import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 import { withFormat } from "../output-format.ts";
 
 /** One member. `null` stands for what is not known. */
@@ -45,8 +45,8 @@ export const versionsCommand: Command = {
           .toSorted((left, right) => (left.name < right.name ? -1 : 1))
           .map((member) => rowOf(member, programs.get(member.name)));
         const { terminal } = invocation;
-        if (format === "text") terminal.writeOut(shownText(terminal, rowsText(rows)));
-        else terminal.writeOut(`${shownJson(terminal, jsonText({ members: rows }))}\n`);
+        if (format === "text") terminal.writeOut(sanitiseText(terminal, rowsText(rows)));
+        else terminal.writeOut(`${sanitiseJson(terminal, jsonText({ members: rows }))}\n`);
         return 0;
       }),
     ),

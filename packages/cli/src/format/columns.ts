@@ -3,7 +3,7 @@
  *
  * Source: CLI specification §4.
  */
-import { withoutLineBreaks } from "./shown-text.ts";
+import { escapeLineBreaks } from "./sanitise.ts";
 
 const GAP = "  ";
 
@@ -26,7 +26,7 @@ function width(text: string): number {
  */
 export function formatColumns(rows: readonly (readonly string[])[]): string {
   const widths: number[] = [];
-  const trimmed = rows.map((row) => row.map((cell) => withoutLineBreaks(cell.trim())));
+  const trimmed = rows.map((row) => row.map((cell) => escapeLineBreaks(cell.trim())));
   for (const row of trimmed) {
     for (const [index, cell] of row.entries()) {
       widths[index] = Math.max(widths[index] ?? 0, width(cell));

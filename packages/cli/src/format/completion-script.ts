@@ -11,7 +11,7 @@ export interface CompletedCommand {
 }
 
 /** Prints names, one per line; prints nothing if there is no agent. */
-const ASK_FOR_MEMBERS = "SERF_ERRORS=stderr serf completion members 2>/dev/null";
+const LIST_MEMBERS_COMMAND = "SERF_ERRORS=stderr serf completion members 2>/dev/null";
 /** Flags whose value is the name of a member. */
 const MEMBER_FLAGS: ReadonlySet<string> = new Set(["node"]);
 
@@ -54,7 +54,7 @@ _serf_members() {
   local name
   while IFS= read -r name; do
     [[ "$name" == "$1"* ]] && COMPREPLY+=("$(printf %q "$name")")
-  done < <(${ASK_FOR_MEMBERS})
+  done < <(${LIST_MEMBERS_COMMAND})
 }
 _serf() {
   local word="\${COMP_WORDS[COMP_CWORD]}" words="" flag="" value="" takes_members=""
@@ -110,7 +110,7 @@ export function zshCompletion(commands: readonly CompletedCommand[]): string {
   return `#compdef serf
 _serf_members() {
   local -a names
-  names=(\${(f)"$(${ASK_FOR_MEMBERS})"})
+  names=(\${(f)"$(${LIST_MEMBERS_COMMAND})"})
   compadd -a names
 }
 _serf() {
@@ -143,11 +143,13 @@ export function fishCompletion(commands: readonly CompletedCommand[]): string {
     lines.push(`complete -c serf -n __fish_use_subcommand -a ${command.name} -d '${synopsis}'\n`);
     const isCommand = `__fish_seen_subcommand_from ${command.name}`;
     if (command.takesMemberNames) {
-      lines.push(`complete -c serf -n '${isCommand}' -a '(${ASK_FOR_MEMBERS})'\n`);
+      lines.push(`complete -c serf -n '${isCommand}' -a '(${LIST_MEMBERS_COMMAND})'\n`);
     }
     for (const flag of command.flags) {
       const value = flag.kind === "boolean" ? "" : " -r";
-      const words = MEMBER_FLAGS.has(flag.name) ? `(${ASK_FOR_MEMBERS})` : flag.choices?.join(" ");
+      const words = MEMBER_FLAGS.has(flag.name)
+        ? `(${LIST_MEMBERS_COMMAND})`
+        : flag.choices?.join(" ");
       const choices = words === undefined ? "" : ` -f -a '${words}'`;
       lines.push(
         `complete -c serf -n '${isCommand}' -o ${flag.name}${value}${choices} -d '${fishText(flag.help)}'\n`,

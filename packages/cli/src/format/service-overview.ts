@@ -4,16 +4,23 @@ import { instanceJson, type ShownDetails, shownState } from "@x/services/interna
 import type { CatalogueService, Instance } from "@x/agent/services";
 import type { Terminal } from "../terminal.ts";
 import { formatColumns } from "./columns.ts";
-import { paint } from "./live-lines.ts";
-import { instanceCells, lastResortNote, lineText, usableText } from "./service-line.ts";
+import { paint } from "./live-display.ts";
+import { instanceCells, lastResortNote, lineText, usableText } from "./service-table.ts";
 
 /** So many instances are listed, since the members need room too. */
 const INSTANCE_COUNT = 8;
 /** A query is gossiped to all members, so details are not fetched for every screen. */
 const DETAILS_AGE_MS = 10_000;
 /** The states that are listed, in order. The table of members shows failed ones anyway. */
-const LISTED: readonly string[] = ["critical", "held", "warning", "draining", "failed", "standby"];
-const ON_PURPOSE: readonly string[] = ["draining", "standby"];
+const LISTED_STATES: readonly string[] = [
+  "critical",
+  "held",
+  "warning",
+  "draining",
+  "failed",
+  "standby",
+];
+const INTENTIONAL_STATES: readonly string[] = ["draining", "standby"];
 
 /** Remembers what the members have said between two screens. */
 export class ServiceOverview {
@@ -30,7 +37,7 @@ export class ServiceOverview {
     terminal: Terminal,
   ): Promise<readonly string[]> {
     if (services.length === 0) return [];
-    const rankOf = (instance: Instance): number => LISTED.indexOf(shownState(instance));
+    const rankOf = (instance: Instance): number => LISTED_STATES.indexOf(shownState(instance));
     const troubled = services
       .flatMap(({ instances }) => instances)
       .filter((instance) => rankOf(instance) >= 0)
@@ -41,7 +48,7 @@ export class ServiceOverview {
     const shown = instances.map((each, index) => {
       const json = instanceJson(each, { ...details[index], isServing: serving.has(each) });
       const label = each.id === each.service ? each.service : `${each.service} (${each.id})`;
-      const colour = ON_PURPOSE.includes(shownState(json)) ? "faint" : "bad";
+      const colour = INTENTIONAL_STATES.includes(shownState(json)) ? "faint" : "bad";
       return { cells: [lineText(label), ...instanceCells(json)], colour } as const;
     });
     const rows = formatColumns(shown.map(({ cells }) => cells)).split("\n");

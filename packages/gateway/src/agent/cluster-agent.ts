@@ -94,7 +94,7 @@ export interface ClusterAgent {
    * @returns the same array as before if nothing has changed. Do not modify it.
    */
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
-  /** Call it through the functions of `service-list.ts`. */
+  /** Call it through the functions of `list-state-policy.ts`. */
   serviceList(maxAgeMs?: number): Promise<ListReader>;
   /** The members that the agent knew before it restarted and has not seen since. */
   missingMembers(): Promise<readonly MissingMember[]>;
@@ -132,12 +132,12 @@ export interface ClusterAgent {
 }
 
 /** The refusal of an event that the agent need not be asked about. */
-export function noRoomError(): RpcError {
+export function queueFullError(): RpcError {
   return new RpcError("remote", `${NO_ROOM}: earlier events are still waiting to be sent`);
 }
 
 /** The refusal of HashiCorp's agent, or of an earlier release, for a call that it does not have. */
-export function noCallError(): RpcError {
+export function unsupportedCallError(): RpcError {
   return new RpcError("remote", UNSUPPORTED_COMMAND);
 }
 

@@ -1,19 +1,19 @@
 /** Tells a member whether its drain is shown here, for an agent that cannot say so itself. */
 import {
-  confirmAnswer,
+  confirmResponse,
   type ConfirmingReader,
-  type WatchedConnection,
+  type ConnectionWatchdog,
 } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent } from "@x/agent/rpc-client";
 
 /** Does nothing for any other event. An agent that answers this query itself does not pass it on. */
 export async function confirmDrain(
   event: RpcEvent,
-  connection: WatchedConnection,
+  connection: ConnectionWatchdog,
   reader: ConfirmingReader,
 ): Promise<void> {
   if (event.kind !== "query") return;
-  const answer = confirmAnswer(event, () => reader);
+  const answer = confirmResponse(event, () => reader);
   if (answer === undefined) return;
   try {
     await connection.call((client) => client.respond(event.id, answer));

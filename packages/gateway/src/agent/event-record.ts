@@ -1,6 +1,6 @@
 /** Converts events to records of a stream. */
 import { memberJson, type RpcEvent } from "@x/agent/rpc-client";
-import { payloadFields } from "../records/payload-text.ts";
+import { payloadFields } from "../records/payload-encoding.ts";
 import type { RecordBody } from "../records/record-feed.ts";
 
 /** The gap for user events that have not reached the agent. @param lost - `null` if their number is not known. */

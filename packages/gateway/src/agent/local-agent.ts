@@ -26,12 +26,12 @@ import {
   type ClusterQuery,
   type ClusterAgent,
   type MissingMember,
-  noRoomError,
+  queueFullError,
 } from "./cluster-agent.ts";
 import { LogFeeds, type LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
-import { askedMembers } from "./member-filter.ts";
-import { listedMembers } from "./service-list.ts";
+import { queryTargets } from "./member-filter.ts";
+import { listedMembers } from "./list-state-policy.ts";
 
 const LEVELS: readonly LogLevel[] = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"];
 
@@ -43,20 +43,20 @@ export class LocalAgent implements ClusterAgent {
   readonly #complete: CompleteParts;
   readonly #unsubscribes: readonly (() => void)[];
 
-  readonly stats: ClusterAgent["stats"] = () => this.#do((backend) => backend.stats());
+  readonly stats: ClusterAgent["stats"] = () => this.#callBackend((backend) => backend.stats());
   readonly coordinate: ClusterAgent["coordinate"] = (name) =>
-    this.#do((backend) => backend.coordinate(name));
+    this.#callBackend((backend) => backend.coordinate(name));
   readonly userEvent: ClusterAgent["userEvent"] = (...event) =>
-    this.#do((backend) => {
-      if (!backend.hasRoomForEvent) throw noRoomError();
+    this.#callBackend((backend) => {
+      if (!backend.hasRoomForEvent) throw queueFullError();
       return backend.userEvent(...event);
     });
   readonly join: ClusterAgent["join"] = (address, { replay }) =>
-    this.#do((backend) => backend.join([address], { ignoreOldEvents: !replay }));
+    this.#callBackend((backend) => backend.join([address], { ignoreOldEvents: !replay }));
   readonly forceLeave: ClusterAgent["forceLeave"] = (name, options) =>
-    this.#do((backend) => backend.forceLeave(name, options));
+    this.#callBackend((backend) => backend.forceLeave(name, options));
   readonly updateTags: ClusterAgent["updateTags"] = (change) =>
-    this.#do((backend) => backend.updateTags(change));
+    this.#callBackend((backend) => backend.updateTags(change));
   readonly listKeys: ClusterAgent["listKeys"] = () => this.#keys((keys) => keys.list());
   readonly changeKey: ClusterAgent["changeKey"] = (action, key) =>
     this.#keys((keys) => keys[action](key));
@@ -110,15 +110,15 @@ export class LocalAgent implements ClusterAgent {
   }
 
   async leave(): Promise<void> {
-    await this.#do((backend) => backend.leave());
+    await this.#callBackend((backend) => backend.leave());
     // Send the answer first, and then stop the program, as after `serf leave`.
     setImmediate(() => this.#complete.backend.shutdown());
   }
 
   async query(query: ClusterQuery): Promise<ClusterAnswers> {
-    const asked = askedMembers(await this.members(), query);
+    const asked = queryTargets(await this.members(), query);
     const { nodes, tags, ...rest } = query;
-    const answers = await this.#do((backend) =>
+    const answers = await this.#callBackend((backend) =>
       backend.query({ ...rest, filterNodes: nodes, filterTags: tags, endEarly: false }),
     );
     return {
@@ -135,7 +135,7 @@ export class LocalAgent implements ClusterAgent {
   }
 
   diagnose(): Promise<Diagnosis> {
-    return this.#do(this.#complete.diagnose);
+    return this.#callBackend(this.#complete.diagnose);
   }
 
   /** @internal */
@@ -144,7 +144,7 @@ export class LocalAgent implements ClusterAgent {
     fields: CallFields<Name>,
   ): Promise<CallResult<Name>> {
     const { run } = callOf<CallWith<"json">>(name);
-    return this.#do((backend) => run(backend, { fields }, undefined) as CallResult<Name>);
+    return this.#callBackend((backend) => run(backend, { fields }, undefined) as CallResult<Name>);
   }
 
   metrics(): MetricsSnapshot {
@@ -161,7 +161,7 @@ export class LocalAgent implements ClusterAgent {
   async #keys(
     call: (keys: Backend["keys"]) => ReturnType<Backend["keys"]["list"]>,
   ): Promise<RpcKeyOutcome> {
-    const { messages, keys, ...outcome } = await this.#do((backend) => call(backend.keys));
+    const { messages, keys, ...outcome } = await this.#callBackend((backend) => call(backend.keys));
     return {
       ...outcome,
       messages: Object.fromEntries(messages),
@@ -170,7 +170,7 @@ export class LocalAgent implements ClusterAgent {
   }
 
   /** The messages of the backend's errors are meant for clients. */
-  async #do<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
+  async #callBackend<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
     try {
       return await call(this.#complete.backend);
     } catch (error) {
@@ -189,7 +189,7 @@ export class LocalAgent implements ClusterAgent {
     };
     for (const entry of ring.entries()) push(entry);
     const unsubscribe = ring.subscribe(push);
-    return { fault: "", close: () => Promise.resolve(unsubscribe()) };
+    return { disconnectReason: "", close: () => Promise.resolve(unsubscribe()) };
   }
 }
 

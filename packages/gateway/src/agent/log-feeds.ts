@@ -2,12 +2,12 @@
 import { RecordFeed } from "../records/record-feed.ts";
 
 /** How long a log is kept without readers, in milliseconds, so that they can come back. */
-export const UNREAD_LOG_MS = 60_000;
+export const IDLE_TIMEOUT_MS = 60_000;
 
 /** Writes the lines of one level into a feed, beginning with the last ones. */
 export interface LogSource {
   /** Why there are no lines; empty if there are. */
-  readonly fault: string;
+  readonly disconnectReason: string;
   close(): Promise<void>;
 }
 
@@ -30,7 +30,7 @@ export class LogFeeds {
   /** @returns the lines of this level and above, and the reason if there are none. */
   async read(level: string): Promise<{ readonly feed: RecordFeed; readonly fault: string }> {
     const { feed, source } = this.#logs.get(level) ?? this.#start(level);
-    return { feed, fault: (await source).fault };
+    return { feed, fault: (await source).disconnectReason };
   }
 
   async close(): Promise<void> {
@@ -42,15 +42,15 @@ export class LogFeeds {
     const feed = new RecordFeed(Date.now() * 1_000);
     const log = { feed, source: this.#open(level, feed), unreadSinceMs: performance.now() };
     this.#logs.set(level, log);
-    this.#timer ??= setInterval(() => this.#endUnread(), UNREAD_LOG_MS / 4).unref();
+    this.#timer ??= setInterval(() => this.#closeIdle(), IDLE_TIMEOUT_MS / 4).unref();
     return log;
   }
 
-  #endUnread(): void {
+  #closeIdle(): void {
     const nowMs = performance.now();
     for (const [level, log] of this.#logs) {
       if (log.feed.readerCount > 0) log.unreadSinceMs = nowMs;
-      else if (nowMs - log.unreadSinceMs > UNREAD_LOG_MS) void this.#end(level);
+      else if (nowMs - log.unreadSinceMs > IDLE_TIMEOUT_MS) void this.#end(level);
     }
   }
 

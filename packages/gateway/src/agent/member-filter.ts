@@ -49,7 +49,7 @@ export function filterMembers(
  *
  * @throws {RpcError} `remote`, with the error in an expression, or if all together cost too much.
  */
-export function askedMembers(
+export function queryTargets(
   members: readonly ClusterMember[],
   { nodes, tags }: Pick<ClusterQuery, "nodes" | "tags">,
 ): readonly string[] {
@@ -60,12 +60,12 @@ export function askedMembers(
   return matching(alive, tagTests(tags)).map(({ name }) => name);
 }
 
-interface TextTest {
+interface StringPredicate {
   readonly expression: string;
   readonly textOf: (member: ClusterMember) => string;
 }
 
-function tagTests(tags: TagExpressions): TextTest[] {
+function tagTests(tags: TagExpressions): StringPredicate[] {
   const pairs: readonly (readonly [string, string])[] = Array.isArray(tags)
     ? tags
     : Object.entries(tags);
@@ -78,7 +78,7 @@ function tagTests(tags: TagExpressions): TextTest[] {
 /** All tests of one call share one budget for compiling and matching. */
 function matching(
   members: readonly ClusterMember[],
-  tests: readonly TextTest[],
+  tests: readonly StringPredicate[],
 ): readonly ClusterMember[] {
   const filters = new RequestFilters();
   try {

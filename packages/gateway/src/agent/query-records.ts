@@ -3,7 +3,7 @@
  * answer.
  */
 import { type RpcAnswer, RpcError } from "@x/agent/rpc-client";
-import { payloadFields } from "../records/payload-text.ts";
+import { payloadFields } from "../records/payload-encoding.ts";
 import { type FeedRecord, type RecordSource, toRecord } from "../records/record-feed.ts";
 import type { ClusterAnswers } from "./cluster-agent.ts";
 

@@ -2,7 +2,7 @@
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 
 /** How long an agent may take to accept a connection, in milliseconds. */
-const CONNECT_MS = 5_000;
+const CONNECT_TIMEOUT_MS = 5_000;
 
 /** The address of the agent, and its token. */
 export interface RemoteAddress {
@@ -17,5 +17,5 @@ export function dialAgent(
   { address, authKey }: RemoteAddress,
   signal: AbortSignal | undefined,
 ): Promise<RpcClient> {
-  return connectRpc({ address, authKey, timeoutMs: CONNECT_MS, ...(signal && { signal }) });
+  return connectRpc({ address, authKey, timeoutMs: CONNECT_TIMEOUT_MS, ...(signal && { signal }) });
 }

@@ -7,7 +7,11 @@
 import type { MetricsSnapshot } from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
 import { namedKinds } from "@x/agent/formats/internal";
-import { missingMembersOf, RpcFollower, type WatchedConnection } from "@x/agent/readers/internal";
+import {
+  missingMembersOf,
+  CatalogueReplicator,
+  type ConnectionWatchdog,
+} from "@x/agent/readers/internal";
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
 import type { CallFields, CallResult, CallWith } from "@x/agent/rpc-client/internal";
 import type { ServiceCalls } from "@x/agent/services";
@@ -24,7 +28,7 @@ import {
 import { RecordFeed } from "../records/record-feed.ts";
 import { confirmDrain } from "./confirm-drain.ts";
 import { eventRecord } from "./event-record.ts";
-import { copyStream } from "./followed-stream.ts";
+import { copyStream } from "./copy-stream.ts";
 import {
   type ReaderLink,
   type AgentStats,
@@ -33,17 +37,17 @@ import {
   type ClusterQuery,
   type ClusterAgent,
   type MissingMember,
-  noCallError,
+  unsupportedCallError,
 } from "./cluster-agent.ts";
-import { missingFindings } from "./gateway-findings.ts";
-import { LastAnswers } from "./last-answers.ts";
+import { missingMemberFindings } from "./missing-member-findings.ts";
+import { StaleIfErrorCache } from "./stale-if-error-cache.ts";
 import { LogFeeds } from "./log-feeds.ts";
-import { askedMembers } from "./member-filter.ts";
-import { RemoteAnswers } from "./remote-answers.ts";
-import { RemoteEvents } from "./remote-events.ts";
+import { queryTargets } from "./member-filter.ts";
+import { RemoteAnswers } from "./remote-query-answers.ts";
+import { RemoteEventSender } from "./remote-event-sender.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { isPending, listedMembers, listForFiles, whilePending } from "./service-list.ts";
+import { isPending, listedMembers, listForFiles, waitWhilePending } from "./list-state-policy.ts";
 
 /** An agent's address and token, and a listener for connection changes. */
 export interface RemoteAgentOptions extends RemoteAddress {
@@ -67,19 +71,19 @@ const DEFAULT_AGE_MS = 5;
 export class RemoteAgent implements ClusterAgent {
   readonly events: RecordFeed;
   readonly #remote: RemoteAgentOptions;
-  readonly #follower: RpcFollower;
-  readonly #stats: LastAnswers<AgentStats> = new LastAnswers(() => 1);
-  readonly #coordinates: LastAnswers<Coordinate | undefined> = new LastAnswers(
-    () => this.#follower.reader.catalogue.members().length,
+  readonly #replicator: CatalogueReplicator;
+  readonly #stats: StaleIfErrorCache<AgentStats> = new StaleIfErrorCache(() => 1);
+  readonly #coordinates: StaleIfErrorCache<Coordinate | undefined> = new StaleIfErrorCache(
+    () => this.#replicator.reader.catalogue.members().length,
   );
   readonly #logs: LogFeeds;
   /** The connections of commands and queries. */
   readonly #otherClients = new Set<RpcClient>();
-  readonly #userEvents = new RemoteEvents(() => this.#dial());
-  readonly #missing: LastAnswers<readonly MissingMember[]> = new LastAnswers(() => 1);
+  readonly #userEvents = new RemoteEventSender(() => this.#dial());
+  readonly #missing: StaleIfErrorCache<readonly MissingMember[]> = new StaleIfErrorCache(() => 1);
   /** What the operator was last told about a fault; empty = all is well. */
-  #toldFault = "";
-  #wasAway = false;
+  #reportedError = "";
+  #wasDisconnected = false;
   #wasSilent = false;
   #isClosed = false;
 
@@ -106,7 +110,7 @@ export class RemoteAgent implements ClusterAgent {
     this.#remote = remote;
     this.events = new RecordFeed(Date.now() * 1_000);
     this.#logs = new LogFeeds((level, feed) => followRemoteLog(remote, level, feed));
-    this.#follower = new RpcFollower({
+    this.#replicator = new CatalogueReplicator({
       dial: (signal) => dialAgent(remote, signal),
       warn: (text) => (remote.onWarning ?? remote.onChange)?.(text),
       onOpen: (connection) => this.#follow(connection),
@@ -114,7 +118,7 @@ export class RemoteAgent implements ClusterAgent {
         if (isLost) this.#noteLoss();
         this.#wasSilent = !isLost && !isAnswering;
         const notReady = fault && `The agent at ${remote.address} is not ready: ${fault}`;
-        this.#tell(isAnswering ? notReady : this.#unreachable(fault).message);
+        this.#reportStatus(isAnswering ? notReady : this.#unreachable(fault).message);
       },
     });
   }
@@ -126,8 +130,8 @@ export class RemoteAgent implements ClusterAgent {
    */
   static async open(options: RemoteAgentOptions): Promise<RemoteAgent> {
     const agent = new RemoteAgent(options);
-    await agent.#follower.remote.tried;
-    const { wasRefused, fault } = agent.#follower.remote;
+    await agent.#replicator.remote.attempted;
+    const { wasRefused, disconnectReason: fault } = agent.#replicator.remote;
     if (!wasRefused) return agent;
     await agent.close();
     throw new RpcError(
@@ -137,11 +141,11 @@ export class RemoteAgent implements ClusterAgent {
   }
 
   get link(): ReaderLink {
-    return this.#follower.link;
+    return this.#replicator.link;
   }
 
   async members(maxAgeMs: number = DEFAULT_AGE_MS): Promise<readonly ClusterMember[]> {
-    const follower = this.#follower;
+    const follower = this.#replicator;
     await follower.read(maxAgeMs).catch((error: unknown) => {
       if (!(error instanceof RpcError) || error.code === "remote") throw error;
       if (!follower.hasList) throw this.#unreachable(error.message, error);
@@ -151,8 +155,8 @@ export class RemoteAgent implements ClusterAgent {
 
   /** @internal */
   async serviceList(maxAgeMs: number = DEFAULT_AGE_MS): Promise<CatalogueReader<ClusterMember>> {
-    await this.#follower.refresh(maxAgeMs);
-    return this.#follower.reader;
+    await this.#replicator.refresh(maxAgeMs);
+    return this.#replicator.reader;
   }
 
   async catalogue(maxAgeMs?: number): Promise<KeptCatalogue> {
@@ -168,7 +172,7 @@ export class RemoteAgent implements ClusterAgent {
     let list = await listForFiles(this, 0);
     // One lost answer makes a document late. The first update of a file waits for it too.
     if (list === undefined && (await isPending(this))) {
-      await whilePending(this);
+      await waitWhilePending(this);
       list = await listForFiles(this, 0);
     }
     return list && toTrustedList(list);
@@ -180,17 +184,17 @@ export class RemoteAgent implements ClusterAgent {
   }
 
   stats(): Promise<AgentStats> {
-    return this.#stats.orLast("stats", () => this.#read((client) => client.stats()));
+    return this.#stats.fetchOrStale("stats", () => this.#read((client) => client.stats()));
   }
 
   coordinate(name: string): Promise<Coordinate | undefined> {
     const ask = (): Promise<Coordinate | undefined> =>
       this.#read((client) => client.coordinate(name));
-    return this.#coordinates.orLast(name, ask);
+    return this.#coordinates.fetchOrStale(name, ask);
   }
 
   async query(query: ClusterQuery): Promise<ClusterAnswers> {
-    const asked = askedMembers(await this.members(), query);
+    const asked = queryTargets(await this.members(), query);
     const client = await this.#dial();
     const { payload, nodes, tags, ...rest } = query;
     try {
@@ -223,7 +227,7 @@ export class RemoteAgent implements ClusterAgent {
     const { address: rpcAddress } = this.#remote;
     const diagnosis = await this.#command((client) => diagnose(client, { rpcAddress }));
     const { ofGateway } = await this.#findMissing();
-    return { ...diagnosis, findings: [...diagnosis.findings, ...missingFindings(ofGateway)] };
+    return { ...diagnosis, findings: [...diagnosis.findings, ...missingMemberFindings(ofGateway)] };
   }
 
   /** @internal */
@@ -232,7 +236,7 @@ export class RemoteAgent implements ClusterAgent {
     fields: CallFields<Name>,
   ): Promise<CallResult<Name>> {
     const result = await this.#command((client) => client.call(name, fields));
-    if (result === undefined) throw noCallError();
+    if (result === undefined) throw unsupportedCallError();
     return result;
   }
 
@@ -243,51 +247,51 @@ export class RemoteAgent implements ClusterAgent {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.events.close();
-    await Promise.all([this.#logs.close(), this.#follower.close(), this.#closeOtherClients()]);
+    await Promise.all([this.#logs.close(), this.#replicator.close(), this.#closeOtherClients()]);
   }
 
-  get #connection(): WatchedConnection | undefined {
-    return this.#follower.connection;
+  get #connection(): ConnectionWatchdog | undefined {
+    return this.#replicator.connection;
   }
 
   /** An agent without a snapshot forgets its members when it restarts, and the gateway does not. */
   async #findMissing(): Promise<Record<"ofAgent" | "ofGateway", readonly MissingMember[]>> {
     const ask = async (client: RpcClient): Promise<readonly MissingMember[]> =>
       (await client.readiness())?.missingMembers ?? [];
-    const ofAgent = await this.#missing.orLast("missing", () => this.#read(ask));
+    const ofAgent = await this.#missing.fetchOrStale("missing", () => this.#read(ask));
     const names = new Set(ofAgent.map(({ name }) => name));
     const all = missingMembersOf((await this.serviceList(0)).catalogue);
     return { ofAgent, ofGateway: all.filter(({ name }) => !names.has(name)) };
   }
 
   /** Subscribes to events before the members are read, so that no change is missed. */
-  async #follow(connection: WatchedConnection): Promise<void> {
-    const events = await connection.call(allEvents);
-    await this.#stats.orLast("stats", () => connection.call((client) => client.stats()));
-    if (this.#wasAway) this.events.pushGap("agent-connection-lost");
-    this.#wasAway = false;
+  async #follow(connection: ConnectionWatchdog): Promise<void> {
+    const events = await connection.call(subscribeToAllEvents);
+    await this.#stats.fetchOrStale("stats", () => connection.call((client) => client.stats()));
+    if (this.#wasDisconnected) this.events.pushGap("agent-connection-lost");
+    this.#wasDisconnected = false;
     copyStream(events, this.events, (event) => {
       // Whoever hears of a change finds it in the list.
-      if ("members" in event) this.#follower.expire();
-      void confirmDrain(event, connection, this.#follower.reader);
+      if ("members" in event) this.#replicator.expire();
+      void confirmDrain(event, connection, this.#replicator.reader);
       return eventRecord(event);
     }).catch((error: unknown) => {
       // A silent agent and a lost connection show in `link` by themselves.
       if (!(error instanceof RpcError) || error.code === "remote")
-        this.#follower.remote.drop(String(error));
+        this.#replicator.remote.drop(String(error));
     });
   }
 
   #noteLoss(): void {
-    this.#wasAway = true;
+    this.#wasDisconnected = true;
     // They would wait for ever for an agent that is silent.
     if (this.#wasSilent) void this.#closeOtherClients();
   }
 
   /** Tells the operator of each fault once, and of its end. */
-  #tell(fault: string): void {
-    if (fault === this.#toldFault) return;
-    this.#toldFault = fault;
+  #reportStatus(fault: string): void {
+    if (fault === this.#reportedError) return;
+    this.#reportedError = fault;
     const { address, onChange, onWarning = onChange } = this.#remote;
     if (fault === "") onChange?.(`Connected to the agent at ${address}`);
     else onWarning?.(fault);
@@ -303,7 +307,7 @@ export class RemoteAgent implements ClusterAgent {
     try {
       return await call(client);
     } finally {
-      this.#follower.expire();
+      this.#replicator.expire();
       await client.close();
     }
   }
@@ -331,7 +335,7 @@ export class RemoteAgent implements ClusterAgent {
 }
 
 /** Subscribes to all events, including those that only our agents have. */
-async function allEvents(client: RpcClient): Promise<Subscription<RpcEvent>> {
+async function subscribeToAllEvents(client: RpcClient): Promise<Subscription<RpcEvent>> {
   const withoutLosses = [...namedKinds].filter((kind) => kind !== "user-events-lost");
   for (const kinds of [namedKinds, withoutLosses]) {
     const events = client.events(["*", ...kinds].join());

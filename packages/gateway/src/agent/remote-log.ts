@@ -1,7 +1,7 @@
 /** The log of an agent in another process. */
-import { RemoteLink } from "@x/agent/readers/internal";
+import { ReconnectingClient } from "@x/agent/readers/internal";
 import type { RecordFeed } from "../records/record-feed.ts";
-import { copyStream } from "./followed-stream.ts";
+import { copyStream } from "./copy-stream.ts";
 import type { LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
@@ -14,7 +14,7 @@ export async function followRemoteLog(
 ): Promise<LogSource> {
   let hasBeenOpen = false;
   const dialer = { dial: (signal: AbortSignal) => dialAgent(remote, signal) };
-  const link: RemoteLink = new RemoteLink(dialer, {
+  const link: ReconnectingClient = new ReconnectingClient(dialer, {
     onOpen: async (client) => {
       const lines = client.monitor(level);
       await lines.ready;
@@ -26,6 +26,6 @@ export async function followRemoteLog(
     },
     onLost: () => {},
   });
-  await link.tried;
+  await link.attempted;
   return link;
 }

@@ -7,7 +7,7 @@ import {
   type ClusterMember,
   type ListReader,
   type MissingMember,
-  noCallError,
+  unsupportedCallError,
 } from "../agent/cluster-agent.ts";
 import { takeList } from "./member-lists.ts";
 import type { KeptCatalogue, TrustedList } from "./released-lists.ts";
@@ -58,7 +58,7 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
       return { ...link, isAnswering: link.isAnswering ?? link.isReady };
     },
     services: completeServices(agent),
-    call: () => Promise.reject(noCallError()),
+    call: () => Promise.reject(unsupportedCallError()),
     missingMembers: async () => (await agent.missingMembers?.()) ?? [],
     serviceList: async (maxAgeMs) =>
       toReader(

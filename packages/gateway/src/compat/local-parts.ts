@@ -1,6 +1,6 @@
 /** Completes what a program of an earlier release gives to `new LocalAgent`. */
 import type { Agent, AgentLog, Metrics } from "@x/agent";
-import { type Backend, completeBackend, OwnCatalogue } from "@x/agent/readers/internal";
+import { type Backend, completeBackend, LocalCatalogue } from "@x/agent/readers/internal";
 import type { RunningSerf } from "@x/serf/node";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { ClusterAgent, ClusterMember } from "../agent/cluster-agent.ts";
@@ -54,7 +54,7 @@ function standIn(
   { serf, backend }: LocalAgentParts["agent"],
   warn: CompleteParts["warn"],
 ): Pick<CompleteParts, "reader" | "close"> {
-  const own = new OwnCatalogue({ serf, knowledge: () => backend.readiness(), warn });
+  const own = new LocalCatalogue({ serf, knowledge: () => backend.readiness(), warn });
   own.read();
   const unsubscribe = backend.subscribeEvents((event) => {
     if (event.kind === "query") own.answer(event);

@@ -7,7 +7,7 @@ import type {
   ClusterMember,
   ServiceList,
 } from "../agent/cluster-agent.ts";
-import { requireKnown } from "../agent/service-list.ts";
+import { requireKnown } from "../agent/list-state-policy.ts";
 
 /** Programmatic access to an agent's catalogue. */
 export interface KeptCatalogue {

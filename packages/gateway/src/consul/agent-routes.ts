@@ -1,14 +1,14 @@
 /** The reads about the answering agent. They answer in every state of its list. */
 import { joinHostPort } from "@x/agent/formats";
 import { isSameService, worstState } from "@x/services/internal";
-import { type Answer, textAnswer } from "../http/exchange.ts";
-import { HttpProblem } from "../http/problem.ts";
-import type { Need } from "../http/token-rules.ts";
+import { type HttpResponse, textResponse } from "../http/request-response.ts";
+import { HttpProblem } from "../http/problem-details.ts";
+import type { RequiredPermission } from "../http/token-auth.ts";
 import { memberJson, nodeId, nodeMeta, serviceJson, servicesJson } from "./consul-json.ts";
-import { type ConsulCall, type ConsulRoute, plainAnswer } from "./consul-route.ts";
+import { type ConsulCall, type ConsulRoute, unindexedResponse } from "./consul-route.ts";
 import { type ItemFilter, itemFilter, type Shape } from "./filter.ts";
-import { agentChecks, type HealthCheck, type OwnService } from "./health-checks.ts";
-import { checkShape, serviceShape } from "./item-shapes.ts";
+import { agentChecks, type HealthCheck, type LocalService } from "./health-checks.ts";
+import { checkShape, serviceShape } from "./filterable-fields.ts";
 import { readFilter } from "./parameters.ts";
 
 /** Some clients choose their requests by it, and Nomad places no job below this version. */
@@ -17,13 +17,22 @@ const CONSUL_VERSION = "1.8.0";
 /** The status of `agent/health`, which load balancers read. */
 const HEALTH_STATUSES = { passing: 200, warning: 429, critical: 503, maintenance: 503 } as const;
 
-function get(path: string, needs: Need, json: (call: ConsulCall) => Promise<unknown>): ConsulRoute {
-  return { method: "get", path, needs, answer: async (call) => plainAnswer(await json(call)) };
+function get(
+  path: string,
+  needs: RequiredPermission,
+  json: (call: ConsulCall) => Promise<unknown>,
+): ConsulRoute {
+  return {
+    method: "get",
+    path,
+    needs,
+    answer: async (call) => unindexedResponse(await json(call)),
+  };
 }
 
 function filtered(
   path: string,
-  needs: Need,
+  needs: RequiredPermission,
   shape: Shape,
   json: (call: ConsulCall, isWanted: ItemFilter) => Promise<unknown>,
 ): ConsulRoute {
@@ -69,30 +78,30 @@ export const agentRoutes: readonly ConsulRoute[] = [
     method: "get",
     path: "/v1/agent/health/service/id/{name}",
     needs: "read",
-    answer: (call) => ownHealth(call, "id"),
+    answer: (call) => localHealth(call, "id"),
   },
   {
     method: "get",
     path: "/v1/agent/health/service/name/{name}",
     needs: "read",
-    answer: (call) => ownHealth(call, "name"),
+    answer: (call) => localHealth(call, "name"),
   },
-  get("/v1/status/leader", "nothing", ownAddress),
-  get("/v1/status/peers", "nothing", async (call) => [await ownAddress(call)]),
+  get("/v1/status/leader", "nothing", localAddress),
+  get("/v1/status/peers", "nothing", async (call) => [await localAddress(call)]),
 ];
 
-async function ownAddress({ localState }: ConsulCall): Promise<string> {
+async function localAddress({ localState }: ConsulCall): Promise<string> {
   const { address, port } = await localState.member();
   return joinHostPort(address, port);
 }
 
 /** The worst state of one instance, or of all of a name. The checks of the member count too. */
-async function ownHealth(
+async function localHealth(
   { localState, name, query, accept }: ConsulCall,
   by: "id" | "name",
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const node = await localState.node();
-  const isMeant = ({ id, service }: OwnService): boolean =>
+  const isMeant = ({ id, service }: LocalService): boolean =>
     by === "id" ? id === name : isSameService(service, name);
   const items = node.instances.filter(isMeant).map((instance) => {
     const checks = agentChecks({ ...node, instances: [instance] });
@@ -105,7 +114,9 @@ async function ownHealth(
     (query.get("format") ?? "") === ""
       ? accept.startsWith("text/plain")
       : query.get("format") === "text";
-  const answer = wantsText ? textAnswer(state) : plainAnswer(by === "id" ? items[0] : items);
+  const answer = wantsText
+    ? textResponse(state)
+    : unindexedResponse(by === "id" ? items[0] : items);
   return { ...answer, status: HEALTH_STATUSES[state] };
 }
 

@@ -1,17 +1,17 @@
 /** The requests that read the cluster. Each of them can wait for a change. */
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
-import type { ClusterInstance } from "../agent/served-instances.ts";
-import { requireKnown } from "../agent/service-list.ts";
+import type { ClusterInstance } from "../agent/last-resort-view.ts";
+import { requireKnown } from "../agent/list-state-policy.ts";
 import {
-  CatalogueReading,
+  CatalogueView,
   findMember,
   nearestFirst,
-  registrationsMark,
-} from "./catalogue-reading.ts";
+  registrationsFingerprint,
+} from "./catalogue-view.ts";
 import { catalogServiceJson, nodeJson, serviceJson, servicesJson } from "./consul-json.ts";
-import type { Need } from "../http/token-rules.ts";
-import { type ConsulCall, type ConsulRoute, plainAnswer } from "./consul-route.ts";
+import type { RequiredPermission } from "../http/token-auth.ts";
+import { type ConsulCall, type ConsulRoute, unindexedResponse } from "./consul-route.ts";
 import { everyItem, type ItemFilter, itemFilter, type Shape } from "./filter.ts";
 import { allChecksOn, entryChecks, instanceChecks } from "./health-checks.ts";
 import {
@@ -20,7 +20,7 @@ import {
   entryShape,
   nodeShape,
   serviceShape,
-} from "./item-shapes.ts";
+} from "./filterable-fields.ts";
 import { readSelection } from "./parameters.ts";
 
 /** The part of the catalogue that an answer is made of. */
@@ -58,8 +58,8 @@ const everything: ScopeOf = () => ({
 });
 
 /** What one answer is made of. */
-interface Material extends Pick<ConsulCall, "name" | "datacenter"> {
-  readonly reading: CatalogueReading;
+interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
+  readonly reading: CatalogueView;
   /** What `filter` selects. Use it without waiting in between. */
   readonly newFilter: () => ItemFilter;
   /** The JSON of a list with the wanted items of all these, which `near` orders. */
@@ -84,9 +84,9 @@ interface ReadRules {
 
 function get(
   path: string,
-  needs: Need,
+  needs: RequiredPermission,
   { scopeOf, shape, takesPassing, unshown }: ReadRules,
-  text: (material: Material) => string | Promise<string>,
+  text: (material: ResponseInputs) => string | Promise<string>,
 ): ConsulRoute {
   return {
     method: "get",
@@ -104,7 +104,7 @@ function get(
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
       const newFilter = (): ItemFilter => itemFilter(selection.filter, shape);
-      const listText: Material["listText"] = async (subjects, itemsOf) => {
+      const listText: ResponseInputs["listText"] = async (subjects, itemsOf) => {
         const ordered = await nearestFirst(subjects, near, agent);
         const texts: string[] = [];
         let isWanted = newFilter();
@@ -122,7 +122,7 @@ function get(
         async answer() {
           const needsChecks = path.startsWith("/v1/health/") && scope.hasOwnChecks();
           const ownChecks = needsChecks ? await call.localState.checks() : undefined;
-          const reading = new CatalogueReading({ catalogue, selection, ownChecks });
+          const reading = new CatalogueView({ catalogue, selection, ownChecks });
           const body = await text({ reading, newFilter, listText, name, datacenter });
           if (body === "[]" || body === "null") requireKnown(kept, agent);
           return body;
@@ -174,7 +174,7 @@ const readRoutes: readonly ConsulRoute[] = [
   get(
     "/v1/catalog/services",
     "read",
-    { scopeOf: everything, shape: catalogServiceShape, unshown: registrationsMark },
+    { scopeOf: everything, shape: catalogServiceShape, unshown: registrationsFingerprint },
     ({ reading, newFilter, datacenter }) => {
       const isWanted = newFilter();
       const hasInstance = (instance: ClusterInstance): boolean =>
@@ -215,7 +215,7 @@ const readRoutes: readonly ConsulRoute[] = [
 ];
 
 /** A question whose answer never changes. A client that asks with its index waits all the time. */
-function constant(key: string, body: string): Parameters<ConsulCall["block"]>[0] {
+function constantQuery(key: string, body: string): Parameters<ConsulCall["block"]>[0] {
   return { key, dependsOn: () => false, answer: () => Promise.resolve(body) };
 }
 
@@ -223,7 +223,7 @@ function constant(key: string, body: string): Parameters<ConsulCall["block"]>[0]
  * The key/value store is empty for ever. Fabio and Spring Cloud look for their settings there, and
  * take their defaults without a word.
  */
-const storeRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
+const kvRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
   method: "get",
   path,
   needs: "read",
@@ -232,7 +232,7 @@ const storeRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
       "keys",
       `A client read ${JSON.stringify(name.slice(0, 200))} from the Consul key/value store, which is always empty in Serf. The client may be using its default settings`,
     );
-    const { "content-type": _, ...headers } = (await block(constant("kv", ""))).headers ?? {};
+    const { "content-type": _, ...headers } = (await block(constantQuery("kv", ""))).headers ?? {};
     return { status: 404, headers };
   },
 }));
@@ -246,8 +246,8 @@ export const catalogueRoutes: readonly ConsulRoute[] = [
     // Strangers must not take the places of requests that wait.
     answer: async ({ block, datacenter, role }) =>
       role === undefined
-        ? plainAnswer([datacenter])
-        : block(constant("datacenters", JSON.stringify([datacenter]))),
+        ? unindexedResponse([datacenter])
+        : block(constantQuery("datacenters", JSON.stringify([datacenter]))),
   },
-  ...storeRoutes,
+  ...kvRoutes,
 ];

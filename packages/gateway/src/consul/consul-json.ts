@@ -1,18 +1,18 @@
 /**
  * Members and instances in the forms of Consul's answers.
  *
- * Source: the answers of Consul 1.7.3. tools/interop/test/consul-answers.long.test.ts compares them.
+ * Source: the answers of Consul 1.7.3. tools/interop/test/consul-differential.long.test.ts compares them.
  */
 import { sortedKeys } from "@x/agent/formats/internal";
 import type { Instance, InstanceFields } from "@x/serf/services";
-import { isDrainTag, isStateTag, readServiceTag, shownFields } from "@x/services/internal";
+import { isDrainTag, isStateTag, readServiceTag, exhaustiveFields } from "@x/services/internal";
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/cluster-agent.ts";
 
 /** The statuses of a member, in the order of their numbers. */
 const STATUS_NUMBERS = ["none", "alive", "leaving", "left", "failed"];
 
-const MARKS = new WeakMap<Instance, number>();
+const FINGERPRINTS = new WeakMap<Instance, number>();
 
 /** Whether Consul would have the member in its catalogue. */
 export function isNode({ status }: ClusterMember): boolean {
@@ -70,7 +70,7 @@ export function memberJson(member: ClusterMember): Record<string, unknown> {
 /** An instance. An empty address stands for that of the node. */
 export function serviceJson(instance: InstanceFields): Record<string, unknown> {
   const { weight, warningWeight = weight } = instance;
-  return shownFields({
+  return exhaustiveFields({
     id: { ID: instance.id },
     service: { Service: instance.service },
     serviceTags: { Tags: instance.serviceTags },
@@ -95,12 +95,12 @@ function addressesJson(addresses: NonNullable<InstanceFields["taggedAddresses"]>
 }
 
 /** A number that changes with any field of an instance, and with its place. It has at most 14 digits. */
-export function instanceMark(instance: Instance): number {
-  let mark = MARKS.get(instance);
+export function instanceFingerprint(instance: Instance): number {
+  let mark = FINGERPRINTS.get(instance);
   if (mark === undefined) {
     const text = JSON.stringify([instance.member.name, instance.host, serviceJson(instance)]);
     mark = createHash("sha256").update(text).digest().readUIntBE(0, 5) + 1;
-    MARKS.set(instance, mark);
+    FINGERPRINTS.set(instance, mark);
   }
   return mark;
 }

@@ -1,10 +1,10 @@
 /** What the answer to one of Consul's requests is made from. */
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
-import { type Answer, jsonHeaders, type Role } from "../http/exchange.ts";
+import { type HttpResponse, jsonHeaders, type Role } from "../http/request-response.ts";
 import type { ServerLog } from "../http/server-log.ts";
-import type { Need } from "../http/token-rules.ts";
-import type { Question } from "./blocking-reads.ts";
+import type { RequiredPermission } from "../http/token-auth.ts";
+import type { BlockingQuery } from "./blocking-queries.ts";
 import type { LocalState } from "./local-state.ts";
 
 /** A request that has passed the gate. */
@@ -28,21 +28,21 @@ export interface ConsulCall {
   /** Resolves when a long answer may go on without delaying other work. */
   readonly takeTurn: () => Promise<void>;
   /** Answers with an index, at once or after a wait, as `index` and `wait` ask. */
-  readonly block: (question: Question<CatalogueChange>) => Promise<Answer>;
+  readonly block: (question: BlockingQuery<CatalogueChange>) => Promise<HttpResponse>;
 }
 
 export interface ConsulRoute {
   readonly method: "get" | "put";
   /** `nothing` only where Consul needs no token either. The health page of Spring Cloud sends none. */
-  readonly needs: Need;
+  readonly needs: RequiredPermission;
   /** With at most one part in braces: `/v1/health/service/{name}`. */
   readonly path: string;
   /** Whether it applies `filter`. All others refuse one. */
   readonly takesFilter?: true;
-  readonly answer: (call: ConsulCall) => Promise<Answer>;
+  readonly answer: (call: ConsulCall) => Promise<HttpResponse>;
 }
 
 /** A successful answer in JSON, without an index. */
-export function plainAnswer(value: unknown): Answer {
+export function unindexedResponse(value: unknown): HttpResponse {
   return { status: 200, headers: jsonHeaders, body: JSON.stringify(value) };
 }

@@ -4,39 +4,39 @@
  * It runs behind the server and the gate of our own API, on a port of its own. Only
  * `../consul-api.ts` imports from this folder.
  *
- * Reading order: `catalogue-routes.ts`, `health-checks.ts`, `blocking-reads.ts`, `write-routes.ts`.
+ * Reading order: `catalogue-routes.ts`, `health-checks.ts`, `blocking-queries.ts`, `write-routes.ts`.
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { ServiceError } from "@x/agent/services";
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
-import { readyList } from "../agent/service-list.ts";
+import { readyList } from "../agent/list-state-policy.ts";
 import {
-  type Answer,
-  headerText,
+  type HttpResponse,
+  headerValue,
   type HttpClient,
   type HttpRequest,
   isLimited,
   jsonHeaders,
-  textAnswer,
-} from "../http/exchange.ts";
-import { HttpGate } from "../http/http-gate.ts";
+  textResponse,
+} from "../http/request-response.ts";
+import { HttpGate } from "../http/admission-control.ts";
 import {
   type ReloadableHttpServer,
   type ServedApp,
   type ServerOptions,
   serveHttp,
 } from "../http/server/http-server.ts";
-import { HttpProblem } from "../http/problem.ts";
+import { HttpProblem } from "../http/problem-details.ts";
 import { parseJson, readBody } from "../http/request-input.ts";
-import { type FoundRoute, parseTarget, RouteTable } from "../http/request-target.ts";
+import { type RouteMatch, parseTarget, RouteTable } from "../http/router.ts";
 import { agentRoutes } from "./agent-routes.ts";
-import { BlockingReads, type Question } from "./blocking-reads.ts";
+import { BlockingQueries, type BlockingQuery } from "./blocking-queries.ts";
 import { catalogueRoutes } from "./catalogue-routes.ts";
 import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { LocalState } from "./local-state.ts";
 import { checkScope, readWait } from "./parameters.ts";
-import { refuseStoreWrite, shownPath, unknownPath } from "./refusals.ts";
+import { rejectKvWrite, redactedPath, unknownPath } from "./unsupported-endpoints.ts";
 import { writeRoutes } from "./write-routes.ts";
 
 /**
@@ -45,13 +45,13 @@ import { writeRoutes } from "./write-routes.ts";
  */
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
 /** The full token may have an eighth more requests waiting, so the read token cannot lock it out. */
-const FULL_TOKEN_ROOM = 9 / 8;
+const FULL_TOKEN_HEADROOM = 9 / 8;
 
 /** As in a Compose file, and in DNS with Consul's domain. No public site can have such a name. */
 const CONSUL_NAME = /(?:^|\.)consul$/;
 
 /** The gate's own advice names a header, which users of Consul's tools do not set themselves. */
-const SEND_TOKEN =
+const SEND_TOKEN_HINT =
   "The token is missing or wrong. Set the client's Consul token (X-Consul-Token, CONSUL_HTTP_TOKEN) to " +
   "the agent's http_read_token, or to its services_token if the client registers services";
 
@@ -76,7 +76,7 @@ class ConsulApp implements ServedApp {
     [...catalogueRoutes, ...agentRoutes, ...writeRoutes],
     unknownPath,
   );
-  readonly #reads = new BlockingReads<CatalogueChange>(() => this.gate.takeTurn());
+  readonly #blockingQueries = new BlockingQueries<CatalogueChange>(() => this.gate.takeTurn());
   readonly #localState: LocalState;
   #waitingCount = 0;
   #unsubscribe: (() => void) | undefined;
@@ -88,7 +88,7 @@ class ConsulApp implements ServedApp {
   }
 
   /** Consul's clients show the body of an error as it is, so it is plain text. */
-  async answer(request: HttpRequest): Promise<Answer> {
+  async answer(request: HttpRequest): Promise<HttpResponse> {
     try {
       return await this.#call(request);
     } catch (error) {
@@ -98,7 +98,7 @@ class ConsulApp implements ServedApp {
         error instanceof ServiceError
           ? new HttpProblem(error.code === "not-found" ? 404 : 400, error.message)
           : this.gate.problemOf(error);
-      const answer = textAnswer(`${status === 401 ? SEND_TOKEN : message}\n`);
+      const answer = textResponse(`${status === 401 ? SEND_TOKEN_HINT : message}\n`);
       return { ...answer, status, headers: { ...answer.headers, ...headers } };
     }
   }
@@ -107,12 +107,12 @@ class ConsulApp implements ServedApp {
     this.#unsubscribe?.();
   }
 
-  async #call(request: HttpRequest): Promise<Answer> {
+  async #call(request: HttpRequest): Promise<HttpResponse> {
     const { gate } = this;
     const { headers, client } = request;
     const { host, path, search } = parseTarget(request.target);
-    gate.sites.checkHost(host ?? headerText(headers, "host") ?? "", CONSUL_NAME);
-    gate.sites.checkCause(headers);
+    gate.sites.checkHost(host ?? headerValue(headers, "host") ?? "", CONSUL_NAME);
+    gate.sites.checkOrigin(headers);
     const query = new URLSearchParams(search);
     const { route, params } = this.#find(request.method, path, query);
     const admitted = await gate
@@ -123,7 +123,7 @@ class ConsulApp implements ServedApp {
         throw error;
       });
     const { role, agent } = admitted ?? gate.admission("reader");
-    gate.tokens.checkRight(role, route.needs);
+    gate.tokens.checkPermission(role, route.needs);
     await gate.takeTurn();
     const call: ConsulCall = {
       agent,
@@ -132,7 +132,7 @@ class ConsulApp implements ServedApp {
       datacenter: this.#datacenter,
       name: params["name"] ?? "",
       query,
-      accept: headerText(headers, "accept") ?? "",
+      accept: headerValue(headers, "accept") ?? "",
       log: gate.log,
       body: async () => asObject(parseJson(await readBody(request, gate.limits.bodyBytes))),
       catalogue: () => this.#catalogue(agent),
@@ -144,9 +144,9 @@ class ConsulApp implements ServedApp {
     // The catalogue has only the state of each instance, and does not notice other changes of checks.
     const { answer, change } = await this.#localState.watchChecks(
       () => route.answer(call),
-      () => this.#reads.hasReaders,
+      () => this.#blockingQueries.hasReaders,
     );
-    if (change !== undefined) this.#reads.noteChange(change);
+    if (change !== undefined) this.#blockingQueries.noteChange(change);
     return answer;
   }
 
@@ -154,16 +154,16 @@ class ConsulApp implements ServedApp {
    * Refuses what no token would allow, so that nobody goes to fetch a greater one. Many programs hide
    * such an answer, so the operator is told too.
    */
-  #find(method: string, path: string, query: URLSearchParams): FoundRoute<ConsulRoute> {
+  #find(method: string, path: string, query: URLSearchParams): RouteMatch<ConsulRoute> {
     try {
-      refuseStoreWrite(method, path);
+      rejectKvWrite(method, path);
       const found = this.#routes.find(method, path);
       const takesFilter = found.route.takesFilter === true;
       checkScope(query, { datacenter: this.#datacenter, takesFilter });
       return found;
     } catch (error) {
       if (!(error instanceof HttpProblem)) throw error;
-      const request = `${method} ${JSON.stringify(shownPath(path))}`;
+      const request = `${method} ${JSON.stringify(redactedPath(path))}`;
       this.gate.log.warnOnce(
         "rejected requests",
         `Rejected ${request} on the Consul API: ${error.message.slice(0, 400)}`,
@@ -178,18 +178,20 @@ class ConsulApp implements ServedApp {
       agent,
       this.#unsubscribe === undefined ? { waitMs: Infinity } : {},
     );
-    this.#unsubscribe ??= list.catalogue.subscribe((change) => this.#reads.noteChange(change));
+    this.#unsubscribe ??= list.catalogue.subscribe((change) =>
+      this.#blockingQueries.noteChange(change),
+    );
     return list;
   }
 
   async #block(
-    question: Question<CatalogueChange>,
+    question: BlockingQuery<CatalogueChange>,
     query: URLSearchParams,
     client: HttpClient,
-  ): Promise<Answer> {
+  ): Promise<HttpResponse> {
     const wait = { ...readWait(query), gone: client.gone };
     const count = wait.index === 0 ? 0 : 1;
-    const limit = this.gate.limits.streams * (isLimited(client.role) ? 1 : FULL_TOKEN_ROOM);
+    const limit = this.gate.limits.streams * (isLimited(client.role) ? 1 : FULL_TOKEN_HEADROOM);
     if (count > 0 && this.#waitingCount + count > limit) {
       const text = `Too many blocking queries (${this.#waitingCount}): use another agent, or omit ?index`;
       throw new HttpProblem(503, text);
@@ -197,7 +199,7 @@ class ConsulApp implements ServedApp {
     if (count > 0) client.watchForEnd();
     this.#waitingCount += count;
     try {
-      const { body, index } = await this.#reads.read(question, wait);
+      const { body, index } = await this.#blockingQueries.read(question, wait);
       return { status: 200, headers: { ...jsonHeaders, ...indexHeaders(index) }, body };
     } finally {
       this.#waitingCount -= count;
@@ -217,8 +219,8 @@ function indexHeaders(index: number): Record<string, string> {
 /** The token as the gate takes it: in the form of the header, with one character for each byte. */
 function authorizationOf({ headers }: HttpRequest, query: URLSearchParams): string | undefined {
   const inQuery = Buffer.from(query.get("token") ?? "").toString("latin1");
-  const token = inQuery || headerText(headers, "x-consul-token");
-  return token ? `Bearer ${token}` : headerText(headers, "authorization");
+  const token = inQuery || headerValue(headers, "x-consul-token");
+  return token ? `Bearer ${token}` : headerValue(headers, "authorization");
 }
 
 function asObject(value: unknown): object {

@@ -6,7 +6,7 @@
  */
 import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
-import { type Expression, type FieldTest, parseFilter, refuseFilter } from "./filter-syntax.ts";
+import { type Expression, type FieldTest, parseFilter, rejectFilter } from "./filter-parser.ts";
 
 /** A plain value, a list of items of one shape, or fields by name. The name `*` stands for any. */
 export type Shape =
@@ -32,16 +32,16 @@ const FLAGS: Readonly<Record<string, boolean>> = { true: true, false: false };
  */
 export function itemFilter(text: string, shape: Shape): ItemFilter {
   if (text === "") return everyItem;
-  const filter = refusing(() => compiled(parseFilter(text), shape, new RequestFilters()));
-  return (item) => refusing(() => filter(item));
+  const filter = withRegexErrors(() => compiled(parseFilter(text), shape, new RequestFilters()));
+  return (item) => withRegexErrors(() => filter(item));
 }
 
-function refusing<Result>(work: () => Result): Result {
+function withRegexErrors<Result>(work: () => Result): Result {
   try {
     return work();
   } catch (error) {
     if (!(error instanceof Re2Error)) throw error;
-    return refuseFilter(`invalid regular expression (RE2 syntax): ${error.message}`);
+    return rejectFilter(`invalid regular expression (RE2 syntax): ${error.message}`);
   }
 }
 
@@ -76,7 +76,7 @@ function fieldFilter(
   const known = fields[Object.hasOwn(fields, name) ? name : "*"];
   if (known === undefined) {
     const names = Object.keys(fields).join(", ") || "none";
-    return refuseFilter(
+    return rejectFilter(
       `unknown field ${quoted(test)}. Valid fields in place of ${JSON.stringify(name)}: ${names}`,
     );
   }
@@ -103,13 +103,13 @@ function valueFilter(test: FieldTest, shape: Shape, patterns: RequestFilters): I
     const matches = patterns.compile(value);
     return (found) => matches(found as string);
   }
-  const wanted = operator === "equals" ? plainValue(value, shape) : undefined;
+  const wanted = operator === "equals" ? scalarValue(value, shape) : undefined;
   if (wanted !== undefined) return (found) => found === wanted;
   const kind = typeof shape === "string" ? `a ${shape}` : isList(shape) ? "an array" : "an object";
-  return refuseFilter(`${quoted(test)} is ${kind}, which does not support this operator or value`);
+  return rejectFilter(`${quoted(test)} is ${kind}, which does not support this operator or value`);
 }
 
-function plainValue(value: string, shape: Shape): unknown {
+function scalarValue(value: string, shape: Shape): unknown {
   if (shape === "number") return /^-?\d+$/.test(value) ? Number(value) : undefined;
   if (shape === "flag") return Object.hasOwn(FLAGS, value) ? FLAGS[value] : undefined;
   return shape === "text" ? value : undefined;

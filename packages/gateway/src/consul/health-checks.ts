@@ -15,9 +15,9 @@ import {
   lastResortText,
   shownState,
 } from "@x/serf/services";
-import { doubtText, worstState } from "@x/services/internal";
+import { describeDoubt, worstState } from "@x/services/internal";
 import type { ClusterMember } from "../agent/cluster-agent.ts";
-import { instanceMark } from "./consul-json.ts";
+import { instanceFingerprint } from "./consul-json.ts";
 
 /** A check as Consul shows it. */
 export interface HealthCheck {
@@ -40,7 +40,7 @@ export interface HealthCheck {
 }
 
 /** An instance, with what its checks depend on. */
-export interface JudgedInstance {
+export interface InstanceHealth {
   readonly member: ClusterMember;
   readonly instance: Instance<ClusterMember>;
   /** Set if the instance gets traffic although it is not usable. */
@@ -54,13 +54,13 @@ export interface JudgedInstance {
 }
 
 /** A member with all its instances. */
-export interface JudgedNode extends Pick<JudgedInstance, "memberChecks"> {
+export interface NodeHealth extends Pick<InstanceHealth, "memberChecks"> {
   readonly member: ClusterMember;
-  readonly instances: readonly JudgedInstance[];
+  readonly instances: readonly InstanceHealth[];
 }
 
 /** A check, apart from what it belongs to. */
-type Finding = Pick<OwnCheck, "id" | "name" | "state"> &
+type CheckStatus = Pick<OwnCheck, "id" | "name" | "state"> &
   Partial<Pick<OwnCheck, "notes" | "output">> & { readonly kind?: string };
 
 /** The ids of the checks that stand for drains. That of an instance has its id at the end. */
@@ -70,17 +70,17 @@ export const MAINTENANCE_IDS = {
 } as const;
 
 /** The checks of one instance's node, and its own. */
-export function entryChecks(judged: JudgedInstance): readonly HealthCheck[] {
+export function entryChecks(judged: InstanceHealth): readonly HealthCheck[] {
   return [...nodeChecks(judged, judged.lastResort), ...instanceChecks(judged)];
 }
 
 /** The checks of a node, and those of all its instances. */
-export function allChecksOn(node: JudgedNode): readonly HealthCheck[] {
+export function allChecksOn(node: NodeHealth): readonly HealthCheck[] {
   const { member, memberChecks = [], instances } = node;
   const isFailing =
     member.status !== "alive" || memberChecks.some(({ state }) => state === "critical");
   const lastResort = isFailing ? instances.find((each) => each.lastResort)?.lastResort : undefined;
-  const checksOf = (judged: JudgedInstance): readonly HealthCheck[] => {
+  const checksOf = (judged: InstanceHealth): readonly HealthCheck[] => {
     if (lastResort === undefined || judged.lastResort !== undefined) return instanceChecks(judged);
     // The node's check only warns, for the sake of another instance. So this one needs its own.
     const instance = { ...judged.instance, check: "critical" } as const;
@@ -90,13 +90,13 @@ export function allChecksOn(node: JudgedNode): readonly HealthCheck[] {
 }
 
 /** The checks of an instance, without those of its node. */
-export function instanceChecks(judged: JudgedInstance): readonly HealthCheck[] {
+export function instanceChecks(judged: InstanceHealth): readonly HealthCheck[] {
   const { instance, lastResort, ownChecks, memberChecks = [], isLeftOut } = judged;
-  const shown = (finding: Finding): HealthCheck => ({
+  const shown = (finding: CheckStatus): HealthCheck => ({
     ...healthCheck(instance.member.name, finding, instance),
-    ModifyIndex: instanceMark(instance),
+    ModifyIndex: instanceFingerprint(instance),
   });
-  if (isLeftOut === true) return [shown(doubted(instance))];
+  if (isLeftOut === true) return [shown(excludedInstanceCheck(instance))];
   // They tell too little if the instance is held, and they may be a moment ahead of the catalogue.
   const worst =
     ownChecks.length === 0
@@ -110,14 +110,18 @@ export function instanceChecks(judged: JudgedInstance): readonly HealthCheck[] {
 }
 
 /** The own member, as its agent knows it. */
-export interface OwnNode {
+export interface LocalNode {
   readonly member: ClusterMember;
   readonly memberChecks: readonly OwnCheck[];
-  readonly instances: readonly OwnService[];
+  readonly instances: readonly LocalService[];
 }
 
 /** The checks that an agent runs itself, and its drains. */
-export function agentChecks({ member, memberChecks, instances }: OwnNode): readonly HealthCheck[] {
+export function agentChecks({
+  member,
+  memberChecks,
+  instances,
+}: LocalNode): readonly HealthCheck[] {
   return [
     ...[...memberChecks, ...memberDrain(member)].map((finding) =>
       healthCheck(member.name, finding),
@@ -131,13 +135,13 @@ export function agentChecks({ member, memberChecks, instances }: OwnNode): reado
 }
 
 /** An instance of the own member, as its agent knows it. */
-export interface OwnService extends InstanceFields {
-  readonly checks: readonly Finding[];
+export interface LocalService extends InstanceFields {
+  readonly checks: readonly CheckStatus[];
   readonly ownDrainReason: string | undefined;
 }
 
 /** The one check that stands for all checks of an instance. Other members know no more. */
-export function summary(instance: Instance): Finding {
+export function summary(instance: Instance): CheckStatus {
   return {
     id: `service:${instance.id}`,
     name: `Service '${instance.service}' check`,
@@ -146,16 +150,16 @@ export function summary(instance: Instance): Finding {
   };
 }
 
-function doubted(instance: Instance): Finding {
-  const output = `${instanceAddress(instance)} is excluded: ${doubtText(instance)}`;
+function excludedInstanceCheck(instance: Instance): CheckStatus {
+  const output = `${instanceAddress(instance)} is excluded: ${describeDoubt(instance)}`;
   return { ...summary(instance), state: "critical", output };
 }
 
 function nodeChecks(
-  { member, memberChecks = [] }: Pick<JudgedNode, "member" | "memberChecks">,
+  { member, memberChecks = [] }: Pick<NodeHealth, "member" | "memberChecks">,
   lastResort: LastResort | undefined,
 ): readonly HealthCheck[] {
-  const serfHealth: Finding = {
+  const serfHealth: CheckStatus = {
     id: "serfHealth",
     name: "Serf Health Status",
     ...(member.status === "alive"
@@ -168,20 +172,20 @@ function nodeChecks(
   return [...findings, ...memberDrain(member)].map((finding) => healthCheck(member.name, finding));
 }
 
-function asLastResort(finding: Finding, lastResort: LastResort): Finding {
+function asLastResort(finding: CheckStatus, lastResort: LastResort): CheckStatus {
   if (finding.state !== "critical") return finding;
   const why = `Last resort: no instance is usable, so ${lastResortText(lastResort)}.`;
   return { ...finding, state: "warning", output: `${why} ${finding.output ?? ""}`.trim() };
 }
 
-function memberDrain({ tags }: ClusterMember): readonly Finding[] {
+function memberDrain({ tags }: ClusterMember): readonly CheckStatus[] {
   return maintenance(
     { id: MAINTENANCE_IDS.node, name: "Node Maintenance Mode" },
     drainReason(tags),
   );
 }
 
-function instanceDrain(id: string, reason: string | undefined): readonly Finding[] {
+function instanceDrain(id: string, reason: string | undefined): readonly CheckStatus[] {
   return maintenance(
     { id: MAINTENANCE_IDS.service + id, name: "Service Maintenance Mode" },
     reason,
@@ -189,14 +193,14 @@ function instanceDrain(id: string, reason: string | undefined): readonly Finding
 }
 
 function maintenance(
-  check: Pick<Finding, "id" | "name">,
+  check: Pick<CheckStatus, "id" | "name">,
   reason: string | undefined,
-): readonly Finding[] {
+): readonly CheckStatus[] {
   if (reason === undefined) return [];
   return [{ ...check, state: "critical", kind: "maintenance", notes: reason }];
 }
 
-function healthCheck(node: string, finding: Finding, instance?: InstanceFields): HealthCheck {
+function healthCheck(node: string, finding: CheckStatus, instance?: InstanceFields): HealthCheck {
   return {
     Node: node,
     CheckID: finding.id,

@@ -7,17 +7,17 @@ import { type ServiceCalls, ServiceError } from "@x/agent/services";
 import { type CatalogueChange, instancesOf } from "@x/serf/services";
 import { drainTagName, isSameService } from "@x/services/internal";
 import type { ClusterAgent, ClusterMember } from "../agent/cluster-agent.ts";
-import { LastAnswers } from "../agent/last-answers.ts";
-import { currentList } from "../agent/service-list.ts";
-import { HttpProblem } from "../http/problem.ts";
-import type { OwnChecks } from "./catalogue-reading.ts";
-import { MAINTENANCE_IDS, type OwnNode, type OwnService, summary } from "./health-checks.ts";
+import { StaleIfErrorCache } from "../agent/stale-if-error-cache.ts";
+import { currentList } from "../agent/list-state-policy.ts";
+import { HttpProblem } from "../http/problem-details.ts";
+import type { LocalChecks } from "./catalogue-view.ts";
+import { MAINTENANCE_IDS, type LocalNode, type LocalService, summary } from "./health-checks.ts";
 
 type Listing = Awaited<ReturnType<ServiceCalls["list"]>>;
 
 export class LocalState {
   readonly #agent: ClusterAgent;
-  readonly #lastListing = new LastAnswers<Listing>(() => 1);
+  readonly #lastListing = new StaleIfErrorCache<Listing>(() => 1);
 
   constructor(agent: ClusterAgent) {
     this.#agent = agent;
@@ -34,11 +34,11 @@ export class LocalState {
     throw new HttpProblem(503, "The agent has not listed its own member yet");
   }
 
-  async list(): Promise<readonly OwnService[]> {
+  async list(): Promise<readonly LocalService[]> {
     return (await this.node()).instances;
   }
 
-  async node(): Promise<OwnNode> {
+  async node(): Promise<LocalNode> {
     const listing = await this.#listing();
     const member = await this.member();
     const checked = listing?.instances ?? [];
@@ -46,7 +46,10 @@ export class LocalState {
     const announced = listing
       ? instancesOf(member)
       : (await currentList(this.#agent)).catalogue.instancesOn(member.name);
-    const reasonOf = ({ id, service }: OwnService | (typeof checked)[number]): string | undefined =>
+    const reasonOf = ({
+      id,
+      service,
+    }: LocalService | (typeof checked)[number]): string | undefined =>
       listing?.drains.find((each) => each.id === id)?.reason ?? member.tags[drainTagName(service)];
     const instances = [
       ...checked.map((instance) => ({ ...instance, ownDrainReason: reasonOf(instance) })),
@@ -58,14 +61,14 @@ export class LocalState {
   }
 
   /** @throws {HttpProblem} 404. */
-  async find(id: string): Promise<OwnService> {
+  async find(id: string): Promise<LocalService> {
     const instance = (await this.list()).find((each) => each.id === id);
     if (instance !== undefined) return instance;
     throw new HttpProblem(404, `Unknown service ID ${JSON.stringify(id)} on this agent`);
   }
 
   /** The checks, as far as they are known. */
-  async checks(): Promise<OwnChecks> {
+  async checks(): Promise<LocalChecks> {
     const { instances = [], memberChecks = [] } = (await this.#listing()) ?? {};
     return {
       ofInstances: new Map(instances.map(({ id, checks }) => [id, checks])),
@@ -119,20 +122,20 @@ export class LocalState {
     const { service } = await this.find(id);
     // Only an instance that our agent checks can be drained by its id.
     if ((await this.checks()).ofInstances.has(id)) await this.calls.drain({ id, reason });
-    else await this.calls.drain({ service: await this.#aloneIn(service), reason });
+    else await this.calls.drain({ service: await this.#requireSoleInstance(service), reason });
   }
 
   /** Also ends the drain of its service, which Consul's clients cannot tell from its own. */
   async endDrain(id: string): Promise<void> {
     const { service } = await this.find(id);
     if (drainTagName(service) in (await this.member()).tags) {
-      await this.calls.endDrain({ service: await this.#aloneIn(service) });
+      await this.calls.endDrain({ service: await this.#requireSoleInstance(service) });
     }
     if ((await this.checks()).ofInstances.has(id)) await this.calls.endDrain({ id });
   }
 
   /** @returns the name. @throws {HttpProblem} 400 if the member has several instances of it. */
-  async #aloneIn(service: string): Promise<string> {
+  async #requireSoleInstance(service: string): Promise<string> {
     const { length } = (await this.list()).filter((each) => isSameService(each.service, service));
     if (length === 1) return service;
     const text = `This would change the drain of all ${length} instances of ${service} on this agent: use serf drain -service=${service}`;
@@ -141,8 +144,8 @@ export class LocalState {
 
   /** @returns `undefined` if the agent cannot list them, or is away and never has. */
   async #listing(): Promise<Listing | undefined> {
-    const listing = this.#lastListing.orLast("", async () => this.calls.list());
-    return unless("unsupported", listing).catch((error: unknown) => {
+    const listing = this.#lastListing.fetchOrStale("", async () => this.calls.list());
+    return ignoreErrorCode("unsupported", listing).catch((error: unknown) => {
       if (error instanceof RpcError && error.code !== "remote") return undefined;
       throw error;
     });
@@ -166,7 +169,7 @@ function checkTexts(
 
 async function isFound(call: Promise<void>): Promise<boolean> {
   return (
-    (await unless(
+    (await ignoreErrorCode(
       "not-found",
       call.then(() => true),
     )) ?? false
@@ -177,7 +180,7 @@ function quoted(id: string): string {
   return JSON.stringify(id.slice(0, 200));
 }
 
-function unless<Result>(
+function ignoreErrorCode<Result>(
   code: ServiceError["code"],
   call: Promise<Result>,
 ): Promise<Result | undefined> {

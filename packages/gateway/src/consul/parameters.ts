@@ -1,11 +1,11 @@
 /** Reads the parameters of Consul's requests. Like Consul, it ignores those that it does not know. */
 import { DurationError, parseDuration } from "@x/agent/formats";
 import { parseBooleanText } from "@x/agent/formats/internal";
-import { HttpProblem } from "../http/problem.ts";
+import { HttpProblem } from "../http/problem-details.ts";
 
 /** How long a request waits without `wait`, and at most, in milliseconds. These are Consul's. */
-const USUAL_WAIT_MS = 300_000;
-const LONGEST_WAIT_MS = 600_000;
+const DEFAULT_WAIT_MS = 300_000;
+const MAX_WAIT_MS = 600_000;
 
 /** Parameters that would narrow an answer to something that does not exist here. */
 const UNSUPPORTED: Readonly<Record<string, string>> = {
@@ -93,7 +93,7 @@ export function readWait(query: URLSearchParams): { index: number; waitMs: numbe
   const wait = query.get("wait") || "0";
   try {
     const { ms } = parseDuration(wait);
-    return { index: Number(index), waitMs: ms > 0 ? Math.min(ms, LONGEST_WAIT_MS) : USUAL_WAIT_MS };
+    return { index: Number(index), waitMs: ms > 0 ? Math.min(ms, MAX_WAIT_MS) : DEFAULT_WAIT_MS };
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
     return refuse("wait", wait, "a duration with a unit, such as 30s");

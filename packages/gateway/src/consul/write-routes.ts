@@ -1,10 +1,10 @@
 /** The requests that change the services and checks of the answering agent. */
 import type { InstanceEntry } from "@x/agent";
 import type { CheckState } from "@x/serf/services";
-import { givenValue } from "@x/services/internal";
-import { type Answer, isLimited } from "../http/exchange.ts";
-import { HttpProblem } from "../http/problem.ts";
-import type { Need } from "../http/token-rules.ts";
+import { rawValue } from "@x/services/internal";
+import { type HttpResponse, isLimited } from "../http/request-response.ts";
+import { HttpProblem } from "../http/problem-details.ts";
+import type { RequiredPermission } from "../http/token-auth.ts";
 import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { readBoolean, readSwitch } from "./parameters.ts";
 
@@ -13,10 +13,11 @@ const REPORTS = { pass: "passing", warn: "warning", fail: "critical" } as const;
 
 function put(
   path: string,
-  needs: Need,
+  needs: RequiredPermission,
   change: (call: ConsulCall) => Promise<unknown>,
 ): ConsulRoute {
-  const answer = (call: ConsulCall): Promise<Answer> => change(call).then(() => ({ status: 200 }));
+  const answer = (call: ConsulCall): Promise<HttpResponse> =>
+    change(call).then(() => ({ status: 200 }));
   return { method: "put", path, needs, answer };
 }
 
@@ -60,8 +61,8 @@ function withBothWeights(service: object): object {
   const complete = ([key, value]: [string, unknown]): [string, unknown] => {
     const isHalf =
       key.toLowerCase() === "weights" &&
-      givenValue(value, "passing") !== undefined &&
-      givenValue(value, "warning") === undefined;
+      rawValue(value, "passing") !== undefined &&
+      rawValue(value, "warning") === undefined;
     return [key, isHalf ? { ...(value as object), Warning: 0 } : value];
   };
   return Object.fromEntries(Object.entries(service).map(complete));

@@ -5,7 +5,7 @@
  * Source: RFC 1035 §3.3, RFC 2782 (SRV), RFC 3596 (AAAA).
  */
 import { canonicalAddress, encodeName, nameByteLength } from "@x/swim/wire/internal";
-import { LABEL_BYTE_LIMIT, NAME_BYTE_LIMIT, recordType } from "./dns-message.ts";
+import { LABEL_BYTE_LIMIT, NAME_BYTE_LIMIT, recordType } from "./dns-query-parser.ts";
 
 export type Labels = readonly string[];
 
@@ -25,7 +25,7 @@ export const SRV_TARGET_OFFSET = 6;
 /** The longest string of a TXT record, in bytes. A longer text is several strings. */
 const STRING_BYTE_LIMIT = 255;
 /** Refresh, retry and expiry of the SOA record, in seconds. They are for servers that copy a zone. */
-const ZONE_TIMES = [3600, 600, 86_400];
+const SOA_TIMERS = [3600, 600, 86_400];
 
 /** Whether a DNS name can have these labels. */
 export function fitsName(labels: Labels): boolean {
@@ -53,11 +53,11 @@ export function nameRecord(type: "PTR" | "NS", target: Labels): DnsRecord {
 }
 
 /** The CNAME record of an instance whose address is a host name. */
-export function aliasRecord(host: string): DnsRecord {
+export function cnameRecord(host: string): DnsRecord {
   return { type: recordType.CNAME, data: nameBytes(hostLabels(host)), host };
 }
 
-export function isAlias({ type }: DnsRecord): boolean {
+export function isCname({ type }: DnsRecord): boolean {
   return type === recordType.CNAME;
 }
 
@@ -74,7 +74,7 @@ export function isLoopback({ data }: DnsRecord): boolean {
   return data.length === 4 ? data[0] === 127 : data.every((byte, at) => byte === (at < 15 ? 0 : 1));
 }
 
-export function textRecord(text: string): DnsRecord {
+export function txtRecord(text: string): DnsRecord {
   const bytes = encodeName(text);
   const strings = Array.from({ length: Math.ceil(bytes.length / STRING_BYTE_LIMIT) }, (_, index) =>
     bytes.subarray(index * STRING_BYTE_LIMIT, (index + 1) * STRING_BYTE_LIMIT),
@@ -83,7 +83,7 @@ export function textRecord(text: string): DnsRecord {
 }
 
 /** All targets have the same priority, 1. `address` is empty if it is not known. */
-export function serviceRecord(server: {
+export function srvRecord(server: {
   readonly port: number;
   readonly weight: number;
   readonly target: Labels;
@@ -100,7 +100,7 @@ export function soaRecord(
   domain: Labels,
   { serial, ttlSeconds }: { readonly serial: number; readonly ttlSeconds: number },
 ): DnsRecord {
-  const values = [serial, ...ZONE_TIMES, ttlSeconds];
+  const values = [serial, ...SOA_TIMERS, ttlSeconds];
   const numbers = Buffer.alloc(4 * values.length);
   for (const [index, value] of values.entries()) numbers.writeUInt32BE(value, 4 * index);
   const names = ["ns", "hostmaster"].map((first) => nameBytes([first, ...domain]));

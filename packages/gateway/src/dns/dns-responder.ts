@@ -4,26 +4,31 @@ import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import {
   DnsFault,
-  type DnsQuestion,
-  readQuestion,
+  type DnsQuery,
+  parseQuery,
   recordType,
   responseCode,
-} from "./dns-message.ts";
-import { isAlias } from "./dns-records.ts";
-import { type DnsAnswer, MESSAGE_BYTE_LIMIT, writeAnswer, writeFault } from "./dns-writer.ts";
-import { hostAddresses } from "./host-addresses.ts";
-import { type HostLookup, OutsideNames } from "./outside-names.ts";
-import { shuffled } from "./record-choice.ts";
+} from "./dns-query-parser.ts";
+import { isCname } from "./dns-records.ts";
+import {
+  type DnsResponse,
+  MESSAGE_BYTE_LIMIT,
+  writeResponse,
+  writeErrorResponse,
+} from "./dns-response-writer.ts";
+import { hostAddresses } from "./cname-flattening.ts";
+import { type HostLookup, ExternalResolver } from "./external-resolver.ts";
+import { shuffled } from "./record-selection.ts";
 import { Zone, type ZoneOptions } from "./zone.ts";
 
 /**
  * How an answer travels: over TCP; over UDP to this machine and its networks (`near`) or to others
  * (`far`); or over UDP without records, which tells the client to use TCP (`referral`).
  */
-export type AnswerWay = "tcp" | "near" | "far" | "referral";
+export type ResponseTransport = "tcp" | "near" | "far" | "referral";
 
 /** An answer that waits for the addresses of a host name. Other questions must not wait for it. */
-export interface LateAnswer {
+export interface DeferredResponse {
   readonly late: Promise<Buffer>;
 }
 
@@ -33,26 +38,26 @@ export interface ResponderOptions extends ZoneOptions {
 }
 
 /** The longest answer for clients without EDNS, in bytes. Source: RFC 1035 §4.2.1. */
-const PLAIN_BYTE_LIMIT = 512;
+const NON_EDNS_BYTE_LIMIT = 512;
 /** Source: RFC 2181 §8. */
-const LONGEST_TTL_SECONDS = 2 ** 31 - 1;
+const MAX_TTL_SECONDS = 2 ** 31 - 1;
 
 export class DnsResponder {
   readonly #zone: Zone;
-  readonly #outside: OutsideNames;
+  readonly #externalResolver: ExternalResolver;
   readonly #ttlSeconds: number;
 
   /** @throws {RangeError} if the domain or the time to live is invalid. */
   constructor(options: ResponderOptions) {
     const { ttlSeconds, lookUp = () => Promise.resolve([]) } = options;
-    if (!(ttlSeconds >= 0 && ttlSeconds <= LONGEST_TTL_SECONDS)) {
+    if (!(ttlSeconds >= 0 && ttlSeconds <= MAX_TTL_SECONDS)) {
       throw new RangeError(
-        `the TTL must be between 0 and ${LONGEST_TTL_SECONDS} s, got ${ttlSeconds} s`,
+        `the TTL must be between 0 and ${MAX_TTL_SECONDS} s, got ${ttlSeconds} s`,
       );
     }
     this.#ttlSeconds = Math.floor(ttlSeconds);
     this.#zone = new Zone({ ...options, ttlSeconds: this.#ttlSeconds });
-    this.#outside = new OutsideNames(lookUp);
+    this.#externalResolver = new ExternalResolver(lookUp);
   }
 
   /** The domain in its normal form, such as `serf.`. */
@@ -69,18 +74,18 @@ export class DnsResponder {
    */
   respond(
     packet: Buffer,
-    way: AnswerWay,
+    way: ResponseTransport,
     list: ServiceList | undefined,
     address = "",
-  ): Buffer | LateAnswer | undefined {
-    let question: DnsQuestion;
+  ): Buffer | DeferredResponse | undefined {
+    let question: DnsQuery;
     try {
-      question = readQuestion(packet);
+      question = parseQuery(packet);
     } catch (error) {
       if (!(error instanceof DnsFault)) throw error;
-      return error.code === undefined ? undefined : writeFault(packet, error.code);
+      return error.code === undefined ? undefined : writeErrorResponse(packet, error.code);
     }
-    const answer: DnsAnswer =
+    const answer: DnsResponse =
       question.ednsVersion === 0
         ? this.#zone.answer(question, list)
         : { code: responseCode.badVersion };
@@ -91,18 +96,19 @@ export class DnsResponder {
       client: clientOf(address, list?.catalogue),
     };
     const { records = [] } = answer;
-    if (list === undefined || !records.some(isAlias)) return writeAnswer(question, answer, setting);
+    if (list === undefined || !records.some(isCname))
+      return writeResponse(question, answer, setting);
     // A name can have only one.
-    const alias = { ...answer, records: [...shuffled(records.filter(isAlias))].slice(0, 1) };
+    const alias = { ...answer, records: [...shuffled(records.filter(isCname))].slice(0, 1) };
     if (question.type === recordType.CNAME || way === "referral") {
-      return writeAnswer(question, alias, setting);
+      return writeResponse(question, alias, setting);
     }
     const asked = { type: question.type, isLocal: isLocalClient(address) };
     const late = hostAddresses(records, asked, {
       inside: (labels) => this.#zone.findHost(labels, list.catalogue),
-      outside: this.#outside,
+      outside: this.#externalResolver,
       ownAddress: list.catalogue.member(list.catalogue.self)?.addressBytes,
-    }).then((addresses): DnsAnswer => {
+    }).then((addresses): DnsResponse => {
       const wanted = addresses.filter(({ type }) => type === question.type);
       if (wanted.length > 0) return { ...answer, records: wanted };
       if (addresses.length > 0) {
@@ -111,7 +117,7 @@ export class DnsResponder {
       // The name may be that of a member of which this agent has not heard yet.
       return list.state === "unknown" ? { code: responseCode.serverFailure } : alias;
     });
-    return { late: late.then((found) => writeAnswer(question, found, setting)) };
+    return { late: late.then((found) => writeResponse(question, found, setting)) };
   }
 
   /** Stops following the catalogue. */
@@ -134,9 +140,9 @@ function isLocalClient(address: string): boolean {
   return /^(?:127\.|::1$)/.test(unmappedAddress(address));
 }
 
-function byteLimit(way: AnswerWay, { ednsBytes }: DnsQuestion): number {
+function byteLimit(way: ResponseTransport, { ednsBytes }: DnsQuery): number {
   if (way === "tcp") return MESSAGE_BYTE_LIMIT;
   if (way === "referral") return 0;
   const ours = way === "near" ? dnsLimits.nearAnswerBytes : dnsLimits.farAnswerBytes;
-  return Math.min(Math.max(ednsBytes, PLAIN_BYTE_LIMIT), ours);
+  return Math.min(Math.max(ednsBytes, NON_EDNS_BYTE_LIMIT), ours);
 }

@@ -7,14 +7,14 @@ import { addressBytes } from "@x/swim/wire/internal";
 import { isLoopback } from "@x/swim/address/internal";
 import { AttachedNetworks } from "@x/swim/internal";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
-import { readyList } from "../agent/service-list.ts";
+import { readyList } from "../agent/list-state-policy.ts";
 import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
-import { type AnswerWay, DnsResponder, type LateAnswer } from "./dns-responder.ts";
-import { FarRate } from "./far-rate.ts";
-import type { HostLookup } from "./outside-names.ts";
-import { listenForQuestions, type TcpListener } from "./tcp-questions.ts";
+import { type ResponseTransport, DnsResponder, type DeferredResponse } from "./dns-responder.ts";
+import { ResponseRateLimiter } from "./response-rate-limiter.ts";
+import type { HostLookup } from "./external-resolver.ts";
+import { listenTcp, type TcpListener } from "./tcp-listener.ts";
 import { UdpSockets } from "./udp-sockets.ts";
 
 export { dnsLimits };
@@ -22,7 +22,7 @@ export { dnsLimits };
 /** How old the member list may be, in milliseconds, so that a thousand questions need one call. */
 const MEMBER_AGE_MS = 100;
 /** Clients can cause errors and warnings. There is at most one of each in this time, in milliseconds. */
-const LINE_PAUSE_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 /** With port 0 the system chooses a free TCP port, which may be taken for UDP. */
 const PORT_ATTEMPTS = 5;
 
@@ -70,7 +70,7 @@ export interface DnsServer {
  * @throws the system's error if it cannot listen at the address.
  */
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {
-  const answers = new Answers(options);
+  const answers = new QueryHandler(options);
   const { tcp, udp } = await listen(options.listen, answers);
   const address = joinHostPort(tcp.address, tcp.port);
   if (!isLoopback(tcp.address)) {
@@ -91,11 +91,11 @@ export async function startDnsServer(options: DnsServerOptions): Promise<DnsServ
 
 async function listen(
   { host, port }: ListenAddress,
-  answers: Answers,
+  answers: QueryHandler,
 ): Promise<{ readonly tcp: TcpListener; readonly udp: UdpSockets }> {
   const { networks, onError } = answers;
   for (let attempt = 1; ; attempt += 1) {
-    const tcp = await listenForQuestions({ host, port, answer: answers.overTcp, onError });
+    const tcp = await listenTcp({ host, port, answer: answers.overTcp, onError });
     try {
       const place = { address: tcp.address, port: tcp.port };
       const udp = await UdpSockets.open({ ...place, networks, answer: answers.overUdp, onError });
@@ -108,12 +108,12 @@ async function listen(
 }
 
 /** Gives the responder the agent's list, and decides how much each client gets. */
-class Answers {
+class QueryHandler {
   readonly networks = new AttachedNetworks();
   readonly #agent: ClusterAgent;
   readonly #responder: DnsResponder;
-  readonly #rate = new FarRate();
-  readonly #fault: (text: string) => void;
+  readonly #rateLimiter = new ResponseRateLimiter();
+  readonly #logError: (text: string) => void;
   readonly #warn: (text: string) => void;
 
   constructor({ agent, listen: { host }, onFault, onWarning, ...zone }: DnsServerOptions) {
@@ -122,8 +122,8 @@ class Answers {
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
     this.#agent = completeAgent(agent, "answers");
     this.#responder = new DnsResponder({ ...zone, serverAddress, lookUp });
-    this.#fault = seldom(onFault);
-    this.#warn = seldom((text) => onWarning?.(text));
+    this.#logError = throttleLog(onFault);
+    this.#warn = throttleLog((text) => onWarning?.(text));
   }
 
   get domain(): string {
@@ -134,25 +134,29 @@ class Answers {
     this.#responder.close();
   }
 
-  readonly onError = (error: unknown): void => this.#fault(`DNS: ${String(error)}`);
+  readonly onError = (error: unknown): void => this.#logError(`DNS: ${String(error)}`);
 
-  readonly overTcp = (packet: Buffer, client: string): Promise<Buffer | LateAnswer | undefined> =>
-    this.#answer(packet, "tcp", client);
+  readonly overTcp = (
+    packet: Buffer,
+    client: string,
+  ): Promise<Buffer | DeferredResponse | undefined> => this.#respond(packet, "tcp", client);
 
   readonly overUdp = async (packet: Buffer, client: string): Promise<Buffer | undefined> => {
-    const way = this.networks.has(client) ? "near" : this.#rate.admit(client, performance.now());
+    const way = this.networks.has(client)
+      ? "near"
+      : this.#rateLimiter.admit(client, performance.now());
     if (way === "referral" || way === undefined) {
       this.#warn(`DNS: rate limiting UDP queries from other networks, for example from ${client}`);
     }
-    const answer = way && (await this.#answer(packet, way, client));
+    const answer = way && (await this.#respond(packet, way, client));
     return answer !== undefined && "late" in answer ? answer.late : answer;
   };
 
-  async #answer(
+  async #respond(
     packet: Buffer,
-    way: AnswerWay,
+    way: ResponseTransport,
     client: string,
-  ): Promise<Buffer | LateAnswer | undefined> {
+  ): Promise<Buffer | DeferredResponse | undefined> {
     let list: ServiceList | undefined;
     try {
       list = await readyList(this.#agent, { maxAgeMs: MEMBER_AGE_MS });
@@ -175,8 +179,8 @@ const lookUp: HostLookup = async (host, signal) => {
   return findAddresses(host, signal);
 };
 
-function seldom(say: (text: string) => void): (text: string) => void {
-  const lines = new TokenBucket(1_000 / LINE_PAUSE_MS, { burst: 1 });
+function throttleLog(say: (text: string) => void): (text: string) => void {
+  const lines = new TokenBucket(1_000 / LOG_INTERVAL_MS, { burst: 1 });
   return (text) => {
     if (lines.take(performance.now())) say(text);
   };

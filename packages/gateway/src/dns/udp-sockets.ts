@@ -83,12 +83,12 @@ export class UdpSockets {
     socket.on("message", (packet, client) => {
       // Nothing can be sent to port 0.
       if (client.port === 0) return;
-      this.#answer(packet, client, socket, { isForAll }).catch(this.#options.onError);
+      this.#respond(packet, client, socket, { isForAll }).catch(this.#options.onError);
     });
     return socket;
   }
 
-  async #answer(
+  async #respond(
     packet: Buffer,
     client: RemoteInfo,
     receiver: Socket,
@@ -96,7 +96,7 @@ export class UdpSockets {
   ): Promise<void> {
     const answer = await this.#options.answer(packet, client.address);
     if (answer === undefined) return;
-    const asked = isForAll ? await this.#searchAsked(client) : undefined;
+    const asked = isForAll ? await this.#bindQueriedAddress(client) : undefined;
     if (this.#isClosed) return;
     const address = asked === undefined ? client.address : unmappedAddress(client.address);
     // If the client is gone, there is nothing to report.
@@ -104,7 +104,7 @@ export class UdpSockets {
   }
 
   /** Opens a socket for the address that the client has probably asked, if that can be found. */
-  async #searchAsked({ address, port }: RemoteInfo): Promise<Socket | undefined> {
+  async #bindQueriedAddress({ address, port }: RemoteInfo): Promise<Socket | undefined> {
     this.#searchCount += 1;
     if (this.#searchCount > SEARCH_LIMIT) return undefined;
     const likely = await (isLoopback(address)

@@ -1,21 +1,21 @@
 /** Decides what the answer to a question is: records, none, an unknown name, or a refusal. */
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
-import { type DnsQuestion, recordType, responseCode } from "./dns-message.ts";
+import { type DnsQuery, recordType, responseCode } from "./dns-query-parser.ts";
 import {
   addressRecords,
   type DnsRecord,
   fitsName,
   isAddressType,
-  isAlias,
+  isCname,
   type Labels,
   nameBytes,
   nameRecord,
   soaRecord,
 } from "./dns-records.ts";
-import { type DnsAnswer, QUESTION_NAME } from "./dns-writer.ts";
+import { type DnsResponse, QUESTION_NAME } from "./dns-response-writer.ts";
 import { findAddress, substituteLabel } from "./host-names.ts";
-import { MemberBranches } from "./member-branches.ts";
-import { ServiceBranch } from "./service-branch.ts";
+import { MemberRecords } from "./member-records.ts";
+import { ServiceRecords } from "./service-records.ts";
 
 export interface ZoneOptions {
   /** The domain of the zone, such as `serf.`. */
@@ -31,13 +31,13 @@ export interface ZoneOptions {
 /** What the zone has made of one catalogue. */
 interface Branches {
   readonly catalogue: ClusterCatalogue;
-  readonly members: MemberBranches;
-  readonly services: ServiceBranch;
+  readonly members: MemberRecords;
+  readonly services: ServiceRecords;
 }
 
 /** The branches after which the name of the datacenter may stand, as in Consul. */
 const DATACENTER_BRANCHES = new Set(["service", "node", "addr"]);
-const REFUSAL: DnsAnswer = { code: responseCode.refused };
+const REFUSAL: DnsResponse = { code: responseCode.refused };
 const REVERSE_DOMAINS: readonly Labels[] = [
   ["in-addr", "arpa"],
   ["ip6", "arpa"],
@@ -66,7 +66,7 @@ export class Zone {
   }
 
   /** @param list - `undefined` while there is no list of members. */
-  answer(question: DnsQuestion, list: ServiceList | undefined): DnsAnswer {
+  answer(question: DnsQuery, list: ServiceList | undefined): DnsResponse {
     const { labels, type, isInternet } = question;
     const isOwn = endsWith(labels, this.#domain);
     const isKnown = isOwn || REVERSE_DOMAINS.some((domain) => endsWith(labels, domain));
@@ -94,7 +94,7 @@ export class Zone {
   authority(
     catalogue: ClusterCatalogue,
     name: Uint8Array = this.#domainBytes,
-  ): NonNullable<DnsAnswer["authority"]> {
+  ): NonNullable<DnsResponse["authority"]> {
     return { name, record: this.#soaOf(catalogue) };
   }
 
@@ -114,8 +114,8 @@ export class Zone {
     if (this.#branches?.catalogue === catalogue) return this.#branches;
     this.close();
     const { preferredTag = "" } = this.#options;
-    const services = new ServiceBranch(catalogue, { domain: this.#domain, preferredTag });
-    this.#branches = { catalogue, members: new MemberBranches(catalogue, this.#domain), services };
+    const services = new ServiceRecords(catalogue, { domain: this.#domain, preferredTag });
+    this.#branches = { catalogue, members: new MemberRecords(catalogue, this.#domain), services };
     return this.#branches;
   }
 
@@ -167,17 +167,17 @@ export class Zone {
 }
 
 /**
- * Instances with a host name have a CNAME record, which `host-addresses.ts` turns into addresses. It
+ * Instances with a host name have a CNAME record, which `cname-flattening.ts` turns into addresses. It
  * gets those of both families, since an answer depends on whether there is any.
  */
 function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
   const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);
-  if (type === recordType.CNAME) return records.some(isAddress) ? [] : records.filter(isAlias);
-  if (isAddressType(type) && records.some(isAlias)) {
-    return records.filter((record) => isAlias(record) || isAddress(record));
+  if (type === recordType.CNAME) return records.some(isAddress) ? [] : records.filter(isCname);
+  if (isAddressType(type) && records.some(isCname)) {
+    return records.filter((record) => isCname(record) || isAddress(record));
   }
   return records.filter(
-    (record) => !isAlias(record) && (type === recordType.ANY || type === record.type),
+    (record) => !isCname(record) && (type === recordType.ANY || type === record.type),
   );
 }
 

@@ -92,7 +92,10 @@ async function readReadToken(sources: HttpSecretSources): Promise<string> {
   const token =
     httpReadToken !== "" || path === ""
       ? httpReadToken
-      : await naming("http_read_token_file", readSecret(`@${resolve(path)}`, undefined, "token"));
+      : await withSettingName(
+          "http_read_token_file",
+          readSecret(`@${resolve(path)}`, undefined, "token"),
+        );
   // Such a token would never match, since a header cannot carry it.
   if (token !== token.trim() || /\p{Cc}/u.test(token)) {
     throw new Error(
@@ -116,8 +119,8 @@ async function readIdentity(sources: HttpSecretSources): Promise<TlsIdentity | u
 }
 
 async function readPems(files: CertificateFiles): Promise<Required<TlsIdentity>> {
-  const cert = await naming("http_cert_file", readPem(files.httpCertFile));
-  return { cert, key: await naming("http_key_file", readPem(files.httpKeyFile)), files };
+  const cert = await withSettingName("http_cert_file", readPem(files.httpCertFile));
+  return { cert, key: await withSettingName("http_key_file", readPem(files.httpKeyFile)), files };
 }
 
 function checkIdentity({ cert, key, files }: Required<TlsIdentity>): void {
@@ -151,7 +154,7 @@ async function readPem(path: string): Promise<string> {
 }
 
 /** Puts the name of the setting before an error. */
-function naming<Value>(setting: string, reading: Promise<Value>): Promise<Value> {
+function withSettingName<Value>(setting: string, reading: Promise<Value>): Promise<Value> {
   return reading.catch((cause: Error) => {
     throw new Error(`${setting}: ${cause.message}`, { cause });
   });

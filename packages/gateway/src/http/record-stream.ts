@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { Writable } from "node:stream";
 import type { FeedRecord } from "../records/record-feed.ts";
-import type { HeldSource } from "./stream-slots.ts";
+import type { HeldSource } from "./stream-limiter.ts";
 
 export type StreamFormat = "events" | "lines";
 

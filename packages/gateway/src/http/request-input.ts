@@ -1,16 +1,16 @@
 /** Reads the query and the body of a request. An error names all invalid fields at once. */
 import * as z from "zod";
-import { headerText, type HttpRequest } from "./exchange.ts";
-import { HttpProblem } from "./problem.ts";
+import { headerValue, type HttpRequest } from "./request-response.ts";
+import { HttpProblem } from "./problem-details.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** How many faults an error names. A body of the greatest size can have 30,000. */
-const FAULT_LIMIT = 100;
+const FIELD_ERROR_LIMIT = 100;
 
 const noQuery = z.strictObject({});
 
-interface Fault {
+interface FieldError {
   /** The field, such as `query.name` or `body.set`. */
   readonly field: string;
   readonly problem: string;
@@ -33,11 +33,12 @@ export function readInput(
   const querySchema = schemas.query ?? noQuery;
   const query = querySchema.safeParse(queryFields(new URLSearchParams(search), querySchema));
   const body = schemas.body?.safeParse(parseJson(bodyText ?? ""));
-  const faults = [...faultsOf("query", query), ...(body ? faultsOf("body", body) : [])];
+  const faults = [...fieldErrorsOf("query", query), ...(body ? fieldErrorsOf("body", body) : [])];
   if (faults.length > 0) {
-    const errors = faults.slice(0, FAULT_LIMIT);
+    const errors = faults.slice(0, FIELD_ERROR_LIMIT);
     const texts = errors.map(({ field, problem }) => `${field}: ${problem}`);
-    if (faults.length > FAULT_LIMIT) texts.push(`and ${faults.length - FAULT_LIMIT} more`);
+    if (faults.length > FIELD_ERROR_LIMIT)
+      texts.push(`and ${faults.length - FIELD_ERROR_LIMIT} more`);
     throw new HttpProblem(400, texts.join("; "), { fields: { errors } });
   }
   return { query: query.data, body: body?.data };
@@ -69,7 +70,10 @@ export function parseJson(text: string): unknown {
   }
 }
 
-function faultsOf(part: string, outcome: z.ZodSafeParseResult<unknown>): readonly Fault[] {
+function fieldErrorsOf(
+  part: string,
+  outcome: z.ZodSafeParseResult<unknown>,
+): readonly FieldError[] {
   return (outcome.error?.issues ?? []).flatMap((issue) => {
     const path = [part, ...issue.path.map(String)].join(".");
     if (issue.code !== "unrecognized_keys") return [{ field: path, problem: issue.message }];
@@ -92,7 +96,7 @@ export function readLastEventId(text: string | undefined): number | undefined {
 export async function readBody(request: HttpRequest, limitBytes: number): Promise<string> {
   const tooLarge = (): HttpProblem =>
     new HttpProblem(413, `The body must be at most ${limitBytes} bytes`);
-  if (Number(headerText(request.headers, "content-length") ?? 0) > limitBytes) throw tooLarge();
+  if (Number(headerValue(request.headers, "content-length") ?? 0) > limitBytes) throw tooLarge();
   const chunks: Uint8Array[] = [];
   let byteCount = 0;
   try {

@@ -5,9 +5,9 @@
 import type * as z from "zod";
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import type { RecordSource } from "../records/record-feed.ts";
-import type { Answer } from "./exchange.ts";
-import type { HeldSource } from "./stream-slots.ts";
-import type { Need, Rights } from "./token-rules.ts";
+import type { HttpResponse } from "./request-response.ts";
+import type { HeldSource } from "./stream-limiter.ts";
+import type { RequiredPermission, Permissions } from "./token-auth.ts";
 
 /** The validated input of a handler. */
 export interface Call<Query, Body> {
@@ -20,7 +20,7 @@ export interface Call<Query, Body> {
   readonly query: Query;
   readonly body: Body;
   /** What this client may do. */
-  readonly rights: Rights;
+  readonly rights: Permissions;
   /** The `Accept` header; empty if there is none. */
   readonly accept: string;
   /** The id of the last record that a returning reader has received. */
@@ -32,7 +32,7 @@ export interface Call<Query, Body> {
    *
    * @throws {HttpProblem} 503 if it does not.
    */
-  readonly stream: (open: () => RecordSource | Promise<RecordSource>) => Promise<Answer>;
+  readonly stream: (open: () => RecordSource | Promise<RecordSource>) => Promise<HttpResponse>;
   /** As `stream`, for a handler that reads the records itself, and releases them then. */
   readonly hold: <Source extends RecordSource>(
     open: () => Promise<Source>,
@@ -57,13 +57,13 @@ interface Definition<Query extends z.ZodObject, Body extends z.ZodObject> {
   /** The responses by status. Errors that all routes have are added. */
   readonly replies: Readonly<Record<number, Reply>>;
   /** The read token may call every route that needs only `read`. */
-  readonly needs: Need;
-  readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<Answer>;
+  readonly needs: RequiredPermission;
+  readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<HttpResponse>;
 }
 
 /** A definition without the types of its schemas, which `route` has checked. */
 export type Route = Omit<Definition<z.ZodObject, z.ZodObject>, "answer"> & {
-  readonly answer: (call: Call<unknown, unknown>) => Promise<Answer>;
+  readonly answer: (call: Call<unknown, unknown>) => Promise<HttpResponse>;
 };
 
 /** Creates a route, and checks that the types of its handler match its schemas. */

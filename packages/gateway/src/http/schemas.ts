@@ -29,7 +29,7 @@ export function hasOnePayload({ payload, payloadBase64 }: PayloadFields): boolea
 export const ONE_PAYLOAD = "Specify payload or payloadBase64, not both";
 
 /** A text that is converted. The error of the parser is reported with the advice. */
-function parsedText<Value>(
+function parsedString<Value>(
   parse: (text: string) => Value,
   advice: string,
 ): z.ZodType<Value, string> {
@@ -45,13 +45,13 @@ function parsedText<Value>(
 }
 
 /** `KEY=VALUE`, as in flags. */
-export const tagText: z.ZodType<readonly [string, string], string> = parsedText(
+export const tagSchema: z.ZodType<readonly [string, string], string> = parsedString(
   parseTag,
   "expected KEY=VALUE",
 );
 
 /** A duration such as `5s` or `1m30s`, converted to milliseconds. */
-export const durationText: z.ZodType<number, string> = parsedText(
+export const durationSchema: z.ZodType<number, string> = parsedString(
   (text) => parseDuration(text).ms,
   "expected a duration such as 500ms, 5s or 1m30s",
 );

@@ -10,26 +10,26 @@ export interface ServerLogOptions {
 }
 
 /** How many faults, and how many warnings, are told in a minute. */
-const LINES_A_MINUTE = 10;
+const LINES_PER_MINUTE = 10;
 /** How many different warnings of a kind are told once. */
 const ONCE_LIMIT = 100;
 
 export class ServerLog {
   readonly #options: ServerLogOptions;
-  readonly #limit = new LineLimit(LINES_A_MINUTE, 60_000);
-  readonly #told = new Map<string, Set<string>>();
+  readonly #limit = new LineLimit(LINES_PER_MINUTE, 60_000);
+  readonly #logged = new Map<string, Set<string>>();
 
   constructor(options: ServerLogOptions) {
     this.#options = options;
   }
 
-  fault(error: unknown): void {
+  logError(error: unknown): void {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    this.#tell("errors", text, this.#options.onFault);
+    this.#write("errors", text, this.#options.onFault);
   }
 
   warn(text: string): void {
-    this.#tell("warnings", text, this.#options.onWarning ?? this.#options.onFault);
+    this.#write("warnings", text, this.#options.onWarning ?? this.#options.onFault);
   }
 
   /**
@@ -38,14 +38,14 @@ export class ServerLog {
    * @param kind - in the plural.
    */
   warnOnce(kind: string, text: string): void {
-    const told = this.#told.get(kind) ?? new Set();
+    const told = this.#logged.get(kind) ?? new Set();
     if (told.size >= ONCE_LIMIT || told.has(text)) return;
-    this.#told.set(kind, told.add(text));
+    this.#logged.set(kind, told.add(text));
     const end = told.size === ONCE_LIMIT ? `. Further ${kind} are not logged` : "";
     (this.#options.onWarning ?? this.#options.onFault)(`HTTP: ${text}${end}`);
   }
 
-  #tell(kind: string, text: string, write: (text: string) => void): void {
+  #write(kind: string, text: string, write: (text: string) => void): void {
     const tellHidden = (count: number): void => write(`HTTP: ${count} more ${kind} were not shown`);
     if (this.#limit.allows(kind, performance.now(), tellHidden)) write(`HTTP: ${text}`);
   }

@@ -5,10 +5,10 @@
  */
 import { joinHostPort } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
-import { readPort, shownFields } from "@x/services/internal";
+import { readPort, exhaustiveFields } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { filterMembers } from "../agent/member-filter.ts";
-import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
+import { asServed, type ClusterInstance, lastResortMembers } from "../agent/last-resort-view.ts";
 
 /** The port of Prometheus' node exporter, which most machines run. */
 export const NODE_EXPORTER_PORT = 9100;
@@ -77,7 +77,7 @@ function instanceLabels(instance: ClusterInstance): Readonly<Record<string, stri
   const { state, id, weight, serviceTags, meta } = instance;
   return {
     __meta_serf_service_state: state,
-    ...shownFields({
+    ...exhaustiveFields({
       service: {},
       id: { __meta_serf_service_id: id },
       ownAddress: {},

@@ -25,10 +25,10 @@ import {
 // The commands that run a gateway for an agent load everything from this bundle.
 export * from "../index.ts";
 
-const USUAL_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
+const DEFAULT_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
 
 /** A setting with an address of the gateway. */
-export type GatewayField = keyof typeof USUAL_PORTS;
+export type GatewayField = keyof typeof DEFAULT_PORTS;
 
 /** The parts of a running agent that the gateway uses. */
 export interface GatewayParts {
@@ -61,7 +61,7 @@ export interface RunningGateway {
 
 /** @throws {RangeError} if the setting is no address. */
 export function gatewayAddress(config: CompleteAgentConfig, field: GatewayField): ListenAddress {
-  return parseListenAddress(config[field], USUAL_PORTS[field]);
+  return parseListenAddress(config[field], DEFAULT_PORTS[field]);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Starts a full node with one call. */
 import type { AgentConfig, AgentLog, Logger } from "@x/agent";
-import { checkPlaces, logKind, programLog, startConfig } from "@x/agent/start/internal";
+import { checkMisplacedSettings, logKind, toAgentLog, startConfig } from "@x/agent/start/internal";
 import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { FullNode } from "./full-node.ts";
 import type { RunningNode } from "./running-node.ts";
@@ -28,9 +28,9 @@ const KINDS = { config: argumentKinds.record, log: logKind };
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   checkOptions("startNode", options, KINDS);
-  checkPlaces("startNode", options);
+  checkMisplacedSettings("startNode", options);
   const config = startConfig(options.config ?? {});
-  const log = programLog(config, options.log);
+  const log = toAgentLog(config, options.log);
   const closeLog = (): void => void (log === options.log || log.close());
   let node: FullNode | undefined;
   try {

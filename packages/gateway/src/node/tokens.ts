@@ -12,7 +12,7 @@ export function readAuthKey(config: CompleteAgentConfig): string {
 /** @throws {SettingError} as `readAuthKey`, or if the token would limit nobody. */
 export function readServicesToken(config: CompleteAgentConfig): string {
   const token = config.servicesToken || readTokenFile(config, "servicesTokenFile");
-  const fault = token === "" ? undefined : servicesTokenFault(token, config);
+  const fault = token === "" ? undefined : servicesTokenError(token, config);
   if (fault === undefined) return token;
   const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
   throw new SettingError(`The services token ${fault}`, field);
@@ -24,7 +24,7 @@ export function changedTokenFiles(
   used: { readonly authKey: string; readonly servicesToken: string },
 ): string[] {
   const isChanged = (field: TokenFile, token: string): boolean =>
-    tokenOrFault(config, field) !== token;
+    tokenOrError(config, field) !== token;
   return [
     config.rpcAuth === "" && isChanged("rpcAuthFile", used.authKey) && "rpc_auth_file",
     config.servicesToken === "" &&
@@ -35,9 +35,9 @@ export function changedTokenFiles(
 
 type TokenFile = "rpcAuthFile" | "servicesTokenFile";
 
-function servicesTokenFault(token: string, config: CompleteAgentConfig): string | undefined {
+function servicesTokenError(token: string, config: CompleteAgentConfig): string | undefined {
   // A fault of the RPC token's file is reported by itself.
-  const authKey = config.rpcAuth || tokenOrFault(config, "rpcAuthFile");
+  const authKey = config.rpcAuth || tokenOrError(config, "rpcAuthFile");
   if (authKey === "") {
     return "requires an RPC token, without which every client has full access: set rpc_auth_file";
   }
@@ -47,7 +47,7 @@ function servicesTokenFault(token: string, config: CompleteAgentConfig): string 
   return isOneLine ? undefined : "must be one line, without leading or trailing whitespace";
 }
 
-function tokenOrFault(config: CompleteAgentConfig, field: TokenFile): string | SettingError {
+function tokenOrError(config: CompleteAgentConfig, field: TokenFile): string | SettingError {
   try {
     return readTokenFile(config, field);
   } catch (error) {

@@ -100,7 +100,7 @@ export class RecordFeed {
     const record = toRecord(this.#nextId, { ...body, fields });
     this.#nextId += 1;
     for (const dropped of this.#records.displace(record, record.json.length)) {
-      for (const reader of this.#readers) reader.lose(dropped);
+      for (const reader of this.#readers) reader.noteDropped(dropped);
     }
     // After many records at once, each reader is woken only once.
     if (this.#isWaking) return;
@@ -126,7 +126,7 @@ export class RecordFeed {
     const reader = new FeedReader(this, filter, this.#nextId);
     this.#readers.add(reader);
     if (start === "kept") reader.skipTo(this.#oldestId, undefined);
-    else if (start !== "new") this.#welcomeBack(reader, start);
+    else if (start !== "new") this.#resumeReader(reader, start);
     return reader;
   }
 
@@ -148,7 +148,7 @@ export class RecordFeed {
     return this.#nextId - this.#records.length;
   }
 
-  #welcomeBack(reader: FeedReader, lastId: number): void {
+  #resumeReader(reader: FeedReader, lastId: number): void {
     const oldestId = this.#oldestId;
     const isOurs = lastId === 0 || (lastId >= this.#firstId - 1 && lastId < this.#nextId);
     const nextId = Math.max(lastId + 1, this.#firstId);
@@ -196,7 +196,7 @@ export class FeedReader implements RecordSource {
       const batch = this.#take();
       const leftMs = deadlineMs - performance.now();
       if (batch.length > 0 || leftMs <= 0) return batch;
-      await this.#somethingNew(leftMs);
+      await this.#waitForRecords(leftMs);
     }
   }
 
@@ -214,7 +214,7 @@ export class FeedReader implements RecordSource {
    * Called by the feed when a record is dropped. Only records that the reader has not read yet are
    * counted.
    */
-  lose(record: FeedRecord): void {
+  noteDropped(record: FeedRecord): void {
     if (record.id < this.#nextId) return;
     this.#nextId = record.id + 1;
     if (record.event !== "gap" && !this.#filter(record)) return;
@@ -230,7 +230,7 @@ export class FeedReader implements RecordSource {
     this.#gap = gap;
   }
 
-  #somethingNew(withinMs: number): Promise<void> {
+  #waitForRecords(withinMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, withinMs);
       this.#wake = () => {

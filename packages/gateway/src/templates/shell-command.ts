@@ -3,7 +3,7 @@ import { Socket } from "node:net";
 import { runShell, startShell } from "@x/agent/shell/internal";
 
 /** The longest time of a command, in milliseconds. */
-export const COMMAND_LIMIT_MS = 30_000;
+export const COMMAND_TIMEOUT_MS = 30_000;
 /** How long a command has between SIGTERM and SIGKILL, in milliseconds. */
 const GRACE_MS = 2_000;
 /** How many characters of the output are kept. */
@@ -35,13 +35,13 @@ export async function runCommand(
     mergesOutput: true,
     limitBytes: OUTPUT_LIMIT_BYTES,
     whenFull: "keep-first",
-    timeoutMs: COMMAND_LIMIT_MS,
+    timeoutMs: COMMAND_TIMEOUT_MS,
     signal: options.signal,
     stopSignal: "SIGTERM",
     stopWaitMs: GRACE_MS,
     leftovers: "leave",
     lastOutputMs: LAST_OUTPUT_MS,
-    timeoutText: `timed out after ${COMMAND_LIMIT_MS / 1_000} s`,
+    timeoutText: `timed out after ${COMMAND_TIMEOUT_MS / 1_000} s`,
     exitText: ({ exitCode, signalCode }) =>
       exitCode === null ? `killed by ${signalCode}` : `exit code ${exitCode}`,
   });

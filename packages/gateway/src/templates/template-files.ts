@@ -11,7 +11,7 @@ import { templateLimits } from "./render-limits.ts";
 import type { TemplateSpec } from "./template-spec.ts";
 
 /** System errors that mean: no new file in this folder. */
-const FOLDER_REFUSALS = new Set(["EACCES", "EPERM", "EROFS"]);
+const UNWRITABLE_DIRECTORY_CODES = new Set(["EACCES", "EPERM", "EROFS"]);
 
 /** @throws an error that names the file and the reason. */
 export async function readSource({ source, target }: TemplateSpec): Promise<string> {
@@ -41,7 +41,7 @@ export function statsOf(path: string): Promise<Stats | undefined> {
  * Gives `use` a new file with this text, and removes it afterwards. It lies beside the target, so
  * that relative includes work in a check; if that folder is read-only, in the temporary one.
  */
-export async function withCandidate<Result>(
+export async function withCandidateFile<Result>(
   { target, text }: { readonly target: string; readonly text: string },
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
@@ -51,7 +51,7 @@ export async function withCandidate<Result>(
   let path = join(dirname(target), name);
   try {
     await create(path).catch((error: NodeJS.ErrnoException) => {
-      if (!FOLDER_REFUSALS.has(error.code ?? "")) throw error;
+      if (!UNWRITABLE_DIRECTORY_CODES.has(error.code ?? "")) throw error;
       path = join(tmpdir(), name);
       return create(path);
     });
@@ -65,6 +65,6 @@ export async function withCandidate<Result>(
  * An empty file that exists while the command of a target has failed. Without it, the next process
  * would find the target unchanged, and never run the command.
  */
-export function dueMarkOf(target: string): string {
+export function pendingCommandMarker(target: string): string {
   return join(dirname(target), `.${basename(target)}.command-due`);
 }

@@ -5,7 +5,7 @@
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 
 /** How often the same state is reported again, in milliseconds. */
-const REPEAT_MS = 5_000;
+const HEARTBEAT_INTERVAL_MS = 5_000;
 
 export class TemplateHeartbeat {
   readonly #agent: ClusterAgent;
@@ -14,8 +14,8 @@ export class TemplateHeartbeat {
   #timer: NodeJS.Timeout | undefined;
   /** Reports are sent one after the other, so that an older one never comes last. */
   #sending: Promise<boolean> = Promise.resolve(true);
-  #fault = "";
-  #toldRefusal = "";
+  #error = "";
+  #reportedRejection = "";
   #isClosed = false;
 
   /** @param id - of an instance on the agent's own member. */
@@ -32,12 +32,12 @@ export class TemplateHeartbeat {
    * @returns whether the agent has taken the report.
    */
   send(fault: string): Promise<boolean> {
-    this.#fault = fault;
+    this.#error = fault;
     this.#sending = this.#sending.then(async () => {
       clearTimeout(this.#timer);
-      const isTaken = await this.#sendOnce(this.#fault);
-      const repeat = (): void => void this.send(this.#fault);
-      if (!this.#isClosed) this.#timer = setTimeout(repeat, REPEAT_MS).unref();
+      const isTaken = await this.#sendOnce(this.#error);
+      const repeat = (): void => void this.send(this.#error);
+      if (!this.#isClosed) this.#timer = setTimeout(repeat, HEARTBEAT_INTERVAL_MS).unref();
       return isTaken;
     });
     return this.#sending;
@@ -60,8 +60,9 @@ export class TemplateHeartbeat {
     } catch (error) {
       refusal = `Failed to send a heartbeat to the TTL check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
     }
-    if (refusal !== "" && refusal !== this.#toldRefusal && !this.#isClosed) this.#report(refusal);
-    this.#toldRefusal = refusal;
+    if (refusal !== "" && refusal !== this.#reportedRejection && !this.#isClosed)
+      this.#report(refusal);
+    this.#reportedRejection = refusal;
     return refusal === "";
   }
 }

@@ -6,9 +6,9 @@ import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
 import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { catalogueOf, type TemplateInput } from "../compat/member-lists.ts";
-import type { TextOrigin, TextOwner } from "./member-text.ts";
+import type { TaintOrigin, TaintOwner } from "./tainted-string.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";
-import { dueMarkOf, readSource, statsOf, withCandidate } from "./template-files.ts";
+import { pendingCommandMarker, readSource, statsOf, withCandidateFile } from "./template-files.ts";
 import type { TemplateSpec } from "./template-spec.ts";
 import { type MemberFailure, Template } from "./template.ts";
 
@@ -54,12 +54,12 @@ export class TemplateJob {
   readonly #reportError: (text: string) => void;
   #template: Template;
   #reported = new Set<string>();
-  readonly #reportedDoubts = new Set<string>();
+  readonly #reportedLintWarnings = new Set<string>();
   /** What was last written to a target that cannot be read again, such as the null device. */
   #written: Buffer | undefined;
   #isCommandDue = false;
-  #writeFault = "";
-  #commandFault = "";
+  #writeError = "";
+  #commandError = "";
   /** The members that were drained at the last rendering. */
   #examinedDrains: ReadonlySet<string> = new Set();
   #hasReportedDrain = false;
@@ -72,20 +72,20 @@ export class TemplateJob {
     const { onWarning, onFault } = options;
     this.#warn = onWarning ? (text) => onWarning(harmless(text)) : this.#report;
     this.#reportError = onFault ? (text) => onFault(harmless(text)) : this.#report;
-    this.#reportDoubts();
+    this.#reportLintWarnings();
   }
 
   /** @throws an error with the position in the template, or the reason why it cannot be read. */
   static async open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
     const job = new TemplateJob(spec, await readTemplate(spec), options);
     job.#isCommandDue =
-      spec.command !== "" && (await statsOf(dueMarkOf(spec.target))) !== undefined;
+      spec.command !== "" && (await statsOf(pendingCommandMarker(spec.target))) !== undefined;
     return job;
   }
 
   /** Why the last update has failed; empty if it has not. @internal */
   get fault(): string {
-    return this.#writeFault || this.#commandFault;
+    return this.#writeError || this.#commandError;
   }
 
   /**
@@ -100,10 +100,10 @@ export class TemplateJob {
       return;
     }
     this.#report(`${this.spec.source} was reloaded`);
-    this.#reportedDoubts.clear();
+    this.#reportedLintWarnings.clear();
     this.#examinedDrains = new Set();
     this.#hasReportedDrain = false;
-    this.#reportDoubts();
+    this.#reportLintWarnings();
   }
 
   /** Renders the template. Each reason for which a member is left out is reported once. */
@@ -115,7 +115,7 @@ export class TemplateJob {
       if (!this.#reported.has(warning)) this.#warn(`${this.spec.target}: ${warning}`);
     }
     this.#reported = warnings;
-    this.#reportDoubts();
+    this.#reportLintWarnings();
     this.#reportIgnoredDrain(catalogue, text);
     return text;
   }
@@ -132,7 +132,7 @@ export class TemplateJob {
   /** Like `update`, but it leaves the command to `runDueCommands`. @internal */
   async write(list: TemplateInput, { doubt, signal }: WriteOptions): Promise<JobOutcome> {
     const { target, command } = this.spec;
-    this.#writeFault = "";
+    this.#writeError = "";
     try {
       const text = this.render(list);
       // Bytes are compared, because a text that is no valid Unicode is changed when it is written.
@@ -140,13 +140,13 @@ export class TemplateJob {
       const stats = await statsOf(target);
       const old = stats?.isFile() === false ? this.#written : stats && (await readFile(target));
       if (old?.equals(bytes) === true) return "unchanged";
-      const obstacle = (stats && doubt) ?? (await this.#checkFault(text, signal));
+      const obstacle = (stats && doubt) ?? (await this.#runCheck(text, signal));
       if (obstacle !== undefined) throw new Error(obstacle);
       await replaceFile(target, text, NEW_FILE_MODE);
       this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
-      this.#writeFault = `${target} was not updated: ${(error as Error).message}`;
-      this.#reportError(this.#writeFault);
+      this.#writeError = `${target} was not updated: ${(error as Error).message}`;
+      this.#reportError(this.#writeError);
       return "failed";
     }
     this.#report(`${target} was written`);
@@ -178,20 +178,20 @@ export class TemplateJob {
 
   async #noteCommand(fault: string | undefined): Promise<void> {
     const { target } = this.spec;
-    const mark = dueMarkOf(target);
+    const mark = pendingCommandMarker(target);
     this.#isCommandDue = fault !== undefined;
     const marked =
       fault === undefined ? rm(mark, { force: true }) : writeFile(mark, "", { flag: "wx" });
     // The mark may be there already. In a read-only folder, only this process remembers.
     await marked.catch(() => {});
-    this.#commandFault =
+    this.#commandError =
       fault === undefined ? "" : `${target} was written, but its command failed: ${fault}`;
-    if (fault !== undefined) this.#reportError(this.#commandFault);
+    if (fault !== undefined) this.#reportError(this.#commandError);
   }
 
-  async #checkFault(text: string, signal: AbortSignal | undefined): Promise<string | undefined> {
+  async #runCheck(text: string, signal: AbortSignal | undefined): Promise<string | undefined> {
     if (this.#check === "") return undefined;
-    const { fault, output } = await withCandidate({ target: this.spec.target, text }, (path) =>
+    const { fault, output } = await withCandidateFile({ target: this.spec.target, text }, (path) =>
       this.#run(
         this.#check.replaceAll("{}", () => shellWord(path)),
         signal,
@@ -228,10 +228,10 @@ export class TemplateJob {
     );
   }
 
-  #reportDoubts(): void {
-    for (const doubt of this.#template.doubts()) {
-      if (!this.#reportedDoubts.has(doubt)) this.#warn(`${this.spec.source}: ${doubt}`);
-      this.#reportedDoubts.add(doubt);
+  #reportLintWarnings(): void {
+    for (const doubt of this.#template.lintWarnings()) {
+      if (!this.#reportedLintWarnings.has(doubt)) this.#warn(`${this.spec.source}: ${doubt}`);
+      this.#reportedLintWarnings.add(doubt);
     }
   }
 }
@@ -241,7 +241,7 @@ async function readTemplate(spec: TemplateSpec): Promise<Template> {
   return new Template(await readSource(spec), spec.source, { isMarkup });
 }
 
-function refusalText({ place, text, ...owner }: TextOrigin): string {
+function refusalText({ place, text, ...owner }: TaintOrigin): string {
   return (
     `${ownerText(owner)} is omitted: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
     "which is unsafe without quoting. Quote it in the template " +
@@ -253,7 +253,7 @@ function failureText({ message, ...owner }: MemberFailure): string {
   return `${ownerText(owner)} is omitted because its values cause a render error: ${goQuote(message).slice(1, -1)}`;
 }
 
-function ownerText({ member, instance }: TextOwner): string {
+function ownerText({ member, instance }: TaintOwner): string {
   const ofMember = `member ${goQuote(member)}`;
   return instance === undefined ? ofMember : `instance ${goQuote(instance)} of ${ofMember}`;
 }

@@ -6,8 +6,13 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterMember, ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
-import { isPending, listForFiles, LOOK_MS, whilePending } from "../agent/service-list.ts";
-import { silentMembers } from "../agent/silent-members.ts";
+import {
+  isPending,
+  listForFiles,
+  POLL_INTERVAL_MS,
+  waitWhilePending,
+} from "../agent/list-state-policy.ts";
+import { findUnresponsiveMembers } from "../agent/unresponsive-members.ts";
 import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
@@ -52,7 +57,7 @@ export interface TemplateRunnerOptions {
 }
 
 /** A list at one moment. */
-interface Look extends ServiceList {
+interface ListSnapshot extends ServiceList {
   readonly members: readonly ClusterMember[];
   readonly revision: number;
 }
@@ -64,7 +69,7 @@ export class TemplateRunner {
   readonly #closing = new AbortController();
   readonly #heartbeat: TemplateHeartbeat | undefined;
   /** That of the last update; `undefined` if there was no list. */
-  #last: Look | undefined;
+  #last: ListSnapshot | undefined;
   /** How many updates in a row have failed. */
   #failureCount = 0;
   #updatedMs = Number.NEGATIVE_INFINITY;
@@ -91,14 +96,14 @@ export class TemplateRunner {
   async updateAll(): Promise<boolean> {
     const { jobs } = this.#options;
     const { signal } = this.#closing;
-    let look = await this.#look(0);
+    let look = await this.#poll(0);
     let isWell = await this.#write(look);
     const isHeldUp = look === undefined || (!isWell && look.state === "unknown");
     // The first update may be the only one. Later ones come by themselves when the list changes.
     if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
-      await whilePending(this.#agent, signal);
-      look = await this.#look(0);
+      await waitWhilePending(this.#agent, signal);
+      look = await this.#poll(0);
       isWell = await this.#write(look);
     }
     isWell = (await TemplateJob.runDueCommands(jobs, signal)) && isWell;
@@ -116,7 +121,7 @@ export class TemplateRunner {
    * closed and no command runs any more.
    */
   async follow(): Promise<void> {
-    while (await this.#nextReason()) {
+    while (await this.#waitForTrigger()) {
       if (this.#isReloadWanted) {
         this.#isReloadWanted = false;
         for (const job of this.#options.jobs) await job.reload();
@@ -137,17 +142,17 @@ export class TemplateRunner {
   }
 
   /** Waits until an update is due. @returns `false` if the runner was closed. */
-  async #nextReason(): Promise<boolean> {
+  async #waitForTrigger(): Promise<boolean> {
     const { signal } = this.#closing;
     let pauseMs = RECHECK_MS;
     if (this.#failureCount > 0 && !signal.aborted) {
       pauseMs = Math.min(FIRST_RETRY_MS * 2 ** (this.#failureCount - 1), RECHECK_MS);
       this.#options.report?.(`Retrying in ${pauseMs / 1_000} s`);
     }
-    while (await this.#pause(LOOK_MS)) {
-      const look = await this.#look(AGE_PER_MEMBER_MS * (this.#last?.members.length ?? 0));
+    while (await this.#pause(POLL_INTERVAL_MS)) {
+      const look = await this.#poll(AGE_PER_MEMBER_MS * (this.#last?.members.length ?? 0));
       if (look !== undefined && !isSame(look, this.#last)) {
-        await this.#waitForCalm(look);
+        await this.#debounce(look);
         break;
       }
       if (this.#isReloadWanted || performance.now() - this.#updatedMs >= pauseMs) break;
@@ -156,15 +161,15 @@ export class TemplateRunner {
   }
 
   /** Waits until no more changes follow. */
-  async #waitForCalm(first: Look): Promise<void> {
+  async #debounce(first: ListSnapshot): Promise<void> {
     const { wait } = this.#options;
     const startMs = performance.now();
     let last = first;
     let changedMs = startMs;
     while (!this.#isReloadWanted) {
       const leftMs = Math.min(changedMs + wait.minMs, startMs + wait.maxMs) - performance.now();
-      if (!(await this.#pause(Math.min(Math.max(leftMs, 0), LOOK_MS)))) return;
-      const now = await this.#look(0);
+      if (!(await this.#pause(Math.min(Math.max(leftMs, 0), POLL_INTERVAL_MS)))) return;
+      const now = await this.#poll(0);
       if (now === undefined) return;
       const nowMs = performance.now();
       if (!isSame(now, last)) changedMs = nowMs;
@@ -172,12 +177,12 @@ export class TemplateRunner {
       if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
       // Members that do not answer now will fail next. Wait for them, so that one reload is enough.
       const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#last);
-      if (!mayFollow || (await silentMembers(this.#agent)).length === 0) return;
+      if (!mayFollow || (await findUnresponsiveMembers(this.#agent)).length === 0) return;
     }
   }
 
   /** @returns whether no file has failed. */
-  async #write(look: Look | undefined): Promise<boolean> {
+  async #write(look: ListSnapshot | undefined): Promise<boolean> {
     const { signal } = this.#closing;
     const { incomplete, doubt = "the service list is unknown" } = this.#agent.link;
     const obstacle = look?.state === "unknown" ? (incomplete ?? doubt) : undefined;
@@ -189,7 +194,7 @@ export class TemplateRunner {
     return isWell;
   }
 
-  async #look(maxAgeMs: number): Promise<Look | undefined> {
+  async #poll(maxAgeMs: number): Promise<ListSnapshot | undefined> {
     const list = await listForFiles(this.#agent, maxAgeMs);
     // An ordinary restart of the agent must cost no reload.
     if (list === undefined || (list.state === "remembered" && list.isPending)) return undefined;
@@ -203,7 +208,7 @@ export class TemplateRunner {
   }
 }
 
-function isSame(now: Look, before: Look | undefined): boolean {
+function isSame(now: ListSnapshot, before: ListSnapshot | undefined): boolean {
   return (
     now.members === before?.members &&
     now.revision === before.revision &&
@@ -211,7 +216,7 @@ function isSame(now: Look, before: Look | undefined): boolean {
   );
 }
 
-function hasNewFailure(now: Look, before: Look | undefined): boolean {
+function hasNewFailure(now: ListSnapshot, before: ListSnapshot | undefined): boolean {
   const alive = new Set(
     before?.members.filter(({ status }) => status === "alive").map(({ name }) => name),
   );

@@ -3,30 +3,30 @@
  * files.
  *
  * No member can break the file or stop its updates. It is left out if its text would reach the file
- * unquoted (`member-text.ts`), or if the template fails for it alone. If the cause is one of its
+ * unquoted (`tainted-string.ts`), or if the template fails for it alone. If the cause is one of its
  * instances, only that is left out.
  */
 import { isDrained } from "@x/serf/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
 import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
-import { registerGuardedFilters } from "./guarded-filters.ts";
-import { originsIn, type TextOrigin, type TextOwner } from "./member-text.ts";
+import { registerTaintFilters } from "./taint-filters.ts";
+import { originsIn, type TaintOrigin, type TaintOwner } from "./tainted-string.ts";
 import { MissingFields } from "./missing-fields.ts";
 import { limitedContext, templateLimits } from "./render-limits.ts";
-import { checkLanguage, checkNames, doubtsAbout, type TemplateNames } from "./template-mistakes.ts";
+import { checkLanguage, checkNames, lintNames, type TemplateNames } from "./template-lint.ts";
 import {
   asAlive,
   asLeft,
   asUndrained,
   only,
-  type Scene,
-  type SceneMember,
-  sceneOf,
-  varied,
+  type RenderInput,
+  type RenderMember,
+  renderInputOf,
+  withMembersReplaced,
   withInstances,
   without,
-} from "./template-scene.ts";
-import { templateScope } from "./template-scope.ts";
+} from "./render-input.ts";
+import { templateScope } from "./template-variables.ts";
 
 /** The search for members that make a template fail may take as long as this many renderings. */
 const SEARCH_RENDERINGS = 3;
@@ -46,17 +46,17 @@ export interface TemplateOptions {
 }
 
 /** A member or an instance for which the template fails. */
-export interface MemberFailure extends TextOwner {
+export interface MemberFailure extends TaintOwner {
   readonly message: string;
 }
 
-type OwnedError = TextOwner & { readonly error: Error };
+type AttributedError = TaintOwner & { readonly error: Error };
 
 /** The text for the file, and why members were left out. */
 export interface RenderedTemplate {
   readonly text: string;
   /** These texts would have reached the file without quoting. */
-  readonly refused: readonly TextOrigin[];
+  readonly refused: readonly TaintOrigin[];
   readonly failures: readonly MemberFailure[];
 }
 
@@ -68,7 +68,7 @@ export class Template {
   readonly #renderMs: number;
   readonly #missing = new MissingFields();
   /** The marked texts that reached the output of the current rendering. */
-  #refused: TextOrigin[] = [];
+  #taintedOutput: TaintOrigin[] = [];
 
   /**
    * @param name - the template's file name, for messages.
@@ -83,7 +83,7 @@ export class Template {
       outputEscape: (value: unknown) => this.#checkOutput(value),
     });
     for (const readsFiles of ["include", "render", "layout"]) delete engine.tags[readsFiles];
-    registerGuardedFilters(engine, { source, isMarkup });
+    registerTaintFilters(engine, { source, isMarkup });
     this.#engine = engine;
     this.#renderMs = renderMs;
     this.#parsed = engine.parse(source.replace(/^\ufeff/, ""), name);
@@ -99,13 +99,13 @@ export class Template {
   }
 
   /** Names in the template that are probably mistakes. A rendering may find further ones. */
-  doubts(): readonly string[] {
-    return doubtsAbout(this.#names, this.#missing.found);
+  lintWarnings(): readonly string[] {
+    return lintNames(this.#names, this.#missing.found);
   }
 
   /** @throws the template's error, unless it is enough to leave out some members. */
   render(catalogue: ClusterCatalogue): RenderedTemplate {
-    return this.#render(sceneOf(catalogue));
+    return this.#render(renderInputOf(catalogue));
   }
 
   /**
@@ -121,22 +121,24 @@ export class Template {
       this.#names.globals.includes("services") ||
       this.#names.fields.some(([, field]) => field === "services");
     if (readsServices && !isDrained(member)) return false;
-    const scene = sceneOf(catalogue);
-    const undrained = varied(scene, (each) => (each.member === member ? asUndrained(each) : each));
+    const renderInput = renderInputOf(catalogue);
+    const undrained = withMembersReplaced(renderInput, (each) =>
+      each.member === member ? asUndrained(each) : each,
+    );
     return (
       this.#render(undrained).text === text &&
-      this.#render(only(scene, (other) => other !== name)).text !== text
+      this.#render(only(renderInput, (other) => other !== name)).text !== text
     );
   }
 
-  #render(scene: Scene): RenderedTemplate {
+  #render(renderInput: RenderInput): RenderedTemplate {
     try {
-      return { ...this.#renderGuarded(scene), failures: [] };
+      return { ...this.#renderGuarded(renderInput), failures: [] };
     } catch (error) {
-      const nobody = this.#renderGuarded(only(scene, () => false));
-      const errors = this.#findErrors(scene);
+      const nobody = this.#renderGuarded(only(renderInput, () => false));
+      const errors = this.#findErrors(renderInput);
       if (errors.length === 0) throw error;
-      const rest = this.#renderGuarded(without(scene, errors));
+      const rest = this.#renderGuarded(without(renderInput, errors));
       // If it reaches a limit for every member that it lists, the mistake may be in the template.
       const isByText = errors.every((each) => isDecodedText(each.error));
       if (!isByText && rest.text === nobody.text) throw error;
@@ -146,9 +148,9 @@ export class Template {
   }
 
   /** Renders each member alone, and the instances of one that fails. @returns nothing if that takes too long. */
-  #findErrors({ members, self }: Scene): readonly OwnedError[] {
+  #findErrors({ members, self }: RenderInput): readonly AttributedError[] {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
-    const errorOf = (shown: SceneMember): Error | undefined => {
+    const errorOf = (shown: RenderMember): Error | undefined => {
       try {
         this.#renderGuarded({ members: [asAlive(shown)], self });
         return undefined;
@@ -156,8 +158,8 @@ export class Template {
         return error as Error;
       }
     };
-    const errors: OwnedError[] = [];
-    const failing: (readonly [SceneMember, Error])[] = [];
+    const errors: AttributedError[] = [];
+    const failing: (readonly [RenderMember, Error])[] = [];
     for (const shown of members) {
       if (performance.now() > endMs) return [];
       const error = errorOf(shown);
@@ -179,13 +181,13 @@ export class Template {
   }
 
   /** Renders the template, without the members and instances whose texts would reach the file unquoted. */
-  #renderGuarded(scene: Scene): Omit<RenderedTemplate, "failures"> {
-    const refused: TextOrigin[] = [];
-    for (let left = scene; ;) {
+  #renderGuarded(renderInput: RenderInput): Omit<RenderedTemplate, "failures"> {
+    const refused: TaintOrigin[] = [];
+    for (let left = renderInput; ;) {
       const text = this.#renderList(left);
-      if (this.#refused.length === 0) return { text, refused };
-      for (const origin of this.#refused) refused.push(origin);
-      left = without(left, this.#refused);
+      if (this.#taintedOutput.length === 0) return { text, refused };
+      for (const origin of this.#taintedOutput) refused.push(origin);
+      left = without(left, this.#taintedOutput);
     }
   }
 
@@ -193,19 +195,22 @@ export class Template {
    * Only the template knows which of `members` it lists. It lists no alive one, and shows no status,
    * if its text is the same after all have left. Only then does it get the last resort.
    */
-  #renderList(scene: Scene): string {
-    if (!scene.members.some(({ isLastResort }) => isLastResort)) return this.#renderOnce(scene);
-    const withoutAnybody = this.#renderOnce(varied(scene, asLeft));
-    const text = this.#renderOnce(scene);
-    return text === withoutAnybody ? this.#renderOnce(varied(scene, asAlive)) : text;
+  #renderList(renderInput: RenderInput): string {
+    if (!renderInput.members.some(({ isLastResort }) => isLastResort))
+      return this.#renderOnce(renderInput);
+    const withoutAnybody = this.#renderOnce(withMembersReplaced(renderInput, asLeft));
+    const text = this.#renderOnce(renderInput);
+    return text === withoutAnybody
+      ? this.#renderOnce(withMembersReplaced(renderInput, asAlive))
+      : text;
   }
 
-  #renderOnce(scene: Scene): string {
+  #renderOnce(renderInput: RenderInput): string {
     const spellings = this.#names.fields.flatMap(([variable, field]) =>
       variable === "services" ? [field] : [],
     );
-    const scope = templateScope(scene, [...new Set(spellings)], this.#missing);
-    this.#refused = [];
+    const scope = templateScope(renderInput, [...new Set(spellings)], this.#missing);
+    this.#taintedOutput = [];
     const context = limitedContext(this.#engine, scope, this.#renderMs);
     const text = String(this.#engine.renderSync(this.#parsed, context));
     if (text.length <= templateLimits.resultLength) return text;
@@ -216,7 +221,7 @@ export class Template {
   #checkOutput(value: unknown): string {
     for (const origin of originsIn(value)) {
       if (origin === undefined) throw new DecodedTextError();
-      this.#refused.push(origin);
+      this.#taintedOutput.push(origin);
     }
     return value as string;
   }

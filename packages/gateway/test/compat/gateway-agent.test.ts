@@ -1,7 +1,7 @@
 import { Catalogue } from "@x/serf/services";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
-import { listForFiles } from "../../src/agent/service-list.ts";
+import { listForFiles } from "../../src/agent/list-state-policy.ts";
 import { completeAgent, type GatewayAgent } from "../../src/compat/gateway-agent.ts";
 import { startConsulApi, startHttpServer } from "../../src/index.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";

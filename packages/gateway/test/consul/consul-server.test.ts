@@ -5,7 +5,7 @@ import { type ConsulApiOptions, parseDatacenter, startConsulApi } from "../../sr
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { enter, hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
-import { soon } from "../support/served-agent.ts";
+import { soon } from "../support/http-harness.ts";
 
 interface Reply {
   readonly status: number;

@@ -2,15 +2,15 @@ import { instanceFields } from "@x/serf/services";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { catalogServiceJson, nodeJson, serviceJson } from "../../src/consul/consul-json.ts";
-import { FILTER_DEPTH_LIMIT, FILTER_LENGTH_LIMIT } from "../../src/consul/filter-syntax.ts";
+import { FILTER_DEPTH_LIMIT, FILTER_LENGTH_LIMIT } from "../../src/consul/filter-parser.ts";
 import { itemFilter, type Shape } from "../../src/consul/filter.ts";
 import {
   catalogServiceShape,
   entryShape,
   nodeShape,
   serviceShape,
-} from "../../src/consul/item-shapes.ts";
-import { HttpProblem } from "../../src/http/problem.ts";
+} from "../../src/consul/filterable-fields.ts";
+import { HttpProblem } from "../../src/http/problem-details.ts";
 import { member } from "../support/members.ts";
 
 const fields = instanceFields({

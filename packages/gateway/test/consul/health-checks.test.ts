@@ -2,7 +2,7 @@ import { Catalogue } from "@x/serf/services";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
-import { CatalogueReading } from "../../src/consul/catalogue-reading.ts";
+import { CatalogueView } from "../../src/consul/catalogue-view.ts";
 import { allChecksOn, entryChecks, type HealthCheck } from "../../src/consul/health-checks.ts";
 import { readSelection } from "../../src/consul/parameters.ts";
 import { enter, member } from "../support/members.ts";
@@ -60,7 +60,7 @@ function readingOf(members: Cluster, catalogue: Catalogue<ClusterMember>, query 
     ofMember: listed(memberChecks.filter(isPossible)),
   };
   const selection = readSelection(new URLSearchParams(query));
-  return new CatalogueReading({ catalogue, selection, ownChecks });
+  return new CatalogueView({ catalogue, selection, ownChecks });
 }
 
 function isCritical({ Status }: HealthCheck): boolean {

@@ -2,7 +2,7 @@ import { Catalogue, portTagCatalogue } from "@x/serf/services";
 import { type Answer, decode, type DecodedPacket, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
 import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
-import { type AnswerWay, DnsResponder } from "../../src/dns/dns-responder.ts";
+import { type ResponseTransport, DnsResponder } from "../../src/dns/dns-responder.ts";
 import { cutOffCatalogue, enter, ip6, member } from "../support/members.ts";
 
 const HOST = "IP-10-0-1-185.a-long-name-of-a-private-zone.eu-west-1.compute.internal";
@@ -25,7 +25,7 @@ function question(name: string | readonly Buffer[], type: string, ednsBytes = 0)
 function respond(
   list: ClusterCatalogue | undefined,
   packet: Buffer,
-  way: AnswerWay = "tcp",
+  way: ResponseTransport = "tcp",
 ): Buffer {
   const answer = responder.respond(packet, way, list && { catalogue: list, state: "complete" });
   return answer instanceof Buffer ? answer : Buffer.alloc(0);

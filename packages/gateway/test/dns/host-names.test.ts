@@ -7,8 +7,8 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { dnsLimits } from "../../src/dns/dns-limits.ts";
 import { DnsResponder } from "../../src/dns/dns-responder.ts";
-import { type HostLookup, OutsideNames } from "../../src/dns/outside-names.ts";
-import { listenForQuestions } from "../../src/dns/tcp-questions.ts";
+import { type HostLookup, ExternalResolver } from "../../src/dns/external-resolver.ts";
+import { listenTcp } from "../../src/dns/tcp-listener.ts";
 import { enter, member } from "../support/members.ts";
 
 const HOSTS = {
@@ -141,7 +141,7 @@ describe("an instance whose address is a host name", () => {
   });
 
   it("delays no other question on its connection, and is answered though its name server is silent", async () => {
-    const listener = await listenForQuestions({
+    const listener = await listenTcp({
       host: "127.0.0.1",
       port: 0,
       answer: (packet) =>
@@ -171,7 +171,7 @@ describe("the lookups of host names", () => {
     const asked: string[] = [];
     let answer: (found: string[]) => void = () => {};
     const found = new Promise<string[]>((resolve) => (answer = resolve));
-    const outside = new OutsideNames((host) => {
+    const outside = new ExternalResolver((host) => {
       asked.push(host);
       return found;
     });

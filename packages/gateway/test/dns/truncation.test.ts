@@ -1,7 +1,7 @@
 import { decode, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
 import type { ClusterCatalogue } from "../../src/agent/cluster-agent.ts";
-import { type AnswerWay, DnsResponder } from "../../src/dns/dns-responder.ts";
+import { type ResponseTransport, DnsResponder } from "../../src/dns/dns-responder.ts";
 import { cutOffCatalogue, member } from "../support/members.ts";
 
 const members = Array.from({ length: 2_000 }, (_, index) =>
@@ -21,7 +21,7 @@ const responder = new DnsResponder({
 function ask(
   type: "A" | "SRV",
   client: string,
-  { list = all, way = "near" }: { list?: ClusterCatalogue; way?: AnswerWay } = {},
+  { list = all, way = "near" }: { list?: ClusterCatalogue; way?: ResponseTransport } = {},
 ): readonly string[] {
   const packet = encode({ questions: [{ name: "web.service.serf", type }] });
   const { answers = [], flag_tc } = decode(

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { RequestHeaders } from "../../src/http/exchange.ts";
+import type { RequestHeaders } from "../../src/http/request-response.ts";
 import { apiRoutes, HttpApp } from "../../src/http/server/http-app.ts";
-import type { HttpGateOptions } from "../../src/http/http-gate.ts";
-import { DescribedApi } from "../support/described-api.ts";
+import type { HttpGateOptions } from "../../src/http/admission-control.ts";
+import { OpenApiCheckedClient } from "../support/openapi-checked-client.ts";
 import { member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
@@ -15,7 +15,7 @@ beforeEach(() => {
   warnings = [];
 });
 
-function createApi(more: Partial<HttpGateOptions> = {}): DescribedApi {
+function createApi(more: Partial<HttpGateOptions> = {}): OpenApiCheckedClient {
   const app = new HttpApp({
     agent,
     token: "",
@@ -25,7 +25,7 @@ function createApi(more: Partial<HttpGateOptions> = {}): DescribedApi {
     limits: { wrongTokenMs: 0 },
     ...more,
   });
-  return new DescribedApi(app);
+  return new OpenApiCheckedClient(app);
 }
 
 async function statusOf(path: string, headers: RequestHeaders): Promise<number> {
@@ -123,7 +123,7 @@ describe("tokens", () => {
   /** The routes that answer with this status. Most bodies are invalid, which is found later. */
   async function routesWith(
     status: number,
-    api: DescribedApi,
+    api: OpenApiCheckedClient,
     headers: RequestHeaders,
   ): Promise<string[]> {
     const found: string[] = [];
@@ -135,7 +135,7 @@ describe("tokens", () => {
     return found;
   }
 
-  async function rightsOf(api: DescribedApi, headers: RequestHeaders): Promise<unknown> {
+  async function rightsOf(api: OpenApiCheckedClient, headers: RequestHeaders): Promise<unknown> {
     const { text } = await api.ask("GET", "/v1/status", undefined, headers);
     return (JSON.parse(text) as { may: unknown }).may;
   }

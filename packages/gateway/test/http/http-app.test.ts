@@ -2,19 +2,19 @@ import { RpcError } from "@x/agent/rpc-client";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { beforeEach, describe, expect, it } from "vitest";
 import { HttpApp } from "../../src/http/server/http-app.ts";
-import type { HttpGateOptions } from "../../src/http/http-gate.ts";
+import type { HttpGateOptions } from "../../src/http/admission-control.ts";
 import { eventFilter } from "../../src/http/routes/events.ts";
-import { DescribedApi } from "../support/described-api.ts";
+import { OpenApiCheckedClient } from "../support/openapi-checked-client.ts";
 import { hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
 let agent: ScriptedAgent;
 let faults: string[];
-let api: DescribedApi;
+let api: OpenApiCheckedClient;
 
-function createApi(more: Partial<HttpGateOptions> = {}): DescribedApi {
+function createApi(more: Partial<HttpGateOptions> = {}): OpenApiCheckedClient {
   const onFault = (text: string): void => void faults.push(text);
-  return new DescribedApi(new HttpApp({ agent, token: "", names: [], onFault, ...more }));
+  return new OpenApiCheckedClient(new HttpApp({ agent, token: "", names: [], onFault, ...more }));
 }
 
 beforeEach(() => {

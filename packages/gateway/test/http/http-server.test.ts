@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHttpServer } from "../../src/http/server/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
-import { serve, soon } from "../support/served-agent.ts";
+import { serve, soon } from "../support/http-harness.ts";
 
 const HEALTH = "GET /healthz HTTP/1.1\r\n\r\n";
 const MEMBERS = "GET /v1/members HTTP/1.1\r\nAuthorization: Bearer secret\r\n\r\n";

@@ -16,7 +16,7 @@ import { connect } from "node:tls";
 import { afterAll, describe, expect, it } from "vitest";
 import { type HttpSecretSources, readHttpSecrets } from "../../src/http/http-secrets.ts";
 import { writeCertificate } from "../support/certificates.ts";
-import { type RawClient, rawClient, serve, soon } from "../support/served-agent.ts";
+import { type RawClient, rawClient, serve, soon } from "../support/http-harness.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "serf-secrets-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

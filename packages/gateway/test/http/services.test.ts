@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { HttpApp } from "../../src/http/server/http-app.ts";
-import { DescribedApi } from "../support/described-api.ts";
+import { OpenApiCheckedClient } from "../support/openapi-checked-client.ts";
 import { member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
@@ -8,7 +8,7 @@ const LONG_NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
 const IPV6 = [0xfd, ...Array<number>(14).fill(0), 1];
 
 let agent: ScriptedAgent;
-let api: DescribedApi;
+let api: OpenApiCheckedClient;
 
 beforeEach(() => {
   agent = new ScriptedAgent();
@@ -19,7 +19,7 @@ beforeEach(() => {
     member("six", { "service.web": "80:passing", exporter: "81" }, { address: IPV6 }),
   ];
   const onFault = (text: string): void => expect.fail(text);
-  api = new DescribedApi(new HttpApp({ agent, token: "", names: [], onFault }));
+  api = new OpenApiCheckedClient(new HttpApp({ agent, token: "", names: [], onFault }));
 });
 
 async function json<Value>(path: string): Promise<Value> {

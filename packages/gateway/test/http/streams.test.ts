@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ScriptedAgent } from "../support/scripted-agent.ts";
-import { serve, soon } from "../support/served-agent.ts";
+import { serve, soon } from "../support/http-harness.ts";
 
 /** HTTP/1.0, as nginx asks, so that the body is not cut into chunks. */
 function get(path: string, ...headers: readonly string[]): string {

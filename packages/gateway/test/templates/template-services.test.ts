@@ -1,7 +1,7 @@
 import { Catalogue, portTagCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
-import { uniqueWord } from "../../src/templates/guarded-filters.ts";
+import { uniqueWord } from "../../src/templates/taint-filters.ts";
 import { Template } from "../../src/templates/template.ts";
 import { cutOffCatalogue, enter, ip6, member } from "../support/members.ts";
 
@@ -82,7 +82,7 @@ describe("services in a template", () => {
   ])("render %s", (source, text) => {
     const template = new Template(source, "t");
 
-    expect([template.render(list).text, template.doubts()]).toEqual([text, []]);
+    expect([template.render(list).text, template.lintWarnings()]).toEqual([text, []]);
   });
 
   const instanceLacks = (field: string): string =>
@@ -113,7 +113,7 @@ describe("services in a template", () => {
 
     template.render(list);
 
-    expect(template.doubts()).toEqual([expect.stringContaining(doubt)]);
+    expect(template.lintWarnings()).toEqual([expect.stringContaining(doubt)]);
   });
 
   it("keep a member with an odd name if the template makes a word of it", () => {

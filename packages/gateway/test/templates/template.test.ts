@@ -57,7 +57,7 @@ describe("Template", () => {
     const source = `{% assign web = members | where: "status", "alive" %}{% for m in memebrs %}
       {{ m.nmae }} {{ m.tags.nam }} {{ m["addr"] }} {{ forloop.last }} {{ web.size }}{% endfor %}`;
 
-    expect(new Template(source, "t").doubts()).toEqual([
+    expect(new Template(source, "t").lintWarnings()).toEqual([
       'unknown variable "memebrs"; templates can use "members", "services" and "self" (the local member)',
       'unknown field "nmae". Did you mean "name"?',
     ]);

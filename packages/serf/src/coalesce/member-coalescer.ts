@@ -82,7 +82,7 @@ export class MemberCoalescer implements CoalescePolicy {
         departures.push(pending.departure);
         this.#delivered.delete(name);
       }
-      const kind = this.#newsOf(name, pending);
+      const kind = this.#chooseEvent(name, pending);
       if (kind === "member-update" || (kind === "member-join" && pending.isUpdatedSince)) {
         updated.push(pending.member);
       }
@@ -121,7 +121,7 @@ export class MemberCoalescer implements CoalescePolicy {
   }
 
   /** Decides which event to deliver for a member, if any, and remembers it as delivered. */
-  #newsOf(name: string, pending: PendingMember): MemberEventKind | undefined {
+  #chooseEvent(name: string, pending: PendingMember): MemberEventKind | undefined {
     const told = this.#delivered.get(name);
     const change = pending.change ?? told?.change;
     const isNewChange = pending.change !== undefined && pending.change !== told?.change;

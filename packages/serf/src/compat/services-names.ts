@@ -82,4 +82,4 @@ export {
   answerBytes,
   /** @deprecated Use `respond` of a query. */
   respondWithin,
-} from "../services/answer-room.ts";
+} from "../services/response-size-limit.ts";

@@ -15,7 +15,7 @@ export {
 export type TagsInput = Tags | ReadonlyMap<string, string>;
 
 /** Tags as a plain object. @throws {TypeError} naming the argument, unless every value is text. */
-export function plainTags(name: string, tags: TagsInput): Tags {
+export function normaliseTags(name: string, tags: TagsInput): Tags {
   const isPlain = isRecord(tags) && !(Symbol.iterator in tags);
   if (!isPlain && !isMap(tags)) {
     throw new TypeError(`${name} must be an object or a Map, got ${shownValue(tags)}`);

@@ -41,7 +41,7 @@ export class DedupWindow<Item> {
   readonly #slots: (Slot | undefined)[] = [];
   #weight = 0;
   #minimumTime: LamportTime = 0n;
-  #forgottenBelow: LamportTime = 0n;
+  #evictedBelow: LamportTime = 0n;
   readonly #slotCount: bigint;
 
   /**
@@ -75,10 +75,10 @@ export class DedupWindow<Item> {
   admit(lamportTime: LamportTime, item: Item, clockTime: LamportTime): DedupVerdict {
     if (lamportTime < this.#minimumTime) return "before-minimum";
     if (lamportTime < clockTime - this.#slotCount) return "too-old";
-    if (lamportTime < this.#forgottenBelow) return "too-old";
+    if (lamportTime < this.#evictedBelow) return "too-old";
 
     const slotIndex = this.#indexOf(lamportTime);
-    if (this.#slots[slotIndex]?.lamportTime !== lamportTime) this.#forget(slotIndex);
+    if (this.#slots[slotIndex]?.lamportTime !== lamportTime) this.#evictSlot(slotIndex);
     const key = this.#keyOf(item);
     if (this.#slots[slotIndex]?.keys.has(key) === true) return "duplicate";
 
@@ -99,13 +99,13 @@ export class DedupWindow<Item> {
         if (slot !== undefined && slot.lamportTime < oldestTime) oldestTime = slot.lamportTime;
       }
       if (oldestTime === lamportTime) return false;
-      this.#forgottenBelow = oldestTime + 1n;
-      this.#forget(this.#indexOf(oldestTime));
+      this.#evictedBelow = oldestTime + 1n;
+      this.#evictSlot(this.#indexOf(oldestTime));
     }
     return true;
   }
 
-  #forget(slotIndex: number): void {
+  #evictSlot(slotIndex: number): void {
     this.#weight -= this.#slots[slotIndex]?.weight ?? 0;
     this.#slots[slotIndex] = undefined;
   }

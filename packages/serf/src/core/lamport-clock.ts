@@ -15,17 +15,17 @@ import type { LamportTime } from "../serf-event.ts";
 /** The greatest Lamport time. */
 export const MAX_LAMPORT_TIME: LamportTime = 2n ** 64n - 1n;
 /** No honest count is this far ahead: it takes eight years at 4,000 messages a second. */
-export const LAMPORT_JUMP: bigint = 2n ** 40n;
+export const CLOCK_JUMP_THRESHOLD: bigint = 2n ** 40n;
 /** Times up to this one are always believed. */
-export const FREE_TIME: LamportTime = 2n ** 62n;
+export const MAX_UNCHECKED_TIME: LamportTime = 2n ** 62n;
 /** The longest step above `FREE_TIME`. It takes 2^38 of them to reach `IMPOSSIBLE_TIME`. */
 export const STEP_LIMIT: bigint = 2n ** 24n;
 /** The same for a message that is not passed on. It is well within the times for which queries are remembered. */
-const PRIVATE_STEP_LIMIT = 64n;
+const UNICAST_STEP_LIMIT = 64n;
 /** A clock that others have moved stays below this time. A snapshot with such a time is not believed. */
 export const IMPOSSIBLE_TIME: LamportTime = 2n ** 63n;
 /** A member that joins takes its cluster's times up to here, which leaves room for steps. */
-const JOIN_TIME: LamportTime = (FREE_TIME + IMPOSSIBLE_TIME) / 2n;
+const MAX_JOIN_TIME: LamportTime = (MAX_UNCHECKED_TIME + IMPOSSIBLE_TIME) / 2n;
 
 /** What has brought a time. */
 export type TimeSource = "message" | "private" | "state" | "join";
@@ -55,10 +55,10 @@ export class LamportClock {
    */
   witness(seen: LamportTime, source: TimeSource = "message"): boolean {
     if (seen < this.#time) return true;
-    if (seen > FREE_TIME) {
-      if (source === "private" && seen - this.#time > PRIVATE_STEP_LIMIT) return false;
-      const step = seen - (this.#time > FREE_TIME ? this.#time : FREE_TIME);
-      if (step > STEP_LIMIT && !(source === "join" && seen <= JOIN_TIME)) return false;
+    if (seen > MAX_UNCHECKED_TIME) {
+      if (source === "private" && seen - this.#time > UNICAST_STEP_LIMIT) return false;
+      const step = seen - (this.#time > MAX_UNCHECKED_TIME ? this.#time : MAX_UNCHECKED_TIME);
+      if (step > STEP_LIMIT && !(source === "join" && seen <= MAX_JOIN_TIME)) return false;
       if (source === "state") return true;
     }
     return this.restore(seen);

@@ -7,7 +7,7 @@
  *
  * 6 and 7 are here, and wait for their turn. 4, 5 and 8 are missing: they are the *gaps*.
  */
-import { NumberLine } from "../core/number-line.ts";
+import { SortedNumberQueue } from "../core/sorted-number-queue.ts";
 
 /** The numbers from `first` to before `end`. */
 export interface Gap {
@@ -19,7 +19,7 @@ export interface Gap {
 export class DeliveryWindow {
   #next: number;
   #end: number;
-  readonly #waiting = new NumberLine();
+  readonly #buffered = new SortedNumberQueue();
 
   constructor(next: number = 1) {
     this.#next = this.#end = next;
@@ -36,13 +36,13 @@ export class DeliveryWindow {
   }
 
   /** The events that are here but not delivered, in order. */
-  get waiting(): Iterable<number> {
-    return this.#waiting;
+  get buffered(): Iterable<number> {
+    return this.#buffered;
   }
 
   /** An event has come. @param number - not below `next`, and not waiting yet. */
   add(number: number): void {
-    this.#waiting.add(number);
+    this.#buffered.add(number);
     this.extendTo(number + 1);
   }
 
@@ -53,14 +53,14 @@ export class DeliveryWindow {
 
   /** Moves past the next event, if that is here. @returns its number. */
   takeNext(): number | undefined {
-    if (this.#waiting.lowest !== this.#next) return undefined;
+    if (this.#buffered.lowest !== this.#next) return undefined;
     this.skipTo(this.#next + 1);
     return this.#next - 1;
   }
 
   /** Gives up the missing events at `next`, but none from this number on. @returns how many. */
   skipGap(before: number): number {
-    const count = Math.max(0, Math.min(before, this.#waiting.lowest ?? before) - this.#next);
+    const count = Math.max(0, Math.min(before, this.#buffered.lowest ?? before) - this.#next);
     this.#next += count;
     return count;
   }
@@ -68,14 +68,14 @@ export class DeliveryWindow {
   /** Skips all events before this number, also those that are here. @param number - from `next` to `end`. */
   skipTo(number: number): void {
     this.#next = number;
-    this.#waiting.dropBelow(number);
+    this.#buffered.dropBelow(number);
   }
 
   /** The first gaps before a number, `limit` at most. */
   gaps(end: number, limit: number): readonly Gap[] {
     const gaps: Gap[] = [];
     let first = this.#next;
-    for (const number of this.#waiting) {
+    for (const number of this.#buffered) {
       if (number >= end || gaps.length >= limit) break;
       if (number > first) gaps.push({ first, end: number });
       first = number + 1;

@@ -10,22 +10,22 @@
  * Source: Serf specification §9.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
-import { HISTORY_MS } from "../core/event-ages.ts";
+import { EVENT_RETENTION_MS } from "../core/event-retention.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import { nameHash } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { UserEventMessage } from "../wire/message.ts";
-import type { Serial } from "../wire/run-codec.ts";
+import type { EventId } from "../wire/session-codec.ts";
 
 /** How often old events are forgotten, while there are some. */
-const FORGET_INTERVAL_MS = 5_000;
+const EVICTION_INTERVAL_MS = 5_000;
 /** A full log frees this share at once. */
-const FREED_SHARE = 1 / 16;
+const EVICTION_SHARE = 1 / 16;
 
 /** A remembered event. */
 export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" | "serial"> {
-  serial: Serial | undefined;
+  serial: EventId | undefined;
   /** Time, name and payload as one text, which needs less memory than a byte array. */
   readonly key: string;
   /** Where the payload begins in `key`; -1 for a nil payload. */
@@ -49,20 +49,20 @@ export class EventLog {
   /** Plain events with earlier times are from before this member. */
   minimumTime: LamportTime = 0n;
   /** Plain events with earlier times may have been forgotten. */
-  forgottenBelow: LamportTime = 0n;
+  evictedBelow: LamportTime = 0n;
   /** In the order of their arrival. */
   events: LoggedEvent[] = [];
   /** Of all events: at most the limit, or those of a single event. */
   bytes = 0;
   readonly #context: SerfContext;
-  readonly #forgotten: (event: LoggedEvent, nowMs: number) => void;
+  readonly #onEvicted: (event: LoggedEvent, nowMs: number) => void;
   /** The latest event with each key. */
   readonly #byKey = new Map<string, LoggedEvent>();
-  #isForgetting = false;
+  #isEvictionScheduled = false;
 
   constructor(context: SerfContext, forgotten: (event: LoggedEvent, nowMs: number) => void) {
     this.#context = context;
-    this.#forgotten = forgotten;
+    this.#onEvicted = forgotten;
   }
 
   /** The latest event with the same time, name and payload. */
@@ -73,12 +73,12 @@ export class EventLog {
   add(event: LoggedEvent, nowMs: number): void {
     const limit = this.#context.options.eventBufferBytesLimit;
     if (this.bytes + event.bytes > limit) {
-      this.#forget(() => this.bytes + event.bytes > limit * (1 - FREED_SHARE), nowMs);
+      this.#evict(() => this.bytes + event.bytes > limit * (1 - EVICTION_SHARE), nowMs);
     }
     this.events.push(event);
     this.#byKey.set(event.key, event);
     this.bytes += event.bytes;
-    this.#forgetLater(nowMs);
+    this.#scheduleEviction(nowMs);
   }
 
   /** Whether a push/pull carries the event: it has one of the last Lamport times. */
@@ -88,29 +88,33 @@ export class EventLog {
     return behind > 0n && behind <= options.eventBufferSlots;
   }
 
-  #forgetLater(nowMs: number): void {
-    const { firstMeeting, registry, timers } = this.#context;
+  #scheduleEviction(nowMs: number): void {
+    const { firstSync: firstMeeting, registry, timers } = this.#context;
     // Events from before the first join count as sent at that join.
-    if (this.#isForgetting || (registry.size <= 1 && firstMeeting.atMs === undefined)) return;
-    this.#isForgetting = true;
-    timers.set(nowMs + FORGET_INTERVAL_MS, (dueMs) => {
-      this.#isForgetting = false;
-      this.#forget((one) => dueMs - one.receivedMs > HISTORY_MS && !this.isRecent(one), dueMs);
-      if (!this.events.every((one) => this.isRecent(one))) this.#forgetLater(dueMs);
+    if (this.#isEvictionScheduled || (registry.size <= 1 && firstMeeting.atMs === undefined))
+      return;
+    this.#isEvictionScheduled = true;
+    timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {
+      this.#isEvictionScheduled = false;
+      this.#evict(
+        (one) => dueMs - one.receivedMs > EVENT_RETENTION_MS && !this.isRecent(one),
+        dueMs,
+      );
+      if (!this.events.every((one) => this.isRecent(one))) this.#scheduleEviction(dueMs);
     });
   }
 
-  #forget(isUnwanted: (event: LoggedEvent) => boolean, nowMs: number): void {
+  #evict(isUnwanted: (event: LoggedEvent) => boolean, nowMs: number): void {
     const { time } = this.#context.clocks.event;
     this.events = this.events.filter((event) => {
       if (!isUnwanted(event)) return true;
       const { bytes, key, lamportTime } = event;
       this.bytes -= bytes;
       if (this.#byKey.get(key) === event) this.#byKey.delete(key);
-      if (lamportTime >= this.forgottenBelow && lamportTime < time) {
-        this.forgottenBelow = lamportTime + 1n;
+      if (lamportTime >= this.evictedBelow && lamportTime < time) {
+        this.evictedBelow = lamportTime + 1n;
       }
-      this.#forgotten(event, nowMs);
+      this.#onEvicted(event, nowMs);
       return false;
     });
   }

@@ -1,12 +1,12 @@
 /**
  * User events: sends them, and delivers each once and in its sender's order. This file connects the parts that do it:
  *
- *     own ────► event-pace ──┬─► event-log ─► event-order ─► event-chain ─► the user
+ *     own ────► event-rate-limiter ──┬─► event-log ─► event-order ─► delivery-pipeline ─► the user
  *     gossip, push/pull ─────┤       │
  *     event-repair ──────────┘       └─► the queue for gossip, or large-events
  *
  * Each event of ours has a *serial*: its *run*, which is one life of its sender, and its number there. Read next:
- * `delivery-window.ts`, `event-order.ts`, `event-repair.ts`, and for a run that is not known, `beginning/README.md`.
+ * `delivery-window.ts`, `fifo-delivery.ts`, `event-repair.ts`, and for a run that is not known, `start-offset/README.md`.
  *
  * Source: Serf specification §9.
  */
@@ -21,63 +21,63 @@ import { USER_EVENT_BYTES_HARD_LIMIT } from "../serf-options.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import type { UserEventMessage } from "../wire/message.ts";
 import type { RepairMessage } from "../wire/repair-codec.ts";
-import { Arrival } from "./beginning/arrival.ts";
-import type { EventChain } from "./event-chain.ts";
+import { JoinTimes } from "./start-offset/join-times.ts";
+import type { DeliveryPipeline } from "./delivery-pipeline.ts";
 import { copyHash, EventLog, loggedEvent, type LoggedEvent } from "./event-log.ts";
-import { EventOrder } from "./event-order.ts";
-import { EventPace, type OwnEvent } from "./event-pace.ts";
+import { FifoDelivery } from "./fifo-delivery.ts";
+import { EventRateLimiter, type OutgoingEvent } from "./event-rate-limiter.ts";
 import { EventRepair } from "./event-repair.ts";
-import { LargeEvents } from "./large-events.ts";
-import { OwnRun } from "./own-run.ts";
-import { RunReports } from "./run-reports.ts";
-import { Run } from "./run.ts";
-import { Runs } from "./runs.ts";
+import { LargeEventSender } from "./large-event-sender.ts";
+import { LocalSession } from "./local-session.ts";
+import { SessionReports } from "./session-reports.ts";
+import { SenderSession } from "./sender-session.ts";
+import { SessionTable } from "./session-table.ts";
 
 /** The longest time that an event needs through the collector and along the ring. */
-const RING_MS = 1_000;
+const TREE_LATENCY_MS = 1_000;
 /** Own events wait while this share of the queue for gossip has not been sent once. */
 const UNSENT_SHARE = 1 / 2;
 /** What a serial adds to an event of a stream. Others have up to 15 bytes more. */
-const SERIAL_BYTES = 17;
+const EVENT_ID_BYTES = 17;
 
 /**
  * How an event has come. `fetched`: by a repair or a push/pull. `old`: in the answer to a join, from before this
  * member's time. Such a one is only remembered, so that later copies are not delivered either.
  */
-export interface EventWay {
+export interface EventOrigin {
   readonly way: "gossip" | "fetched" | "old";
   readonly ageMs: number;
 }
 
 /** Sends, receives and remembers user events. */
 export class UserEvents {
-  readonly runs: Runs = new Runs();
-  readonly arrival: Arrival;
-  readonly own: OwnRun;
-  readonly reports: RunReports;
+  readonly runs: SessionTable = new SessionTable();
+  readonly joinTimes: JoinTimes;
+  readonly localSession: LocalSession;
+  readonly reports: SessionReports;
   readonly log: EventLog;
-  readonly order: EventOrder;
-  readonly pace: EventPace;
+  readonly delivery: FifoDelivery;
+  readonly rateLimiter: EventRateLimiter;
   readonly repair: EventRepair;
-  readonly large: LargeEvents;
+  readonly largeEventSender: LargeEventSender;
   readonly #context: SerfContext;
   /** The own events since this member has left. Nobody takes those over. */
-  #lateCount = 0;
+  #sentAfterLeaveCount = 0;
   /** The `copyHash` of the events that were delivered as plain copies before the restart. */
-  #savedCopies = new Set<number>();
+  #savedCopyHashes = new Set<number>();
 
-  constructor(context: SerfContext, chain: EventChain) {
+  constructor(context: SerfContext, pipeline: DeliveryPipeline) {
     this.#context = context;
-    this.arrival = new Arrival(context);
-    this.own = new OwnRun(context, this.runs);
-    this.reports = new RunReports(context, this.runs, this.own);
-    this.log = new EventLog(context, (event, nowMs) => this.order.forget(event, nowMs));
-    this.order = new EventOrder(context, chain, this.runs, this.arrival);
+    this.joinTimes = new JoinTimes(context);
+    this.localSession = new LocalSession(context, this.runs);
+    this.reports = new SessionReports(context, this.runs, this.localSession);
+    this.log = new EventLog(context, (event, nowMs) => this.delivery.handleEviction(event, nowMs));
+    this.delivery = new FifoDelivery(context, pipeline, this.runs, this.joinTimes);
     this.repair = new EventRepair(context, this);
-    this.large = new LargeEvents(context);
-    this.pace = new EventPace(context, {
-      accepts: (event) => this.#hasFreeWay(event),
-      send: (event, nowMs) => this.#issue(event, nowMs),
+    this.largeEventSender = new LargeEventSender(context);
+    this.rateLimiter = new EventRateLimiter(context, {
+      accepts: (event) => this.#hasSendCapacity(event),
+      send: (event, nowMs) => this.#publish(event, nowMs),
     });
   }
 
@@ -88,20 +88,21 @@ export class UserEvents {
 
   /** Continues from the positions in a snapshot. */
   restore({ copies, eventLamportTime, runs = [] }: RecoveredState, nowMs: number): void {
-    this.#savedCopies = new Set(copies);
+    this.#savedCopyHashes = new Set(copies);
     if (this.#context.witness("event", eventLamportTime, "snapshot")) {
       this.raiseMinimumTime(eventLamportTime + 1n);
-      this.arrival.restore(eventLamportTime, nowMs);
+      this.joinTimes.restore(eventLamportTime, nowMs);
     }
     const { cluster } = this.#context.lineage;
-    for (const position of runs) this.runs.restore(Run.restored(position, cluster, nowMs));
+    for (const position of runs)
+      this.runs.restore(SenderSession.fromSnapshot(position, cluster, nowMs));
   }
 
   /** @throws {SerfError} `event-too-large` with the reference's text; `event-limit`; `not-alive` after shutdown. */
   send(name: string, given: Payload | undefined, coalesce: boolean, nowMs: number): void {
     checkArgument("event name", name, argumentKinds.text);
     const view = payloadBytes(given);
-    const { clocks, isNumbering, options, state } = this.#context;
+    const { clocks, usesEventIds: isNumbering, options, state } = this.#context;
     if (state === "shutdown") {
       throw new SerfError(
         "not-alive",
@@ -110,59 +111,66 @@ export class UserEvents {
     }
     const limit = options.userEventSizeLimit;
     if (nameByteLength(name) + (view?.length ?? 0) > limit) {
-      throw tooLarge(`user event exceeds configured limit of ${limit} bytes before encoding`);
+      throw tooLargeError(`user event exceeds configured limit of ${limit} bytes before encoding`);
     }
     // Not `slice`: of a Node `Buffer` that is a view, which the caller could change.
     const event = { name, payload: view && new Uint8Array(view), coalesce };
     const lamportTime = clocks.event.time;
     const { length } = encodeSerfMessage({ kind: "user-event", lamportTime, ...event });
     if (length > limit) {
-      throw tooLarge(
+      throw tooLargeError(
         `encoded user event exceeds configured limit of ${limit} bytes after encoding`,
       );
     }
-    this.pace.send({ ...event, encodedBytes: length + (isNumbering ? SERIAL_BYTES : 0) }, nowMs);
+    this.rateLimiter.send(
+      { ...event, encodedBytes: length + (isNumbering ? EVENT_ID_BYTES : 0) },
+      nowMs,
+    );
   }
 
   /** An event from gossip. @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
   handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
-    const { firstMeeting, queues } = this.#context;
+    const { firstSync: firstMeeting, queues } = this.#context;
     // Gossip may overtake the answer to a join, which tells what is old. The rest is fetched later.
     if (nowMs < firstMeeting.holdsUntilMs) return NOT_FORWARDED;
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return NOT_FORWARDED;
     // If a repair or a push/pull has overtaken the ring, the members behind us still depend on us.
-    if (event.isForwarded || nowMs - event.receivedMs > RING_MS) {
-      return queues.overhear("event", queueKey(event));
+    if (event.isForwarded || nowMs - event.receivedMs > TREE_LATENCY_MS) {
+      return queues.noteDuplicate("event", queueKey(event));
     }
     event.isForwarded = true;
     const { coalesce, name, payload } = message;
-    this.pace.note({ name, payload, coalesce, encodedBytes: encoded.length }, nowMs);
+    this.rateLimiter.chargeRemoteEvent(
+      { name, payload, coalesce, encodedBytes: encoded.length },
+      nowMs,
+    );
     return queues.forward("event", encoded, queueKey(event));
   }
 
   /** A message of a repair. Events that it brings are delivered if new, but not passed on. */
   handleRepair(message: RepairMessage, nowMs: number): void {
-    if (!this.#context.isNumbering) return;
+    if (!this.#context.usesEventIds) return;
     for (const { ageMs, message: event } of message.kind === "answer" ? message.events : []) {
       this.admit(event, { way: "fetched", ageMs }, nowMs);
     }
     this.repair.handle(message, nowMs);
-    this.repair.watch(nowMs);
+    this.repair.scheduleRound(nowMs);
   }
 
   /** Every event passes here. @returns the remembered event, new or not; nothing if it is invalid or too old. */
   admit(
     message: UserEventMessage,
-    { ageMs, way }: EventWay,
+    { ageMs, way }: EventOrigin,
     nowMs: number,
   ): LoggedEvent | undefined {
     const context = this.#context;
     const { lamportTime, name, payload } = message;
-    const serial = context.isNumbering && way !== "old" ? message.serial : undefined;
-    const run = serial && this.runs.find(serial.run);
-    const known = serial && run?.event(serial.number);
-    if (serial && (known !== undefined || serial.number < (run?.window.next ?? 1))) return known;
+    const serial = context.usesEventIds && way !== "old" ? message.serial : undefined;
+    const session = serial && this.runs.find(serial.run);
+    const known = serial && session?.event(serial.number);
+    if (serial && (known !== undefined || serial.number < (session?.window.next ?? 1)))
+      return known;
     const bytes = nameByteLength(name) + (payload?.length ?? 0);
     if (bytes > USER_EVENT_BYTES_HARD_LIMIT) {
       const problem = `a user event of ${bytes} bytes exceeds the limit of ${USER_EVENT_BYTES_HARD_LIMIT}`;
@@ -178,37 +186,44 @@ export class UserEvents {
       if (way !== "old" && lamportTime < this.log.minimumTime) return equal;
       (equal ?? event).plainCopy ??= way === "old" ? "old" : "new";
       if (equal !== undefined) return equal;
-      if (lamportTime < this.log.forgottenBelow) return this.#refuse(message, way);
+      if (lamportTime < this.log.evictedBelow) return this.#rejectTooOld(message, way);
       event.isSkipped = way === "old";
       event.isShown = !event.isSkipped;
       // Gossip keeps a serial, so only an event from a push/pull may come again with one.
-      if (way === "fetched" && context.isNumbering) {
+      if (way === "fetched" && context.usesEventIds) {
         context.snapshot?.recordCopy(copyHash(event));
       }
     } else if (equal !== undefined && equal.serial === undefined) {
       event.plainCopy = equal.plainCopy;
       event.isShown = !equal.isShown;
-    } else if (lamportTime < this.log.minimumTime && this.#savedCopies.delete(copyHash(event))) {
+    } else if (
+      lamportTime < this.log.minimumTime &&
+      this.#savedCopyHashes.delete(copyHash(event))
+    ) {
       event.isShown = false;
     }
     this.log.add(event, nowMs);
-    this.order.add(event, nowMs);
-    this.repair.watch(nowMs);
+    this.delivery.add(event, nowMs);
+    this.repair.scheduleRound(nowMs);
     return event;
   }
 
   /** On shutdown: delivers the events whose turn has come. @returns how many own ones nobody has got. They are reported. */
   stop(nowMs: number): number {
-    this.order.flush(nowMs);
-    const beforeJoinCount = this.#context.firstMeeting.isAwaited ? this.own.unconfirmedCount : 0;
+    this.delivery.flush(nowMs);
+    const beforeJoinCount = this.#context.firstSync.isAwaited
+      ? this.localSession.unconfirmedCount
+      : 0;
     const unsentCount =
-      this.large.abandon() + this.pace.abandon() + Math.max(beforeJoinCount, this.#lateCount);
+      this.largeEventSender.dropQueued() +
+      this.rateLimiter.dropBacklog() +
+      Math.max(beforeJoinCount, this.#sentAfterLeaveCount);
     this.#context.reportLostEvents("unsent", unsentCount);
     return unsentCount;
   }
 
   /** Gossip ends after seconds, so what it brings with a forgotten time is probably new, and is reported. In a state, old events are normal. */
-  #refuse({ lamportTime, name }: UserEventMessage, way: EventWay["way"]): undefined {
+  #rejectTooOld({ lamportTime, name }: UserEventMessage, way: EventOrigin["way"]): undefined {
     if (way !== "gossip") return;
     const currentTime = this.#context.clocks.event.time;
     const messageKind = "user-event";
@@ -219,25 +234,26 @@ export class UserEvents {
     return encodedBytes > this.#context.queues.payloadBytesLimit;
   }
 
-  #hasFreeWay({ encodedBytes }: OwnEvent): boolean {
-    if (this.#isLarge(encodedBytes)) return this.large.hasRoom;
+  #hasSendCapacity({ encodedBytes }: OutgoingEvent): boolean {
+    if (this.#isLarge(encodedBytes)) return this.largeEventSender.hasRoom;
     // A small event must not overtake large ones that wait.
-    return this.large.isIdle && this.#context.queues.unsentEventShare < UNSENT_SHARE;
+    return this.largeEventSender.isIdle && this.#context.queues.unsentEventShare < UNSENT_SHARE;
   }
 
   /** Gives an own event its time and its serial, delivers it here, and sends it. */
-  #issue({ coalesce, name, payload }: OwnEvent, nowMs: number): void {
-    const { clocks, isNumbering, queues, swim } = this.#context;
-    const serial = isNumbering ? this.own.nextSerial(nowMs) : undefined;
+  #publish({ coalesce, name, payload }: OutgoingEvent, nowMs: number): void {
+    const { clocks, usesEventIds: isNumbering, queues, swim } = this.#context;
+    const serial = isNumbering ? this.localSession.nextEventId(nowMs) : undefined;
     const lamportTime = clocks.event.time;
     const message = { kind: "user-event", lamportTime, name, payload, coalesce, serial } as const;
     const encoded = encodeSerfMessage(message);
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return;
     event.isForwarded = true;
-    if (this.#isLarge(encoded.length)) return this.large.queue(message, encoded.length, nowMs);
-    if (swim.localMember.state === "left") this.#lateCount += 1;
-    queues.queueNews("event", encoded, queueKey(event));
+    if (this.#isLarge(encoded.length))
+      return this.largeEventSender.queue(message, encoded.length, nowMs);
+    if (swim.localMember.state === "left") this.#sentAfterLeaveCount += 1;
+    queues.queueLocal("event", encoded, queueKey(event));
   }
 }
 
@@ -245,6 +261,6 @@ function queueKey({ key, serial }: LoggedEvent): string {
   return serial === undefined ? key : `${serial.run}/${serial.number}`;
 }
 
-function tooLarge(message: string): SerfError {
+function tooLargeError(message: string): SerfError {
   return new SerfError("event-too-large", message);
 }

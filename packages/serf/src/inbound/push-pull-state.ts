@@ -4,7 +4,7 @@
  * Source: Serf specification §8.4, §8.5, §3.3; its weaknesses 1 and 2.
  */
 import { WireError } from "@x/swim/wire";
-import type { Joins } from "../joining/joins.ts";
+import type { JoinQueue } from "../joining/join-queue.ts";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Clocks, SerfContext } from "../serf-context.ts";
@@ -14,8 +14,8 @@ import type { PushPullStateMessage } from "../wire/message.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 import { pushPullStateLimits } from "../wire/push-pull-codec.ts";
 import { QueryClockSync } from "../queries/query-clock-sync.ts";
-import { MergeDetector } from "./merge-detector.ts";
-import { StateEvents } from "./state-events.ts";
+import { ClusterMergeDetector } from "./cluster-merge-detector.ts";
+import { PushPullEvents } from "./push-pull-events.ts";
 
 /** Joins from a received state that have not been merged yet. */
 interface WaitingJoins {
@@ -36,18 +36,18 @@ const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 export class PushPullState {
   #waitingIntents = 0;
   /** The last states that this member has written, until it has merged one of another member. */
-  #sent: readonly Uint8Array[] | undefined = [];
+  #sentStates: readonly Uint8Array[] | undefined = [];
   readonly #context: SerfContext;
   readonly #membership: Membership;
-  readonly #events: StateEvents;
-  readonly #merges: MergeDetector;
+  readonly #events: PushPullEvents;
+  readonly #merges: ClusterMergeDetector;
   readonly #queryClock: QueryClockSync;
 
   constructor(context: SerfContext, membership: Membership, userEvents: UserEvents) {
     this.#context = context;
     this.#membership = membership;
-    this.#events = new StateEvents(context, userEvents);
-    this.#merges = new MergeDetector(context);
+    this.#events = new PushPullEvents(context, userEvents);
+    this.#merges = new ClusterMergeDetector(context);
     this.#queryClock = new QueryClockSync(context);
   }
 
@@ -57,7 +57,7 @@ export class PushPullState {
     const statusTimes = new Map<string, LamportTime>();
     const leftMembers: string[] = [];
     for (const entry of registry.entries()) {
-      statusTimes.set(entry.name, listedTime(entry));
+      statusTimes.set(entry.name, advertisedStatusTime(entry));
       if (entry.status === "left") leftMembers.push(entry.name);
     }
     const bytes = encodeSerfMessage({
@@ -70,7 +70,7 @@ export class PushPullState {
       ...this.#events.write(isJoin, partnerName),
       queryLamportTime: clocks.query.time,
     });
-    this.#sent &&= [...this.#sent, bytes].slice(-SENT_LIMIT);
+    this.#sentStates &&= [...this.#sentStates, bytes].slice(-SENT_LIMIT);
     return bytes;
   }
 
@@ -78,7 +78,7 @@ export class PushPullState {
    * Merges clocks and leaves at once, and events and joins in steps: ten thousand of them would delay
    * the answer to a ping. `joins` decides about the events of a state that has come with a join.
    */
-  merge(bytes: Uint8Array, joins: Pick<Joins, "takeOldEvents"> | false, nowMs: number): void {
+  merge(bytes: Uint8Array, joins: Pick<JoinQueue, "takeOldEvents"> | false, nowMs: number): void {
     const state = attempt(() => decodeMessageOf("push-pull", bytes));
     if (state instanceof WireError) {
       this.#context.report({ kind: "remote-state-rejected", message: state.message });
@@ -86,7 +86,7 @@ export class PushPullState {
     }
     this.#merges.observe(state, nowMs);
     this.#queryClock.observe(state, nowMs);
-    const { firstMeeting, registry } = this.#context;
+    const { firstSync: firstMeeting, registry } = this.#context;
     const isBelieved = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
     // A state with large events lists no members, and says nothing about the other clocks.
@@ -98,16 +98,16 @@ export class PushPullState {
       isFirst: isMeeting && firstMeeting.atMs === undefined,
     };
     this.#events.merge(state, circumstances, nowMs);
-    if (isMeeting) firstMeeting.note(nowMs);
-    if (isMeeting) this.#noticeFirstExchange(bytes);
+    if (isMeeting) firstMeeting.markSynced(nowMs);
+    if (isMeeting) this.#detectFirstSync(bytes);
   }
 
   /** An exchange with itself teaches a member nothing, even if it has heard of others by gossip. */
-  #noticeFirstExchange(bytes: Uint8Array): void {
+  #detectFirstSync(bytes: Uint8Array): void {
     const isOwn = (sent: Uint8Array): boolean =>
       sent.length === bytes.length && sent.every((byte, at) => byte === bytes[at]);
-    if (this.#sent === undefined || this.#sent.some(isOwn)) return;
-    this.#sent = undefined;
+    if (this.#sentStates === undefined || this.#sentStates.some(isOwn)) return;
+    this.#sentStates = undefined;
     this.#context.missing.noteFirstExchange();
     this.#context.report({ kind: "state-exchanged" });
   }
@@ -123,11 +123,17 @@ export class PushPullState {
 
   #mergeIntents(state: PushPullStateMessage, nowMs: number): void {
     const left = new Set(state.leftMembers ?? []);
-    for (const [node, lamportTime] of timesOf(left, state)) {
-      this.#membership.handleListedLeave({ kind: "leave", lamportTime, node, prune: false }, nowMs);
+    for (const [node, lamportTime] of leaveTimesOf(left, state)) {
+      this.#membership.handlePushPullLeave(
+        { kind: "leave", lamportTime, node, prune: false },
+        nowMs,
+      );
     }
     for (const [node, lamportTime] of state.prunedMembers ?? []) {
-      this.#membership.handleListedLeave({ kind: "leave", lamportTime, node, prune: true }, nowMs);
+      this.#membership.handlePushPullLeave(
+        { kind: "leave", lamportTime, node, prune: true },
+        nowMs,
+      );
     }
     const { statusTimes } = state;
     if (statusTimes !== undefined) {
@@ -155,12 +161,12 @@ export class PushPullState {
  * the leave intent with the same time. HashiCorp's agent reports a failure after that. So the time is the one
  * before the leave. Deviation: the reference lists the time of the leave.
  */
-function listedTime({ status, statusTime }: RegistryEntry): LamportTime {
+function advertisedStatusTime({ status, statusTime }: RegistryEntry): LamportTime {
   return status === "leaving" && statusTime > 0n ? statusTime - 1n : statusTime;
 }
 
 /** When each of these members left; 0 if the state has no time for it. */
-function timesOf(
+function leaveTimesOf(
   left: ReadonlySet<string>,
   { statusTimes }: PushPullStateMessage,
 ): ReadonlyMap<string, LamportTime> {

@@ -11,7 +11,7 @@ import { Base64Error, decodeBase64 } from "./base64.ts";
 import { SerfError } from "../errors.ts";
 import { KEY_QUERIES, type KeyOperation } from "./key-responder.ts";
 import { checkRelayFactor } from "../queries/query-parameters.ts";
-import type { Queries, QueryHandle } from "../queries/query.ts";
+import type { Queries, QueryHandle } from "../queries/query-sender.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 
@@ -101,7 +101,7 @@ export class KeyManager {
     const begin = (atMs: number): void => {
       if (isChange) this.#isChanging = true;
       else this.#runningLists += 1;
-      this.#ask(operation, key, options, atMs, (outcome) => {
+      this.#sendQuery(operation, key, options, atMs, (outcome) => {
         if (isChange) this.#isChanging = false;
         else this.#runningLists -= 1;
         settled(outcome);
@@ -123,7 +123,7 @@ export class KeyManager {
     }
   }
 
-  #ask(
+  #sendQuery(
     operation: KeyOperation,
     key: Uint8Array,
     { relayFactor = 0 }: KeyQueryOptions,

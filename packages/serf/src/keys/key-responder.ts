@@ -9,7 +9,7 @@
 import { Keyring, KeyringError } from "@x/swim";
 import { WireError } from "@x/swim/wire";
 import { SerfError } from "../errors.ts";
-import { encodeKeyListAnswer } from "./key-response.ts";
+import { encodeKeyListResponse } from "./key-list-response.ts";
 import type { DeliveredQuery } from "../queries/query-responder.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
@@ -32,14 +32,14 @@ const WAITING_LIMIT = 64;
  * Longest list of keys, in bytes: some 1,300 keys.
  *
  * Deviation: the reference cuts the list to what fits into one answer, 17 keys of 32 bytes. Here a
- * longer answer goes over TCP (`answer-courier.ts`), which members of the reference accept.
+ * longer answer goes over TCP (`response-sender.ts`), which members of the reference accept.
  */
 const KEY_LIST_BYTES_LIMIT = 65_536;
 
 const NO_KEY = new Uint8Array(0);
 
 /** The reference's texts. Source: RPC specification, keys. */
-const TEXT: Readonly<Record<KeyringError["code"], string>> = {
+const MESSAGES: Readonly<Record<KeyringError["code"], string>> = {
   "key-size": "key size must be 16, 24 or 32 bytes",
   "primary-missing": "key size must be 16, 24 or 32 bytes",
   "key-unknown": "Requested key is not in the keyring",
@@ -78,7 +78,7 @@ export class KeyResponder {
   #list(query: DeliveredQuery, keyring: Keyring, nowMs: number): void {
     const { lamportTime, id } = query.message;
     const bytesLimit = Math.max(KEY_LIST_BYTES_LIMIT, this.#context.options.queryResponseSizeLimit);
-    const encoded = encodeKeyListAnswer({
+    const encoded = encodeKeyListResponse({
       lamportTime,
       id,
       from: this.#context.name,
@@ -96,11 +96,11 @@ export class KeyResponder {
     key: Uint8Array,
   ): void {
     const wanted = Keyring.create(keyring.keys, keyring.primary);
-    const problem = changeRing(wanted, operation, key);
+    const problem = applyKeyOperation(wanted, operation, key);
     if (problem !== undefined) return this.#settle(operation, query, problem);
     const { environment } = this.#context;
     const apply = (failure?: string): void => {
-      const late = failure ?? changeRing(keyring, operation, key);
+      const late = failure ?? applyKeyOperation(keyring, operation, key);
       this.#settle(operation, query, late);
     };
     if (environment.saveKeyring === undefined) apply();
@@ -160,7 +160,7 @@ export class KeyResponder {
 }
 
 /** @returns the reason if the keyring refuses the change. */
-function changeRing(
+function applyKeyOperation(
   ring: Keyring,
   operation: Exclude<KeyOperation, "list">,
   key: Uint8Array,
@@ -171,7 +171,7 @@ function changeRing(
     else ring.remove(key);
     return undefined;
   } catch (error) {
-    if (error instanceof KeyringError) return TEXT[error.code];
+    if (error instanceof KeyringError) return MESSAGES[error.code];
     throw error;
   }
 }

@@ -13,7 +13,7 @@
  *
  * A member is not blamed if the cause is the network, or this member itself:
  *
- * - Failures do not count in a partition (`partition-watch.ts`) or an outage (`outage-watch.ts`).
+ * - Failures do not count in a partition (`partition-detector.ts`) or an outage (`outage-detector.ts`).
  * - A failure does not count if a refused connection has hastened it, as when a firewall is reloaded.
  * - Suspicions do not count for a while if a third of the others were suspected by mistake.
  * - Nobody is held if a third of the others flap.
@@ -24,29 +24,29 @@
  * decay.
  */
 import type { RegistryEntry } from "./member-registry.ts";
-import { OutageWatch } from "./outage-watch.ts";
+import { OutageDetector } from "./outage-detector.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { minSuspicionMs, profileTiming, type Timer } from "@x/swim/core/internal";
 
 /** The greatest share of the other members that may be held. */
-const HELD_SHARE = 1 / 3;
+const MAX_HELD_SHARE = 1 / 3;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 /**
  * Only some members see the refusal that halves a suspicion. The others know it by the time: the failure comes within
  * this share of the accuser's minimum suspicion timeout.
  */
-const HASTENED_SHARE = 3 / 4;
+const EARLY_FAILURE_SHARE = 3 / 4;
 
 /** The failures and suspicions of one member that followed each other closely. */
-interface Streak {
+interface FlapHistory {
   failureCount: number;
   suspicionCount: number;
   /** Whether it flaps: if it comes back, it is held. */
   isFlapping: boolean;
   /** Time of its last failure or suspicion, or when it was last shown as alive again. */
-  troubledMs: number;
+  lastIncidentMs: number;
   /** Lamport time of the last known intent at the time of the last failure. */
   statusTime: LamportTime;
   /** Whether it is alive but shown as failed. */
@@ -58,22 +58,22 @@ interface Streak {
 /** Counts the recent failures of each member, and decides which are *held*: shown as failed although alive. */
 export class FlapDamping {
   readonly #context: SerfContext;
-  readonly #released: (name: string, nowMs: number) => void;
+  readonly #onReleased: (name: string, nowMs: number) => void;
   /** By name, oldest entry first. */
-  readonly #streaks = new Map<string, Streak>();
+  readonly #histories = new Map<string, FlapHistory>();
   readonly #held = new Set<string>();
   /** How many of the streaks belong to flapping members. */
   #flappingCount = 0;
   /** How many of the streaks have suspicions. */
   #suspectedCount = 0;
   #ignoresSuspicionsUntilMs = -Infinity;
-  readonly #outages: OutageWatch;
+  readonly #outages: OutageDetector;
 
   /** @param released - called when a held member counts as alive again. */
   constructor(context: SerfContext, released: (name: string, nowMs: number) => void) {
     this.#context = context;
-    this.#outages = new OutageWatch(context);
-    this.#released = released;
+    this.#outages = new OutageDetector(context);
+    this.#onReleased = released;
   }
 
   /** Members that are alive but shown as failed. */
@@ -83,7 +83,7 @@ export class FlapDamping {
 
   /** Members whose failures are remembered; at most `flapMemberLimit`. */
   get rememberedCount(): number {
-    return this.#streaks.size;
+    return this.#histories.size;
   }
 
   isHeld(name: string): boolean {
@@ -91,7 +91,7 @@ export class FlapDamping {
   }
 
   isFlapping(name: string): boolean {
-    return this.#streaks.get(name)?.isFlapping === true;
+    return this.#histories.get(name)?.isFlapping === true;
   }
 
   /**
@@ -101,19 +101,20 @@ export class FlapDamping {
    */
   noteFailure(entry: RegistryEntry, nowMs: number, accuserMinMs?: number): void {
     const suspectedMs = this.#outages.endSuspicion(entry.name) ?? Infinity;
-    const streak = this.#troubled(entry.name, nowMs);
-    if (streak === undefined) return;
-    this.#stopHolding(entry.name, streak);
-    streak.statusTime = entry.statusTime;
-    const isHastened = suspectedMs < HASTENED_SHARE * (accuserMinMs ?? this.#assumedMinMs);
+    const history = this.#recordIncident(entry.name, nowMs);
+    if (history === undefined) return;
+    this.#stopHolding(entry.name, history);
+    history.statusTime = entry.statusTime;
+    const isHastened =
+      suspectedMs < EARLY_FAILURE_SHARE * (accuserMinMs ?? this.#assumedMinSuspicionMs);
     if (isHastened || this.#outages.isOutage(nowMs)) return;
-    streak.failureCount += 1;
-    this.#weigh(streak);
+    history.failureCount += 1;
+    this.#updateFlapping(history);
     if (!this.#isShareSmall()) this.#releaseAll(nowMs);
   }
 
   /** An accuser that announces no timeout uses the defaults, or is an earlier release that is tuned like this member. */
-  get #assumedMinMs(): number {
+  get #assumedMinSuspicionMs(): number {
     const { options, swim } = this.#context;
     const timings = [options.swim, profileTiming(options.swim.profile)];
     return Math.min(...timings.map((timing) => minSuspicionMs(swim.estimatedSize, timing)));
@@ -122,15 +123,15 @@ export class FlapDamping {
   /** SWIM sees a failed member alive again. @returns whether it stays failed for the user. */
   holds(entry: RegistryEntry, nowMs: number): boolean {
     const { flapStableMs, flapWindowMs } = this.#context.options;
-    const streak = this.#streaks.get(entry.name);
-    if (streak === undefined || !streak.isFlapping) return false;
-    if (entry.statusTime > streak.statusTime || !this.#isShareSmall()) return false;
+    const history = this.#histories.get(entry.name);
+    if (history === undefined || !history.isFlapping) return false;
+    if (entry.statusTime > history.statusTime || !this.#isShareSmall()) return false;
     // It was away for a long time, so it does not flap any more.
-    if (nowMs - streak.troubledMs > flapWindowMs) return false;
-    streak.isHeld = true;
+    if (nowMs - history.lastIncidentMs > flapWindowMs) return false;
+    history.isHeld = true;
     this.#held.add(entry.name);
-    this.#awaitStable(entry.name, streak, nowMs);
-    const { failureCount } = streak;
+    this.#awaitStable(entry.name, history, nowMs);
+    const { failureCount } = history;
     const member = entry.member;
     this.#context.report({ kind: "flap-held", member, failureCount, stableMs: flapStableMs });
     return true;
@@ -139,134 +140,134 @@ export class FlapDamping {
   /** Some member suspects it. */
   noteSuspected(name: string): void {
     this.#outages.beginSuspicion(name);
-    const streak = this.#streaks.get(name);
-    if (streak !== undefined) this.#stopTimer(streak);
+    const history = this.#histories.get(name);
+    if (history !== undefined) this.#stopTimer(history);
   }
 
   /** It has refuted a suspicion. */
   noteRefuted(name: string, nowMs: number): void {
     this.#outages.endSuspicion(name);
-    const streak = this.#troubled(name, nowMs);
-    if (streak === undefined) return;
-    if (nowMs >= this.#ignoresSuspicionsUntilMs) this.#countSuspicion(streak, nowMs);
-    if (streak.isHeld) this.#awaitStable(name, streak, nowMs);
+    const history = this.#recordIncident(name, nowMs);
+    if (history === undefined) return;
+    if (nowMs >= this.#ignoresSuspicionsUntilMs) this.#countSuspicion(history, nowMs);
+    if (history.isHeld) this.#awaitStable(name, history, nowMs);
   }
 
-  #countSuspicion(streak: Streak, nowMs: number): void {
-    if (streak.suspicionCount === 0) this.#suspectedCount += 1;
-    streak.suspicionCount += 1;
+  #countSuspicion(history: FlapHistory, nowMs: number): void {
+    if (history.suspicionCount === 0) this.#suspectedCount += 1;
+    history.suspicionCount += 1;
     if (this.#isShareSmall(this.#suspectedCount)) return;
-    for (const each of this.#streaks.values()) each.suspicionCount = 0;
+    for (const each of this.#histories.values()) each.suspicionCount = 0;
     this.#suspectedCount = 0;
     this.#ignoresSuspicionsUntilMs = nowMs + this.#context.options.flapWindowMs;
   }
 
   /** From now on it must stay stable. */
-  #awaitStable(name: string, streak: Streak, nowMs: number): void {
+  #awaitStable(name: string, history: FlapHistory, nowMs: number): void {
     const { options, timers } = this.#context;
-    this.#stopTimer(streak);
-    streak.timer = timers.set(nowMs + options.flapStableMs, (atMs) =>
-      this.#release(name, streak, atMs),
+    this.#stopTimer(history);
+    history.timer = timers.set(nowMs + options.flapStableMs, (atMs) =>
+      this.#release(name, history, atMs),
     );
   }
 
   /** A join intent newer than any before: the member was restarted or told to join. */
   noteJoin(name: string, nowMs: number): void {
-    const streak = this.#streaks.get(name);
-    if (streak?.isHeld === true) this.#release(name, streak, nowMs);
+    const history = this.#histories.get(name);
+    if (history?.isHeld === true) this.#release(name, history, nowMs);
   }
 
   /** The member was erased, or has announced its leave. */
   forget(name: string): void {
     this.#outages.endSuspicion(name);
-    const streak = this.#streaks.get(name);
-    if (streak === undefined) return;
-    this.#stopHolding(name, streak);
-    this.#remove(name, streak);
+    const history = this.#histories.get(name);
+    if (history === undefined) return;
+    this.#stopHolding(name, history);
+    this.#remove(name, history);
   }
 
   /** Removes old streaks. The owner calls it from time to time. */
   expire(nowMs: number): void {
-    for (const [name, streak] of this.#streaks) {
-      if (this.#isOver(streak, nowMs)) this.#remove(name, streak);
+    for (const [name, history] of this.#histories) {
+      if (this.#isExpired(history, nowMs)) this.#remove(name, history);
     }
   }
 
-  #isOver(streak: Streak, nowMs: number): boolean {
-    return !streak.isHeld && nowMs - streak.troubledMs > this.#context.options.flapWindowMs;
+  #isExpired(history: FlapHistory, nowMs: number): boolean {
+    return !history.isHeld && nowMs - history.lastIncidentMs > this.#context.options.flapWindowMs;
   }
 
   /** @returns the current streak or a new one; `undefined` if there is no room. */
-  #troubled(name: string, nowMs: number): Streak | undefined {
+  #recordIncident(name: string, nowMs: number): FlapHistory | undefined {
     const { flapFailureLimit, flapMemberLimit } = this.#context.options;
     if (flapFailureLimit === 0) return undefined;
-    const known = this.#streaks.get(name);
-    if (known !== undefined && !this.#isOver(known, nowMs)) {
-      known.troubledMs = nowMs;
+    const known = this.#histories.get(name);
+    if (known !== undefined && !this.#isExpired(known, nowMs)) {
+      known.lastIncidentMs = nowMs;
       return known;
     }
     if (known !== undefined) this.#remove(name, known);
-    if (this.#streaks.size >= flapMemberLimit) this.#makeRoom();
-    if (this.#streaks.size >= flapMemberLimit) return undefined;
-    const streak: Streak = {
+    if (this.#histories.size >= flapMemberLimit) this.#makeRoom();
+    if (this.#histories.size >= flapMemberLimit) return undefined;
+    const history: FlapHistory = {
       failureCount: 0,
       suspicionCount: 0,
       isFlapping: false,
-      troubledMs: nowMs,
+      lastIncidentMs: nowMs,
       statusTime: 0n,
       isHeld: false,
       timer: undefined,
     };
-    this.#streaks.set(name, streak);
-    return streak;
+    this.#histories.set(name, history);
+    return history;
   }
 
   /** Removes the oldest entry that is not held, since nothing else would release a held one. */
   #makeRoom(): void {
-    for (const [name, streak] of this.#streaks) {
-      if (!streak.isHeld) return this.#remove(name, streak);
+    for (const [name, history] of this.#histories) {
+      if (!history.isHeld) return this.#remove(name, history);
     }
   }
 
-  #remove(name: string, streak: Streak): void {
-    this.#streaks.delete(name);
-    if (streak.isFlapping) this.#flappingCount -= 1;
-    if (streak.suspicionCount > 0) this.#suspectedCount -= 1;
+  #remove(name: string, history: FlapHistory): void {
+    this.#histories.delete(name);
+    if (history.isFlapping) this.#flappingCount -= 1;
+    if (history.suspicionCount > 0) this.#suspectedCount -= 1;
   }
 
-  #weigh(streak: Streak): void {
-    const { failureCount, suspicionCount } = streak;
+  #updateFlapping(history: FlapHistory): void {
+    const { failureCount, suspicionCount } = history;
     const weight = failureCount + suspicionCount / SUSPICIONS_PER_FAILURE;
-    if (streak.isFlapping || weight < this.#context.options.flapFailureLimit) return;
-    streak.isFlapping = true;
+    if (history.isFlapping || weight < this.#context.options.flapFailureLimit) return;
+    history.isFlapping = true;
     this.#flappingCount += 1;
   }
 
   #isShareSmall(count: number = this.#flappingCount): boolean {
     const otherCount = this.#context.registry.size - 1;
-    return count <= Math.floor(otherCount * HELD_SHARE);
+    return count <= Math.floor(otherCount * MAX_HELD_SHARE);
   }
 
   #releaseAll(nowMs: number): void {
-    for (const [name, streak] of this.#streaks) {
-      if (streak.isHeld) this.#release(name, streak, nowMs);
+    for (const [name, history] of this.#histories) {
+      if (history.isHeld) this.#release(name, history, nowMs);
     }
   }
 
-  #release(name: string, streak: Streak, nowMs: number): void {
-    this.#stopHolding(name, streak);
-    streak.troubledMs = nowMs;
-    this.#released(name, nowMs);
+  #release(name: string, history: FlapHistory, nowMs: number): void {
+    this.#stopHolding(name, history);
+    history.lastIncidentMs = nowMs;
+    this.#onReleased(name, nowMs);
   }
 
-  #stopHolding(name: string, streak: Streak): void {
-    this.#stopTimer(streak);
-    streak.isHeld = false;
+  #stopHolding(name: string, history: FlapHistory): void {
+    this.#stopTimer(history);
+    history.isHeld = false;
     this.#held.delete(name);
   }
 
-  #stopTimer(streak: Streak): void {
-    this.#context.timers.cancel(streak.timer);
-    streak.timer = undefined;
+  #stopTimer(history: FlapHistory): void {
+    this.#context.timers.cancel(history.timer);
+    history.timer = undefined;
   }
 }

@@ -35,11 +35,11 @@ export class RegistryEntry {
   /** Since when it has been leaving, left or failed; monotonic milliseconds. */
   changedAtMs: number = 0;
   /** When it came into the table. */
-  metMs: number = 0;
+  firstSeenMs: number = 0;
   /** Erase it as soon as it has left. */
   isPrunePending: boolean = false;
   /** Others have said during the running suspicion that it has left. If it dies now, that is no failure. */
-  isSaidToHaveLeft: boolean = false;
+  isReportedLeft: boolean = false;
   /** Position in the registry's list. */
   index: number = -1;
 
@@ -92,11 +92,11 @@ export class MemberRegistry {
   readonly #watchers = new Set<MemberWatcher>();
   readonly #suspects = new Set<string>();
   #revision = 0;
-  #lastMetMs = -Infinity;
+  #lastAddedMs = -Infinity;
 
   /** When the last new member came into the table. */
-  get lastMetMs(): number {
-    return this.#lastMetMs;
+  get lastAddedMs(): number {
+    return this.#lastAddedMs;
   }
   /** Counts the changes that are visible in a `Member`. */
   get revision(): number {
@@ -139,10 +139,10 @@ export class MemberRegistry {
   /** Any other change of the member ends a suspicion too. */
   setSuspected(entry: RegistryEntry, isSuspected: boolean): void {
     const { name, status } = entry;
-    if (!isSuspected) entry.isSaidToHaveLeft = false;
+    if (!isSuspected) entry.isReportedLeft = false;
     if (isSuspected && status !== "failed") this.#suspects.add(name);
     else if (!this.#suspects.delete(name)) return;
-    this.#tell(name);
+    this.#notifyWatchers(name);
   }
 
   /**
@@ -159,16 +159,16 @@ export class MemberRegistry {
       if (intentTime > known.statusTime) known.statusTime = known.joinTime = intentTime;
       known.swimMember = member;
       this.#noteChange(known);
-      this.#move(known, "alive", nowMs);
+      this.#setStatus(known, "alive", nowMs);
       return known;
     }
     const entry = new RegistryEntry(member, "none", intentTime);
     entry.index = this.#list.length;
-    entry.metMs = nowMs;
-    this.#lastMetMs = nowMs;
+    entry.firstSeenMs = nowMs;
+    this.#lastAddedMs = nowMs;
     this.#list.push(entry);
     this.#byName.set(member.name, entry);
-    this.#move(entry, "alive", nowMs);
+    this.#setStatus(entry, "alive", nowMs);
     return entry;
   }
 
@@ -179,23 +179,23 @@ export class MemberRegistry {
    * counts as failed for a day, although it announced its departure. Here SWIM's information counts
    * too, also for a member that is only shown as failed (`flap-damping.ts`).
    *
-   * @param hasSigned - SWIM knows that the member itself announced its departure.
+   * @param isSelfAnnounced - SWIM knows that the member itself announced its departure.
    */
-  departed(member: SwimMember, hasSigned: boolean, nowMs: number): Transition {
+  departed(member: SwimMember, isSelfAnnounced: boolean, nowMs: number): Transition {
     const entry = this.#byName.get(member.name);
     if (entry === undefined || entry.status === "left") return "ignored";
-    if (entry.status === "failed" && !hasSigned) {
+    if (entry.status === "failed" && !isSelfAnnounced) {
       // SWIM had seen it alive until now, so the time until it is forgotten starts again.
       entry.swimMember = member;
       entry.changedAtMs = nowMs;
       return "ignored";
     }
-    const hasLeft = hasSigned || entry.status === "leaving" || entry.isSaidToHaveLeft;
+    const hasLeft = isSelfAnnounced || entry.status === "leaving" || entry.isReportedLeft;
     const transition = hasLeft ? "left" : "failed";
-    entry.isSaidToHaveLeft = false;
+    entry.isReportedLeft = false;
     entry.swimMember = member;
     this.#noteChange(entry);
-    this.#move(entry, transition, nowMs);
+    this.#setStatus(entry, transition, nowMs);
     return transition;
   }
 
@@ -216,11 +216,11 @@ export class MemberRegistry {
   acceptLeave(entry: RegistryEntry, time: LamportTime, nowMs: number): Transition {
     entry.statusTime = time;
     if (entry.status === "alive") {
-      this.#move(entry, "leaving", nowMs);
+      this.#setStatus(entry, "leaving", nowMs);
       return "leaving";
     }
     if (entry.status === "failed") {
-      this.#move(entry, "left", nowMs);
+      this.#setStatus(entry, "left", nowMs);
       return "left";
     }
     return "time-only";
@@ -235,7 +235,7 @@ export class MemberRegistry {
   /** The member seemed to be leaving, but stays. */
   recover(entry: RegistryEntry, nowMs: number): Transition {
     if (entry.status !== "leaving") return "ignored";
-    this.#move(entry, "alive", nowMs);
+    this.#setStatus(entry, "alive", nowMs);
     return "recovered";
   }
 
@@ -253,7 +253,7 @@ export class MemberRegistry {
   }
 
   /** Different random members: at most three tries per member of the table, as in the reference. */
-  draw(
+  sample(
     count: number,
     random: () => number,
     isEligible: (entry: RegistryEntry) => boolean,
@@ -266,7 +266,7 @@ export class MemberRegistry {
     return [...drawn];
   }
 
-  #move(entry: RegistryEntry, status: MemberStatus, nowMs: number): void {
+  #setStatus(entry: RegistryEntry, status: MemberStatus, nowMs: number): void {
     if (entry.status === status) return;
     for (const members of Object.values(this.#absent)) members.delete(entry);
     if (status === "alive" || status === "none") entry.isPrunePending = false;
@@ -279,10 +279,10 @@ export class MemberRegistry {
   #noteChange({ name }: RegistryEntry): void {
     this.#revision += 1;
     this.#suspects.delete(name);
-    this.#tell(name);
+    this.#notifyWatchers(name);
   }
 
-  #tell(name: string): void {
+  #notifyWatchers(name: string): void {
     for (const watcher of this.#watchers)
       watcher(name, this.find(name)?.member, this.#suspects.has(name));
   }

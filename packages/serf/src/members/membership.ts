@@ -9,11 +9,11 @@
  */
 import type { Endpoint, JoinTarget, Member as SwimMember, SwimEvent } from "@x/swim";
 import { endpointText } from "@x/swim/address/internal";
-import type { EventChain } from "../events/event-chain.ts";
+import type { DeliveryPipeline } from "../events/delivery-pipeline.ts";
 import { FlapDamping } from "./flap-damping.ts";
 import type { IntentBuffer } from "./intent-buffer.ts";
 import type { RegistryEntry } from "./member-registry.ts";
-import { PartitionWatch } from "./partition-watch.ts";
+import { PartitionDetector } from "./partition-detector.ts";
 import { PrunedMembers } from "./pruned-members.ts";
 import type { Member } from "../member.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -42,31 +42,31 @@ export type UnknownLeaveHook = (intent: LeaveIntentMessage) => void;
 export class Membership {
   readonly #context: SerfContext;
   readonly #intents: IntentBuffer;
-  readonly #chain: EventChain;
-  readonly #erased: EraseHook;
-  readonly #unknownLeft: UnknownLeaveHook;
+  readonly #pipeline: DeliveryPipeline;
+  readonly #onErased: EraseHook;
+  readonly #onUnknownLeave: UnknownLeaveHook;
   readonly #damping: FlapDamping;
-  readonly #partition: PartitionWatch;
+  readonly #partition: PartitionDetector;
   readonly pruned: PrunedMembers = new PrunedMembers();
   #lastReannouncedMs = -Infinity;
-  #joiningAgainCount = 0;
+  #reconnectingCount = 0;
 
   constructor(
     context: SerfContext,
     parts: {
       readonly intents: IntentBuffer;
-      readonly chain: EventChain;
+      readonly pipeline: DeliveryPipeline;
       readonly erased: EraseHook;
       readonly unknownLeft: UnknownLeaveHook;
     },
   ) {
     this.#context = context;
     this.#intents = parts.intents;
-    this.#chain = parts.chain;
-    this.#erased = parts.erased;
-    this.#unknownLeft = parts.unknownLeft;
+    this.#pipeline = parts.pipeline;
+    this.#onErased = parts.erased;
+    this.#onUnknownLeave = parts.unknownLeft;
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
-    this.#partition = new PartitionWatch(context, (name) => {
+    this.#partition = new PartitionDetector(context, (name) => {
       // If it is alive again already, show it: once forgotten, nothing would.
       this.#damping.noteJoin(name, context.nowMs);
       this.#damping.forget(name);
@@ -106,7 +106,7 @@ export class Membership {
     const entry = registry.find(message.node);
     if (entry === undefined) {
       this.#context.missing.giveUp(message.node);
-      if (!this.pruned.has(message.node)) this.#unknownLeft(message);
+      if (!this.pruned.has(message.node)) this.#onUnknownLeave(message);
       const isNews = this.#buffer(message, nowMs);
       if (isNews) this.#context.report({ kind: "stranger-left", name: message.node });
       return isNews;
@@ -128,7 +128,7 @@ export class Membership {
    * Another member's state lists a member as left or pruned. That may be about an earlier life, so it never changes
    * a member that is alive here. Deviation: the reference takes it for a leave intent, with the next Lamport time.
    */
-  handleListedLeave(listed: LeaveIntentMessage, nowMs: number): void {
+  handlePushPullLeave(listed: LeaveIntentMessage, nowMs: number): void {
     const { name, registry, swim } = this.#context;
     const { lamportTime, node, prune } = listed;
     if (node === name) return this.#announceReturn(lamportTime, nowMs);
@@ -142,7 +142,7 @@ export class Membership {
     if (lamportTime < (prune ? entry.joinTime : entry.statusTime)) return;
     if (entry.status === "left" && !prune) return;
     const state = swim.member(node)?.state;
-    if (state === "suspect") entry.isSaidToHaveLeft = true;
+    if (state === "suspect") entry.isReportedLeft = true;
     if (state === "suspect" || state === "alive") return;
     if (this.#context.witness("member", lamportTime)) this.#acceptLeave(entry, listed, nowMs);
   }
@@ -185,18 +185,18 @@ export class Membership {
   }
 
   /** Whether a call of `joinAgain` waits for its answer. */
-  get isJoiningAgain(): boolean {
-    return this.#joiningAgainCount > 0;
+  get isReconnecting(): boolean {
+    return this.#reconnectingCount > 0;
   }
 
   /** Joins a member that this one has lost or never reached. @param joined - called only if that succeeds. */
-  joinAgain(target: JoinTarget, nowMs: number, joined: () => void): void {
-    this.#joiningAgainCount += 1;
+  reconnect(target: JoinTarget, nowMs: number, joined: () => void): void {
+    this.#reconnectingCount += 1;
     this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
-      this.#joiningAgainCount -= 1;
+      this.#reconnectingCount -= 1;
       if (joinedCount === 0 || this.#context.state !== "alive") return;
       joined();
-      this.announceAgain(this.#context.nowMs);
+      this.reannounce(this.#context.nowMs);
     });
   }
 
@@ -205,7 +205,7 @@ export class Membership {
    * same, since a newer one would mean a new join (`flap-damping.ts`). Deviation: the reference
    * announces nothing here.
    */
-  announceAgain(nowMs: number): void {
+  reannounce(nowMs: number): void {
     const { clocks, name, registry } = this.#context;
     const lastTime = registry.find(name)?.statusTime ?? 0n;
     this.announce(lastTime === 0n ? clocks.member.time : lastTime, nowMs);
@@ -240,7 +240,7 @@ export class Membership {
     if (isForced) this.pruned.add(entry.name, entry.statusTime, nowMs);
     this.#damping.forget(entry.name);
     this.#context.registry.erase(entry);
-    this.#erased(entry.name, entry.swimMember.endpoint);
+    this.#onErased(entry.name, entry.swimMember.endpoint);
     this.#raise("member-reap", entry, nowMs, isForced);
   }
 
@@ -368,7 +368,7 @@ export class Membership {
     const member = entry.member;
     if (kind === "member-leave" || kind === "member-reap") this.#context.swim.retire(entry.name);
     this.#context.report({ kind: "member-changed", change: CHANGE_OF[kind], member, isForced });
-    this.#partition.note(kind, member, nowMs);
-    this.#chain.raise({ kind, members: [member] }, nowMs);
+    this.#partition.noteMemberChange(kind, member, nowMs);
+    this.#pipeline.raise({ kind, members: [member] }, nowMs);
   }
 }

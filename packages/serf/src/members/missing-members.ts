@@ -27,7 +27,7 @@ export interface KnownMember extends MissingMember {
 }
 
 /** What the list needs of the context that holds it. */
-interface Holder {
+interface MissingMembersContext {
   readonly nowMs: number;
   readonly options: { readonly reconnectTimeoutMs: number };
   readonly timers: TimerTable;
@@ -41,11 +41,11 @@ interface Holder {
  * snapshot stores the start of each absence, so a restart does not renew the timeout.
  */
 export class MissingMembers {
-  readonly #context: Holder;
+  readonly #context: MissingMembersContext;
   readonly #byName = new Map<string, KnownMember>();
   #startedMs = 0;
 
-  constructor(context: Holder) {
+  constructor(context: MissingMembersContext) {
     this.#context = context;
   }
 

@@ -10,14 +10,14 @@ import { setBounded } from "../core/bounded-map.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { pushPullStateLimits } from "../wire/push-pull-codec.ts";
 
-interface Prune {
+interface Tombstone {
   readonly lamportTime: LamportTime;
   readonly atMs: number;
 }
 
 /** The latest prunes, as many as a state may list. */
 export class PrunedMembers {
-  readonly #byName = new Map<string, Prune>();
+  readonly #byName = new Map<string, Tombstone>();
 
   has(name: string): boolean {
     return this.#byName.has(name);

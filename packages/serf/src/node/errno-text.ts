@@ -2,7 +2,7 @@
  * System errors in the operating system's own words, as the reference prints them.
  */
 
-const TEXTS: Readonly<Record<string, string>> = {
+const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
   ENOENT: "no such file or directory",
   EACCES: "permission denied",
   EISDIR: "is a directory",
@@ -25,7 +25,7 @@ const TEXTS: Readonly<Record<string, string>> = {
 export function errnoText(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === undefined) return message;
-  const known = TEXTS[code];
+  const known = ERRNO_MESSAGES[code];
   if (known !== undefined) return known;
   // The format of Node: `EDQUOT: disk quota exceeded, write`.
   return /^[A-Z0-9]+: ([^,]+),/.exec(message)?.[1] ?? message;

@@ -9,6 +9,6 @@ export { parseKeyringFile } from "./keyring-file.ts";
 export { readTextFile } from "./read-text-file.ts";
 export { removeFile, replaceFile } from "./replace-file.ts";
 export { RequestFilters } from "./request-filters.ts";
-export { searchingSerf } from "./searching-serf.ts";
+export { searchingSerf } from "./retry-join.ts";
 export { refuseSpecialFile } from "./special-file.ts";
 export { snapshotReportLevel } from "./snapshot-report-level.ts";

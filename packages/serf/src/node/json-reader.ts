@@ -24,11 +24,11 @@ export class JsonError extends Error {
 
 /** How deep arrays and objects may be nested. */
 export const DEPTH_LIMIT = 64;
-const WORDS = ["true", "false", "null"];
+const LITERALS = ["true", "false", "null"];
 const SPACE = /[ \t\r\n]*/y;
 const DIGITS = /\d+/y;
 // oxlint-disable-next-line no-control-regex -- JSON forbids them inside texts
-const PLAIN_TEXT = /[^"\\\u0000-\u001f]*/y;
+const UNESCAPED_CHARACTERS = /[^"\\\u0000-\u001f]*/y;
 
 /**
  * Reads a text that contains exactly one value.
@@ -61,45 +61,45 @@ export function readFirstJson(text: string, onRepeatedKey?: (key: string) => voi
 
 class JsonReader {
   readonly #text: string;
-  readonly #cutMessage: string;
+  readonly #truncatedMessage: string;
   readonly #onRepeatedKey: ((key: string) => void) | undefined;
-  #at = 0;
+  #position = 0;
 
-  /** @param cutMessage - the error for a text that ends too early. */
-  constructor(text: string, cutMessage: string, onRepeatedKey?: (key: string) => void) {
+  /** @param truncatedMessage - the error for a text that ends too early. */
+  constructor(text: string, truncatedMessage: string, onRepeatedKey?: (key: string) => void) {
     this.#text = text.startsWith("\ufeff") ? text.slice(1) : text;
-    this.#cutMessage = cutMessage;
+    this.#truncatedMessage = truncatedMessage;
     this.#onRepeatedKey = onRepeatedKey;
   }
 
   readValue(): JsonValue {
-    const start = this.#at;
+    const start = this.#position;
     this.#skipValue(0);
-    return JSON.parse(this.#text.slice(start, this.#at)) as JsonValue;
+    return JSON.parse(this.#text.slice(start, this.#position)) as JsonValue;
   }
 
   /** Skips white space. @returns whether the text ends after it. */
   skipToEnd(): boolean {
     this.#take(SPACE);
-    return this.#at === this.#text.length;
+    return this.#position === this.#text.length;
   }
 
   /** The error for the next character. */
   unexpected(context: string): JsonError {
-    const code = this.#text.codePointAt(this.#at);
-    if (code === undefined) return new JsonError(this.#cutMessage);
+    const code = this.#text.codePointAt(this.#position);
+    if (code === undefined) return new JsonError(this.#truncatedMessage);
     const character = String.fromCodePoint(code);
     const shown = { "'": "\\'", '"': '"' }[character] ?? JSON.stringify(character).slice(1, -1);
-    return this.#fault(`invalid character '${shown}' ${context}`);
+    return this.#syntaxError(`invalid character '${shown}' ${context}`);
   }
 
   #skipValue(depth: number): void {
-    if (depth > DEPTH_LIMIT) throw this.#fault(`nesting deeper than ${DEPTH_LIMIT}`);
+    if (depth > DEPTH_LIMIT) throw this.#syntaxError(`nesting deeper than ${DEPTH_LIMIT}`);
     this.#take(SPACE);
     if (this.#take("{")) return this.#skipObject(depth);
     if (this.#take("[")) return this.#skipArray(depth);
     if (this.#take('"')) return this.#skipString();
-    const word = WORDS.find((each) => each[0] === this.#text[this.#at]);
+    const word = LITERALS.find((each) => each[0] === this.#text[this.#position]);
     if (word === undefined) return this.#skipNumber();
     for (const letter of word) this.#expect(letter, `in literal ${word} (expecting '${letter}')`);
   }
@@ -120,10 +120,10 @@ class JsonReader {
 
   #readKey(): string {
     this.#take(SPACE);
-    const start = this.#at;
+    const start = this.#position;
     this.#expect('"', "looking for beginning of object key string");
     this.#skipString();
-    return JSON.parse(this.#text.slice(start, this.#at)) as string;
+    return JSON.parse(this.#text.slice(start, this.#position)) as string;
   }
 
   #skipArray(depth: number): void {
@@ -134,8 +134,8 @@ class JsonReader {
   }
 
   #skipString(): void {
-    while (this.#take(PLAIN_TEXT) && this.#take("\\")) {
-      const digitCount = this.#text[this.#at] === "u" ? 4 : 0;
+    while (this.#take(UNESCAPED_CHARACTERS) && this.#take("\\")) {
+      const digitCount = this.#text[this.#position] === "u" ? 4 : 0;
       this.#expect(/["\\/bfnrtu]/y, "in string escape code");
       for (let digit = 0; digit < digitCount; digit += 1) {
         this.#expect(/[0-9a-f]/iy, "in \\u hexadecimal character escape");
@@ -162,18 +162,18 @@ class JsonReader {
   /** Moves past a character, or past the match of a sticky expression. @returns whether it is next. */
   #take(wanted: string | RegExp): boolean {
     if (typeof wanted === "string") {
-      if (this.#text[this.#at] !== wanted) return false;
-      this.#at += 1;
+      if (this.#text[this.#position] !== wanted) return false;
+      this.#position += 1;
     } else {
-      wanted.lastIndex = this.#at;
+      wanted.lastIndex = this.#position;
       if (!wanted.test(this.#text)) return false;
-      this.#at = wanted.lastIndex;
+      this.#position = wanted.lastIndex;
     }
     return true;
   }
 
-  #fault(what: string): JsonError {
-    const before = this.#text.slice(0, this.#at).split("\n");
+  #syntaxError(what: string): JsonError {
+    const before = this.#text.slice(0, this.#position).split("\n");
     return new JsonError(
       `${what} (line ${before.length}, column ${(before.at(-1) ?? "").length + 1})`,
     );

@@ -47,7 +47,7 @@ export function keyringFileText(keys: readonly Uint8Array[]): string {
  * @throws {KeyringFileError} `not-a-keyring`, `invalid-key` or `empty`.
  */
 export function parseKeyringFile(text: string): readonly Uint8Array[] {
-  const texts = parseTexts(text);
+  const texts = parseStringArray(text);
   if (texts.length === 0) throw new KeyringFileError("empty", "the keyring file contains no keys");
   return texts.map(parseKey);
 }
@@ -79,7 +79,7 @@ export async function writeKeyringFile(path: string, keys: readonly Uint8Array[]
   await replaceFile(path, keyringFileText(keys), KEYRING_MODE);
 }
 
-function parseTexts(text: string): readonly string[] {
+function parseStringArray(text: string): readonly string[] {
   let value: JsonValue;
   try {
     value = readJson(text);
@@ -90,7 +90,7 @@ function parseTexts(text: string): readonly string[] {
   }
   // An empty keyring, as in the reference.
   if (value === null) return [];
-  if (!isTextList(value)) {
+  if (!isStringArray(value)) {
     throw new KeyringFileError(
       "not-a-keyring",
       "the keyring file must contain an array of strings",
@@ -99,7 +99,7 @@ function parseTexts(text: string): readonly string[] {
   return value;
 }
 
-function isTextList(value: JsonValue): value is readonly string[] {
+function isStringArray(value: JsonValue): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 

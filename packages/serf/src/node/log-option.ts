@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { MemberLog } from "@x/swim/internal";
 import { serfReportText } from "../report-text.ts";
 import { isSwimReport, type SerfReport, serfReportLevel } from "../serf-report.ts";
-import { conflictWarner } from "./conflict-warner.ts";
+import { nameConflictWarner } from "./name-conflict-warner.ts";
 import { snapshotReportLevel } from "./snapshot-report-level.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
@@ -11,7 +11,7 @@ import type { StartSerfOptions } from "./start-options.ts";
 export function withLogging(options: StartSerfOptions): StartSerfOptions {
   const log = MemberLog.of(options);
   if (log === undefined) return options;
-  const { onReport = conflictWarner(options.name ?? hostname()) } = options;
+  const { onReport = nameConflictWarner(options.name ?? hostname()) } = options;
   return {
     ...options,
     onReport(report) {

@@ -23,14 +23,14 @@ export function overflowOf(report: SerfReport | SwimReport): SerfOverflow | unde
 }
 
 /** What has happened, in words. */
-export function overflowText({ droppedCount, reason }: SerfOverflow): string {
+export function overflowMessage({ droppedCount, reason }: SerfOverflow): string {
   if (reason === undefined) return `${droppedCount} events were dropped`;
   const count = reason === "missed" ? droppedCount : "an unknown number of";
   return `${count} events have not reached this member`;
 }
 
 /** Tells the caller of `leave` or `close` how many own events may have reached nobody, unless there are none. */
-export function tellOfUnsent(
+export function notifyUnsent(
   count: number,
   call: "leave" | "close",
   onUnsent: ((count: number) => void) | undefined,

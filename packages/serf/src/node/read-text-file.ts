@@ -4,7 +4,7 @@ import { type DecodedText, decodeText } from "@x/swim/internal";
 
 /** Much more than such a file needs, but still read quickly. */
 const LIMIT_MEBIBYTES = 16;
-const PIECE_BYTES = 64 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 
 /**
  * @param path - a file, or a pipe such as `/dev/stdin`.
@@ -17,7 +17,7 @@ export function readTextFile(path: string): DecodedText {
     const pieces: Uint8Array[] = [];
     let leftBytes = LIMIT_MEBIBYTES * 2 ** 20;
     for (;;) {
-      const piece = new Uint8Array(PIECE_BYTES);
+      const piece = new Uint8Array(CHUNK_BYTES);
       const byteCount = readSync(file, piece);
       if (byteCount === 0) break;
       pieces.push(piece.subarray(0, byteCount));

@@ -27,7 +27,7 @@ import { errorCode } from "@x/swim/internal";
 import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
 /** System errors that mean: no rename here, but the file itself may be writable. */
-const RENAME_REFUSALS = new Set([
+const RENAME_UNSUPPORTED_CODES = new Set([
   "EACCES",
   "EBUSY",
   "ENAMETOOLONG",
@@ -39,7 +39,7 @@ const RENAME_REFUSALS = new Set([
 
 /** Whether the rename was refused, but writing in place may still work. */
 export function isRenameRefused(error: unknown): boolean {
-  return RENAME_REFUSALS.has(errorCode(error));
+  return RENAME_UNSUPPORTED_CODES.has(errorCode(error));
 }
 
 /** A temporary name beside `path`. Nobody can guess it, so nobody can create a link there first. */
@@ -220,7 +220,7 @@ async function overwrite(file: FileHandle, content: Buffer): Promise<void> {
  * The directory is not readable, or cannot be synced: on Windows (EISDIR, EPERM), and on some
  * network and shared file systems (EINVAL, ENOTSUP).
  */
-const DIRECTORY_SYNC_REFUSALS = ["EACCES", "EISDIR", "EPERM", "EINVAL", "ENOTSUP"];
+const DIRECTORY_SYNC_UNSUPPORTED_CODES = ["EACCES", "EISDIR", "EPERM", "EINVAL", "ENOTSUP"];
 
 /** Makes a rename in this directory survive a loss of power, if the system can do that. */
 export async function syncDirectory(
@@ -235,7 +235,7 @@ export async function syncDirectory(
       await directory.close();
     }
   } catch (error) {
-    if (!DIRECTORY_SYNC_REFUSALS.some((code) => hasCode(error, code))) throw error;
+    if (!DIRECTORY_SYNC_UNSUPPORTED_CODES.some((code) => hasCode(error, code))) throw error;
   }
 }
 

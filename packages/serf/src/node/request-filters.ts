@@ -17,11 +17,11 @@ import {
 /** The most expressions in one request. */
 export const REQUEST_EXPRESSION_LIMIT = 256;
 /** A request may always take this much processor time, in milliseconds. The rest is shared: … */
-const FREE_MS = 20;
+const PER_REQUEST_CPU_MS = 20;
 /** … at most this much at once, … */
-const SHARED_MS = 500;
+const SHARED_CPU_BURST_MS = 500;
 /** … and this share of the time in the long run. */
-const SHARED_RATIO = 0.25;
+const SHARED_CPU_RATIO = 0.25;
 /** See `re2-cost.ts`. */
 const MS_PER_COST_UNIT = 0.01;
 
@@ -29,11 +29,11 @@ const MS_PER_COST_UNIT = 0.01;
 const WORK_BETWEEN_READINGS = 100_000;
 
 /** The milliseconds of processor time that expensive requests share. A refused one empties it, and leaves no debt. */
-export function filterAllowance(): TokenBucket {
-  return new TokenBucket(1_000 * SHARED_RATIO, { burst: SHARED_MS, debtLimit: 0 });
+export function createCpuBudget(): TokenBucket {
+  return new TokenBucket(1_000 * SHARED_CPU_RATIO, { burst: SHARED_CPU_BURST_MS, debtLimit: 0 });
 }
 
-let allowanceOfProcess: TokenBucket | undefined;
+let processCpuBudget: TokenBucket | undefined;
 
 /** Make one for each request, and use it without waiting in between. */
 export class RequestFilters {
@@ -41,17 +41,17 @@ export class RequestFilters {
   #costLeft = DEFAULT_EXPRESSION_COST_LIMIT;
   #workSinceReading = 0;
   #lastReading: NodeJS.CpuUsage | undefined;
-  #freeMs = FREE_MS;
-  readonly #allowance: TokenBucket;
+  #freeMs = PER_REQUEST_CPU_MS;
+  readonly #cpuBudget: TokenBucket;
   /** A request earns nothing while it runs. */
   readonly #startMs: number;
 
   /** @param allowance - default: one for the whole process. */
   constructor(
-    allowance: TokenBucket = (allowanceOfProcess ??= filterAllowance()),
+    allowance: TokenBucket = (processCpuBudget ??= createCpuBudget()),
     nowMs: number = performance.now(),
   ) {
-    this.#allowance = allowance;
+    this.#cpuBudget = allowance;
     this.#startMs = nowMs;
   }
 
@@ -77,7 +77,7 @@ export class RequestFilters {
         this.#costLeft -= cost;
         if (this.#costLeft < 0)
           throw new Re2Error("the combined size of the expressions is too large");
-        this.#pay(cost * MS_PER_COST_UNIT);
+        this.#chargeCpuMs(cost * MS_PER_COST_UNIT);
       },
     });
     return (text) => {
@@ -92,15 +92,15 @@ export class RequestFilters {
     this.#workSinceReading = 0;
     const last = this.#lastReading;
     const { user, system } = (this.#lastReading = process.cpuUsage());
-    if (last !== undefined) this.#pay((user - last.user + system - last.system) / 1_000);
+    if (last !== undefined) this.#chargeCpuMs((user - last.user + system - last.system) / 1_000);
   }
 
-  #pay(ms: number): void {
+  #chargeCpuMs(ms: number): void {
     const sharedMs = ms - this.#freeMs;
     this.#freeMs = Math.max(0, -sharedMs);
     if (sharedMs <= 0) return;
-    const leftMs = this.#allowance.left(this.#startMs);
-    this.#allowance.charge(sharedMs, this.#startMs);
+    const leftMs = this.#cpuBudget.left(this.#startMs);
+    this.#cpuBudget.charge(sharedMs, this.#startMs);
     if (sharedMs > leftMs) {
       throw new Re2Error(
         "this filter and other recent filters use too much CPU time: simplify the filter, or retry later",

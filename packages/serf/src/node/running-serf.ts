@@ -3,7 +3,7 @@
  *
  * Read next: `start-serf.ts`, which creates one.
  */
-import type { ListedJoin } from "@x/swim/internal";
+import type { SeedListInfo } from "@x/swim/internal";
 import type { AddressOutcome, Clock } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { Payload, TagsInput } from "../core/arguments.ts";
@@ -35,7 +35,7 @@ export interface JoinOptions extends Cancellable {
   /** @internal The caller tries again if this join fails. For `retry_join` of the agent. */
   readonly willRetry?: boolean;
   /** @internal Set if the addresses come from `retryJoin` or `retry_join`. */
-  readonly listed?: ListedJoin;
+  readonly listed?: SeedListInfo;
 }
 
 /** Options for `close`. */

@@ -18,7 +18,7 @@
  * Source: Serf specification §14, §20 items 26 to 30.
  */
 import type { Coordinate } from "@x/vivaldi";
-import type { MeasureListener } from "../core/measure.ts";
+import type { MeasureListener } from "../core/metric-types.ts";
 import type { CallPosition, RunPosition, SnapshotRecorder } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SnapshotEvent, SnapshotLog, SnapshotLogOptions } from "../snapshot/snapshot-log.ts";

@@ -53,7 +53,7 @@ export interface SnapshotFilesystem {
  * reason. Source: Serf specification §14.
  */
 const SNAPSHOT_MODE = 0o644;
-const PIECE_BYTES = 65_536;
+const CHUNK_BYTES = 65_536;
 
 /** The file system of this machine, used as `platform` needs it. */
 export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesystem {
@@ -65,7 +65,7 @@ export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesys
     async read(path) {
       await refuseSpecialFile(path);
       try {
-        return piecesOf(await open(path, "r"));
+        return readChunks(await open(path, "r"));
       } catch (error) {
         if (hasCode(error, "ENOENT")) return undefined;
         throw error;
@@ -116,10 +116,10 @@ export const nullSnapshotFilesystem: SnapshotFilesystem = {
 };
 
 /** Reads a file and closes it. The first use of a read stream would make the start of an agent slower. */
-async function* piecesOf(file: FileHandle): AsyncIterable<Uint8Array> {
+async function* readChunks(file: FileHandle): AsyncIterable<Uint8Array> {
   try {
     for (;;) {
-      const { buffer, bytesRead } = await file.read(new Uint8Array(PIECE_BYTES), 0, PIECE_BYTES);
+      const { buffer, bytesRead } = await file.read(new Uint8Array(CHUNK_BYTES), 0, CHUNK_BYTES);
       if (bytesRead === 0) return;
       yield buffer.subarray(0, bytesRead);
     }

@@ -18,7 +18,7 @@ import {
   checkOptions,
   type ArgumentKind,
 } from "../core/arguments.ts";
-import type { MeasureListener } from "../core/measure.ts";
+import type { MeasureListener } from "../core/metric-types.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import { serfOptionKinds, type SerfOptionsInput } from "../serf-options.ts";
 import type { SerfReport } from "../serf-report.ts";
@@ -171,10 +171,13 @@ const START_KINDS: Readonly<
 
 const KINDS = { ...serfOptionKinds, ...START_KINDS };
 
-const KNOWN = new Set([...Object.keys(KINDS), ...swimOptionNames.map((name) => `swim.${name}`)]);
+const KNOWN_OPTIONS = new Set([
+  ...Object.keys(KINDS),
+  ...swimOptionNames.map((name) => `swim.${name}`),
+]);
 
 /** The options that `startSwim` takes directly, and `startSerf` in `swim`. */
-const PLACES = new Map<string, string>([
+const NESTED_SWIM_OPTIONS = new Map<string, string>([
   ...swimOptionNames
     .filter((name) => !(name in KINDS))
     .map((name) => [name, `swim.${name}`] as const),
@@ -189,8 +192,8 @@ const PLACES = new Map<string, string>([
 /** @throws {TypeError} naming an option of another type, or an entry of `retryJoin` that is no address. */
 export function checkStartOptions(options: StartSerfOptions): void {
   checkArgument('argument "options" of startSerf', options, record);
-  warnOfExposure("startSerf", options, (name) => KNOWN.has(name));
-  warnOfMisplacing("startSerf", options, PLACES);
+  warnOfExposure("startSerf", options, (name) => KNOWN_OPTIONS.has(name));
+  warnOfMisplacing("startSerf", options, NESTED_SWIM_OPTIONS);
   checkOptions("startSerf", options, KINDS);
   checkRetryJoin(options);
 }

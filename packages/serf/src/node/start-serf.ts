@@ -1,13 +1,13 @@
 /**
  * Starts a member with one call.
  *
- * Read next: `running-serf.ts` (what it returns), `live-serf.ts` (how it works).
+ * Read next: `running-serf.ts` (what it returns), `in-process-serf.ts` (how it works).
  */
 import { hostname } from "node:os";
 import zlib from "node:zlib";
 import { Keyring, type SwimReport } from "@x/swim";
 import {
-  ClusterWait,
+  ReadinessGate,
   fillRandom,
   hasRetryJoin,
   joinResolver,
@@ -27,23 +27,23 @@ import { resolveSerfOptions, type SerfOptions } from "../serf-options.ts";
 import type { SerfReport } from "../serf-report.ts";
 import { Serf } from "../serf.ts";
 import { readKeyringFile, writeKeyringFile } from "./keyring-file.ts";
-import { LiveSerf } from "./live-serf.ts";
+import { InProcessSerf } from "./in-process-serf.ts";
 import type { LocalSerf } from "./running-serf.ts";
-import { conflictWarner } from "./conflict-warner.ts";
-import { DeliveryGate } from "./delivery-gate.ts";
-import { EventReaders } from "./event-readers.ts";
+import { nameConflictWarner } from "./name-conflict-warner.ts";
+import { WriteAheadGate } from "./write-ahead-gate.ts";
+import { EventSubscribers } from "./event-subscribers.ts";
 import { withLogging } from "./log-option.ts";
 import { overflowOf, type SerfOverflow } from "./lost-events.ts";
 import { openSnapshot } from "./open-snapshot.ts";
-import { makePrintable } from "./printable-event.ts";
-import { startSerfRetryJoin } from "./searching-serf.ts";
+import { attachToJson } from "./event-to-json.ts";
+import { startSerfRetryJoin } from "./retry-join.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import { checkStartOptions, protocolOptions, type StartSerfOptions } from "./start-options.ts";
 
 const DEFAULT_BIND = "0.0.0.0";
 
 /** Opened resources. They are closed if the start fails. */
-interface Opened {
+interface OpenedResources {
   readonly options: StartSerfOptions;
   readonly transport: Transport;
   readonly snapshot: SnapshotFile | undefined;
@@ -65,22 +65,22 @@ interface Opened {
  * await serf.close();
  */
 export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSerf> {
-  return startSerfTelling(options, () => undefined);
+  return startSerfWithOverflowListener(options, () => undefined);
 }
 
 /** @param onOverflow - hears of missed events, in their place among the calls of `onEvent`. */
-export async function startSerfTelling(
+export async function startSerfWithOverflowListener(
   given: StartSerfOptions,
   onOverflow: (overflow: SerfOverflow) => void,
 ): Promise<LocalSerf> {
   checkStartOptions(given);
   const options = withLogging(given);
   options.signal?.throwIfAborted();
-  const readers = new EventReaders(options);
+  const readers = new EventSubscribers(options);
   const keyring = await keyringOf(options);
   const snapshot = await openSnapshotOf(options);
   let transport: Transport | undefined;
-  let live: LiveSerf;
+  let live: InProcessSerf;
   try {
     transport = options.transport ?? (await bindSockets(options));
     options.signal?.throwIfAborted();
@@ -97,7 +97,7 @@ export async function startSerfTelling(
       ignoreOldEvents,
       ...(signal === undefined ? {} : { signal }),
     });
-    readers.endStart();
+    readers.finishStartup();
     return live;
   } catch (error) {
     await live.close();
@@ -106,15 +106,15 @@ export async function startSerfTelling(
 }
 
 function launch(
-  opened: Opened,
-  readers: EventReaders,
+  opened: OpenedResources,
+  readers: EventSubscribers,
   onOverflow: (overflow: SerfOverflow) => void,
-): LiveSerf {
+): InProcessSerf {
   const { options, transport, snapshot } = opened;
   // The environment calls the driver, but must exist before it.
   let driver: NodeDriver<SerfEvent, SerfReport | SwimReport> | undefined;
-  let live: LiveSerf | undefined;
-  let wait: ClusterWait | undefined;
+  let live: InProcessSerf | undefined;
+  let wait: ReadinessGate | undefined;
   const enter: Enter = (action) => {
     if (driver === undefined || driver.isClosed) {
       throw new SerfError("not-alive", "this member is shut down: start a new member");
@@ -125,7 +125,7 @@ function launch(
   const deliver = (event: SerfEvent | SerfOverflow): void => {
     if (event.kind === "overflow") onOverflow(event);
     else {
-      makePrintable(event);
+      attachToJson(event);
       options.onEvent?.(event);
     }
     readers.push(event);
@@ -133,7 +133,7 @@ function launch(
   const gate =
     snapshot === undefined
       ? undefined
-      : new DeliveryGate<SerfEvent | SerfOverflow>({
+      : new WriteAheadGate<SerfEvent | SerfOverflow>({
           record: snapshot,
           sizeOf: eventBytes,
           deliver,
@@ -143,7 +143,7 @@ function launch(
               message: `${options.snapshotPath} is slow: ${reason}`,
             }),
         });
-  const { onReport = conflictWarner(core.name) } = options;
+  const { onReport = nameConflictWarner(core.name) } = options;
   const raise: typeof deliver = gate === undefined ? deliver : (event) => gate.push(event);
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
     onEvent: raise,
@@ -167,14 +167,14 @@ function launch(
     core.start(nowMs);
     if (hasRetryJoin(options)) core.expectCluster(nowMs);
   });
-  wait = new ClusterWait({
-    isTold: hasRetryJoin(options) || options.joinsLater === true,
+  wait = new ReadinessGate({
+    hasSeeds: hasRetryJoin(options) || options.joinsLater === true,
     missing: () => core.missingMembers(),
     clock: driver.clock,
     timeoutMs: options.readyTimeoutMs,
-    isExplained: options.onRetryJoin !== undefined || options.joinsLater !== undefined,
+    suppressesWarning: options.onRetryJoin !== undefined || options.joinsLater !== undefined,
   });
-  live = new LiveSerf({
+  live = new InProcessSerf({
     core,
     driver,
     events: readers.buffer,
@@ -186,7 +186,7 @@ function launch(
   return live;
 }
 
-function environmentOf(opened: Opened, enter: Enter): SerfEnvironment {
+function environmentOf(opened: OpenedResources, enter: Enter): SerfEnvironment {
   const { options, snapshot, keyring, transport } = opened;
   const { keyringPath } = options;
   const saveKeyring = (
@@ -236,7 +236,7 @@ function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotRecorder {
   });
 }
 
-function completeOptions({ options, transport, keyring }: Opened): SerfOptions {
+function completeOptions({ options, transport, keyring }: OpenedResources): SerfOptions {
   const { bindPort, ...found } = whereFound({
     bound: transport.localEndpoint,
     advertise: options.advertise,
@@ -304,7 +304,7 @@ async function openSnapshotOf(options: StartSerfOptions): Promise<SnapshotFile |
   });
 }
 
-function reportRecovery({ options, snapshot }: Opened): void {
+function reportRecovery({ options, snapshot }: OpenedResources): void {
   if (snapshot === undefined) return;
   const { hasIgnoredLeave, problems } = snapshot.recovered;
   if (hasIgnoredLeave) {

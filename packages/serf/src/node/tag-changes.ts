@@ -1,6 +1,6 @@
 /** What `setTags` and `updateTags` make of a member's tags, in whichever thread the member runs. */
 import { isDrainTag, type TagChange, tagsWhere } from "@x/services/internal";
-import { argumentKinds, checkOptions, plainTags, type TagsInput } from "../core/arguments.ts";
+import { argumentKinds, checkOptions, normaliseTags, type TagsInput } from "../core/arguments.ts";
 import type { Tags } from "../member.ts";
 import type { RunningSerf } from "./running-serf.ts";
 
@@ -9,19 +9,19 @@ import type { RunningSerf } from "./running-serf.ts";
  *
  * @param deleted - the tags that the program has deleted by their names.
  */
-export type TagKeeper = (wanted: Tags, deleted: readonly string[]) => Tags;
+export type TagInterceptor = (wanted: Tags, deleted: readonly string[]) => Tags;
 
-const keepers = new WeakMap<RunningSerf, TagKeeper>();
+const interceptors = new WeakMap<RunningSerf, TagInterceptor>();
 
 /** From now on, every change of the member's tags passes through the keeper. */
-export function keepTags(serf: RunningSerf, keeper: TagKeeper): void {
-  keepers.set(serf, keeper);
+export function keepTags(serf: RunningSerf, interceptor: TagInterceptor): void {
+  interceptors.set(serf, interceptor);
 }
 
 /** The tags after `setTags`. @throws as that. */
 export function replacedTags(serf: RunningSerf, tags: TagsInput): Tags {
-  const wanted = plainTags("tags", tags);
-  return keepers.get(serf)?.(wanted, []) ?? wanted;
+  const wanted = normaliseTags("tags", tags);
+  return interceptors.get(serf)?.(wanted, []) ?? wanted;
 }
 
 /** The tags after `updateTags`. @throws as that. */
@@ -34,8 +34,8 @@ export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags
   }
   const { deleted = [], set = {} } = change;
   const kept = tagsWhere(serf.localMember.tags, (tag) => !deleted.includes(tag));
-  const wanted = { ...kept, ...plainTags("set", set) };
-  return keepers.get(serf)?.(wanted, deleted) ?? wanted;
+  const wanted = { ...kept, ...normaliseTags("set", set) };
+  return interceptors.get(serf)?.(wanted, deleted) ?? wanted;
 }
 
 /** A program that sets its usual tags again may not think of a drain. Traffic then returns too early. */

@@ -3,7 +3,7 @@
  *
  * Only its two ends see such a query. If it advanced their query clocks, they would soon take everybody
  * else's queries for too old. So it carries the next Lamport time without using it up, and our members
- * tell direct queries apart by their serial (`direct-window.ts`).
+ * tell direct queries apart by their serial (`direct-query-dedup.ts`).
  *
  * Gossip finds a way around a broken path, and so must this query. If the first datagrams bring no answer, it also
  * goes over TCP, and through other members.
@@ -17,15 +17,15 @@ import { randomId } from "../core/random-id.ts";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { sharedWaitMs } from "@x/swim/core/internal";
+import { clusterJitterMs } from "@x/swim/core/internal";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
-import { NUMBER_SPAN, type Serial } from "../wire/run-codec.ts";
+import { SEQUENCE_SPAN, type EventId } from "../wire/session-codec.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
-import { hasDone, type OutstandingQuery } from "./outstanding-query.ts";
+import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts";
 import type { QueryParameters } from "./query-parameters.ts";
-import { drawRelays, relayMessage } from "./relays.ts";
+import { pickRandomRelays, relayMessage } from "./relays.ts";
 import { retransmissionTo } from "./retransmission.ts";
-import { fitsDatagram, type Sending, sendToMember } from "./send-to-member.ts";
+import { fitsDatagram, type SendOptions, sendToMember } from "./send-to-member.ts";
 
 /** A query that names more members is gossiped. */
 export const DIRECT_MEMBER_LIMIT = 8;
@@ -34,13 +34,13 @@ export const DIRECT_MEMBER_LIMIT = 8;
 export const DIRECT_FLAGS: number = QueryFlag.noBroadcast | QueryFlag.direct;
 
 /** After this many gossip intervals the repeats also go over TCP and through relays. */
-const DETOUR_STEP = 4;
+const FALLBACK_STEP = 4;
 /** How many members pass on each such repeat: as many as a probe asks. They are drawn anew each time. */
 const RELAY_COUNT = 3;
 /** How many members pass on its answer. */
-export const ANSWER_RELAY_COUNT = 2;
+export const RESPONSE_RELAY_COUNT = 2;
 /** Repeats are never further apart, so that a member which has restarted gets the query soon. */
-const LONGEST_WAIT_STEPS = 16;
+const MAX_BACKOFF_STEPS = 16;
 
 /** The shortest time between two steps of the clock for members of the reference. */
 const CLOCK_STEP_MS = 10_000;
@@ -51,7 +51,7 @@ export function isDirect({ flags }: Pick<QueryMessage, "flags">): boolean {
 }
 
 /** A caller that asks for relays distrusts the direct path, so its query is gossiped. */
-export function namesFewMembers({
+export function targetsFewMembers({
   filterNodes = [],
   relayFactor = 0,
   probe,
@@ -71,26 +71,26 @@ export class DirectQueries {
   readonly #context: SerfContext;
   #clockStep: Timer | undefined;
   #nextStepMs = -Infinity;
-  #serial: Serial | undefined;
+  #sequenceId: EventId | undefined;
 
   constructor(context: SerfContext) {
     this.#context = context;
   }
 
   /** The serial of the next direct query. These have a run of their own, apart from that of the events. */
-  takeSerial(): Serial {
+  nextSequenceId(): EventId {
     const context = this.#context;
-    const { number = NUMBER_SPAN, run = 0 } = this.#serial ?? {};
-    return (this.#serial =
-      number + 1 < NUMBER_SPAN
+    const { number = SEQUENCE_SPAN, run = 0 } = this.#sequenceId ?? {};
+    return (this.#sequenceId =
+      number + 1 < SEQUENCE_SPAN
         ? { run, number: number + 1 }
         : { run: randomId(context.name, () => context.random()), number: 1 });
   }
 
   /** Whether a query goes straight to its members. Gossip is better if this member cannot reach one of them. */
-  suits(parameters: QueryParameters): boolean {
+  shouldSendDirectly(parameters: QueryParameters): boolean {
     const isReached = (name: string): boolean => isPresent(this.#context.registry.find(name));
-    return namesFewMembers(parameters) && (parameters.filterNodes ?? []).every(isReached);
+    return targetsFewMembers(parameters) && (parameters.filterNodes ?? []).every(isReached);
   }
 
   /**
@@ -113,16 +113,16 @@ export class DirectQueries {
     );
     let steps = 0;
     // Others may have asked the same member in the same moment. Their repeats must not come together too.
-    const earlierMs = sharedWaitMs(registry.presentCount, () => context.random(), stepMs / 2);
+    const earlierMs = clusterJitterMs(registry.presentCount, () => context.random(), stepMs / 2);
     const timer = timers.set(nowMs + stepMs - earlierMs, (atMs) => {
       const silent = [...query.expected].filter(
-        (name) => !hasDone(query, name) && isPresent(registry.find(name)),
+        (name) => !hasFullyResponded(query, name) && isPresent(registry.find(name)),
       );
       if (silent.length === 0)
         return query.endsEarly && query.expected.size > 0 ? end() : undefined;
       steps += 1;
       timers.move(timer, atMs + stepMs);
-      const isDue = Number.isInteger(Math.log2(steps)) || steps % LONGEST_WAIT_STEPS === 0;
+      const isDue = Number.isInteger(Math.log2(steps)) || steps % MAX_BACKOFF_STEPS === 0;
       if (!isDue || options.reaskMemberLimit === 0) return;
       for (const name of silent) {
         const copy = retransmissionTo(name, query);
@@ -131,7 +131,7 @@ export class DirectQueries {
         const hadAcked = query.acked.has(name);
         const isWanted = (): boolean => !query.isEnded && query.acked.has(name) === hadAcked;
         this.#transmit(name, bytes, { path: "any", nowMs: atMs, isWanted });
-        if (steps < DETOUR_STEP || !fitsDatagram(context, bytes)) continue;
+        if (steps < FALLBACK_STEP || !fitsDatagram(context, bytes)) continue;
         this.#transmit(name, bytes, { path: "stream", nowMs: atMs, isWanted });
         this.#relay(name, copy, atMs);
       }
@@ -164,14 +164,14 @@ export class DirectQueries {
     if (member === undefined || name === context.name) return;
     const relay = relayMessage(
       { name, address: member.addressBytes, endpoint: member.endpoint },
-      encodeSerfMessage({ ...message, relayFactor: ANSWER_RELAY_COUNT }),
+      encodeSerfMessage({ ...message, relayFactor: RESPONSE_RELAY_COUNT }),
     );
-    for (const courier of drawRelays(context, name, RELAY_COUNT)) {
-      sendToMember(context, courier, relay, { path: "any", nowMs, failed: () => {} });
+    for (const responseSender of pickRandomRelays(context, name, RELAY_COUNT)) {
+      sendToMember(context, responseSender, relay, { path: "any", nowMs, failed: () => {} });
     }
   }
 
-  #transmit(name: string, encoded: Uint8Array, sending: Omit<Sending, "failed">): void {
+  #transmit(name: string, encoded: Uint8Array, sending: Omit<SendOptions, "failed">): void {
     const endpoint = this.#context.registry.find(name)?.swimMember.endpoint;
     if (endpoint === undefined || name === this.#context.name) return;
     // A failure shows as a missing answer.

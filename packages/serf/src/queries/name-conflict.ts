@@ -3,7 +3,7 @@
  *
  * Before it asks for a vote, a member pings its rival. A silent one is probably this member's own earlier run
  * at another address. Then it stays up, and the others accept it when the old record has failed
- * (`successors.ts` of SWIM). Deviation: the reference asks at once, loses against its own past, and shuts down.
+ * (`pending-address-changes.ts` of SWIM). Deviation: the reference asks at once, loses against its own past, and shuts down.
  *
  * Deviation: there is one vote at a time. Only members that know the name have a vote. Without any
  * vote nobody leaves. If both have equally many votes, the member with the lower address stays; in
@@ -17,7 +17,7 @@ import { canonicalAddress, encodeName } from "@x/swim/wire/internal";
 import { endpointText } from "@x/swim/address/internal";
 import { gracePeriodMs } from "../core/grace-period.ts";
 import { SerfError } from "../errors.ts";
-import type { Queries } from "./query.ts";
+import type { Queries } from "./query-sender.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf } from "../wire/message-codec.ts";
 
@@ -27,7 +27,7 @@ const PING_COUNT = 3;
  * A silent rival that the others still list as alive after this many probe intervals is alive, and only
  * this member cannot reach it. The longest suspicion among 1,000 members takes 96.
  */
-const PATIENCE_PROBES = 150;
+const SILENT_RIVAL_GRACE_PROBES = 150;
 
 /** An address, and how many members think that it owns the name. */
 interface Candidate {
@@ -39,17 +39,17 @@ interface Candidate {
 export class NameConflicts {
   readonly #context: SerfContext;
   readonly #queries: Queries;
-  readonly #lose: (nowMs: number) => void;
+  readonly #onLost: (nowMs: number) => void;
   #isVoting = false;
   #isPinging = false;
   /** The last rival that did not answer. */
-  #silent: { readonly address: string; readonly sinceMs: number } | undefined;
+  #silentRival: { readonly address: string; readonly sinceMs: number } | undefined;
 
   /** @param lose - called when this member has lost its name and must stop. */
   constructor(context: SerfContext, queries: Queries, lose: (nowMs: number) => void) {
     this.#context = context;
     this.#queries = queries;
-    this.#lose = lose;
+    this.#onLost = lose;
   }
 
   handle(existing: SwimMember, other: SwimMember, nowMs: number): void {
@@ -61,7 +61,7 @@ export class NameConflicts {
     this.#isPinging = true;
     this.#ping(other, PING_COUNT, (hasAnswered) => {
       this.#isPinging = false;
-      if (hasAnswered || this.#isPatienceOver(other))
+      if (hasAnswered || this.#hasGraceExpired(other))
         this.#settle(existing, other, this.#context.nowMs);
     });
   }
@@ -75,14 +75,16 @@ export class NameConflicts {
   }
 
   /** Notes that the rival is silent. @returns whether it has been so for too long. */
-  #isPatienceOver({ endpoint }: SwimMember): boolean {
+  #hasGraceExpired({ endpoint }: SwimMember): boolean {
     const { nowMs, options } = this.#context;
     const address = endpointText(endpoint);
-    if (this.#silent?.address !== address) {
-      this.#silent = { address, sinceMs: nowMs };
+    if (this.#silentRival?.address !== address) {
+      this.#silentRival = { address, sinceMs: nowMs };
       this.#context.report({ kind: "name-rival-silent", other: endpoint });
     }
-    return nowMs - this.#silent.sinceMs > gracePeriodMs(PATIENCE_PROBES, options.swim);
+    return (
+      nowMs - this.#silentRival.sinceMs > gracePeriodMs(SILENT_RIVAL_GRACE_PROBES, options.swim)
+    );
   }
 
   #settle(existing: SwimMember, other: SwimMember, nowMs: number): void {
@@ -131,7 +133,7 @@ export class NameConflicts {
 
   #decide(ballots: readonly Candidate[]): void {
     const { addressBytes, endpoint } = this.#context.swim.localMember;
-    const own = contender(addressBytes, endpoint.port);
+    const own = candidateKey(addressBytes, endpoint.port);
     const voteCount = ballots.reduce((sum, { votes }) => sum + votes, 0);
     const agreeingCount = ballots.find(({ address }) => address === own)?.votes ?? 0;
     const hasWon =
@@ -141,7 +143,7 @@ export class NameConflicts {
         ballots.length === 2 &&
         ballots.every(({ address }) => own <= address));
     this.#context.report({ kind: "name-conflict-voted", agreeingCount, voteCount, hasWon });
-    if (!hasWon) this.#lose(this.#context.nowMs);
+    if (!hasWon) this.#onLost(this.#context.nowMs);
   }
 }
 
@@ -151,14 +153,14 @@ function countBallot(ballots: Candidate[], payload: Uint8Array): void {
   const member = ballot instanceof WireError ? undefined : ballot.member;
   const address = member?.address;
   if (member === undefined || (address?.length !== 4 && address?.length !== 16)) return;
-  const candidate = contender(address, member.port);
+  const candidate = candidateKey(address, member.port);
   const known = ballots.find(({ address: known }) => known === candidate);
   if (known === undefined) ballots.push({ address: candidate, votes: 1 });
   else known.votes += 1;
 }
 
 /** Equal for both forms of an IPv4 address. The texts sort in the order of the bytes. */
-function contender(address: Uint8Array, port: number): string {
+function candidateKey(address: Uint8Array, port: number): string {
   const hex = [...canonicalAddress(address)].map((byte) => byte.toString(16).padStart(2, "0"));
   return `${hex.join("")}:${port.toString().padStart(5, "0")}`;
 }

@@ -37,7 +37,7 @@ export interface OutstandingQuery {
 }
 
 /** Whether this member has sent everything that is expected of it. */
-export function hasDone(query: OutstandingQuery, name: string): boolean {
+export function hasFullyResponded(query: OutstandingQuery, name: string): boolean {
   if (query.wantsAcks && !query.acked.has(name)) return false;
   return query.message.name === PING_QUERY || query.answered.has(name);
 }
@@ -49,6 +49,6 @@ export function isComplete(query: OutstandingQuery): boolean {
   // Comparing the counts first avoids a search through a large cluster at every answer.
   if (query.wantsAcks && acked.size < expected.size) return false;
   if (query.message.name !== PING_QUERY && answered.size < expected.size) return false;
-  for (const name of expected) if (!hasDone(query, name)) return false;
+  for (const name of expected) if (!hasFullyResponded(query, name)) return false;
   return true;
 }

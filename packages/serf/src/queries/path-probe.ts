@@ -55,7 +55,7 @@ export function sendProbe(
   const overheadBytes = options.swim.datagramBytes - queues.payloadBytesLimit - COMPOUND_BYTES;
   const random = (): number => context.random();
   const padded = (message: QueryMessage | QueryResponseMessage): Uint8Array =>
-    withLength(message, (packetBytes ?? 0) - overheadBytes, random);
+    encodePadded(message, (packetBytes ?? 0) - overheadBytes, random);
   const { lamportTime, id } = query;
   const ackOf = (from: string): QueryResponseMessage => {
     const flags = QueryResponseFlag.ack;
@@ -70,7 +70,7 @@ export function sendProbe(
     if (path === "outward") swim.sendBestEffort(recipient, padded(query), nowMs);
     else if (path === "inward" || path === "stream") {
       const relay = encodeSerfMessage({ kind: "relay", ...back, inner: padded(ackOf(name)) });
-      const request = path === "inward" ? relay : withLength(query, relay.length, random);
+      const request = path === "inward" ? relay : encodePadded(query, relay.length, random);
       // A failure shows as a missing ack.
       swim.sendReliable(recipient, request, nowMs, () => {});
     } else {
@@ -86,7 +86,7 @@ export function sendProbe(
 }
 
 /** Encodes a message with a payload that fills it up. That is random, since packets are compressed. */
-function withLength(
+function encodePadded(
   message: QueryMessage | QueryResponseMessage,
   wantedBytes: number,
   random: () => number,

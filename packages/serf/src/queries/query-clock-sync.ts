@@ -61,6 +61,6 @@ export class QueryClockSync {
       name: PING_QUERY,
       payload: undefined,
     });
-    queues.queueNews("query", encoded, `${lamportTime}:${id}`);
+    queues.queueLocal("query", encoded, `${lamportTime}:${id}`);
   }
 }

@@ -7,18 +7,18 @@
  *
  * Filters come from other members, so the work for one query is limited. Expressions run in linear
  * time (`re2-expression.ts`), the cost of compiling them is estimated first (`re2-cost.ts`), and
- * the total of all filters must stay below a limit. `filter-budget.ts` limits many queries together.
+ * the total of all filters must stay below a limit. `filter-cpu-budget.ts` limits many queries together.
  *
  * Source: Serf specification §3.6, §10.2.
  */
 import { WireError } from "@x/swim/wire";
 import { setBounded } from "../core/bounded-map.ts";
 import type { Tags } from "../member.ts";
-import type { PayForWork } from "./filter-budget.ts";
+import type { ChargeWork } from "./filter-cpu-budget.ts";
 import {
   compileRe2,
   DEFAULT_EXPRESSION_BYTES_LIMIT,
-  isPlainPattern,
+  isLiteralPattern,
   Re2Error,
   type Re2Expression,
 } from "./re2-expression.ts";
@@ -53,7 +53,7 @@ const WORK_PER_ESTIMATED_CHARACTER = 10;
  * A cached expression is compiled again after this many matched characters. In the worst case the
  * engine stores a state for each character, so this limits the memory of a malicious expression.
  */
-const RETIRE_AFTER_CHARACTERS = 4096;
+const RECOMPILE_AFTER_CHARACTERS = 4096;
 
 interface CachedExpression {
   readonly expression: Re2Expression;
@@ -89,7 +89,7 @@ export class QueryFilterMatcher {
    * @param name - this member's name, compared byte for byte.
    * @param onUnreadable - called with the reason, in the reference's words, if a filter cannot be
    *   applied. The result is then `false`.
-   * @param pay - pays for the work that is really done.
+   * @param charge - pays for the work that is really done.
    * @throws {FilterBudgetSpent} if the budget does not allow a decision.
    */
   matches(
@@ -97,10 +97,10 @@ export class QueryFilterMatcher {
     name: string,
     tags: Tags,
     onUnreadable?: (problem: string) => void,
-    pay?: PayForWork,
+    charge?: ChargeWork,
   ): boolean {
     try {
-      return this.#passesAll(filters ?? [], name, tags, pay);
+      return this.#passesAll(filters ?? [], name, tags, charge);
     } catch (error) {
       if (!(error instanceof UnreadableFilter)) throw error;
       onUnreadable?.(error.message);
@@ -112,7 +112,7 @@ export class QueryFilterMatcher {
     filters: readonly Uint8Array[],
     name: string,
     tags: Tags,
-    pay: PayForWork | undefined,
+    charge: ChargeWork | undefined,
   ): boolean {
     let workLeft = this.#limits.work;
     for (const encoded of filters) {
@@ -123,7 +123,7 @@ export class QueryFilterMatcher {
       }
       const value = Object.hasOwn(tags, filter.tag) ? (tags[filter.tag] ?? "") : "";
       const pattern = filter.expression;
-      const payer = isPlainPattern(pattern) ? undefined : pay;
+      const payer = isLiteralPattern(pattern) ? undefined : charge;
       const costLimit = workLeft / WORK_PER_COMPILE_UNIT;
       const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, payer));
       const { expression } = cached;
@@ -132,34 +132,42 @@ export class QueryFilterMatcher {
       workLeft -= expression.compileCost * WORK_PER_COMPILE_UNIT;
       workLeft -= expression.programSize * value.length;
       if (workLeft < 0) throw new UnreadableFilter("query filters are too expensive to evaluate");
-      if (!runExpression(pattern, () => testOnce(cached, value, payer))) return false;
+      if (!runExpression(pattern, () => testMemoised(cached, value, payer))) return false;
     }
     return true;
   }
 
   /** @throws {Re2Error} if the pattern does not compile. Then nothing is cached. */
-  #expression(pattern: string, costLimit: number, pay: PayForWork | undefined): CachedExpression {
+  #expression(
+    pattern: string,
+    costLimit: number,
+    charge: ChargeWork | undefined,
+  ): CachedExpression {
     const known = this.#cache.get(pattern);
     this.#cache.delete(pattern);
     const isFresh = known !== undefined && known.charactersLeft > 0;
-    const cached = isFresh ? known : this.#compile(pattern, costLimit, pay);
+    const cached = isFresh ? known : this.#compile(pattern, costLimit, charge);
     setBounded(this.#cache, pattern, cached, this.#limits.cachedExpressions);
     return cached;
   }
 
-  #compile(pattern: string, costLimit: number, pay: PayForWork | undefined): CachedExpression {
+  #compile(pattern: string, costLimit: number, charge: ChargeWork | undefined): CachedExpression {
     const bytesLimit = this.#limits.expressionBytes;
-    pay?.(Math.min(pattern.length, bytesLimit) * WORK_PER_ESTIMATED_CHARACTER);
-    const beforeCompile = (cost: number): void => pay?.(cost * WORK_PER_COMPILE_UNIT);
+    charge?.(Math.min(pattern.length, bytesLimit) * WORK_PER_ESTIMATED_CHARACTER);
+    const beforeCompile = (cost: number): void => charge?.(cost * WORK_PER_COMPILE_UNIT);
     const expression = compileRe2(pattern, { bytesLimit, costLimit, beforeCompile });
-    return { expression, charactersLeft: RETIRE_AFTER_CHARACTERS, results: new Map() };
+    return { expression, charactersLeft: RECOMPILE_AFTER_CHARACTERS, results: new Map() };
   }
 }
 
-function testOnce(cached: CachedExpression, value: string, pay: PayForWork | undefined): boolean {
+function testMemoised(
+  cached: CachedExpression,
+  value: string,
+  charge: ChargeWork | undefined,
+): boolean {
   let result = cached.results.get(value);
   if (result === undefined) {
-    pay?.(cached.expression.programSize * value.length);
+    charge?.(cached.expression.programSize * value.length);
     cached.charactersLeft -= value.length;
     result = cached.expression.test(value);
     cached.results.set(value, result);

@@ -51,7 +51,7 @@ const PARAMETER_KINDS: Readonly<Record<keyof QueryParameters, ArgumentKind>> = {
 };
 
 /** The field is a signed 64-bit number. Source: Serf specification §3.5. */
-const LONGEST_TIMEOUT_NS = 2n ** 63n - 1n;
+const MAX_TIMEOUT_NS = 2n ** 63n - 1n;
 
 /** @throws {RangeError | TypeError} naming the parameter, its value and the allowed range. */
 export function checkParameters(parameters: QueryParameters): void {
@@ -66,7 +66,7 @@ export function checkParameters(parameters: QueryParameters): void {
 /** In nanoseconds, exact to a microsecond, and at most what the field can hold: 292 years. */
 export function nanoseconds(timeoutMs: number): bigint {
   const wanted = BigInt(Math.round(timeoutMs * 1_000)) * 1_000n;
-  return wanted < LONGEST_TIMEOUT_NS ? wanted : LONGEST_TIMEOUT_NS;
+  return wanted < MAX_TIMEOUT_NS ? wanted : MAX_TIMEOUT_NS;
 }
 
 /** The timeout of a query as it is on the wire, in milliseconds. */

@@ -3,50 +3,50 @@
  *
  * Each query is handled once, even if several copies arrive. Its ack and answer are kept for a
  * while. If an answer was lost, the asker sends the query again, directly to this member, and gets
- * the same answer again, at most {@link REPEAT_LIMIT} times. If many members reply, each waits a little
- * (`shared-wait.ts`).
+ * the same answer again, at most {@link RETRANSMIT_LIMIT} times. If many members reply, each waits a little
+ * (`jitter.ts`).
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
 import type { NewsVerdict } from "@x/swim";
 import { TokenBucket } from "@x/swim/core/internal";
-import { type AnswerCourier, askerOf, type Asker } from "./answer-courier.ts";
+import { type ResponseSender, requesterOf, type Requester } from "./response-sender.ts";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { DedupWindow, type DedupVerdict } from "../core/dedup-window.ts";
-import { ownedBytes } from "../core/owned-bytes.ts";
-import { NAME_BYTES_LIMIT } from "../members/name-rules.ts";
-import { DeadlineMap } from "./deadline-map.ts";
-import { ANSWER_RELAY_COUNT, isDirect } from "./direct-query.ts";
-import { DirectWindow } from "./direct-window.ts";
-import { FILTER_WORK_PER_SECOND, FilterBudgetSpent, payFrom } from "./filter-budget.ts";
-import { LongAnswers } from "./long-answers.ts";
-import { PauseWatch } from "./pause-watch.ts";
+import { unshareBytes } from "../core/unshare-bytes.ts";
+import { NAME_BYTES_LIMIT } from "../members/name-validation.ts";
+import { ExpiringMap } from "./expiring-map.ts";
+import { RESPONSE_RELAY_COUNT, isDirect } from "./direct-query.ts";
+import { DirectQueryDedup } from "./direct-query-dedup.ts";
+import { FILTER_WORK_PER_SECOND, FilterBudgetExhausted, chargeTo } from "./filter-cpu-budget.ts";
+import { LargeResponseThrottle } from "./large-response-throttle.ts";
+import { ProcessPauseDetector } from "./process-pause-detector.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { isBuiltInQuery, timeoutMsOf } from "./query-parameters.ts";
 import { Reply, type SendReply } from "./reply.ts";
 import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { FEW_MEMBERS, sharedWaitMs } from "@x/swim/core/internal";
+import { JITTER_THRESHOLD_MEMBERS, clusterJitterMs } from "@x/swim/core/internal";
 import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
 /** How often the answer to one query is sent again: directly, and through relays. */
-export const REPEAT_LIMIT = 3;
-export const RELAYED_REPEAT_LIMIT = 6;
+export const RETRANSMIT_LIMIT = 3;
+export const RELAYED_RETRANSMIT_LIMIT = 6;
 
 /** The most bytes of answers that are kept for this. */
-const RECENT_BYTES_LIMIT = 8 * 1_048_576;
+const RESPONSE_CACHE_BYTES = 8 * 1_048_576;
 
 /** A direct query without a serial is remembered this much longer than its timeout, since a copy may be slow. */
-const LATE_COPY_MS = 2_000;
+const LATE_DUPLICATE_MS = 2_000;
 
 /** How many queries get another try, after a pause or when the budget for filters was spent. */
 const UNDECIDED_LIMIT = 256;
 
 /** A reply waits for at most this share of the time that its query has left. */
-const WAIT_SHARE = 1 / 5;
+const MAX_JITTER_SHARE = 1 / 5;
 
 /** The type byte of a filter that names members. Source: Serf specification §3.6. */
 const NAMES_FILTER = 0;
@@ -54,21 +54,21 @@ const NAMES_FILTER = 0;
 const NO_PAYLOAD = new Uint8Array(0);
 
 /** How long a reply waits if it is ready at this time. */
-type Wait = (nowMs: number) => number;
+type Jitter = (nowMs: number) => number;
 
 /** What an answer needs of its query. */
-interface Call {
-  readonly asker: Asker;
+interface ResponseTarget {
+  readonly requester: Requester;
   readonly deadlineMs: number;
   readonly isBuiltIn: boolean;
 }
 
 /** The ack and answer to one query, kept while the asker may ask again. */
-interface RecentAnswer {
-  readonly call: Call;
+interface CachedResponse {
+  readonly call: ResponseTarget;
   ack: Uint8Array | undefined;
   answer: Uint8Array | undefined;
-  readonly repeatsLeft: { direct: number; relayed: number };
+  readonly retransmitsLeft: { direct: number; relayed: number };
 }
 
 /** A query that this member received and that passed its filters. */
@@ -83,9 +83,9 @@ export type QueryReceiver = (query: DeliveredQuery, nowMs: number) => void;
 
 /** Checks received queries, sends acks, and passes the queries on to the handler. */
 export class QueryResponder {
-  readonly pauses: PauseWatch = new PauseWatch();
+  readonly pauses: ProcessPauseDetector = new ProcessPauseDetector();
   readonly #context: SerfContext;
-  readonly #courier: AnswerCourier;
+  readonly #responseSender: ResponseSender;
   readonly #receiver: QueryReceiver;
   readonly #window: DedupWindow<number>;
   readonly #matcher = new QueryFilterMatcher();
@@ -93,20 +93,23 @@ export class QueryResponder {
   /** Queries that are handled as new when the asker sends them again, oldest first. */
   readonly #undecided = new Map<string, true>();
   /** The direct queries that were handled, with and without a serial. They have no place in the window of times. */
-  readonly #numbered: DirectWindow;
-  readonly #seenDirect: DeadlineMap<string, true>;
-  readonly #long: LongAnswers;
-  readonly #recent: DeadlineMap<string, RecentAnswer>;
+  readonly #directDedup: DirectQueryDedup;
+  readonly #seenDirect: ExpiringMap<string, true>;
+  readonly #largeResponses: LargeResponseThrottle;
+  readonly #responseCache: ExpiringMap<string, CachedResponse>;
 
-  constructor(context: SerfContext, courier: AnswerCourier, receiver: QueryReceiver) {
+  constructor(context: SerfContext, responseSender: ResponseSender, receiver: QueryReceiver) {
     this.#context = context;
-    this.#courier = courier;
+    this.#responseSender = responseSender;
     this.#receiver = receiver;
     const { queryBufferLimit, queryBufferSlots, recentAnswerLimit } = context.options;
-    this.#numbered = new DirectWindow(context);
-    this.#long = new LongAnswers(context);
-    this.#seenDirect = new DeadlineMap({ count: queryBufferLimit });
-    this.#recent = new DeadlineMap({ count: recentAnswerLimit, bytes: RECENT_BYTES_LIMIT });
+    this.#directDedup = new DirectQueryDedup(context);
+    this.#largeResponses = new LargeResponseThrottle(context);
+    this.#seenDirect = new ExpiringMap({ count: queryBufferLimit });
+    this.#responseCache = new ExpiringMap({
+      count: recentAnswerLimit,
+      bytes: RESPONSE_CACHE_BYTES,
+    });
     const limits = { slotCount: queryBufferSlots, weightLimit: queryBufferLimit };
     this.#window = new DedupWindow(
       limits,
@@ -130,13 +133,13 @@ export class QueryResponder {
       isDirect(message) || this.#context.witness("query", message.lamportTime, source);
     if (!isBelieved) return NOT_FORWARDED;
     const verdict = this.#admit(message, key, nowMs);
-    this.#reportRefusal(message, verdict);
+    this.#reportRejection(message, verdict);
     if (verdict === "duplicate" && !isGossip) {
       if (this.#undecided.delete(key)) this.#decide(message, key, nowMs);
-      else this.#repeat(message, key, nowMs);
+      else this.#retransmitResponse(message, key, nowMs);
       return NOT_FORWARDED;
     }
-    if (verdict === "duplicate") return queues.overhear("query", key);
+    if (verdict === "duplicate") return queues.noteDuplicate("query", key);
     if (verdict !== "new") return NOT_FORWARDED;
     this.#context.measure("query", 1, message.name);
     const isNews = isGossip && !this.#mayBeExpired(message, nowMs);
@@ -147,7 +150,7 @@ export class QueryResponder {
 
   #decide(message: QueryMessage, key: string, nowMs: number): void {
     if (this.#mayBeExpired(message, nowMs)) setBounded(this.#undecided, key, true, UNDECIDED_LIMIT);
-    else if (this.#isMeant(message, nowMs)) this.#accept(message, key, nowMs);
+    else if (this.#matchesFilters(message, nowMs)) this.#accept(message, key, nowMs);
   }
 
   #mayBeExpired(message: QueryMessage, nowMs: number): boolean {
@@ -159,13 +162,13 @@ export class QueryResponder {
     const { id, lamportTime, serial } = message;
     if (!isDirect(message))
       return this.#window.admit(lamportTime, id, this.#context.clocks.query.time);
-    if (serial !== undefined) return this.#numbered.admit(serial, lamportTime, nowMs);
+    if (serial !== undefined) return this.#directDedup.admit(serial, lamportTime, nowMs);
     if (this.#seenDirect.find(key, nowMs) === true) return "duplicate";
-    this.#seenDirect.add(key, true, nowMs + timeoutMsOf(message) + LATE_COPY_MS, nowMs);
+    this.#seenDirect.add(key, true, nowMs + timeoutMsOf(message) + LATE_DUPLICATE_MS, nowMs);
     return "new";
   }
 
-  #reportRefusal({ lamportTime, name }: QueryMessage, verdict: DedupVerdict): void {
+  #reportRejection({ lamportTime, name }: QueryMessage, verdict: DedupVerdict): void {
     const context = this.#context;
     if (verdict === "full") {
       const message = `too many queries have the same Lamport time ${lamportTime}`;
@@ -187,28 +190,38 @@ export class QueryResponder {
     const { name, serial } = message;
     if (serial && isDirect(message)) this.#context.snapshot?.recordCall(serial);
     const deadlineMs = nowMs + timeoutMsOf(message);
-    const asker = this.#keptAsker(message);
-    const call = asker && { asker, deadlineMs, isBuiltIn: isBuiltInQuery(name) };
-    const repeatsLeft = { direct: REPEAT_LIMIT, relayed: RELAYED_REPEAT_LIMIT };
-    const kept = call && { call, ack: undefined, answer: undefined, repeatsLeft };
-    if (kept !== undefined) this.#recent.add(key, kept, deadlineMs, nowMs);
-    const send = this.#sender(key, call, message.relayFactor, this.#drawWait(message, deadlineMs));
+    const requester = this.#copyRequester(message);
+    const call = requester && { requester, deadlineMs, isBuiltIn: isBuiltInQuery(name) };
+    const retransmitsLeft = { direct: RETRANSMIT_LIMIT, relayed: RELAYED_RETRANSMIT_LIMIT };
+    const kept = call && { call, ack: undefined, answer: undefined, retransmitsLeft };
+    if (kept !== undefined) this.#responseCache.add(key, kept, deadlineMs, nowMs);
+    const send = this.#sender(
+      key,
+      call,
+      message.relayFactor,
+      this.#drawJitter(message, deadlineMs),
+    );
     const reply = new Reply(this.#context, message, deadlineMs, send);
-    if ((message.flags & QueryFlag.ack) !== 0 && asker !== undefined) reply.ack(nowMs);
-    const payload = message.payload === undefined ? NO_PAYLOAD : ownedBytes(message.payload);
+    if ((message.flags & QueryFlag.ack) !== 0 && requester !== undefined) reply.ack(nowMs);
+    const payload = message.payload === undefined ? NO_PAYLOAD : unshareBytes(message.payload);
     this.#receiver({ message, payload, reply }, nowMs);
   }
 
   /** Keeps nothing of the message: a stranger's name may be as long as a query, and an answer needs none. */
-  #keptAsker(message: QueryMessage): Asker | undefined {
-    const asker = askerOf(message);
-    if (asker === undefined) return undefined;
-    const known = this.#context.registry.find(asker.name)?.name;
-    const name = known ?? (asker.name.length <= NAME_BYTES_LIMIT ? asker.name : "");
-    return { name, address: ownedBytes(asker.address), endpoint: asker.endpoint };
+  #copyRequester(message: QueryMessage): Requester | undefined {
+    const requester = requesterOf(message);
+    if (requester === undefined) return undefined;
+    const known = this.#context.registry.find(requester.name)?.name;
+    const name = known ?? (requester.name.length <= NAME_BYTES_LIMIT ? requester.name : "");
+    return { name, address: unshareBytes(requester.address), endpoint: requester.endpoint };
   }
 
-  #sender(key: string, call: Call | undefined, relayFactor: number, waitMs: Wait): SendReply {
+  #sender(
+    key: string,
+    call: ResponseTarget | undefined,
+    relayFactor: number,
+    waitMs: Jitter,
+  ): SendReply {
     return (kind, encoded, nowMs) => {
       if (call === undefined) {
         const message = "the query has no reply address";
@@ -219,29 +232,29 @@ export class QueryResponder {
           message,
         });
       }
-      const kept = this.#recent.find(key, nowMs);
+      const kept = this.#responseCache.find(key, nowMs);
       if (kept !== undefined) {
         kept[kind] = encoded;
-        this.#recent.addBytes(key, encoded.length);
+        this.#responseCache.addBytes(key, encoded.length);
       }
       const send = (atMs: number): void =>
-        this.#courier.send(call.asker, encoded, relayFactor, atMs);
+        this.#responseSender.send(call.requester, encoded, relayFactor, atMs);
       this.#sendWithinLimits(call, encoded, this.#delayed(send, waitMs), nowMs);
     };
   }
 
   /** An ack and its answer get the same random number, so that the ack leaves first. */
-  #drawWait(message: QueryMessage, deadlineMs: number): Wait {
+  #drawJitter(message: QueryMessage, deadlineMs: number): Jitter {
     const context = this.#context;
     if (!reachesMany(message) || message.sourceNode === context.name) return () => 0;
     const count = context.registry.presentCount;
-    const copyCount = count > FEW_MEMBERS ? count * (1 + message.relayFactor) : count;
+    const copyCount = count > JITTER_THRESHOLD_MEMBERS ? count * (1 + message.relayFactor) : count;
     let drawn: number | undefined;
     const random = (): number => (drawn ??= context.random());
-    return (nowMs) => sharedWaitMs(copyCount, random, WAIT_SHARE * (deadlineMs - nowMs));
+    return (nowMs) => clusterJitterMs(copyCount, random, MAX_JITTER_SHARE * (deadlineMs - nowMs));
   }
 
-  #delayed(send: (nowMs: number) => void, waitMs: Wait): (nowMs: number) => void {
+  #delayed(send: (nowMs: number) => void, waitMs: Jitter): (nowMs: number) => void {
     return (nowMs) => this.#context.replies.add(send, waitMs(nowMs), nowMs);
   }
 
@@ -252,7 +265,7 @@ export class QueryResponder {
    * @returns whether the answer is sent, now or later.
    */
   #sendWithinLimits(
-    { asker, deadlineMs, isBuiltIn }: Call,
+    { requester, deadlineMs, isBuiltIn }: ResponseTarget,
     encoded: Uint8Array,
     send: (nowMs: number) => void,
     nowMs: number,
@@ -261,14 +274,18 @@ export class QueryResponder {
     const isLong =
       encoded.length > context.options.queryResponseSizeLimit && !fitsDatagram(context, encoded);
     const refuse = (message: string): false => {
-      context.report({ kind: "answer-failed", query: "", asker: asker.endpoint, message });
+      context.report({ kind: "answer-failed", query: "", asker: requester.endpoint, message });
       return false;
     };
-    if (isLong && !this.#courier.isLiving(asker)) {
+    if (isLong && !this.#responseSender.isAlive(requester)) {
       return refuse("a large response can only be sent to a live member");
     }
-    if (isLong && isBuiltIn && asker.name !== context.name) {
-      const isTaken = this.#long.offer(asker.name, { encoded, deadlineMs, send }, nowMs);
+    if (isLong && isBuiltIn && requester.name !== context.name) {
+      const isTaken = this.#largeResponses.offer(
+        requester.name,
+        { encoded, deadlineMs, send },
+        nowMs,
+      );
       return isTaken || refuse("too many large responses are queued");
     }
     send(nowMs);
@@ -276,7 +293,7 @@ export class QueryResponder {
   }
 
   /** Reads the tags from SWIM's metadata, so that a changed tag counts at once. */
-  #isMeant(message: QueryMessage, nowMs: number): boolean {
+  #matchesFilters(message: QueryMessage, nowMs: number): boolean {
     if (message.filters === undefined) return true;
     const { name, registry, options } = this.#context;
     const tags = registry.find(name)?.member.tags ?? decodeTags(options.swim.meta);
@@ -287,10 +304,10 @@ export class QueryResponder {
         message: problem,
       });
     try {
-      const pay = payFrom(this.#budget, nowMs);
+      const pay = chargeTo(this.#budget, nowMs);
       return this.#matcher.matches(message.filters, name, tags, report, pay);
     } catch (error) {
-      if (!(error instanceof FilterBudgetSpent)) throw error;
+      if (!(error instanceof FilterBudgetExhausted)) throw error;
       // Without an ack the asker sees this member as missing, and asks it again.
       setBounded(this.#undecided, keyOf(message), true, UNDECIDED_LIMIT);
       report("query ignored: the filters of recent queries were too expensive to evaluate");
@@ -298,13 +315,13 @@ export class QueryResponder {
     }
   }
 
-  #repeat(message: QueryMessage, key: string, nowMs: number): void {
-    const kept = this.#recent.find(key, nowMs);
+  #retransmitResponse(message: QueryMessage, key: string, nowMs: number): void {
+    const kept = this.#responseCache.find(key, nowMs);
     // The asker of a direct query asks for relays when the direct path has brought no answer.
     const way = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
-    if (kept === undefined || kept.repeatsLeft[way] === 0) return;
-    const { asker, deadlineMs } = kept.call;
-    const waitMs = this.#drawWait(message, deadlineMs);
+    if (kept === undefined || kept.retransmitsLeft[way] === 0) return;
+    const { requester, deadlineMs } = kept.call;
+    const waitMs = this.#drawJitter(message, deadlineMs);
     const ways = (message.flags & QueryFlag.notLast) === 0 ? "both" : "one";
     const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
     // The answer goes to the asker of the first copy, whatever address this copy contains.
@@ -312,15 +329,16 @@ export class QueryResponder {
     for (const encoded of [ack, kept.answer]) {
       if (encoded === undefined) continue;
       const send = this.#delayed(
-        (atMs) => this.#courier.sendAgain(asker, encoded, atMs, ways),
+        (atMs) => this.#responseSender.retransmit(requester, encoded, atMs, ways),
         waitMs,
       );
-      if (way === "relayed") this.#courier.relay(asker, encoded, ANSWER_RELAY_COUNT, nowMs);
+      if (way === "relayed")
+        this.#responseSender.relay(requester, encoded, RESPONSE_RELAY_COUNT, nowMs);
       if (way === "relayed" || this.#sendWithinLimits(kept.call, encoded, send, nowMs))
         isSent = true;
     }
     if (!isSent) return;
-    kept.repeatsLeft[way] -= 1;
+    kept.retransmitsLeft[way] -= 1;
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }
 }

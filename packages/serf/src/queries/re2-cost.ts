@@ -25,7 +25,7 @@ const IGNORES_CASE = /\(\?[a-zA-Z]*i/;
 const CHARACTER = /\\x\{(?<hex>[\da-fA-F]+)\}|\\?[^]/gu;
 
 /** The greatest repetition count that RE2 allows. The compiler refuses greater ones quickly. */
-const MOST_REPETITIONS = 1000;
+const MAX_REPETITIONS = 1000;
 
 const UNICODE_CLASS = /\\[pP](?:\{[^}]*\}|.)/;
 const SHORTHAND_CLASS = /\\[dDwWsS]/;
@@ -84,7 +84,7 @@ export function estimateRe2Cost(pattern: string): number {
     if (found["transparent"] !== undefined) last.instructions += 1;
     else if (least !== undefined) {
       const count = Math.max(1, Number(least), Number(most ?? 0));
-      last.instructions *= Math.min(count, MOST_REPETITIONS) + 1;
+      last.instructions *= Math.min(count, MAX_REPETITIONS) + 1;
     } else if (opening !== undefined) {
       next({ reading: 0, instructions: 0 });
       groups.push({ reading: 2, instructions: 2 });

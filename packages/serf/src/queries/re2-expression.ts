@@ -53,7 +53,7 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
 const LONE_SURROGATES = /\p{Surrogate}/gu;
 
 /** Only plain characters, perhaps with anchors. */
-const PLAIN_PATTERN = /^(\^?)([\w !"#%&',/:;<=>@`~-]*)(\$?)$/;
+const LITERAL_PATTERN = /^(\^?)([\w !"#%&',/:;<=>@`~-]*)(\$?)$/;
 
 /**
  * Compiles an RE2 expression. It may match anywhere in a text: write `^(?:…)$` to match the whole
@@ -75,7 +75,7 @@ export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expres
   if (LONE_SURROGATE.test(pattern)) {
     throw new Re2Error("error parsing regexp: invalid UTF-8");
   }
-  const testPlain = plainTest(pattern);
+  const testPlain = literalMatcher(pattern);
   // The estimate has the same result for a plain pattern, but its first use takes a millisecond.
   const compileCost = testPlain === undefined ? estimateRe2Cost(pattern) : pattern.length;
   if (compileCost > (options.costLimit ?? DEFAULT_EXPRESSION_COST_LIMIT)) {
@@ -95,13 +95,13 @@ export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expres
 }
 
 /** Whether `pattern` is a word, which is compared without the engine and costs next to nothing. */
-export function isPlainPattern(pattern: string): boolean {
-  return PLAIN_PATTERN.test(pattern);
+export function isLiteralPattern(pattern: string): boolean {
+  return LITERAL_PATTERN.test(pattern);
 }
 
 /** Most expressions are a word with or without anchors. They need no engine (20 ms to load). */
-function plainTest(pattern: string): ((text: string) => boolean) | undefined {
-  const [whole, start, word = "", end] = PLAIN_PATTERN.exec(pattern) ?? [];
+function literalMatcher(pattern: string): ((text: string) => boolean) | undefined {
+  const [whole, start, word = "", end] = LITERAL_PATTERN.exec(pattern) ?? [];
   if (whole === undefined) return undefined;
   if (start === "^") {
     return end === "$" ? (text) => text === word : (text) => text.startsWith(word);

@@ -7,11 +7,11 @@
  */
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
-import { FEW_MEMBERS } from "@x/swim/core/internal";
+import { JITTER_THRESHOLD_MEMBERS } from "@x/swim/core/internal";
 import { QueryFlag } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
-import { hasDone, type OutstandingQuery } from "./outstanding-query.ts";
+import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts";
 import { retransmissionTo } from "./retransmission.ts";
 
 /** How many members are asked again, to learn whether a query has no handlers or its answers are lost. */
@@ -21,7 +21,7 @@ const SAMPLE_COUNT = 4;
 const MEMBERS_PER_LIMIT = 256;
 
 /** Sets the timers for a query that is sent now. */
-export function planReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
+export function scheduleReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
   const { options, timers } = context;
   if (options.reaskMemberLimit === 0) return;
   const sampled: string[] = [];
@@ -58,7 +58,7 @@ function silentMembers(
 ): readonly RegistryEntry[] {
   const { acked, expected } = query;
   return [...expected]
-    .filter((candidate) => candidate !== name && !hasDone(query, candidate))
+    .filter((candidate) => candidate !== name && !hasFullyResponded(query, candidate))
     .flatMap((candidate) => registry.find(candidate) ?? [])
     .filter(({ status }) => status === "alive")
     .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)));
@@ -78,7 +78,7 @@ function reask(
 ): void {
   if (members.length === 0) return;
   const many = QueryFlag.askedMany | (isLast ? 0 : QueryFlag.notLast);
-  const flags = QueryFlag.noBroadcast | (members.length > FEW_MEMBERS ? many : 0);
+  const flags = QueryFlag.noBroadcast | (members.length > JITTER_THRESHOLD_MEMBERS ? many : 0);
   for (const { name, swimMember } of members) {
     const recipient = { name, endpoint: swimMember.endpoint };
     const copy = retransmissionTo(name, query);

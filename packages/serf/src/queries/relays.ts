@@ -33,12 +33,12 @@ export function relayMessage(
 }
 
 /** Draws up to `count` alive members other than this one and the target. */
-export function drawRelays(
+export function pickRandomRelays(
   context: SerfContext,
   target: string,
   count: number,
 ): readonly Recipient[] {
-  const drawn = context.registry.draw(
+  const drawn = context.registry.sample(
     count,
     () => context.random(),
     ({ name, status, swimMember }) =>

@@ -7,7 +7,7 @@
  * Source: Serf specification §10.3.
  */
 import { payloadBytes, type Payload } from "../core/arguments.ts";
-import { REFUSAL, SerfError } from "../errors.ts";
+import { RESPOND_ERROR_MESSAGES, SerfError } from "../errors.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { DIRECT_BYTES_LIMIT, QueryResponseFlag, type QueryMessage } from "../wire/message.ts";
@@ -27,7 +27,7 @@ export class Reply {
   readonly #id: number;
   readonly #isDirect: boolean;
   readonly #send: SendReply;
-  #isAnswered = false;
+  #hasResponded = false;
 
   constructor(context: SerfContext, query: QueryMessage, deadlineMs: number, send: SendReply) {
     this.deadlineMs = deadlineMs;
@@ -62,16 +62,22 @@ export class Reply {
     if (encoded.length > bytesLimit) {
       throw new SerfError(
         "response-too-large",
-        `${REFUSAL} response exceeds limit of ${bytesLimit} bytes`,
+        `${RESPOND_ERROR_MESSAGES} response exceeds limit of ${bytesLimit} bytes`,
       );
     }
-    if (this.#isAnswered) {
-      throw new SerfError("response-already-sent", `${REFUSAL} response already sent`);
+    if (this.#hasResponded) {
+      throw new SerfError(
+        "response-already-sent",
+        `${RESPOND_ERROR_MESSAGES} response already sent`,
+      );
     }
     if (nowMs > this.deadlineMs) {
-      throw new SerfError("past-deadline", `${REFUSAL} response is past the deadline`);
+      throw new SerfError(
+        "past-deadline",
+        `${RESPOND_ERROR_MESSAGES} response is past the deadline`,
+      );
     }
-    this.#isAnswered = true;
+    this.#hasResponded = true;
     this.#send("answer", encoded, nowMs);
   }
 

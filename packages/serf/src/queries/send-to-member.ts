@@ -6,7 +6,7 @@ import type { SerfContext } from "../serf-context.ts";
 const USER_TYPE_BYTES = 1;
 
 /** How to send. */
-export interface Sending {
+export interface SendOptions {
   /** `stream`: over TCP even if it is short. */
   readonly path: "any" | "stream";
   readonly nowMs: number;
@@ -26,7 +26,7 @@ export function sendToMember(
   context: SerfContext,
   recipient: Recipient,
   message: Uint8Array,
-  { path, nowMs, failed, isWanted }: Sending,
+  { path, nowMs, failed, isWanted }: SendOptions,
 ): void {
   try {
     if (path === "any" && fitsDatagram(context, message)) {

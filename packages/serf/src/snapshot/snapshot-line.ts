@@ -28,7 +28,7 @@ import type { Coordinate } from "@x/vivaldi";
 import { MAX_LAMPORT_TIME } from "../core/lamport-clock.ts";
 import type { CallPosition, RunPosition } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { ID_SPAN, NUMBER_SPAN } from "../wire/run-codec.ts";
+import { ID_SPAN, SEQUENCE_SPAN } from "../wire/session-codec.ts";
 
 /** One decoded line. */
 export type SnapshotLine =
@@ -189,7 +189,8 @@ function parseComment(line: string): ParsedLine {
   if (copy !== undefined) return { kind: "copy", hash: Number(copy) };
   const [, run, next, cluster, time] = POSITION.exec(line) ?? [];
   const id = Number(run ?? cluster);
-  if (time === undefined || id >= ID_SPAN || Number(next) > NUMBER_SPAN) return { kind: "nothing" };
+  if (time === undefined || id >= ID_SPAN || Number(next) > SEQUENCE_SPAN)
+    return { kind: "nothing" };
   const lastTime = BigInt(time);
   if (next === undefined) return { kind: "cluster", id, lastTime };
   return { kind: "run", id, next: Number(next), lastTime };

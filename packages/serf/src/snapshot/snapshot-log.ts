@@ -61,7 +61,7 @@ export class SnapshotLog {
   #pendingLength = 0;
   #pendingSinceMs = Infinity;
   /** What the running compaction contains. It is restored if the compaction fails. */
-  #covered: { readonly lines: readonly string[]; readonly mustCompact: boolean } | undefined;
+  #inCompaction: { readonly lines: readonly string[]; readonly mustCompact: boolean } | undefined;
   #mustCompact = false;
   /** Length of the last compacted content. */
   #compactedBytes = 0;
@@ -94,13 +94,16 @@ export class SnapshotLog {
   record(event: SnapshotEvent, memberTime: LamportTime, nowMs: number): void {
     switch (event.kind) {
       case "user":
-        if (this.#recordsDeliveries && replaces(event.lamportTime, this.#state.eventLamportTime)) {
-          this.#vouchFor(event.lamportTime, nowMs);
+        if (
+          this.#recordsDeliveries &&
+          supersedesSavedTime(event.lamportTime, this.#state.eventLamportTime)
+        ) {
+          this.#markPositionsComplete(event.lamportTime, nowMs);
           this.#append({ kind: "event-clock", lamportTime: event.lamportTime }, nowMs);
         }
         return;
       case "query":
-        if (replaces(event.lamportTime, this.#state.queryLamportTime)) {
+        if (supersedesSavedTime(event.lamportTime, this.#state.queryLamportTime)) {
           this.#append({ kind: "query-clock", lamportTime: event.lamportTime }, nowMs);
         }
         return;
@@ -119,7 +122,7 @@ export class SnapshotLog {
     // A clock of 0 has used no time. The reference underflows here (§20 item 30).
     if (memberTime === 0n) return;
     const lamportTime = memberTime - 1n;
-    if (replaces(lamportTime, this.#state.lamportTime))
+    if (supersedesSavedTime(lamportTime, this.#state.lamportTime))
       this.#append({ kind: "clock", lamportTime }, nowMs);
   }
 
@@ -141,7 +144,7 @@ export class SnapshotLog {
     const { home, id } = position;
     if (home !== undefined && home !== this.#state.positions.get(id)?.home)
       this.#append({ kind: "home", run: id, cluster: home }, nowMs);
-    this.#vouchFor(this.#state.eventLamportTime, nowMs);
+    this.#markPositionsComplete(this.#state.eventLamportTime, nowMs);
   }
 
   /** Records that the events up to this time are from before this member came into its cluster. */
@@ -155,7 +158,7 @@ export class SnapshotLog {
 
   /** Records that a direct query has run. */
   recordCall({ number, run }: CallPosition, nowMs: number): void {
-    if (number > (this.#state.calledNumbers.get(run) ?? 0))
+    if (number > (this.#state.directQueryNumbers.get(run) ?? 0))
       this.#append({ kind: "call", run, number }, nowMs);
   }
 
@@ -168,7 +171,7 @@ export class SnapshotLog {
   recordCluster(id: number, nowMs: number): void {
     if (this.#hasLeft || id === this.#state.cluster) return;
     this.#append({ kind: "cluster", id, lastTime: 0n }, nowMs);
-    this.#vouchFor(this.#state.eventLamportTime, nowMs);
+    this.#markPositionsComplete(this.#state.eventLamportTime, nowMs);
   }
 
   /** Records this member's network coordinate. */
@@ -223,7 +226,7 @@ export class SnapshotLog {
 
   /** The content of a new file, including the waiting lines. `endCompaction` must follow. */
   beginCompaction(): Uint8Array {
-    this.#covered = { lines: this.#pending, mustCompact: this.#mustCompact };
+    this.#inCompaction = { lines: this.#pending, mustCompact: this.#mustCompact };
     this.#mustCompact = false;
     this.#clearPending();
     const content = encodeName(this.#state.compactedText());
@@ -233,8 +236,8 @@ export class SnapshotLog {
 
   /** Tells whether the new file has replaced the old one. */
   endCompaction(outcome: "done" | "failed", nowMs: number): void {
-    const covered = this.#covered;
-    this.#covered = undefined;
+    const covered = this.#inCompaction;
+    this.#inCompaction = undefined;
     if (outcome === "done" || covered === undefined) return;
     if (covered.mustCompact) {
       this.markLost();
@@ -246,7 +249,7 @@ export class SnapshotLog {
   }
 
   /** Says that the positions are complete up to a time. An `event-clock` beyond that would make them invalid. */
-  #vouchFor(lastTime: LamportTime, nowMs: number): void {
+  #markPositionsComplete(lastTime: LamportTime, nowMs: number): void {
     const { cluster: id = 0, hasPositions, positionsTime } = this.#state;
     if (hasPositions && lastTime > positionsTime && lastTime < IMPOSSIBLE_TIME) {
       this.#append({ kind: "cluster", id, lastTime }, nowMs);
@@ -301,6 +304,6 @@ export class SnapshotLog {
 }
 
 /** Whether a time takes the place of the saved one. An impossible time, which no start believes, must not stay. */
-function replaces(time: LamportTime, saved: LamportTime): boolean {
+function supersedesSavedTime(time: LamportTime, saved: LamportTime): boolean {
   return time > saved || saved >= IMPOSSIBLE_TIME;
 }

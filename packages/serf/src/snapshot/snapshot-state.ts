@@ -10,8 +10,8 @@ import type { Coordinate } from "@x/vivaldi";
 import { setBounded } from "../core/bounded-map.ts";
 import type { RecoveredState, RunPosition } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { RUN_LIMIT } from "../wire/run-codec.ts";
-import { LineText } from "./line-text.ts";
+import { SESSION_LIMIT } from "../wire/session-codec.ts";
+import { LineDecoder } from "./line-decoder.ts";
 import {
   formatSnapshotLine,
   parseSnapshotLine,
@@ -66,7 +66,7 @@ export class SnapshotState implements RecoveredSnapshot {
   /** The positions are complete up to this time of the event clock. */
   positionsTime: LamportTime = 0n;
   /** The highest number of the direct queries of each run, the latest run last. */
-  readonly calledNumbers: Map<number, number> = new Map();
+  readonly directQueryNumbers: Map<number, number> = new Map();
   /** The hashes of the events that were delivered as plain copies, the latest last. */
   readonly copyHashes: Map<number, true> = new Map();
   hasIgnoredLeave = false;
@@ -124,8 +124,8 @@ export class SnapshotState implements RecoveredSnapshot {
         this.arrivalTime = line.lamportTime;
         return;
       case "call":
-        this.calledNumbers.delete(line.run);
-        return setBounded(this.calledNumbers, line.run, line.number, RUN_LIMIT);
+        this.directQueryNumbers.delete(line.run);
+        return setBounded(this.directQueryNumbers, line.run, line.number, SESSION_LIMIT);
       case "copy":
         return setBounded(this.copyHashes, line.hash, true, COPY_LIMIT);
       case "query-clock":
@@ -160,8 +160,8 @@ export class SnapshotState implements RecoveredSnapshot {
       ...(this.cluster !== undefined && { cluster: this.cluster }),
       ...(this.arrivalTime !== undefined && { arrivalTime: this.arrivalTime }),
       ...(this.positions.size > 0 && { runs: [...this.positions.values()] }),
-      ...(this.calledNumbers.size > 0 && {
-        calls: [...this.calledNumbers].map(([run, number]) => ({ run, number })),
+      ...(this.directQueryNumbers.size > 0 && {
+        calls: [...this.directQueryNumbers].map(([run, number]) => ({ run, number })),
       }),
       ...(this.copyHashes.size > 0 && { copies: [...this.copyHashes.keys()] }),
       hasIgnoredLeave: this.hasIgnoredLeave,
@@ -183,7 +183,7 @@ export class SnapshotState implements RecoveredSnapshot {
     if (this.hasPositions) {
       lines.push({ kind: "cluster", id: this.cluster ?? 0, lastTime: this.positionsTime });
     }
-    for (const [run, number] of this.calledNumbers) lines.push({ kind: "call", run, number });
+    for (const [run, number] of this.directQueryNumbers) lines.push({ kind: "call", run, number });
     for (const hash of this.copyHashes.keys()) lines.push({ kind: "copy", hash });
     if (this.coordinate) lines.push({ kind: "coordinate", coordinate: this.coordinate });
     lines.push(
@@ -223,7 +223,7 @@ export class SnapshotState implements RecoveredSnapshot {
     }
     const position = { ...this.positions.get(id), id, next: line.next, lastTime };
     this.positions.delete(id);
-    setBounded(this.positions, id, position, RUN_LIMIT);
+    setBounded(this.positions, id, position, SESSION_LIMIT);
   }
 
   #clearPositions(): void {
@@ -262,9 +262,9 @@ export class SnapshotReplay {
   completeBytes = 0;
   readBytes = 0;
   /** The beginning of the current line; empty while a line that is too long is skipped. */
-  #rest: Uint8Array = new Uint8Array(0);
+  #partialLine: Uint8Array = new Uint8Array(0);
   #isOverlong = false;
-  readonly #text = new LineText();
+  readonly #decoder = new LineDecoder();
   readonly #lineBreak: number;
 
   /** @param lineBreak - the byte that ends a line. */
@@ -274,41 +274,41 @@ export class SnapshotReplay {
   }
 
   /** Reads the next piece of the file. */
-  push(piece: Uint8Array): void {
+  push(chunk: Uint8Array): void {
     let start = 0;
     for (;;) {
-      const end = piece.indexOf(this.#lineBreak, start);
+      const end = chunk.indexOf(this.#lineBreak, start);
       if (end === -1) break;
-      this.#keep(piece.subarray(start, end));
+      this.#bufferPartialLine(chunk.subarray(start, end));
       this.#endLine();
       start = end + 1;
       this.completeBytes = this.readBytes + start;
     }
-    this.#keep(piece.subarray(start));
-    this.readBytes += piece.length;
+    this.#bufferPartialLine(chunk.subarray(start));
+    this.readBytes += chunk.length;
   }
 
-  #keep(bytes: Uint8Array): void {
+  #bufferPartialLine(bytes: Uint8Array): void {
     if (this.#isOverlong || bytes.length === 0) return;
     // Zero bytes before a line have no meaning, and there may be many.
-    const part = this.#rest.length === 0 ? withoutLeadingZeroBytes(bytes) : bytes;
-    if (this.#rest.length + part.length > LINE_BYTES_LIMIT) {
+    const part = this.#partialLine.length === 0 ? withoutLeadingZeroBytes(bytes) : bytes;
+    if (this.#partialLine.length + part.length > LINE_BYTES_LIMIT) {
       this.#isOverlong = true;
-      this.#rest = new Uint8Array(0);
+      this.#partialLine = new Uint8Array(0);
       return;
     }
-    const whole = new Uint8Array(this.#rest.length + part.length);
-    whole.set(this.#rest);
-    whole.set(part, this.#rest.length);
-    this.#rest = whole;
+    const whole = new Uint8Array(this.#partialLine.length + part.length);
+    whole.set(this.#partialLine);
+    whole.set(part, this.#partialLine.length);
+    this.#partialLine = whole;
   }
 
   #endLine(): void {
     const { state } = this;
     const line: ParsedLine = this.#isOverlong
       ? { kind: "unreadable", problem: `Skipped a line of more than ${LINE_BYTES_LIMIT} bytes` }
-      : parseSnapshotLine(this.#text.decode(this.#rest));
-    this.#rest = new Uint8Array(0);
+      : parseSnapshotLine(this.#decoder.decode(this.#partialLine));
+    this.#partialLine = new Uint8Array(0);
     this.#isOverlong = false;
     if (line.kind === "unreadable") {
       if (state.problems.length < PROBLEM_LIMIT) state.problems.push(line.problem);

@@ -43,7 +43,7 @@ import type {
 } from "./message.ts";
 import { DIRECT_BYTES_LIMIT } from "./message.ts";
 import { pushPullState } from "./push-pull-codec.ts";
-import { serial } from "./run-codec.ts";
+import { serial } from "./session-codec.ts";
 
 /**
  * How many filters a query may contain. The reference has no limit. Its largest query (9216 bytes)
@@ -184,7 +184,7 @@ export function attempt<Result>(decode: () => Result): Result | WireError {
 }
 
 /** What may arrive as a user message of SWIM. Source: Serf specification §3. */
-export type ArrivingMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER_KINDS)[number] }>;
+export type InboundMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER_KINDS)[number] }>;
 
 /**
  * Longest message accepted, in bytes, except queries and answers. No datagram holds more, and gossip
@@ -209,7 +209,7 @@ export function decodeSerfMessage(encoded: Uint8Array): SerfMessage {
 }
 
 /** For user messages. @throws {WireError} `misplaced-type`, `too-large`, or as above. */
-export function decodeArrivingMessage(encoded: Uint8Array): ArrivingMessage {
+export function decodeInboundMessage(encoded: Uint8Array): InboundMessage {
   const kind = kindOf(encoded);
   if ((INNER_KINDS as readonly string[]).includes(kind)) {
     throw new WireError("misplaced-type", `a ${kind} is not valid as a user message`);
@@ -221,7 +221,7 @@ export function decodeArrivingMessage(encoded: Uint8Array): ArrivingMessage {
       `a message of ${encoded.length} bytes does not fit into a datagram`,
     );
   }
-  return decodeSerfMessage(encoded) as ArrivingMessage;
+  return decodeSerfMessage(encoded) as InboundMessage;
 }
 
 /**

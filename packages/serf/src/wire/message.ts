@@ -12,7 +12,7 @@
  */
 import type { Entries } from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
-import type { Serial, Standing } from "./run-codec.ts";
+import type { EventId, EventSyncState } from "./session-codec.ts";
 
 /** "`node` is leaving", sent by the member itself or by a force-leave. */
 export interface LeaveIntentMessage {
@@ -35,7 +35,7 @@ export interface RecentUserEvent {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
   /** These come only from our members, and earlier releases send only the serial. */
-  readonly serial?: Serial | undefined;
+  readonly serial?: EventId | undefined;
   readonly coalesce?: boolean | undefined;
   readonly ageMs?: number | undefined;
 }
@@ -58,7 +58,7 @@ export interface PushPullStateMessage {
   readonly events: readonly (RecentUserEvents | undefined)[] | undefined;
   readonly queryLamportTime: LamportTime;
   /** Only from our members. */
-  readonly standing?: Standing | undefined;
+  readonly standing?: EventSyncState | undefined;
   /** Only from our members: the names that the sender has pruned, with the time of each prune. */
   readonly prunedMembers?: Entries<LamportTime> | undefined;
 }
@@ -71,7 +71,7 @@ export interface UserEventMessage {
   /** Receivers may keep only the newest event of this name. */
   readonly coalesce: boolean;
   /** Only in an event of our members, unless it has passed through the push/pull of another program. */
-  readonly serial?: Serial | undefined;
+  readonly serial?: EventId | undefined;
 }
 
 /** Bits of `QueryMessage.flags`. The reference knows only the first two. */
@@ -109,7 +109,7 @@ export interface QueryMessage {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
   /** Only in a direct query, and not in one of an earlier release. */
-  readonly serial?: Serial | undefined;
+  readonly serial?: EventId | undefined;
 }
 
 /** Bits of `QueryResponseMessage.flags`. `direct`: the sender has understood that bit of the query. */

@@ -18,9 +18,9 @@ import {
   unsigned64,
 } from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
-import { EVENT_LIMIT, eventSlots, SLOT_LIMIT } from "./event-slots.ts";
+import { EVENT_LIMIT, eventSlots, SLOT_LIMIT } from "./event-slots-codec.ts";
 import type { PushPullStateMessage } from "./message.ts";
-import { extra, standing } from "./run-codec.ts";
+import { extra, standing } from "./session-codec.ts";
 
 /**
  * The longest accepted lists of a received state. The reference has no limits. No real cluster
@@ -38,7 +38,7 @@ export const pushPullStateLimits = {
 const { memberCount, prunedCount } = pushPullStateLimits;
 
 /** Status times that were checked already. There is one for every member, so they are decoded late. */
-class UnreadStatusTimes implements Entries<LamportTime> {
+class LazyStatusTimes implements Entries<LamportTime> {
   readonly #bytes: Uint8Array;
   readonly size: number;
 
@@ -59,7 +59,7 @@ const statusTimes: Format<Entries<LamportTime>> = {
   ...mapOf(unsigned64, memberCount, "members"),
   read(reader) {
     const size = checkedCount(reader.readMapHeader(), memberCount, "members");
-    const times = new UnreadStatusTimes(reader.rest, size);
+    const times = new LazyStatusTimes(reader.rest, size);
     for (let index = 0; index < size; index += 1) {
       reader.skipString();
       reader.readUnsigned64();

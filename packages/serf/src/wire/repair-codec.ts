@@ -25,32 +25,32 @@ import {
   extra,
   id,
   lineage,
-  row,
-  RUN_LIMIT,
-  runReports,
+  tupleFormat,
+  SESSION_LIMIT,
+  sessionReports,
   summary,
   type LineageReport,
-  type RunReport,
-  type SummaryMessage,
-} from "./run-codec.ts";
+  type SessionReport,
+  type DigestMessage,
+} from "./session-codec.ts";
 
 /** The most wanted ranges, and the most events, in one message. */
 export const RANGE_LIMIT = 256;
 export const REPAIR_EVENT_LIMIT = 4_096;
 /** An answer takes no further event once it has so many bytes of them. */
-export const ANSWER_BYTES = 1_048_576;
+export const RESPONSE_BYTES = 1_048_576;
 /** That leaves room for the longest list of runs. */
-const MESSAGE_BYTES_LIMIT = 2 * ANSWER_BYTES;
+const MESSAGE_BYTES_LIMIT = 2 * RESPONSE_BYTES;
 
 /** The events of a run from `first` to before `end`. */
-export interface NumberRange {
+export interface SequenceRange {
   readonly run: number;
   readonly first: number;
   readonly end: number;
 }
 
 /** "Of these buckets I know these runs. Tell me what else you know of them, and send me the wanted events." */
-export interface QuestionMessage {
+export interface RepairRequest {
   readonly kind: "question";
   readonly from: string;
   readonly lineage: LineageReport;
@@ -60,7 +60,7 @@ export interface QuestionMessage {
   readonly buckets: number;
   readonly known: readonly { readonly run: number; readonly end: number }[];
   /** An empty range asks only for the report on its run. */
-  readonly wanted: readonly NumberRange[];
+  readonly wanted: readonly SequenceRange[];
   /** The runs in which the sender asks where to begin. The answer names them even if they are retired. */
   readonly unknown: readonly number[];
   /** The answer repeats it, so that the sender can tell a late or recorded answer from a fresh one. */
@@ -70,48 +70,52 @@ export interface QuestionMessage {
 }
 
 /** The answer to a question. */
-export interface AnswerMessage {
+export interface RepairResponse {
   readonly kind: "answer";
   readonly from: string;
   readonly lineage: LineageReport;
   /** That of the question; 0 from an earlier release. */
   readonly stamp: number;
-  readonly runs: readonly RunReport[];
+  readonly runs: readonly SessionReport[];
   readonly events: readonly { readonly message: UserEventMessage; readonly ageMs: number }[];
 }
 
 /** Every message of a comparison. */
-export type RepairMessage = SummaryMessage | QuestionMessage | AnswerMessage;
+export type RepairMessage = DigestMessage | RepairRequest | RepairResponse;
 
 /** Far above the reference's types, which count from 0. Earlier releases used 0xe2 and 0xe3. */
 const TYPES = { summary: 0xe0, question: 0xe1, answer: 0xe4 };
 
 const FORMATS = {
   summary,
-  question: record<QuestionMessage>({
+  question: record<RepairRequest>({
     kind: "question",
     from: ["From", text],
     lineage: ["L", lineage],
     arrivalAgeMs: ["E", age],
     buckets: ["B", unsigned(0xffff_ffff)],
-    known: ["K", list(row({ run: id, end: eventNumber }), RUN_LIMIT, "runs")],
+    known: ["K", list(tupleFormat({ run: id, end: eventNumber }), SESSION_LIMIT, "runs")],
     wanted: [
       "W",
-      list(row({ run: id, first: eventNumber, end: eventNumber }), RANGE_LIMIT, "ranges"),
+      list(tupleFormat({ run: id, first: eventNumber, end: eventNumber }), RANGE_LIMIT, "ranges"),
     ],
     unknown: ["U", list(id, RANGE_LIMIT, "runs")],
     stamp: ["T", id],
     wantsReply: ["C", extra(flag)],
   }),
-  answer: record<AnswerMessage>({
+  answer: record<RepairResponse>({
     kind: "answer",
     from: ["From", text],
     lineage: ["L", lineage],
     stamp: ["T", id],
-    runs: ["R", runReports],
+    runs: ["R", sessionReports],
     events: [
       "E",
-      list(row({ message: userEventFormat, ageMs: age }), REPAIR_EVENT_LIMIT, "user events"),
+      list(
+        tupleFormat({ message: userEventFormat, ageMs: age }),
+        REPAIR_EVENT_LIMIT,
+        "user events",
+      ),
     ],
   }),
 };
@@ -127,7 +131,7 @@ export function encodeRepairMessage(message: RepairMessage): Uint8Array {
 }
 
 /** Whether a user message has the type of a question. */
-export function isQuestion(encoded: Uint8Array): boolean {
+export function isRepairRequest(encoded: Uint8Array): boolean {
   return encoded[0] === TYPES.question;
 }
 

@@ -222,45 +222,45 @@ describe("EventChain", () => {
   it("gathers each kind by itself, and wakes for the earlier one", () => {
     const memberCoalesce = { coalescePeriodMs: 500, quiescentPeriodMs: 200 };
     const parts = new SerfParts({ options: { memberCoalesce, userCoalesce: periods } });
-    parts.chain.flush();
+    parts.pipeline.flush();
     settled(parts);
-    parts.chain.raise(userEvent("u", 1n), 0);
-    parts.chain.raise(joined, 50);
+    parts.pipeline.raise(userEvent("u", 1n), 0);
+    parts.pipeline.raise(joined, 50);
 
     expect(settled(parts)).toEqual([]);
-    expect(parts.chain.nextDeadlineMs()).toBe(250);
-    parts.chain.handleTimeout(250);
+    expect(parts.pipeline.nextDeadlineMs()).toBe(250);
+    parts.pipeline.handleTimeout(250);
     expect(settled(parts)).toEqual([joined]);
-    expect(parts.chain.nextDeadlineMs()).toBe(1000);
-    parts.chain.flush();
+    expect(parts.pipeline.nextDeadlineMs()).toBe(1000);
+    parts.pipeline.flush();
     expect(settled(parts)).toEqual([userEvent("u", 1n)]);
   });
 
   it("delivers all events of a late window before the next one", () => {
     const parts = new SerfParts({ options: { memberCoalesce: periods, userCoalesce: periods } });
-    parts.chain.flush();
+    parts.pipeline.flush();
     settled(parts);
     const events = [userEvent("a", 1n), userEvent("b", 2n)];
     const late = userEvent("c", 3n, { coalesce: false });
-    for (const event of events) parts.chain.raise(event, 0);
-    parts.chain.raise(late, 5_000);
+    for (const event of events) parts.pipeline.raise(event, 0);
+    parts.pipeline.raise(late, 5_000);
 
     expect(settled(parts)).toEqual([...events, late]);
   });
 
   it("delivers all events at once if no kind is gathered", () => {
     const parts = new SerfParts();
-    parts.chain.raise(joined, 0);
+    parts.pipeline.raise(joined, 0);
 
     expect(settled(parts)).toEqual([joined]);
-    expect(parts.chain.nextDeadlineMs()).toBe(Infinity);
+    expect(parts.pipeline.nextDeadlineMs()).toBe(Infinity);
   });
 
   it("records events and internal queries, but no time that the clock has not reached", () => {
     const recorded: object[] = [];
     const record = (event: object) => void recorded.push(event);
     const snapshot = { record };
-    const { chain, context } = new SerfParts({ environment: { snapshot } });
+    const { pipeline: chain, context } = new SerfParts({ environment: { snapshot } });
     const { time } = context.clocks.event;
 
     for (const lamportTime of [time, time - 1n]) chain.raise(userEvent("u", lamportTime), 0);
@@ -271,6 +271,6 @@ describe("EventChain", () => {
       { kind: "user", lamportTime: time - 1n },
       { kind: "query", lamportTime: 7n },
     ]);
-    expect(() => new SerfParts().chain.recordQuery(7n)).not.toThrow();
+    expect(() => new SerfParts().pipeline.recordQuery(7n)).not.toThrow();
   });
 });

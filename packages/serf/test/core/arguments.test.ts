@@ -4,7 +4,7 @@ import {
   argumentKinds,
   checkOptions,
   payloadBytes,
-  plainTags,
+  normaliseTags,
   type Payload,
   type TagsInput,
 } from "../../src/core/arguments.ts";
@@ -36,8 +36,8 @@ describe("payloadBytes", () => {
 
 describe("plainTags", () => {
   it("takes an object or a Map", () => {
-    expect(plainTags("tags", { role: "web" })).toEqual({ role: "web" });
-    expect(plainTags("tags", new Map([["role", "web"]]))).toEqual({ role: "web" });
+    expect(normaliseTags("tags", { role: "web" })).toEqual({ role: "web" });
+    expect(normaliseTags("tags", new Map([["role", "web"]]))).toEqual({ role: "web" });
   });
 
   it.each([
@@ -48,7 +48,9 @@ describe("plainTags", () => {
     ["role=web", 'tags must be an object or a Map, got "role=web"'],
     [null, "tags must be an object or a Map, got null"],
   ])("refuses %j and says so", (tags, message) => {
-    expect(() => plainTags("tags", tags as unknown as TagsInput)).toThrow(new TypeError(message));
+    expect(() => normaliseTags("tags", tags as unknown as TagsInput)).toThrow(
+      new TypeError(message),
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
-  FREE_TIME,
+  MAX_UNCHECKED_TIME,
   IMPOSSIBLE_TIME,
   STEP_LIMIT,
   LamportClock,
@@ -32,9 +32,9 @@ describe("LamportClock", () => {
   it("believes the same times wherever it stands, and then only small steps (§20 item 20)", () => {
     const clock = new LamportClock();
 
-    expect(clock.witness(FREE_TIME + STEP_LIMIT + 1n)).toBe(false);
+    expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT + 1n)).toBe(false);
     expect(clock.time).toBe(0n);
-    expect(clock.witness(FREE_TIME + STEP_LIMIT)).toBe(true);
+    expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT)).toBe(true);
     expect(clock.witness(clock.time + STEP_LIMIT + 1n)).toBe(false);
     expect(clock.witness(clock.time + STEP_LIMIT)).toBe(true);
   });
@@ -42,35 +42,35 @@ describe("LamportClock", () => {
   it("takes no steps for a state, and catches up with many at a join", () => {
     const clock = new LamportClock();
 
-    clock.witness(FREE_TIME + 1n, "state");
+    clock.witness(MAX_UNCHECKED_TIME + 1n, "state");
     expect(clock.time).toBe(0n);
-    expect(clock.witness(FREE_TIME + 1_000n * STEP_LIMIT, "join")).toBe(true);
-    expect(clock.time).toBe(FREE_TIME + 1_000n * STEP_LIMIT + 1n);
+    expect(clock.witness(MAX_UNCHECKED_TIME + 1_000n * STEP_LIMIT, "join")).toBe(true);
+    expect(clock.time).toBe(MAX_UNCHECKED_TIME + 1_000n * STEP_LIMIT + 1n);
   });
 
   it("believes the last free time from every source", () => {
     const times = (["message", "private", "state", "join"] as const).map((source) => {
       const clock = new LamportClock();
-      return clock.witness(FREE_TIME, source) && clock.time;
+      return clock.witness(MAX_UNCHECKED_TIME, source) && clock.time;
     });
 
-    expect(new Set(times)).toEqual(new Set([FREE_TIME + 1n]));
+    expect(new Set(times)).toEqual(new Set([MAX_UNCHECKED_TIME + 1n]));
   });
 
   it("believes a state that is a step ahead, and none that is further", () => {
     const clock = new LamportClock();
 
-    expect(clock.witness(FREE_TIME + STEP_LIMIT, "state")).toBe(true);
-    expect(clock.witness(FREE_TIME + STEP_LIMIT + 1n, "state")).toBe(false);
+    expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT, "state")).toBe(true);
+    expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT + 1n, "state")).toBe(false);
   });
 
   it("takes steps of at most 64 for a message that is not passed on", () => {
     const clock = new LamportClock();
-    clock.restore(FREE_TIME);
+    clock.restore(MAX_UNCHECKED_TIME);
 
     expect(clock.witness(clock.time + 65n, "private")).toBe(false);
     expect(clock.witness(clock.time + 64n, "private")).toBe(true);
-    expect(clock.time).toBe(FREE_TIME + 66n);
+    expect(clock.time).toBe(MAX_UNCHECKED_TIME + 66n);
   });
 
   it("takes a time at a join only if it leaves room for steps", () => {

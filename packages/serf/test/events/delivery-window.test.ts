@@ -24,7 +24,7 @@ describe("DeliveryWindow", () => {
     for (const number of [3, 2]) window.add(number);
 
     expect([1, 2, 3, 4].map(() => window.takeNext())).toEqual([2, 3, 4, undefined]);
-    expect([window.next, window.end, [...window.waiting]]).toEqual([5, 11, [9, 10]]);
+    expect([window.next, window.end, [...window.buffered]]).toEqual([5, 11, [9, 10]]);
   });
 
   it("names the first gaps before a number", () => {

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HISTORY_MS } from "../../src/core/event-ages.ts";
+import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
 import { loggedEvent, messageOf } from "../../src/events/event-log.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
-import { A, Listener, event as numbered, series } from "../support/numbered-events.ts";
+import { A, Listener, event as numbered, series } from "../support/sequenced-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 function event(lamportTime: bigint, name: string, payload?: Uint8Array): UserEventMessage {
@@ -41,13 +41,13 @@ describe("the log of events", () => {
   it("remembers every event for a minute, and those of the last times for ever", () => {
     const parts = new SerfParts({ options: { eventBufferSlots: 2 } }).joined("bar");
     const names = (): string[] => parts.userEvents.log.events.map(({ name }) => name);
-    parts.advance(10 * HISTORY_MS);
+    parts.advance(10 * EVENT_RETENTION_MS);
     parts.receive(event(1n, "a")).receive(event(2n, "b")).receive(event(3n, "c"));
     expect(parts.context.timers.size).toBe(1);
 
-    parts.advance(HISTORY_MS);
+    parts.advance(EVENT_RETENTION_MS);
     expect(names()).toEqual(["a", "b", "c"]);
-    parts.advance(100 * HISTORY_MS);
+    parts.advance(100 * EVENT_RETENTION_MS);
     expect(names()).toEqual(["b", "c"]);
     expect(parts.context.timers.nextDueMs).toBe(Infinity);
   });
@@ -57,11 +57,11 @@ describe("the log of events", () => {
     { hasMet: true, count: 1 },
   ])("of a lone member forgets nothing before its first meeting: %j", ({ count, hasMet }) => {
     const parts = new SerfParts({ options: { eventBufferSlots: 1 } });
-    if (hasMet) parts.context.firstMeeting.note(0);
+    if (hasMet) parts.context.firstSync.markSynced(0);
 
     for (const time of [1n, 2n, 3n]) parts.receive(event(time, "a"));
 
-    expect(parts.advance(2 * HISTORY_MS).userEvents.log.events).toHaveLength(count);
+    expect(parts.advance(2 * EVENT_RETENTION_MS).userEvents.log.events).toHaveLength(count);
   });
 
   it("fills its bytes, and then frees a sixteenth of them, the oldest first", () => {
@@ -77,7 +77,7 @@ describe("the log of events", () => {
   });
 
   it("keeps no event for a time that the clock has not believed, nor refuses others for it", () => {
-    const parts = new Listener().hear(numbered(A, 1, 2n ** 63n)).advance(2 * HISTORY_MS);
+    const parts = new Listener().hear(numbered(A, 1, 2n ** 63n)).advance(2 * EVENT_RETENTION_MS);
     expect(parts.userEvents.log.events).toEqual([]);
 
     expect(parts.hear(event(1n, "plain")).delivered).toBe("a1,plain");
@@ -158,9 +158,12 @@ describe("the log of events", () => {
   });
 
   it("law: delivers nothing twice, and keeps its limit, in any order, at any age, with and without serials", () => {
-    const arrivals = fc.array(fc.tuple(fc.integer({ min: 1, max: 20 }), fc.nat(HISTORY_MS)), {
-      size: "medium",
-    });
+    const arrivals = fc.array(
+      fc.tuple(fc.integer({ min: 1, max: 20 }), fc.nat(EVENT_RETENTION_MS)),
+      {
+        size: "medium",
+      },
+    );
     const limits = fc.integer({ min: 200, max: 3_000 });
     fc.assert(
       fc.property(arrivals, limits, fc.boolean(), (items, eventBufferBytesLimit, hasSerials) => {

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MEMBER_BYTES_PER_SECOND } from "../../src/core/byte-budget.ts";
-import { ANSWER_BYTES, decodeRepairMessage } from "../../src/wire/repair-codec.ts";
-import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
+import { MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";
+import { RESPONSE_BYTES, decodeRepairMessage } from "../../src/wire/repair-codec.ts";
+import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 /** Two members of one cluster. No gossip passes between them. */
@@ -28,7 +28,7 @@ function talk(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
     const [from, to] = step % 2 === 0 ? [a, b] : [b, a];
     for (const message of sent(from.advance(100))) {
       all.push(message);
-      to.intake.handle(message, to.nowMs);
+      to.dispatcher.handle(message, to.nowMs);
     }
   }
   return all;
@@ -36,8 +36,8 @@ function talk(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
 
 /** `a` pings `b`. @returns the messages that follow, the summary first. */
 function ping(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
-  const summary = b.userEvents.repair.summaryForAck(b.nowMs) as Uint8Array;
-  a.intake.handle(summary, a.nowMs);
+  const summary = b.userEvents.repair.digestForAck(b.nowMs) as Uint8Array;
+  a.dispatcher.handle(summary, a.nowMs);
   return [summary, ...talk(a, b)];
 }
 
@@ -63,7 +63,7 @@ describe("a comparison of events", () => {
     for (const parts of [a, b]) hear(parts, 1_000);
 
     expect(ping(a, b).map(({ length }) => length < 110)).toEqual([true]);
-    expect(b.advance(60_000).userEvents.repair.summaryForAck(b.nowMs)).toBeUndefined();
+    expect(b.advance(60_000).userEvents.repair.digestForAck(b.nowMs)).toBeUndefined();
   });
 
   it("finds one new sender among those of an hour without listing them all", () => {
@@ -80,15 +80,15 @@ describe("a comparison of events", () => {
   it("lists a limited number of runs", () => {
     const [a] = pair();
 
-    hear(a, RUN_LIMIT + 1);
+    hear(a, SESSION_LIMIT + 1);
 
-    expect(a.userEvents.runs.listed(a.nowMs)).toHaveLength(RUN_LIMIT);
+    expect(a.userEvents.runs.active(a.nowMs)).toHaveLength(SESSION_LIMIT);
   });
 
   it("comes to rest although both members have retired other runs to make room", () => {
     const [a, b] = pair();
-    hear(a, RUN_LIMIT + 100);
-    hear(b, RUN_LIMIT, 101);
+    hear(a, SESSION_LIMIT + 100);
+    hear(b, SESSION_LIMIT, 101);
     hear(b, 100);
 
     const changedMs = [a, b].map(({ userEvents }) => userEvents.runs.changedMs);
@@ -96,7 +96,7 @@ describe("a comparison of events", () => {
     ping(b, a);
 
     expect([a, b].map(({ userEvents }) => userEvents.runs.changedMs)).toEqual(changedMs);
-    expect(a.advance(60_000).userEvents.repair.summaryForAck(a.nowMs)).toBeUndefined();
+    expect(a.advance(60_000).userEvents.repair.digestForAck(a.nowMs)).toBeUndefined();
   });
 
   it("answers a flood of questions within a budget for each member, and a failed member not at all", () => {
@@ -115,7 +115,8 @@ describe("a comparison of events", () => {
       return message?.kind === "question" && message.wanted.length > 0;
     }) as Uint8Array;
     const bytesOfTenSeconds = (): number => {
-      for (let count = 0; count < 200; count += 1) b.advance(50).intake.handle(question, b.nowMs);
+      for (let count = 0; count < 200; count += 1)
+        b.advance(50).dispatcher.handle(question, b.nowMs);
       return sent(b).reduce((sum, { length }) => sum + length, 0);
     };
 
@@ -127,7 +128,7 @@ describe("a comparison of events", () => {
   it("refuses a message that is longer than any answer", () => {
     const [a] = pair();
 
-    a.intake.handle(new Uint8Array(3 * ANSWER_BYTES).fill(0xe4), a.nowMs);
+    a.dispatcher.handle(new Uint8Array(3 * RESPONSE_BYTES).fill(0xe4), a.nowMs);
 
     expect(a.settle().reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
   });
@@ -140,7 +141,7 @@ describe("a comparison of events", () => {
     fc.assert(
       fc.property(messages, fc.nat(), fc.nat(255), (message, index, byte) => {
         for (const parts of [a, b]) {
-          parts.intake.handle(message.with(index % message.length, byte), parts.nowMs);
+          parts.dispatcher.handle(message.with(index % message.length, byte), parts.nowMs);
           parts.advance(100).pushPull.encode(true);
         }
       }),

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { HISTORY_MS } from "../../src/core/event-ages.ts";
-import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
-import { A, event, Listener } from "../support/numbered-events.ts";
+import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
+import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
+import { A, event, Listener } from "../support/sequenced-events.ts";
 
 // If each gap cost a look at all others, this would take minutes.
 it.each(["rising", "falling"])(
@@ -14,9 +14,9 @@ it.each(["rising", "falling"])(
       userEvents.admit(event(A, number), { way: "fetched", ageMs: 0 }, nowMs);
     }
 
-    for (let index = 1; index <= RUN_LIMIT; index += 1)
+    for (let index = 1; index <= SESSION_LIMIT; index += 1)
       parts.learn({ end: 60_002, goneBelow: 2 * index });
-    parts.advance(2 * HISTORY_MS);
+    parts.advance(2 * EVENT_RETENTION_MS);
 
     const lost = parts.reports.map((one) => (one.kind === "events-lost" ? one.count : 0));
     expect([parts.events.length, lost.reduce((a, b) => a + b)]).toEqual([30_001, 30_000]);

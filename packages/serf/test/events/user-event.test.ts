@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { HOLD_MS } from "../../src/core/first-meeting.ts";
-import { FREE_TIME } from "../../src/core/lamport-clock.ts";
+import { MAX_HOLD_MS } from "../../src/core/first-sync-barrier.ts";
+import { MAX_UNCHECKED_TIME } from "../../src/core/lamport-clock.ts";
 import { SerfError } from "../../src/errors.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
-import { A, B, Listener, event as numbered } from "../support/numbered-events.ts";
+import { A, B, Listener, event as numbered } from "../support/sequenced-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 function event(name: string, lamportTime: bigint, text: string = ""): UserEventMessage {
@@ -175,7 +175,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     parts.mergeEvents([one]);
     parts.advance(pauseMs);
 
-    const judge = (): string => parts.intake.handle(encodeSerfMessage(one), parts.nowMs).kind;
+    const judge = (): string => parts.dispatcher.handle(encodeSerfMessage(one), parts.nowMs).kind;
 
     expect([judge(), judge()]).toEqual(verdicts);
     expect(parts.settle().story()).toEqual(["member-join bar", "user one"]);
@@ -238,7 +238,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     const lineage = { cluster: 1, isNew: false, clusters: [] };
     const events = [{ message: numbered(A, 1), ageMs: 700 }];
 
-    userEvents.handleRepair(userEvents.repair.summary(nowMs), nowMs);
+    userEvents.handleRepair(userEvents.repair.digest(nowMs), nowMs);
     userEvents.handleRepair(
       { kind: "answer", from: "bar", lineage, stamp: 0, runs: [], events },
       nowMs,
@@ -279,7 +279,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
       new Uint8Array([99, 0x80]),
     ];
 
-    for (const bytes of garbage) parts.intake.handle(bytes, 0);
+    for (const bytes of garbage) parts.dispatcher.handle(bytes, 0);
 
     expect(parts.settle().reported("message-rejected")).toHaveLength(4);
     expect(parts.events).toEqual([]);
@@ -294,7 +294,7 @@ describe("UserEvents, old events", () => {
     const recovered = { ...members, ...times, ...(state.cluster && { runs }), ...state };
     const parts = new Listener({ environment: { recovered } });
     parts.userEvents.restore(recovered, parts.nowMs);
-    parts.context.firstMeeting.note(parts.nowMs);
+    parts.context.firstSync.markSynced(parts.nowMs);
     return parts;
   }
 
@@ -332,10 +332,10 @@ describe("UserEvents, old events", () => {
 
   it("may be any while the answer to a join is awaited, so gossip is not taken", () => {
     const parts = new Listener();
-    parts.context.firstMeeting.expect(parts.nowMs);
+    parts.context.firstSync.expectJoin(parts.nowMs);
 
     parts
-      .advance(HOLD_MS - 1)
+      .advance(MAX_HOLD_MS - 1)
       .hear(event("early", 1n))
       .advance(1)
       .hear(event("late", 2n));
@@ -349,9 +349,9 @@ it.each([
   { way: "fetched", isBelieved: false },
 ] as const)("a very high clock takes a long step only if all hear of it: %j", (row) => {
   const { context, userEvents } = new SerfParts();
-  context.clocks.event.restore(FREE_TIME);
+  context.clocks.event.restore(MAX_UNCHECKED_TIME);
 
-  userEvents.admit(event("far", FREE_TIME + 1_000n), { way: row.way, ageMs: 0 }, 0);
+  userEvents.admit(event("far", MAX_UNCHECKED_TIME + 1_000n), { way: row.way, ageMs: 0 }, 0);
 
-  expect(context.clocks.event.time > FREE_TIME + 1_000n).toBe(row.isBelieved);
+  expect(context.clocks.event.time > MAX_UNCHECKED_TIME + 1_000n).toBe(row.isBelieved);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FREE_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
+import { MAX_UNCHECKED_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
 import type { PushPullStateMessage } from "../../src/wire/message.ts";
 import { decodeMessageOf, encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { pushPullStateLimits } from "../../src/wire/push-pull-codec.ts";
@@ -320,7 +320,7 @@ describe("the first state of another member", () => {
     expect(exchangeCount(parts, listing("bar"))).toBe(1);
     parts.pushPull.encode();
     expect(exchangeCount(parts, listing("bar"))).toBe(1);
-    expect(parts.context.firstMeeting.atMs).toBe(70);
+    expect(parts.context.firstSync.atMs).toBe(70);
   });
 
   it.each([
@@ -332,7 +332,7 @@ describe("the first state of another member", () => {
     for (const name of others) parts.joined(name);
 
     expect(exchangeCount(parts, told)).toBe(0);
-    expect(parts.context.firstMeeting.atMs).toBeUndefined();
+    expect(parts.context.firstSync.atMs).toBeUndefined();
   });
 
   it("alone decides which events are too old for this member", () => {
@@ -385,8 +385,8 @@ describe("a clock above the times that all members believe", () => {
   ] as const)("%s", (_what, joins, step, isTaken) => {
     const parts = new SerfParts();
 
-    parts.pushPull.merge(state({ lamportTime: FREE_TIME + step }), joins, 0);
+    parts.pushPull.merge(state({ lamportTime: MAX_UNCHECKED_TIME + step }), joins, 0);
 
-    expect(parts.context.clocks.member.time).toBe(isTaken ? FREE_TIME + step : 1n);
+    expect(parts.context.clocks.member.time).toBe(isTaken ? MAX_UNCHECKED_TIME + step : 1n);
   });
 });

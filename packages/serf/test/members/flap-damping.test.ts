@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FlapDamping } from "../../src/members/flap-damping.ts";
 import type { RegistryEntry } from "../../src/members/member-registry.ts";
-import { failedMembers } from "../../src/joining/failed-members.ts";
+import { failedMemberSource } from "../../src/joining/reconnect-failed-members.ts";
 import { Reaper } from "../../src/members/reaper.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
@@ -247,11 +247,11 @@ describe("a join intent newer than the last failure", () => {
   it("is forwarded at once only if its member flaps", () => {
     const parts = flap(crowd(), "bar", 2);
     const { queues } = parts.departed("a").joined("a").context;
-    queues.takeNewsCount();
+    queues.takeLocalBroadcastCount();
 
     const counts = ["a", "b", "bar"].map((name) => {
       parts.joinIntent(name, 8n);
-      return queues.takeNewsCount();
+      return queues.takeLocalBroadcastCount();
     });
 
     expect(counts).toEqual([0, 0, 1]);
@@ -360,7 +360,7 @@ describe("a held member", () => {
     const parts = flap(crowd(), "bar", 2);
 
     expect(parts.status("bar")).toBe("failed");
-    expect(failedMembers(parts.context, parts.membership).due(parts.nowMs)).toEqual([]);
+    expect(failedMemberSource(parts.context, parts.membership).due(parts.nowMs)).toEqual([]);
   });
 
   it("is told nothing wrong about itself: our state does not list it as left", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { MemberRegistry, type RegistryEntry } from "../../src/members/member-registry.ts";
-import { numbersFrom } from "../support/serf-parts.ts";
+import { seededRandom } from "../support/serf-parts.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 
 /** A table with one member in the given status. */
@@ -168,7 +168,7 @@ describe("MemberRegistry, table", () => {
       return 0.5;
     };
 
-    expect(registry.draw(1, random, () => false)).toEqual([]);
+    expect(registry.sample(1, random, () => false)).toEqual([]);
     expect(draws).toBe(6);
   });
 
@@ -194,7 +194,7 @@ describe("MemberRegistry, table", () => {
 
     expect(registry.find("a")).toBeUndefined();
     expect(registry.size).toBe(2);
-    const names = registry.draw(2, numbersFrom(3), () => true).map(({ name }) => name);
+    const names = registry.sample(2, seededRandom(3), () => true).map(({ name }) => name);
     expect(names.toSorted()).toEqual(["b", "c"]);
   });
 
@@ -203,11 +203,11 @@ describe("MemberRegistry, table", () => {
     for (let index = 0; index < 30; index += 1) {
       registry.joined(swimMember(`m${index}`), 0n, 0);
     }
-    const random = numbersFrom(5);
+    const random = seededRandom(5);
     const isEven = ({ name }: RegistryEntry): boolean => Number(name.slice(1)) % 2 === 0;
 
     const draws = Array.from({ length: 5 }, () =>
-      registry.draw(3, random, isEven).map(({ name }) => name),
+      registry.sample(3, random, isEven).map(({ name }) => name),
     );
 
     for (const names of draws) {
@@ -220,13 +220,13 @@ describe("MemberRegistry, table", () => {
   it("draws nobody from an empty table, and ends when nobody is eligible", () => {
     const { registry } = tableWith("alive");
     expect(
-      new MemberRegistry().draw(
+      new MemberRegistry().sample(
         3,
         () => 0,
         () => true,
       ),
     ).toEqual([]);
-    expect(registry.draw(3, numbersFrom(1), () => false)).toEqual([]);
+    expect(registry.sample(3, seededRandom(1), () => false)).toEqual([]);
   });
 });
 
@@ -286,11 +286,11 @@ describe("MemberRegistry, watchers", () => {
 describe("MemberRegistry, the last new member", () => {
   it("is none at first, and is not one that comes back", () => {
     const registry = new MemberRegistry();
-    expect(registry.lastMetMs).toBe(-Infinity);
+    expect(registry.lastAddedMs).toBe(-Infinity);
 
     registry.joined(swimMember("bar"), 0n, 5);
     registry.joined(swimMember("bar"), 0n, 9);
 
-    expect(registry.lastMetMs).toBe(5);
+    expect(registry.lastAddedMs).toBe(5);
   });
 });

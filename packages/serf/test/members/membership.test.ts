@@ -260,7 +260,7 @@ describe("Membership, its own announcements", () => {
     const parts = new SerfParts().joined("bar");
     const announcedAgain = (): unknown => {
       parts.context.queues.clear();
-      parts.membership.announceAgain(parts.nowMs);
+      parts.membership.reannounce(parts.nowMs);
       return parts.packet();
     };
     expect(announcedAgain()).toMatchObject([{ kind: "join", node: "self", lamportTime: 1n }]);
@@ -283,12 +283,12 @@ describe("Membership, its own announcements", () => {
   it("is joining again until each such join has ended", () => {
     const { membership, swim } = new SerfParts();
     const target = { endpoint: { address: "10.0.0.2", port: 7_946 }, text: "10.0.0.2" };
-    const answers = [membership.isJoiningAgain];
-    for (let count = 0; count < 2; count += 1) membership.joinAgain(target, 0, () => {});
+    const answers = [membership.isReconnecting];
+    for (let count = 0; count < 2; count += 1) membership.reconnect(target, 0, () => {});
 
     for (const { settled } of swim.joins) {
       settled({ joinedCount: 0, failures: [] });
-      answers.push(membership.isJoiningAgain);
+      answers.push(membership.isReconnecting);
     }
 
     expect(answers).toEqual([false, true, false]);
@@ -300,7 +300,7 @@ describe("Membership, its own announcements", () => {
     const answers = (): number => {
       parts.context.queues.clear();
       const listed = { kind: "leave", node: "self", lamportTime: 2n, prune: false } as const;
-      parts.membership.handleListedLeave(listed, parts.nowMs);
+      parts.membership.handlePushPullLeave(listed, parts.nowMs);
       return parts.packet().length;
     };
     const counts = [answers(), answers()];

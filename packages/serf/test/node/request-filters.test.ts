@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import {
-  filterAllowance,
+  createCpuBudget,
   REQUEST_EXPRESSION_LIMIT,
   RequestFilters,
 } from "../../src/node/request-filters.ts";
 
 describe("RequestFilters", () => {
   it("refuses expressions that are allowed alone and too large together", () => {
-    const filters = new RequestFilters(filterAllowance());
+    const filters = new RequestFilters(createCpuBudget());
     const large = "a{1000}".repeat(6);
 
     expect(filters.compile(large)("a")).toBe(false);
@@ -15,7 +15,7 @@ describe("RequestFilters", () => {
   });
 
   it("refuses one expression more than the limit", () => {
-    const filters = new RequestFilters(filterAllowance());
+    const filters = new RequestFilters(createCpuBudget());
     for (let count = 0; count < REQUEST_EXPRESSION_LIMIT; count += 1) filters.compile("");
 
     expect(() => filters.compile("")).toThrow("more than 256 expressions");
@@ -24,7 +24,7 @@ describe("RequestFilters", () => {
   it("looks for fifty host names among 5,000 members", () => {
     const name = (index: number): string => `ip-10-0-${index}.eu-west-1.compute.internal`;
     const wanted = Array.from({ length: 50 }, (_, index) => name(index * 100)).join("|");
-    const matches = new RequestFilters(filterAllowance()).compile(`^(${wanted})$`, {
+    const matches = new RequestFilters(createCpuBudget()).compile(`^(${wanted})$`, {
       bytesLimit: 4096,
     });
 
@@ -35,7 +35,7 @@ describe("RequestFilters", () => {
 
   it("lets expensive requests share their time, and still serves ordinary ones", () => {
     let nowMs = 0;
-    const allowance = filterAllowance();
+    const allowance = createCpuBudget();
     const request = (pattern: string): boolean =>
       new RequestFilters(allowance, nowMs).compile(pattern)("web-1");
     const expensive = "a{1000}".repeat(9);
@@ -47,7 +47,7 @@ describe("RequestFilters", () => {
   });
 
   it("stops matching when its time is used up", () => {
-    const matches = new RequestFilters(filterAllowance()).compile("0[01]{400}[^01]");
+    const matches = new RequestFilters(createCpuBudget()).compile("0[01]{400}[^01]");
     const value = (index: number): string => (BigInt(index + 3) ** 400n).toString(2).slice(0, 500);
 
     expect(() => {

@@ -4,7 +4,7 @@ import { documentAnswer, type HashedDocument, type TaggedMember } from "@x/serf/
 import { CatalogueDriver, tryTcp } from "@x/serf/services/node";
 import { createTestNetwork } from "@x/serf/testing";
 import { describe, expect, it } from "vitest";
-import { type Offering, offering } from "../support/offers.ts";
+import { type Offering, offering } from "../support/service-fixtures.ts";
 
 type Answerer = (question: Uint8Array, member: string) => Uint8Array | undefined;
 

@@ -14,7 +14,7 @@ import { createTestNetwork } from "@x/serf/testing";
 import { Campaign, SeededRandom } from "@x/simulator";
 import { expect, it } from "vitest";
 import { ANNOUNCED_STATES } from "@x/services/internal";
-import { type Offer, type Offering, offering } from "../support/offers.ts";
+import { type Offer, type Offering, offering } from "../support/service-fixtures.ts";
 
 const NAMES = [185, 186, 187, 188, 189, 190].map(
   (n) => `ip-10-0-1-${n}.eu-west-1.compute.internal`,

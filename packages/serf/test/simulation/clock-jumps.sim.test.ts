@@ -1,6 +1,6 @@
 /** Whatever Lamport times one member sends, the others and all later ones still exchange events and queries. */
 import { expect, it } from "vitest";
-import { FREE_TIME, MAX_LAMPORT_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
+import { MAX_UNCHECKED_TIME, MAX_LAMPORT_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { QueryFlag } from "../../src/wire/message.ts";
 import { Cluster } from "../support/cluster.ts";
@@ -11,7 +11,7 @@ const TIMES = {
   "powers of two": Array.from({ length: 24 }, (_, index) => 2n ** BigInt(40 + index)),
   "the longest steps": Array.from(
     { length: 30 },
-    (_, index) => FREE_TIME + BigInt(index) * STEP_LIMIT,
+    (_, index) => MAX_UNCHECKED_TIME + BigInt(index) * STEP_LIMIT,
   ),
 };
 
@@ -80,7 +80,7 @@ it.each(cases)("after $title in $way, all talk, and a forced leave holds", ({ ti
     "code" in report ? report.code : report.kind,
   );
   expect(reports).toContain(
-    times.every((time) => time > FREE_TIME) ? "clock-jump" : "clock-jumped",
+    times.every((time) => time > MAX_UNCHECKED_TIME) ? "clock-jump" : "clock-jumped",
   );
   expect(reports).not.toContain("events-lost");
 });
@@ -98,7 +98,7 @@ it("a snapshot with the last time does not isolate its member", () => {
   expect(talk(cluster, ["later", "m0", "m1"])).toEqual([6, 6, 6]);
 });
 
-it.each([FREE_TIME + 1n, FREE_TIME + STEP_LIMIT])(
+it.each([MAX_UNCHECKED_TIME + 1n, MAX_UNCHECKED_TIME + STEP_LIMIT])(
   "a query with the time %i that is not passed on does not isolate its receiver",
   (lamportTime) => {
     const cluster = new Cluster({ seed: 1, memberCount: 3 }).form();

@@ -1,7 +1,7 @@
 /** An event waits only for the one before it from its own sender, so order costs next to nothing. */
 import { SeededRandom } from "@x/simulator";
 import { expect, it } from "vitest";
-import { StreamingCluster } from "./event-stream.ts";
+import { StreamingCluster } from "./event-stream-scenario.ts";
 
 it.each([
   { memberCount: 16, senderCount: 5, perSecond: 15, bytes: 100, seconds: 20, limitMs: 50 },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { simulateCluster } from "../support/simulate-cluster.ts";
-import { campaignOf } from "./campaign-of.ts";
+import { campaignOf } from "./scenario-campaign.ts";
 
 const campaign = campaignOf("a name conflict", "name-conflict");
 

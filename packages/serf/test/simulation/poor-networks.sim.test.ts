@@ -1,7 +1,7 @@
 /** Each shortcut of ours on a network where it fails, and the slow way that makes up for it. */
 import type { LinkRule } from "@x/simulator";
 import { describe, expect, it } from "vitest";
-import { CONNECTIONS_PER_SECOND } from "../../src/events/open-questions.ts";
+import { CONNECTIONS_PER_SECOND } from "../../src/events/pending-repair-requests.ts";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 
 const NO_UDP: LinkRule = { from: "all", to: "all", datagramLossRatio: 1 };

@@ -2,9 +2,9 @@
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
 import { EventRepair } from "../../src/events/event-repair.ts";
-import { EventPace } from "../../src/events/event-pace.ts";
-import { OwnRun } from "../../src/events/own-run.ts";
-import { tellHistory } from "./random-history.ts";
+import { EventRateLimiter } from "../../src/events/event-rate-limiter.ts";
+import { LocalSession } from "../../src/events/local-session.ts";
+import { runRandomHistory } from "./random-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
@@ -13,7 +13,7 @@ const campaign = new Campaign({
 });
 
 function tellAll(): void {
-  for (const batch of campaign.batches) campaign.run(batch, tellHistory);
+  for (const batch of campaign.batches) campaign.run(batch, runRandomHistory);
 }
 
 afterEach(() => vi.restoreAllMocks());
@@ -21,7 +21,7 @@ afterEach(() => vi.restoreAllMocks());
 it("the promise about user events holds in random histories", { timeout: 300_000 }, () => {
   for (const batch of campaign.batches) {
     campaign.run(batch, (seed) => {
-      for (const [what, count] of tellHistory(seed)) campaign.count(what, count);
+      for (const [what, count] of runRandomHistory(seed)) campaign.count(what, count);
     });
   }
 
@@ -49,8 +49,8 @@ it("it is broken without the repair", { timeout: 300_000 }, () => {
 });
 
 it("it is broken without the hand-over", { timeout: 300_000 }, () => {
-  vi.spyOn(OwnRun.prototype, "unconfirmedCount", "get").mockReturnValue(0);
-  vi.spyOn(EventPace.prototype, "waitingCount", "get").mockReturnValue(0);
+  vi.spyOn(LocalSession.prototype, "unconfirmedCount", "get").mockReturnValue(0);
+  vi.spyOn(EventRateLimiter.prototype, "waitingCount", "get").mockReturnValue(0);
 
   expect(tellAll).toThrow(/ leaves with /);
 });

@@ -1,6 +1,6 @@
 import { Campaign } from "@x/simulator";
 import { it } from "vitest";
-import { tellHistory } from "./random-history.ts";
+import { runRandomHistory } from "./random-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
@@ -10,6 +10,6 @@ const campaign = new Campaign({
 
 it.each(campaign.batches)(
   "the promise about user events holds in a random history ($title)",
-  (batch) => campaign.run(batch, tellHistory),
+  (batch) => campaign.run(batch, runRandomHistory),
   600_000,
 );

@@ -2,15 +2,20 @@
  * A whole history, drawn at random: members start, join, send, ask, leave, crash and restart, and the network is cut,
  * in any combination. Some join in a chain, or as a cluster of their own, or through a plain member. Some stay away
  * for over an hour, and somebody sends recorded datagrams again. Every other history has a poor network throughout.
- * `checkers/five-sentences.ts` judges it.
+ * `checkers/delivery-guarantees.ts` judges it.
  */
 import { SeededRandom, type Outage } from "@x/simulator";
 import { Cluster } from "../support/cluster.ts";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
-import { EQUAL, FiveSentences, type Island, type Life } from "./checkers/five-sentences.ts";
-import { ListFromEvents } from "./checkers/list-from-events.ts";
+import {
+  EQUAL,
+  DeliveryGuaranteeChecker,
+  type Island,
+  type Life,
+} from "./checkers/delivery-guarantees.ts";
+import { MemberListFromEvents } from "./checkers/member-list-from-events.ts";
 import { POOR_NETWORKS, type PoorNetwork } from "./poor-networks.ts";
-import { Recorder } from "./recorder.ts";
+import { DatagramReplayer } from "./datagram-replayer.ts";
 
 const PLAIN = "plain";
 /** The members that have the fault of a poor network. */
@@ -21,7 +26,7 @@ const MOST_MEMBERS = 6;
 const SETTLE_MS = 150_000;
 
 /** @returns what has happened, by kind. @throws {Error} if the promise is broken. */
-export function tellHistory(seed: number): ReadonlyMap<string, number> {
+export function runRandomHistory(seed: number): ReadonlyMap<string, number> {
   const history = new History(seed);
   const problems = history.run();
   if (problems.length === 0) return history.judge.counts;
@@ -29,15 +34,15 @@ export function tellHistory(seed: number): ReadonlyMap<string, number> {
 }
 
 class History {
-  readonly judge = new FiveSentences();
+  readonly judge = new DeliveryGuaranteeChecker();
   readonly lines: string[] = [];
-  readonly #lists = new ListFromEvents();
+  readonly #lists = new MemberListFromEvents();
   readonly #random: SeededRandom;
   readonly #cluster: Cluster;
   readonly #lives = new Map<string, Life>();
   readonly #snapshots = new Map<string, MemorySnapshot>();
   #cut: { readonly side: readonly string[]; readonly outage: Outage } | undefined;
-  readonly #recorder: Recorder;
+  readonly #recorder: DatagramReplayer;
   readonly #poorNetwork: PoorNetwork | undefined;
   #mayBeAbsent: boolean;
   #isTalking = true;
@@ -61,7 +66,7 @@ class History {
         this.#lists.hear(name, event);
       },
     });
-    this.#recorder = new Recorder(this.#cluster, random.fork("recorder"));
+    this.#recorder = new DatagramReplayer(this.#cluster, random.fork("recorder"));
     this.#mayBeAbsent = random.chance(0.15);
     this.judge.hasPlainMember = random.chance(0.2);
     const networks = random.fork("network");

@@ -1,7 +1,7 @@
 import { SeededRandom } from "@x/simulator";
 import { describe, expect, it } from "vitest";
 import { converged, simulateCluster } from "../support/simulate-cluster.ts";
-import { campaignOf } from "./campaign-of.ts";
+import { campaignOf } from "./scenario-campaign.ts";
 
 const campaign = campaignOf("a restart from a snapshot", "restart-from-snapshot");
 

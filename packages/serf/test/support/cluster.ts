@@ -31,7 +31,7 @@ export interface ClusterSetup {
   readonly replayHint?: (seed: number) => string;
 }
 
-export interface Told {
+export interface ObservedEvent {
   readonly name: string;
   readonly event: SerfEvent;
   readonly atMs: number;
@@ -39,7 +39,7 @@ export interface Told {
 
 export class Cluster {
   readonly simulation: SerfSimulation;
-  readonly told: Told[] = [];
+  readonly told: ObservedEvent[] = [];
   readonly reports: { readonly name: string; readonly report: SerfReport | SwimReport }[] = [];
   readonly #setup: ClusterSetup;
   readonly #lives = new Map<string, number>();

@@ -2,16 +2,16 @@
  * The parts of one Serf member, with a scripted SWIM and a clock that the test controls.
  */
 import type { Member as SwimMember, Swim } from "@x/swim";
-import { AnswerCourier } from "../../src/queries/answer-courier.ts";
-import { EventChain } from "../../src/events/event-chain.ts";
+import { ResponseSender } from "../../src/queries/response-sender.ts";
+import { DeliveryPipeline } from "../../src/events/delivery-pipeline.ts";
 import { IntentBuffer } from "../../src/members/intent-buffer.ts";
 import { InternalQueries } from "../../src/internal-query.ts";
 import { KeyResponder } from "../../src/keys/key-responder.ts";
 import { Membership } from "../../src/members/membership.ts";
-import { MessageIntake } from "../../src/inbound/message-intake.ts";
+import { MessageDispatcher } from "../../src/inbound/message-dispatcher.ts";
 import { PushPullState } from "../../src/inbound/push-pull-state.ts";
 import { QueryResponder } from "../../src/queries/query-responder.ts";
-import { Queries } from "../../src/queries/query.ts";
+import { Queries } from "../../src/queries/query-sender.ts";
 import {
   SerfContext,
   type SerfEnvironment,
@@ -35,7 +35,7 @@ export interface SerfPartsSetup {
 }
 
 /** A linear congruential generator: the same numbers in every run. */
-export function numbersFrom(seed: number): () => number {
+export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -47,13 +47,13 @@ export class SerfParts {
   readonly swim: ScriptedSwim;
   readonly context: SerfContext;
   readonly intents: IntentBuffer;
-  readonly chain: EventChain;
+  readonly pipeline: DeliveryPipeline;
   readonly membership: Membership;
   readonly userEvents: UserEvents;
   readonly queries: Queries;
-  readonly courier: AnswerCourier;
+  readonly responseSender: ResponseSender;
   readonly responder: QueryResponder;
-  readonly intake: MessageIntake;
+  readonly dispatcher: MessageDispatcher;
   readonly pushPull: PushPullState;
   readonly erased: string[] = [];
   readonly events: SerfEvent[] = [];
@@ -68,31 +68,35 @@ export class SerfParts {
     this.swim = new ScriptedSwim(resolved);
     this.context = new SerfContext(
       resolved,
-      { random: numbersFrom(1), fillRandom: () => undefined, ...environment },
+      { random: seededRandom(1), fillRandom: () => undefined, ...environment },
       this.swim as unknown as Swim,
       environment.snapshot && { ...NO_DISK, ...environment.snapshot },
     );
     for (const clock of Object.values(this.context.clocks)) clock.increment();
-    this.chain = new EventChain(this.context);
+    this.pipeline = new DeliveryPipeline(this.context);
     this.intents = new IntentBuffer(resolved.intentNameLimit);
     this.membership = new Membership(this.context, {
       intents: this.intents,
-      chain: this.chain,
+      pipeline: this.pipeline,
       unknownLeft() {},
       erased: (name) => this.erased.push(name),
     });
-    this.userEvents = new UserEvents(this.context, this.chain);
+    this.userEvents = new UserEvents(this.context, this.pipeline);
     this.queries = new Queries(this.context, (message, encoded, nowMs) =>
       this.responder.handle(message, encoded, nowMs),
     );
-    this.courier = new AnswerCourier(this.context, (message, nowMs) =>
+    this.responseSender = new ResponseSender(this.context, (message, nowMs) =>
       this.queries.handleResponse(message, nowMs),
     );
-    const internal = new InternalQueries(this.context, this.chain, new KeyResponder(this.context));
-    this.responder = new QueryResponder(this.context, this.courier, (query, nowMs) =>
+    const internal = new InternalQueries(
+      this.context,
+      this.pipeline,
+      new KeyResponder(this.context),
+    );
+    this.responder = new QueryResponder(this.context, this.responseSender, (query, nowMs) =>
       internal.receive(query, nowMs),
     );
-    this.intake = new MessageIntake(this.context, this);
+    this.dispatcher = new MessageDispatcher(this.context, this);
     this.pushPull = new PushPullState(this.context, this.membership, this.userEvents);
     this.joined("self");
     this.settle();
@@ -117,11 +121,11 @@ export class SerfParts {
   advance(byMs: number): this {
     const endMs = this.context.nowMs + byMs;
     for (let calls = 0; calls < 10_000; calls += 1) {
-      const dueMs = Math.min(this.context.timers.nextDueMs, this.chain.nextDeadlineMs());
+      const dueMs = Math.min(this.context.timers.nextDueMs, this.pipeline.nextDeadlineMs());
       if (dueMs > endMs) break;
       this.context.nowMs = Math.max(this.context.nowMs, dueMs);
       this.context.timers.runDue(this.context.nowMs);
-      this.chain.handleTimeout(this.context.nowMs);
+      this.pipeline.handleTimeout(this.context.nowMs);
     }
     this.context.nowMs = endMs;
     return this.settle();
@@ -145,7 +149,7 @@ export class SerfParts {
 
   /** A message arrives from the network. */
   receive(message: SerfMessage): this {
-    this.intake.handle(encodeSerfMessage(message), this.nowMs);
+    this.dispatcher.handle(encodeSerfMessage(message), this.nowMs);
     return this.settle();
   }
 

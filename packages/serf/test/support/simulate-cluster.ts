@@ -7,17 +7,17 @@
 import type { FaultTarget, LinkRule, Outage } from "@x/simulator";
 import type { SerfEvent } from "@x/serf";
 import type { SnapshotRecorder } from "../../src/serf-context.ts";
-import { clocksNeverGoBack } from "../simulation/checkers/clocks-never-go-back.ts";
+import { monotonicClocks } from "../simulation/checkers/monotonic-clocks.ts";
 import { CoalescersLoseNothing } from "../simulation/checkers/coalescers-lose-nothing.ts";
 import { DeliveredOnce } from "../simulation/checkers/delivered-once.ts";
 import { LeftIsNotFailed } from "../simulation/checkers/left-is-not-failed.ts";
-import { ListFromEvents } from "../simulation/checkers/list-from-events.ts";
+import { MemberListFromEvents } from "../simulation/checkers/member-list-from-events.ts";
 import { limitsHold } from "../simulation/checkers/limits-hold.ts";
 import {
   CLOCK_WRITTEN_EVERY_MS,
   snapshotDifferences,
-} from "../simulation/checkers/snapshot-replays-to-the-same.ts";
-import { timersAreKept } from "../simulation/checkers/timers-are-kept.ts";
+} from "../simulation/checkers/snapshot-round-trip.ts";
+import { noLostTimers } from "../simulation/checkers/no-lost-timers.ts";
 import { Cluster, type ClusterSetup } from "./cluster.ts";
 import { MemorySnapshot } from "./memory-snapshot.ts";
 
@@ -26,7 +26,7 @@ class Watch {
   readonly deliveredOnce: DeliveredOnce = new DeliveredOnce();
   readonly leftIsNotFailed: LeftIsNotFailed = new LeftIsNotFailed();
   readonly coalescers: CoalescersLoseNothing = new CoalescersLoseNothing();
-  readonly lists: ListFromEvents = new ListFromEvents();
+  readonly lists: MemberListFromEvents = new MemberListFromEvents();
   readonly snapshots = new Map<string, MemorySnapshot>();
   hasDrifted = false;
 
@@ -65,9 +65,9 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     super({
       ...setup,
       checkers: [
-        clocksNeverGoBack(),
+        monotonicClocks(),
         limitsHold(),
-        timersAreKept(() => watch.hasDrifted),
+        noLostTimers(() => watch.hasDrifted),
         watch.deliveredOnce,
         watch.leftIsNotFailed,
       ],

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeFilter, encodeFilter } from "../../src/wire/filter-codec.ts";
 import {
-  decodeArrivingMessage,
+  decodeInboundMessage,
   decodeMessageOf,
   decodeSerfMessage,
   encodeSerfMessage,
@@ -63,7 +63,7 @@ describe("the message codec", () => {
 
   it.each([
     ["decodeSerfMessage", decodeSerfMessage],
-    ["decodeArrivingMessage", decodeArrivingMessage],
+    ["decodeArrivingMessage", decodeInboundMessage],
     ["a push-pull", (encoded: Uint8Array) => decodeMessageOf("push-pull", encoded)],
     ["a conflict-response", (encoded: Uint8Array) => decodeMessageOf("conflict-response", encoded)],
     ["a key-request", (encoded: Uint8Array) => decodeMessageOf("key-request", encoded)],

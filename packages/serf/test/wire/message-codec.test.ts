@@ -2,7 +2,7 @@ import { MsgpackWriter, WireError, type WireErrorCode } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { decodeFilter } from "../../src/wire/filter-codec.ts";
 import {
-  decodeArrivingMessage,
+  decodeInboundMessage,
   decodeMessageOf,
   decodeSerfMessage,
   encodeSerfMessage,
@@ -137,9 +137,7 @@ describe("decodeSerfMessage", () => {
 
 describe("decodeArrivingMessage", () => {
   it.each([2, 6, 7, 8])("refuses type %i, which never comes as a user message (§3)", (type) => {
-    expect(codeOf(() => decodeArrivingMessage(new Uint8Array([type, 0xc0])))).toBe(
-      "misplaced-type",
-    );
+    expect(codeOf(() => decodeInboundMessage(new Uint8Array([type, 0xc0])))).toBe("misplaced-type");
   });
 });
 

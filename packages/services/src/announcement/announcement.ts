@@ -15,8 +15,8 @@ import {
   type Tags,
   tagsWhere,
 } from "../instance/service-tags.ts";
-import { type AnnouncedInstance, checkOf, isUsableState } from "../instance/instance.ts";
-import { declaredFields } from "./service-document.ts";
+import { type AnnouncedInstance, toCheckState, isUsableState } from "../instance/instance.ts";
+import { nonDefaultFields } from "./service-document.ts";
 import { documentTag, reasonTagName, withheldTag } from "./state-tags.ts";
 
 /** Source: Serf specification §8.1. */
@@ -47,7 +47,7 @@ export function announcement(input: AnnouncementInput): Announcement {
   const { otherTags, hash } = input;
   const instances = input.instances.filter((instance) => instance !== undefined);
   if (instances.length === 0) return { tags: {}, hasRoomForDrain: true };
-  const shown = shownInPortTags(instances, otherTags);
+  const shown = selectForPortTags(instances, otherTags);
   const states = input.instances.map((instance) => instance?.state);
   const named = documentTag({ hash, states });
   const fitsPortTags = shown.length === instances.length && instances.every(fitsPortTag);
@@ -56,7 +56,7 @@ export function announcement(input: AnnouncementInput): Announcement {
   for (const others of [drained, otherTags]) {
     const form = forms.find((tags) => fits({ ...others, ...tags }));
     if (form === undefined) continue;
-    const room = new TagRoom({ ...others, ...form });
+    const room = new TagBudget({ ...others, ...form });
     const given = shown.filter((each) => room.take(longestTags([each])));
     const extras = [
       withheldTag(form === named ? [] : given.map(({ fields, state }) => [fields.service, state])),
@@ -76,7 +76,7 @@ export function announcement(input: AnnouncementInput): Announcement {
 }
 
 /** Tags that are known to fit. */
-class TagRoom {
+class TagBudget {
   #tags: Tags;
 
   constructor(tags: Tags) {
@@ -92,11 +92,11 @@ class TagRoom {
 }
 
 function fitsPortTag({ fields, state }: AnnouncedInstance): boolean {
-  return state !== "drained" && declaredFields(fields).join() === "port";
+  return state !== "drained" && nonDefaultFields(fields).join() === "port";
 }
 
 /** For each name the first usable instance that a port tag can describe, or else the first. */
-function shownInPortTags(
+function selectForPortTags(
   instances: readonly AnnouncedInstance[],
   { role = "" }: Tags,
 ): readonly AnnouncedInstance[] {
@@ -118,7 +118,7 @@ function portTagService({
   fields: { service, port = 0 },
   state,
 }: AnnouncedInstance): AnnouncedService {
-  return { name: service, port, check: state === "drained" ? "critical" : checkOf(state) };
+  return { name: service, port, check: state === "drained" ? "critical" : toCheckState(state) };
 }
 
 function longestTags(instances: readonly AnnouncedInstance[]): Tags {

@@ -29,12 +29,12 @@ const LINE_FEED = 10;
 const LINE_LIMIT = 128;
 
 /** The payload that asks for a document from `offset` on. */
-export function documentQuestion(hash: string, offset: number): Uint8Array {
+export function documentRequest(hash: string, offset: number): Uint8Array {
   return encodeName(`${hash} ${offset}`);
 }
 
 /** The hash that a question asks for. */
-export function askedHash(question: Uint8Array): string {
+export function requestedHash(question: Uint8Array): string {
   return decodeName(question.subarray(0, LINE_LIMIT)).split(" ")[0] ?? "";
 }
 
@@ -60,7 +60,7 @@ export function documentAnswer(
 }
 
 /** @returns `undefined` for an answer to something else, as a handler for all queries gives. */
-export function readDocumentAnswer(
+export function parseDocumentResponse(
   answer: Uint8Array,
   hash: string,
   offset: number,

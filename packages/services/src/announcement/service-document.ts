@@ -29,12 +29,15 @@ interface FieldFormat {
 }
 
 const FORMATS: Readonly<Record<keyof InstanceFields, FieldFormat>> = {
-  service: { key: "name", isValue: isText },
-  id: { key: "id", isValue: isText },
-  ownAddress: { key: "address", isValue: isText },
+  service: { key: "name", isValue: isString },
+  id: { key: "id", isValue: isString },
+  ownAddress: { key: "address", isValue: isString },
   port: { key: "port", isValue: Number.isInteger },
-  serviceTags: { key: "tags", isValue: (value) => Array.isArray(value) && value.every(isText) },
-  meta: { key: "meta", isValue: (value) => isObject(value) && Object.values(value).every(isText) },
+  serviceTags: { key: "tags", isValue: (value) => Array.isArray(value) && value.every(isString) },
+  meta: {
+    key: "meta",
+    isValue: (value) => isObject(value) && Object.values(value).every(isString),
+  },
   taggedAddresses: {
     key: "tagged_addresses",
     isValue: (value) => isObject(value) && Object.values(value).every(isTaggedAddress),
@@ -54,7 +57,7 @@ export function encodeDocument(document: ServiceDocument): Uint8Array {
   checkInstances(document.filter((fields) => fields !== undefined));
   const used = document.slice(0, document.findLastIndex((fields) => fields !== undefined) + 1);
   const instances = used.map((fields) => fields && toEntry(fields));
-  const firstNew = used.findIndex((fields) => fields !== undefined && !suitsEveryReader(fields));
+  const firstNew = used.findIndex((fields) => fields !== undefined && !isLegacyCompatible(fields));
   const more = firstNew < 0 ? undefined : instances.splice(firstNew);
   const bytes = encodeName(JSON.stringify({ instances, more_instances: more }));
   checkDocumentSize(bytes.length);
@@ -75,14 +78,14 @@ export function decodeDocument(bytes: Uint8Array): ServiceDocument {
   }
   const document = [
     ...instances.map((entry) => (entry === null ? undefined : fromEntry(entry))),
-    ...more.map(ifAccepted),
+    ...more.map(fromEntryIfValid),
   ];
   checkInstances(document.filter((fields) => fields !== undefined));
   return document;
 }
 
 /** Whether it may stand in `instances`. A member puts the others last, so that they hide none. */
-export function suitsEveryReader({ service }: InstanceFields): boolean {
+export function isLegacyCompatible({ service }: InstanceFields): boolean {
   return !service.includes(".");
 }
 
@@ -95,7 +98,7 @@ export function checkDocumentSize(byteCount: number): void {
 }
 
 /** The fields, other than the name of the service, that differ from their defaults. */
-export function declaredFields(fields: InstanceFields): readonly (keyof InstanceFields)[] {
+export function nonDefaultFields(fields: InstanceFields): readonly (keyof InstanceFields)[] {
   const usual = instanceFields({ service: fields.service });
   return FIELDS.filter((field) => JSON.stringify(fields[field]) !== JSON.stringify(usual[field]));
 }
@@ -108,12 +111,12 @@ function toEntry(fields: InstanceFields): object {
     meta: inOrder(fields.meta),
     taggedAddresses: inOrder(fields.taggedAddresses),
   };
-  const written = ["service", ...declaredFields(fields)] as const;
+  const written = ["service", ...nonDefaultFields(fields)] as const;
   return Object.fromEntries(written.map((field) => [FORMATS[field].key, sorted[field]]));
 }
 
 function fromEntry(entry: unknown): InstanceFields {
-  if (!isObject(entry) || !isText(entry["name"])) throw new RangeError("an instance has no name");
+  if (!isObject(entry) || !isString(entry["name"])) throw new RangeError("an instance has no name");
   const values = FIELDS.map((field) => {
     const { key, isValue } = FORMATS[field];
     if (entry[key] === undefined || isValue(entry[key])) return [field, entry[key]] as const;
@@ -122,7 +125,7 @@ function fromEntry(entry: unknown): InstanceFields {
   return instanceFields({ ...Object.fromEntries(values), service: entry["name"] });
 }
 
-function ifAccepted(entry: unknown): InstanceFields | undefined {
+function fromEntryIfValid(entry: unknown): InstanceFields | undefined {
   try {
     return fromEntry(entry);
   } catch (error) {
@@ -142,10 +145,10 @@ function parseJson(text: string): unknown {
 /** Readers hand it on as it is, so it has no further key. */
 function isTaggedAddress(value: unknown): boolean {
   if (!isObject(value) || Object.keys(value).length !== 2) return false;
-  return isText(value["address"]) && Number.isInteger(value["port"]);
+  return isString(value["address"]) && Number.isInteger(value["port"]);
 }
 
-function isText(value: unknown): value is string {
+function isString(value: unknown): value is string {
   return typeof value === "string";
 }
 

@@ -18,7 +18,7 @@ export const WITHHELD_TAG = "serf.withheld";
 const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 /** The letter of a state is its first. With this one, earlier members keep the place of a removed instance. */
-const GONE = "g";
+const REMOVED_LETTER = "g";
 
 /** The states by position; `undefined` where an instance is gone. */
 export type PositionStates = readonly (AnnouncedState | undefined)[];
@@ -36,7 +36,9 @@ export function isStateTag(tag: string): boolean {
 
 /** The tag `serf.services`. */
 export function documentTag({ hash, states }: DocumentTag): Tags {
-  return { [DOCUMENT_TAG]: `${hash}:${states.map((state) => state?.[0] ?? GONE).join("")}` };
+  return {
+    [DOCUMENT_TAG]: `${hash}:${states.map((state) => state?.[0] ?? REMOVED_LETTER).join("")}`,
+  };
 }
 
 /** @returns `undefined` if the member has no document. */
@@ -67,6 +69,6 @@ export function readWithheld(tags: Tags, service: string): "held" | "standby" | 
 
 /** A letter of a later version must not bring traffic, not even as a last resort. */
 function readLetter(letter: string): AnnouncedState | undefined {
-  if (letter === GONE) return undefined;
+  if (letter === REMOVED_LETTER) return undefined;
   return ANNOUNCED_STATES.find((state) => state[0] === letter) ?? "standby";
 }

@@ -4,10 +4,10 @@
  * To add a kind, add it to `CheckKind`. The compiler then names every place that must know it.
  */
 import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address/internal";
-import { wordOf } from "../instance/instance-names.ts";
+import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { type CheckState, isCheckState, readPort } from "../instance/service-tags.ts";
-import { EntryFields, isObject, isTexts, isUnset, type KnownKeys } from "./entry-fields.ts";
-import { type EntryForm, FORM_DEFAULTS } from "./entry-form.ts";
+import { FieldReader, isObject, isStringArray, isUnset, type KnownKeys } from "./field-reader.ts";
+import { type EntryForm, FORM_DEFAULTS } from "./entry-form-defaults.ts";
 
 /** Every place where JavaScript runs has it, but the language's own types do not. */
 declare const URL: { canParse(text: string): boolean };
@@ -97,13 +97,13 @@ export const CHECK_LIMIT = 32;
 interface KindReader<Kind> {
   /** A check is of this kind if it has one of these keys. */
   readonly keys: readonly string[];
-  read(fields: EntryFields, defaults: CheckDefaults): Kind | undefined;
+  read(fields: FieldReader, defaults: CheckDefaults): Kind | undefined;
 }
 
 const DAY_HOURS = 24;
 const YEAR_HOURS = 365 * DAY_HOURS;
 const DEFAULT_INTERVAL_MS = 1_000;
-const LARGEST_COUNT = 100;
+const MAX_RESULT_COUNT = 100;
 /** A method, or the name of a header. Source: RFC 9110 §5.6.2. */
 const HTTP_TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 
@@ -176,7 +176,7 @@ export function readCheck(
     return undefined;
   }
   const faultCount = faults.length;
-  const fields = new EntryFields("its check", entry, KEYS, faults);
+  const fields = new FieldReader("its check", entry, KEYS, faults);
   const given = KIND_KEYS.filter((each) => !isUnset(fields.value(each)));
   // Consul takes these two together, and runs the first.
   const isHttp = defaults.form === "consul" && given.join() === "http,tcp";
@@ -184,7 +184,7 @@ export function readCheck(
   const reader = Object.values(READERS).find(({ keys }) => keys.includes(key));
   // A kind that was refused or misspelt is one fault, not two.
   if (other !== undefined || (reader === undefined && faults.length === faultCount)) {
-    fields.fault(`a check needs exactly one of the keys ${KIND_KEYS.join(", ")}`);
+    fields.addError(`a check needs exactly one of the keys ${KIND_KEYS.join(", ")}`);
   }
   const kind = reader?.read(fields, defaults);
   const { form } = defaults;
@@ -212,7 +212,11 @@ export function readCheck(
  *
  * @throws {RangeError} if that gives no URL.
  */
-export function atAddress(check: CheckDefinition, host: string, port = 0): CheckDefinition {
+export function withDefaultAddress(
+  check: CheckDefinition,
+  host: string,
+  port = 0,
+): CheckDefinition {
   switch (check.kind) {
     case "tcp":
     case "grpc":
@@ -224,7 +228,7 @@ export function atAddress(check: CheckDefinition, host: string, port = 0): Check
         : withHost(check.url, host);
       if (URL.canParse(url)) return url === check.url ? check : { ...check, url };
       throw new RangeError(
-        `The check ${wordOf(check.id)} needs an absolute URL, because the address ${JSON.stringify(host)} is not valid in a URL`,
+        `The check ${quoteIfNeeded(check.id)} needs an absolute URL, because the address ${JSON.stringify(host)} is not valid in a URL`,
       );
     }
     case "script":
@@ -242,20 +246,20 @@ function withHost(url: string, host: string): string {
   return url.replace(WITHOUT_HOST, (start) => start + joinHostPort(host, 0).replace(/:0$/, ""));
 }
 
-function readState(fields: EntryFields, key: string): CheckState | undefined {
+function readState(fields: FieldReader, key: string): CheckState | undefined {
   const value = fields.value(key);
   if (value === undefined || isCheckState(value)) return fields.keep(key, value);
-  return fields.wrong(key, "passing, warning or critical");
+  return fields.addInvalidValue(key, "passing, warning or critical");
 }
 
 /** In Consul, 0 means that the first result counts, as 1 does. */
-function readCount(fields: EntryFields, keys: Record<EntryForm, string>, usual: number): number {
-  const own = fields.wholeNumber(keys.own, 1, LARGEST_COUNT);
-  const consul = fields.wholeNumber(keys.consul, 0, LARGEST_COUNT);
+function readCount(fields: FieldReader, keys: Record<EntryForm, string>, usual: number): number {
+  const own = fields.integer(keys.own, 1, MAX_RESULT_COUNT);
+  const consul = fields.integer(keys.consul, 0, MAX_RESULT_COUNT);
   return Math.max(1, own ?? consul ?? usual);
 }
 
-function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | undefined {
+function readHttp(fields: FieldReader, defaults: CheckDefaults): HttpProbe | undefined {
   const url = fields.keep("http", fields.text("http")?.trim().replace(BRACKETED_IPV4, "$1$2"));
   const isWhole = (text: string): boolean =>
     /^https?:\/\//i.test(text) && URL.canParse(withHost(text, "localhost"));
@@ -263,10 +267,10 @@ function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | und
     const advice = /\[[^\]]*%/.test(url)
       ? "an IPv6 address in a URL cannot have a zone; use a tcp or script check"
       : "it must start with http://, https:// or /";
-    fields.fault(`'http' is not a valid URL: ${advice}`);
+    fields.addError(`'http' is not a valid URL: ${advice}`);
   }
   const method = fields.text("method")?.trim().toUpperCase() ?? "GET";
-  if (!HTTP_TOKEN.test(method)) fields.wrong("method", "a method such as GET or POST");
+  if (!HTTP_TOKEN.test(method)) fields.addInvalidValue("method", "a method such as GET or POST");
   const isDisabled = fields.flag("disable_redirects");
   const follows =
     fields.flag("follow_redirects") ?? (isDisabled === undefined ? undefined : !isDisabled);
@@ -281,15 +285,16 @@ function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | und
   return url === undefined ? undefined : { kind: "http", url, ...settings };
 }
 
-function readHeaders(fields: EntryFields): HttpProbe["headers"] {
+function readHeaders(fields: FieldReader): HttpProbe["headers"] {
   const header = fields.value("header") ?? {};
   const refuse = (why: string): [] =>
-    fields.fault(`'header' ${why}, for example {"Host": ["shop.example.com"]}`) ?? [];
+    fields.addError(`'header' ${why}, for example {"Host": ["shop.example.com"]}`) ?? [];
   if (!isObject(header)) return refuse("must be an object");
   const lists = Object.entries(header).flatMap(([name, given]) => {
     const values = typeof given === "string" ? [given] : given;
     if (!HTTP_TOKEN.test(name)) return refuse("must have valid HTTP header names");
-    if (!isTexts(values)) return refuse(`must have a string or an array of strings for ${name}`);
+    if (!isStringArray(values))
+      return refuse(`must have a string or an array of strings for ${name}`);
     if (values.some((value) => /[\0\r\n]/.test(value)))
       return refuse(`must have a single-line value for ${name}`);
     return fields.areWellFormed("header", values) ? [[name, [...values]] as const] : [];
@@ -298,22 +303,22 @@ function readHeaders(fields: EntryFields): HttpProbe["headers"] {
   return lists.flatMap(([name, values]) => values.map((value) => [name, value] as const));
 }
 
-function readTls(fields: EntryFields): TlsSettings {
+function readTls(fields: FieldReader): TlsSettings {
   return {
     skipsVerify: fields.flag("tls_skip_verify") ?? false,
     serverName: fields.text("tls_server_name")?.trim(),
   };
 }
 
-function readTcp(fields: EntryFields): Extract<CheckKind, { kind: "tcp" }> | undefined {
+function readTcp(fields: FieldReader): Extract<CheckKind, { kind: "tcp" }> | undefined {
   const text = fields.text("tcp")?.trim();
   if (text === undefined) return undefined;
   const address = hostAndPort(text);
   if (address !== undefined) return { kind: "tcp", ...address };
-  return fields.fault("'tcp' must be HOST:PORT, with an IPv6 address in brackets");
+  return fields.addError("'tcp' must be HOST:PORT, with an IPv6 address in brackets");
 }
 
-function readGrpc(fields: EntryFields): GrpcProbe | undefined {
+function readGrpc(fields: FieldReader): GrpcProbe | undefined {
   const text = fields.text("grpc")?.trim();
   if (text === undefined) return undefined;
   const [target = "", ...service] = text.split("/");
@@ -321,7 +326,7 @@ function readGrpc(fields: EntryFields): GrpcProbe | undefined {
   const tls = { usesTls: fields.flag("grpc_use_tls") ?? false, ...readTls(fields) };
   if (address !== undefined)
     return { kind: "grpc", ...address, service: service.join("/"), ...tls };
-  return fields.fault("'grpc' must be HOST:PORT or HOST:PORT/SERVICE");
+  return fields.addError("'grpc' must be HOST:PORT or HOST:PORT/SERVICE");
 }
 
 function hostAndPort(text: string): { readonly host: string; readonly port: number } | undefined {
@@ -331,14 +336,14 @@ function hostAndPort(text: string): { readonly host: string; readonly port: numb
   return port !== undefined && isHost ? { host, port } : undefined;
 }
 
-function readScript(fields: EntryFields): Extract<CheckKind, { kind: "script" }> | undefined {
+function readScript(fields: FieldReader): Extract<CheckKind, { kind: "script" }> | undefined {
   const words = fields.texts("args");
   const script = words?.length ? words : fields.text("script")?.trim();
-  if (script === "") return fields.fault("its script is empty");
+  if (script === "") return fields.addError("its script is empty");
   return script === undefined ? undefined : { kind: "script", script };
 }
 
-function readTtl(fields: EntryFields): Extract<CheckKind, { kind: "ttl" }> | undefined {
+function readTtl(fields: FieldReader): Extract<CheckKind, { kind: "ttl" }> | undefined {
   const ttlMs = fields.duration("ttl", YEAR_HOURS);
   return ttlMs === undefined ? undefined : { kind: "ttl", ttlMs };
 }

@@ -6,21 +6,21 @@ import {
   instanceFields,
   isWarningWeight,
 } from "../instance/instance-fields.ts";
-import { findById, wordOf } from "../instance/instance-names.ts";
+import { findById, quoteIfNeeded } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 import { readPort } from "../instance/service-tags.ts";
 import type { InstanceEntry } from "./service-entry.ts";
 import { CHECK_LIMIT, type CheckDefinition, readCheck } from "./check-definition.ts";
 import {
-  EntryFields,
-  givenValue,
+  FieldReader,
+  rawValue,
   isObject,
   isUnset,
   type KnownKeys,
   typeName,
-} from "./entry-fields.ts";
-import { type EntryForm, formOf, valueUnder } from "./entry-form.ts";
-import { type LoneCheck, loneCheck, readLoneCheck } from "./lone-check.ts";
+} from "./field-reader.ts";
+import { type EntryForm, formOf, valueUnder } from "./entry-form-defaults.ts";
+import { type LoneCheck, loneCheck, readLoneCheck } from "./lone-check-definition.ts";
 
 /** A valid entry. */
 export interface InstanceDefinition {
@@ -97,13 +97,13 @@ export function readDeclarations(entries: readonly unknown[]): Declarations {
     const lone = readLoneCheck(valueUnder("check", entry), "consul", faults);
     if (lone === undefined || faults.length > 0) return undefined;
     const { check } = lone;
-    if (ids.has(check.id)) faults.push(`two checks have the id ${wordOf(check.id)}`);
+    if (ids.has(check.id)) faults.push(`two checks have the id ${quoteIfNeeded(check.id)}`);
     ids.add(check.id);
     if (hasOnlyPath(check))
       faults.push("a standalone check needs an absolute URL, not just a path");
     return lone;
   });
-  refuseFor(errors);
+  throwIfErrors(errors);
   return { instances, loneChecks };
 }
 
@@ -111,12 +111,12 @@ export function readDeclarations(entries: readonly unknown[]): Declarations {
 export function readDefinitions(entries: readonly unknown[]): readonly InstanceDefinition[] {
   const errors: ServiceEntryError[] = [];
   const instances = readInstances(entries, errors);
-  refuseFor(errors);
+  throwIfErrors(errors);
   return instances;
 }
 
 /** @throws {AggregateError} if there is an error. */
-function refuseFor(errors: readonly ServiceEntryError[]): void {
+function throwIfErrors(errors: readonly ServiceEntryError[]): void {
   if (errors.length === 0) return;
   throw new AggregateError(errors, errors.map(({ message }) => message).join("\n"));
 }
@@ -154,7 +154,7 @@ function hasOnlyPath(check: CheckDefinition): boolean {
 }
 
 /** The same instance without its checks, and each of them standing by itself. */
-export function withChecksApart(definition: InstanceDefinition): {
+export function detachChecks(definition: InstanceDefinition): {
   readonly bare: InstanceDefinition;
   readonly loneChecks: readonly LoneCheck[];
 } {
@@ -184,18 +184,20 @@ function readEntry(
   taken: TakenIds,
   faults: string[],
 ): InstanceDefinition | undefined {
-  const object = typeof entry === "string" ? objectOfText(entry) : unwrapped(entry);
+  const object = typeof entry === "string" ? parseShorthand(entry) : unwrapped(entry);
   if (!isObject(object)) {
     const isText = typeof entry === "string";
     faults.push(isText ? "expected NAME:PORT or NAME:PORT:/PATH" : "a service must be an object");
     return undefined;
   }
-  const values = new EntryFields("a service", object, KEYS, faults);
+  const values = new FieldReader("a service", object, KEYS, faults);
   const fields = readFields(values);
   const { id, service, port } = fields ?? { id: "", service: "" };
   if (fields !== undefined) {
     if (findById(taken.instances, id) !== undefined) {
-      faults.push(`the id ${wordOf(id)} is declared twice: give each instance a unique 'id'`);
+      faults.push(
+        `the id ${quoteIfNeeded(id)} is declared twice: give each instance a unique 'id'`,
+      );
     }
     taken.instances.push(fields);
   }
@@ -223,7 +225,8 @@ function readEntry(
       read.map(({ understood }) => understood),
     );
   for (const check of checks) {
-    if (taken.checks.has(check.id)) faults.push(`two checks have the id ${wordOf(check.id)}`);
+    if (taken.checks.has(check.id))
+      faults.push(`two checks have the id ${quoteIfNeeded(check.id)}`);
     taken.checks.add(check.id);
     if (hasOnlyPath(check) && port === undefined) {
       faults.push("its check has only a path, so it needs a 'port'");
@@ -240,7 +243,7 @@ function unwrapped(entry: unknown): unknown {
 }
 
 /** The object for `NAME:PORT` or `NAME:PORT:/PATH`; `undefined` for any other text. */
-export function objectOfText(text: string): object | undefined {
+export function parseShorthand(text: string): object | undefined {
   const [, name, port, path] = /^([^:]*):([^:]+)(?::(\/.*))?$/s.exec(text.trim()) ?? [];
   if (port === undefined) return undefined;
   const number = readPort(port);
@@ -254,18 +257,18 @@ function labelOf(entry: unknown): string {
   if (typeof entry === "string") return `service ${JSON.stringify(entry.trim().split(/[:/?]/)[0])}`;
   const check = valueUnder("check", entry);
   const label = ["id", "name"]
-    .map((key) => givenValue(check ?? unwrapped(entry), key))
+    .map((key) => rawValue(check ?? unwrapped(entry), key))
     .find((value) => typeof value === "string");
   const name = label === undefined ? "without a name" : JSON.stringify(label.slice(0, 128));
   return `${check === undefined ? "service" : "check"} ${name}`;
 }
 
-function readFields(values: EntryFields): InstanceFields | undefined {
-  if (!values.has("name")) values.fault("'name' is missing");
+function readFields(values: FieldReader): InstanceFields | undefined {
+  if (!values.has("name")) values.addError("'name' is missing");
   const service = values.text("name")?.trim();
   const address = values.text("address")?.trim();
   if (address !== undefined && /^(?:0\.0\.0\.0|\[?[0:]+\]?)$/.test(address)) {
-    values.wrong(
+    values.addInvalidValue(
       "address",
       "an address that clients can connect to (omit it to use the member's address)",
     );
@@ -274,7 +277,7 @@ function readFields(values: EntryFields): InstanceFields | undefined {
     id: values.text("id"),
     ownAddress: address && withoutBrackets(address),
     // Consul's programs write 0 for none.
-    port: values.wholeNumber("port", 0, LARGEST_NUMBER) || undefined,
+    port: values.integer("port", 0, LARGEST_NUMBER) || undefined,
     serviceTags: values.texts("tags"),
     meta: readMeta(values),
     taggedAddresses: readTaggedAddresses(values),
@@ -290,17 +293,19 @@ function readFields(values: EntryFields): InstanceFields | undefined {
     return instanceFields({ ...input, service });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return values.fault(error.message);
+    return values.addError(error.message);
   }
 }
 
-function readMeta(values: EntryFields): InstanceFields["meta"] | undefined {
+function readMeta(values: FieldReader): InstanceFields["meta"] | undefined {
   const meta = values.value("meta") ?? {};
   if (!isObject(meta))
-    return values.fault(`'meta' must be an object such as {"version": "2"}, got ${typeName(meta)}`);
+    return values.addError(
+      `'meta' must be an object such as {"version": "2"}, got ${typeName(meta)}`,
+    );
   const [key] = Object.entries(meta).find(([, value]) => typeof value !== "string") ?? [];
   if (key !== undefined) {
-    return values.fault(
+    return values.addError(
       `${JSON.stringify(key)} in 'meta' must be a string, got ${typeName(meta[key])}`,
     );
   }
@@ -313,13 +318,13 @@ function readMeta(values: EntryFields): InstanceFields["meta"] | undefined {
   return values.keep("meta", texts);
 }
 
-function readTaggedAddresses(values: EntryFields): InstanceFields["taggedAddresses"] {
+function readTaggedAddresses(values: FieldReader): InstanceFields["taggedAddresses"] {
   const given = values.value("tagged_addresses") ?? {};
   if (!isObject(given))
-    return values.wrong("tagged_addresses", "an object that maps names to addresses");
+    return values.addInvalidValue("tagged_addresses", "an object that maps names to addresses");
   const pairs = Object.entries(given).map(([name, value]) => {
-    const inner = values.within("a tagged address", value, { own: ["address", "port"] });
-    const port = inner?.wholeNumber("port", 0, LARGEST_NUMBER) ?? 0;
+    const inner = values.readerFor("a tagged address", value, { own: ["address", "port"] });
+    const port = inner?.integer("port", 0, LARGEST_NUMBER) ?? 0;
     return [name, { address: inner?.text("address") ?? "", port }] as const;
   });
   if (pairs.length === 0 || !values.areWellFormed("tagged_addresses", Object.keys(given))) {
@@ -329,11 +334,11 @@ function readTaggedAddresses(values: EntryFields): InstanceFields["taggedAddress
 }
 
 /** The weight for a warning has no effect, so a wrong one is no fault. Its default is Consul's. */
-function readWeights(values: EntryFields): Record<"weight" | "warningWeight", number | undefined> {
-  const own = values.wholeNumber("weight", 1, LARGEST_NUMBER);
+function readWeights(values: FieldReader): Record<"weight" | "warningWeight", number | undefined> {
+  const own = values.integer("weight", 1, LARGEST_NUMBER);
   if (own !== undefined) return { weight: own, warningWeight: undefined };
   const weights = values.inner("weights", { own: ["passing", "warning"] });
-  const weight = weights?.wholeNumber("passing", 0, LARGEST_NUMBER) || undefined;
+  const weight = weights?.integer("passing", 0, LARGEST_NUMBER) || undefined;
   const warning = weights?.value("warning");
   const isGiven = isWarningWeight(warning) && (weight !== undefined || warning > 0);
   return { weight, warningWeight: weights?.keep("warning", isGiven ? warning : undefined) ?? 1 };

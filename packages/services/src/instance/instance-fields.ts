@@ -1,7 +1,7 @@
 /** The defaults and limits of an instance's fields: the same where it is declared and where it is read. */
 import { addressBytes, nameByteLength } from "@x/swim/wire/internal";
 import type { InstanceFields } from "./instance.ts";
-import { shownFields } from "./shown-fields.ts";
+import { exhaustiveFields } from "./exhaustive-fields.ts";
 
 /** How many instances a member may have. */
 export const INSTANCE_LIMIT = 256;
@@ -36,20 +36,25 @@ export function instanceFields(input: InstanceFieldsInput): InstanceFields {
   const fields = withDefaults(input);
   const { service, id, ownAddress, port, weight } = fields;
   if (!isInstanceName(service))
-    refuse(
+    throwInvalidField(
       "name",
       service,
       "1 to 63 letters, digits, - and _, optionally separated by single dots",
     );
   if (id === "" || nameByteLength(id) > ID_BYTES_LIMIT) {
-    refuse("id", id, `1 to ${ID_BYTES_LIMIT} bytes`);
+    throwInvalidField("id", id, `1 to ${ID_BYTES_LIMIT} bytes`);
   }
   if (ownAddress !== undefined && !isIpAddress(ownAddress) && !HOST_NAME.test(ownAddress)) {
-    refuse("address", ownAddress, "an IP address or a host name, without a port or brackets");
+    throwInvalidField(
+      "address",
+      ownAddress,
+      "an IP address or a host name, without a port or brackets",
+    );
   }
   if (port !== undefined && !isInRange(port))
-    refuse("port", port, `an integer from 1 to ${NUMBER_LIMIT}`);
-  if (!isInRange(weight)) refuse("weight", weight, `an integer from 1 to ${NUMBER_LIMIT}`);
+    throwInvalidField("port", port, `an integer from 1 to ${NUMBER_LIMIT}`);
+  if (!isInRange(weight))
+    throwInvalidField("weight", weight, `an integer from 1 to ${NUMBER_LIMIT}`);
   return fields;
 }
 
@@ -58,7 +63,7 @@ export function withDefaults(input: InstanceFieldsInput): InstanceFields {
   const weight = input.weight ?? 1;
   const warningWeight = input.warningWeight ?? weight;
   const { service, ownAddress, port, taggedAddresses } = input;
-  return shownFields({
+  return exhaustiveFields({
     service: { service },
     id: { id: input.id ?? service },
     ownAddress: { ownAddress },
@@ -128,7 +133,7 @@ function isInRange(value: number): boolean {
   return Number.isInteger(value) && value >= 1 && value <= NUMBER_LIMIT;
 }
 
-function refuse(field: string, value: string | number, bounds: string): never {
+function throwInvalidField(field: string, value: string | number, bounds: string): never {
   const shown = JSON.stringify(typeof value === "string" ? value.slice(0, 200) : value);
   throw new RangeError(`invalid instance ${field} ${shown}: expected ${bounds}`);
 }

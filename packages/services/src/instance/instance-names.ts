@@ -6,7 +6,7 @@ import { isSameService } from "./service-tags.ts";
 export type NamedInstance = Pick<InstanceFields, "service" | "id">;
 
 /** A name as it is if it is one plain word, and in quotes otherwise. */
-export function wordOf(name: string): string {
+export function quoteIfNeeded(name: string): string {
   return /^[\w.:-]+$/.test(name) ? name : JSON.stringify(name);
 }
 

@@ -119,7 +119,7 @@ export function instanceOn<Member extends TaggedMember>(
 ): Instance<Member> {
   const { fields, state: said } = announced;
   const withheld = said === "held" || said === "standby" ? said : undefined;
-  const check = checkOf(said);
+  const check = toCheckState(said);
   const ownDrainReason =
     said === "drained" ? (announced.drainReason ?? "") : drainTagOf(member.tags, fields.service);
   const reason = ownDrainReason ?? drainReason(member.tags);
@@ -196,7 +196,7 @@ export function memberPort(
 }
 
 /** The state for readers who know only those of a check. */
-export function checkOf(state: AnnouncedState): CheckState {
+export function toCheckState(state: AnnouncedState): CheckState {
   if (state === "held" || state === "standby") return "critical";
   // The check of a drained instance is not announced.
   return state === "drained" ? "passing" : state;

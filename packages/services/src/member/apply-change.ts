@@ -4,15 +4,15 @@
  * It has no effect: the caller announces, stores and logs what it returns, or nothing at all. So any
  * change can be tried first, and each is all or nothing.
  *
- * Read `member-state.ts` first, and `settle.ts` next.
+ * Read `member-state.ts` first, and `derive-state.ts` next.
  */
 import type { ServiceEntryError } from "../definitions/instance-definition.ts";
 import { DOCUMENT_TAG } from "../announcement/state-tags.ts";
-import { wordOf } from "../instance/instance-names.ts";
+import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { removalMs } from "./check-status.ts";
-import { hidingWarnings, readConfigured, readRegistered } from "./declared.ts";
-import { withDrain, withoutDrain, withoutDueDrains } from "./drains.ts";
-import { withoutDrainTags } from "./kept-drains.ts";
+import { shadowingWarnings, readConfigured, readRegistered } from "./merge-definitions.ts";
+import { withDrain, withoutDrain, withoutExpiredDrains } from "./drains.ts";
+import { withoutDrainTags } from "./restore-drains.ts";
 import { requireTagRoom } from "./limits.ts";
 import type {
   AcceptedChange,
@@ -29,9 +29,9 @@ import {
   memberCheckNotes,
   type MemberNote,
   startingDrainNotes,
-} from "./notes.ts";
+} from "./log-notes.ts";
 import type { Now } from "./now.ts";
-import { discardWarnings, tagsAfterReload } from "./other-tags.ts";
+import { discardWarnings, tagsAfterReload } from "./non-service-tags.ts";
 import {
   displacedWarnings,
   PROGRAM_SOURCES,
@@ -40,16 +40,16 @@ import {
   withProgramResult,
 } from "./program-instances.ts";
 import {
-  returnWarnings,
+  unshadowedWarnings,
   withoutCheck,
   withoutInstance,
   withoutRegistered,
   withRegistered,
 } from "./registrations.ts";
-import { withHeartbeat, withRun } from "./reports.ts";
-import { ServiceError } from "./service-calls.ts";
-import { type Circumstances, settle } from "./settle.ts";
-import { checkNextStart, started } from "./start.ts";
+import { withHeartbeat, withCheckRun } from "./check-results.ts";
+import { ServiceError } from "./service-calls-api.ts";
+import { type DeriveContext, deriveState } from "./derive-state.ts";
+import { assertRestartable, initialState } from "./initial-state.ts";
 
 /** A settled state, and what else there is to tell. */
 type Step = Pick<AcceptedChange, "state"> & Partial<AcceptedChange>;
@@ -62,7 +62,7 @@ type Step = Pick<AcceptedChange, "state"> & Partial<AcceptedChange>;
 export function applyChange(before: MemberState, change: MemberChange, now: Now): ChangeOutcome {
   try {
     const firstResults = "firstResults" in change ? change.firstResults : undefined;
-    const step = stepOf(before, change, {
+    const step = reduceChange(before, change, {
       now,
       isRegistration: change.kind === "register" || change.kind === "announce",
       firstResults,
@@ -86,67 +86,67 @@ export function applyChange(before: MemberState, change: MemberChange, now: Now)
   }
 }
 
-function stepOf(before: MemberState, change: MemberChange, given: Circumstances): Step {
+function reduceChange(before: MemberState, change: MemberChange, given: DeriveContext): Step {
   const { now } = given;
   const host = ("host" in change ? change.host : undefined) ?? before.host;
   const checked = (draft: MemberState): MemberState => {
-    const state = settle(before, { ...draft, host }, given);
+    const state = deriveState(before, { ...draft, host }, given);
     requireTagRoom(state);
-    checkNextStart(state, given);
+    assertRestartable(state, given);
     return state;
   };
   switch (change.kind) {
     case "start":
-      return started({ ...before, host }, change, given);
+      return initialState({ ...before, host }, change, given);
     case "reload":
-      return reloaded(before, change, checked);
+      return applyReload(before, change, checked);
     case "tags":
       return { state: checked({ ...before, otherTags: change.tags }) };
     case "register": {
       if (change.services.length === 0) throw new RangeError("there is no service to register");
       const read = readRegistered(change.services);
       const [state, added] = [checked(withRegistered(before, read, change)), read.instances];
-      return { state, added, warnings: hidingWarnings(before.configured, added) };
+      return { state, added, warnings: shadowingWarnings(before.configured, added) };
     }
     case "deregister": {
       const state = checked(withoutInstance(before, change.id));
-      return { state, warnings: returnWarnings(before, state) };
+      return { state, warnings: unshadowedWarnings(before, state) };
     }
     case "deregister-check":
       return { state: checked(withoutCheck(before, change.id)) };
     case "announce":
-      return announced(before, change, checked, given);
+      return applyAnnouncement(before, change, checked, given);
     case "program-result":
-      return { state: settle(before, withProgramResult(before, change, now), given) };
+      return { state: deriveState(before, withProgramResult(before, change, now), given) };
     case "withdraw":
       return { state: checked(withoutAnnounced(before, change.id)) };
     case "drain":
       return { state: checked(withDrain(before, change, now)) };
     case "end-drain": {
       const { state, warnings } = withoutDrain(before, change);
-      return { state: settle(before, state, given), warnings };
+      return { state: deriveState(before, state, given), warnings };
     }
     case "heartbeat":
-      return { state: settle(before, withHeartbeat(before, change, now), given) };
+      return { state: deriveState(before, withHeartbeat(before, change, now), given) };
     case "result":
-      return { state: settle(before, withRun(before, change, now), given) };
+      return { state: deriveState(before, withCheckRun(before, change, now), given) };
     case "time":
-      return aged(before, given);
+      return applyElapsedTime(before, given);
   }
 }
 
-function announced(
+function applyAnnouncement(
   before: MemberState,
   { service, first }: ProgramInstance,
   checked: (draft: MemberState) => MemberState,
-  given: Circumstances,
+  given: DeriveContext,
 ): Step {
   const { state: draft, added } = withAnnounced(before, service);
   const id = added[0]?.fields.id ?? "";
   let state = checked(draft);
   for (const source of PROGRAM_SOURCES) {
     const result = { id, source, state: first[source] ?? "passing", isFirst: true };
-    state = settle(state, withProgramResult(state, result, given.now), given);
+    state = deriveState(state, withProgramResult(state, result, given.now), given);
   }
   if (DOCUMENT_TAG in before.otherTags && !(DOCUMENT_TAG in state.otherTags)) {
     throw new RangeError(
@@ -158,7 +158,7 @@ function announced(
   return { state, added, warnings: displacedWarnings(ofAgent, added) };
 }
 
-function reloaded(
+function applyReload(
   before: MemberState,
   { tags = {}, services }: MemberConfig,
   checked: (draft: MemberState) => MemberState,
@@ -182,7 +182,7 @@ function reloaded(
   }
   const warnings = discardWarnings(before, otherTags);
   const hidden = [
-    ...hidingWarnings(state.configured, state.registered),
+    ...shadowingWarnings(state.configured, state.registered),
     ...displacedWarnings(state.configured, state.announced),
   ];
   const notes = [...hidden, ...warnings].map((text): MemberNote => ({
@@ -203,15 +203,15 @@ function isAccepted(change: () => MemberState): boolean {
   }
 }
 
-function aged(before: MemberState, given: Circumstances): Step {
+function applyElapsedTime(before: MemberState, given: DeriveContext): Step {
   const { now } = given;
-  const draft = withoutDueDrains(before, now);
+  const draft = withoutExpiredDrains(before, now);
   const removed = before.instances
     .filter(({ checks }) => checks.some((check) => removalMs(check) <= now.monotonicMs))
     .map(({ definition }) => definition);
-  if (removed.length === 0) return { state: settle(before, draft, given) };
+  if (removed.length === 0) return { state: deriveState(before, draft, given) };
   const notes = removed.map(({ fields }): MemberNote => {
-    const text = `Removing ${wordOf(fields.id)}: critical for longer than its deregister_critical_service_after`;
+    const text = `Removing ${quoteIfNeeded(fields.id)}: critical for longer than its deregister_critical_service_after`;
     return { topic: "services", level: "WARN", text };
   });
   const rest = removed.reduce(withoutRegistered, draft);
@@ -219,7 +219,7 @@ function aged(before: MemberState, given: Circumstances): Step {
     .map(({ definition }) => definition)
     .filter((each) => !removed.includes(each));
   const without = (expired: MemberState["expired"]): Step => {
-    return { state: settle(before, { ...rest, expired }, given), notes };
+    return { state: deriveState(before, { ...rest, expired }, given), notes };
   };
   try {
     return without([

@@ -2,8 +2,8 @@
 import { exactDuration } from "@x/swim/words/internal";
 import type { CheckDefinition } from "../definitions/check-definition.ts";
 import type { CheckState } from "../instance/service-tags.ts";
-import { cutOutput, isStandbyOutput } from "../instance/texts.ts";
-import { judge, type Judgement } from "./check-rules.ts";
+import { truncateOutput, isStandbyOutput } from "../instance/strings.ts";
+import { judge, type Judgement } from "./check-thresholds.ts";
 import type { Now } from "./now.ts";
 
 /** The output of a `ttl` check to which no program has said anything. */
@@ -103,7 +103,7 @@ export function redeclaredCheck(
 
 /** The check after one more run. */
 export function withResult(check: CheckStatus, result: CheckResult, now: Now): CheckStatus {
-  const output = cutOutput(result.output);
+  const output = truncateOutput(result.output);
   if (result.state === undefined) return { ...check, output };
   // A standby is critical on purpose, so its failure begins only when it stops saying that.
   const isOtherRole = isStandbyOutput(output) !== isStandbyOutput(check.output);
@@ -116,7 +116,7 @@ export function withResult(check: CheckStatus, result: CheckResult, now: Now): C
 
 /** A report counts at once. */
 export function withReport(check: CheckStatus, given: TtlReport, now: Now): CheckStatus {
-  const report = { state: given.state, output: cutOutput(given.output), timeMs: given.timeMs };
+  const report = { state: given.state, output: truncateOutput(given.output), timeMs: given.timeMs };
   // The clock may have been set back.
   const ageMs = Math.max(0, now.unixMs - report.timeMs);
   const reportDueMs = now.monotonicMs + ttlOf(check) - ageMs;
@@ -128,7 +128,7 @@ export function checkAt(check: CheckStatus, now: Now): CheckStatus {
   if (now.monotonicMs < check.reportDueMs) return check;
   const said = check.report?.output ?? "";
   const last = said === "" || said === NO_REPORT ? "" : `; last output: ${said}`;
-  const output = cutOutput(`no report within ${exactDuration(ttlOf(check))}${last}`);
+  const output = truncateOutput(`no report within ${exactDuration(ttlOf(check))}${last}`);
   // Neither a longer `ttl` nor a clock that was set back may make it count again.
   const report = check.report && { ...check.report, state: "critical" as const };
   return { ...inState(check, "critical", now), output, report, reportDueMs: Infinity };

@@ -1,10 +1,10 @@
 /** One instance of the own member: its checks, and the state that follows from them. */
-import { atAddress, type CheckDefinition } from "../definitions/check-definition.ts";
+import { withDefaultAddress, type CheckDefinition } from "../definitions/check-definition.ts";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
-import { wordOf } from "../instance/instance-names.ts";
+import { quoteIfNeeded } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
-import { cutOutput, isStandbyOutput, timeText } from "../instance/texts.ts";
-import { worstState } from "./check-rules.ts";
+import { truncateOutput, isStandbyOutput, formatTimestamp } from "../instance/strings.ts";
+import { worstState } from "./check-thresholds.ts";
 import {
   checkAt,
   type CheckResult,
@@ -16,15 +16,15 @@ import {
   type TtlReport,
   withResult,
 } from "./check-status.ts";
-import { type FlapHold, holdAfterChange, holdAt, NO_HOLD } from "./flap-hold.ts";
+import { type FlapHold, holdAfterChange, holdAt, NO_HOLD } from "./flap-damping.ts";
 import type { Now } from "./now.ts";
-import type { OwnInstance } from "./service-calls.ts";
+import type { OwnInstance } from "./service-calls-api.ts";
 
 /**
  * Others learn at once that a held instance fails, but only this often that it passes again. So an
  * instance that flaps very fast cannot flood the cluster.
  */
-const HELD_NEWS_MS = 2_000;
+const HELD_UPDATE_INTERVAL_MS = 2_000;
 
 /** An instance with all that its member knows of it. Times are monotonic. */
 export interface CheckedInstance {
@@ -69,7 +69,7 @@ export function defineChecks(
   { host, isRegistration, firstResults, savedReport, now }: CheckStart,
 ): readonly CheckStatus[] {
   return declared.map((given) => {
-    const definition = atAddress(given, owner.ownAddress ?? host, owner.port);
+    const definition = withDefaultAddress(given, owner.ownAddress ?? host, owner.port);
     const key = JSON.stringify([owner.id, definition]);
     const old = before.find((each) => each.definition.id === given.id);
     const check =
@@ -92,7 +92,7 @@ export function defineInstance(
     before !== undefined &&
     before.definition.fields.ownAddress === definition.fields.ownAddress &&
     before.definition.fields.port === definition.fields.port;
-  const checks = isInPlace ? takingOver(defined, before.checks, start.now) : defined;
+  const checks = isInPlace ? inheritCheckStates(defined, before.checks, start.now) : defined;
   // With other checks than before, the past no longer counts towards a hold.
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
   if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
@@ -104,7 +104,7 @@ export function defineInstance(
  * A registration applies before its new checks have run. So that it disturbs no healthy server, they
  * have the state of the earlier ones until then. Consul's form has Consul's rule.
  */
-function takingOver(
+function inheritCheckStates(
   checks: readonly CheckStatus[],
   earlier: readonly CheckStatus[],
   now: Now,
@@ -116,7 +116,7 @@ function takingOver(
 }
 
 /** The instance with the state that its checks give it now. */
-export function followChecks(
+export function deriveStateFromChecks(
   instance: CheckedInstance,
   around: Pick<CheckedInstance, "memberChecks"> & {
     readonly isDrained: boolean;
@@ -143,7 +143,7 @@ export function followChecks(
   }
   if (hold.releaseMs === undefined) return { ...next, state: checked };
   if (instance.state === "held" || nowMs < instance.heldNewsMs) return next;
-  return { ...next, state: "held", heldNewsMs: nowMs + HELD_NEWS_MS };
+  return { ...next, state: "held", heldNewsMs: nowMs + HELD_UPDATE_INTERVAL_MS };
 }
 
 /** When time alone changes the instance or removes it; `Infinity` if never. */
@@ -169,7 +169,7 @@ export function heldUntilMs(
 }
 
 /** Since when a check has not passed, in Unix milliseconds; `undefined` if all pass. */
-export function troubleSinceMs({ checks, memberChecks }: CheckedInstance): number | undefined {
+export function unhealthySinceMs({ checks, memberChecks }: CheckedInstance): number | undefined {
   const times = [...checks, ...memberChecks].flatMap((each) =>
     each.state === "passing" ? [] : each.sinceMs,
   );
@@ -182,13 +182,13 @@ export function outputOf(instance: CheckedInstance, now: Now): string {
   const said = worstChecks([...checks, ...memberChecks]).map((check) =>
     checks.includes(check)
       ? check.output
-      : `the member's check ${wordOf(cutOutput(check.definition.id))}: ${check.output}`,
+      : `the member's check ${quoteIfNeeded(truncateOutput(check.definition.id))}: ${check.output}`,
   );
   const output = said.length === 0 ? "it has no check" : said.join("; ");
-  const until = timeText(heldUntilMs(instance, now))?.replace(/\.\d+/, "");
-  if (until === undefined) return cutOutput(output);
+  const until = formatTimestamp(heldUntilMs(instance, now))?.replace(/\.\d+/, "");
+  if (until === undefined) return truncateOutput(output);
   const last = output === "" ? "" : `; last result: ${output}`;
-  return cutOutput(`held until ${until} because it is flapping${last}`);
+  return truncateOutput(`held until ${until} because it is flapping${last}`);
 }
 
 function worstChecks(checks: readonly CheckStatus[]): readonly CheckStatus[] {

@@ -1,8 +1,8 @@
 /** What a drain is about, how its tag reads, and how it is named to people. */
 import { didYouMean } from "@x/swim/words/internal";
-import { findById, type NamedInstance, wordOf } from "../instance/instance-names.ts";
+import { findById, type NamedInstance, quoteIfNeeded } from "../instance/instance-names.ts";
 import { drainTagName, isDrainTag, isSameService, type Tags } from "../instance/service-tags.ts";
-import { type Drain, type DrainTarget, ServiceError } from "./service-calls.ts";
+import { type Drain, type DrainTarget, ServiceError } from "./service-calls-api.ts";
 
 /** How many names an error lists. */
 const LISTED_COUNT = 10;
@@ -40,15 +40,15 @@ export function drainOf(instance: NamedInstance, drains: readonly Drain[]): Drai
 }
 
 /** `this member`, `the service web`, `the instance web-blue`. */
-export function targetText({ service, id }: DrainTarget): string {
-  if (id !== undefined) return `the instance ${wordOf(id)}`;
-  return service === undefined ? "this member" : `the service ${wordOf(service)}`;
+export function describeTarget({ service, id }: DrainTarget): string {
+  if (id !== undefined) return `the instance ${quoteIfNeeded(id)}`;
+  return service === undefined ? "this member" : `the service ${quoteIfNeeded(service)}`;
 }
 
 /** What `serf drain` needs behind it for this target, with its space. */
 export function targetFlag({ service, id }: DrainTarget): string {
-  if (id !== undefined) return ` -id=${wordOf(id)}`;
-  return service === undefined ? "" : ` -service=${wordOf(service)}`;
+  if (id !== undefined) return ` -id=${quoteIfNeeded(id)}`;
+  return service === undefined ? "" : ` -service=${quoteIfNeeded(service)}`;
 }
 
 /**
@@ -82,7 +82,7 @@ export function notFound(
   const known = [
     ...new Set(instances.map((each) => (what === "service" ? each.service : each.id))),
   ];
-  const listed = known.slice(0, LISTED_COUNT).map(wordOf).join(", ") || "none";
+  const listed = known.slice(0, LISTED_COUNT).map(quoteIfNeeded).join(", ") || "none";
   const advice =
     didYouMean(name, known) || ` Available: ${listed}${known.length > LISTED_COUNT ? ", …" : "."}`;
   const quoted = JSON.stringify(name.slice(0, 200));
@@ -95,7 +95,7 @@ export function notFound(
  * @returns the drains that end, and a warning for each other one that still stops some of its traffic.
  * @throws as `findTarget`, unless there is such a drain: its service may be gone.
  */
-export function planEnd(
+export function planDrainEnd(
   given: DrainTarget,
   drains: readonly Drain[],
   instances: readonly NamedInstance[],
@@ -112,7 +112,7 @@ export function planEnd(
     .filter((drain) => !ended.includes(drain) && overlaps(drain))
     .map(
       (drain) =>
-        `${targetText(drain)} is still drained: run 'serf drain -off${targetFlag(drain)}' to end the drain.`,
+        `${describeTarget(drain)} is still drained: run 'serf drain -off${targetFlag(drain)}' to end the drain.`,
     );
   return { ended, warnings };
 }

@@ -5,7 +5,7 @@
  * only follows the tags. The drain of one instance is only a record.
  */
 import { nameByteLength } from "@x/swim/wire/internal";
-import { instancesOf } from "../announcement/service-instances.ts";
+import { instancesOf } from "../announcement/instances-from-tags.ts";
 import { findById, type NamedInstance } from "../instance/instance-names.ts";
 import {
   DEFAULT_DRAIN_REASON,
@@ -13,15 +13,15 @@ import {
   startDrain,
   tagsWhere,
 } from "../instance/service-tags.ts";
-import { cutOutput, isWellFormed } from "../instance/texts.ts";
-import { drainsInTags, findTarget, planEnd, targetKey } from "./drain-targets.ts";
+import { truncateOutput, isWellFormed } from "../instance/strings.ts";
+import { drainsInTags, findTarget, planDrainEnd, targetKey } from "./drain-targets.ts";
 import { fieldsOf, type MemberState } from "./member-state.ts";
 import type { Now } from "./now.ts";
-import type { Drain, DrainRequest, DrainTarget } from "./service-calls.ts";
+import type { Drain, DrainRequest, DrainTarget } from "./service-calls-api.ts";
 
 const REASON_BYTES_LIMIT = 512;
-const ACCOUNT_BYTES_LIMIT = 64;
-const LONGEST_DRAIN_MS = 365 * 24 * 3_600_000;
+const USER_BYTES_LIMIT = 64;
+const MAX_DRAIN_MS = 365 * 24 * 3_600_000;
 
 /** The instances that another program has only in its document, such as those of `serf check`. */
 export interface Elsewhere {
@@ -41,15 +41,15 @@ export function withDrain(
   }
   if (!isWellFormed(reason))
     throw new RangeError("the drain reason contains invalid Unicode: encode it as UTF-8");
-  if (forMs !== undefined && !(forMs > 0 && forMs <= LONGEST_DRAIN_MS)) {
+  if (forMs !== undefined && !(forMs > 0 && forMs <= MAX_DRAIN_MS)) {
     throw new RangeError("the drain duration must be between 1ms and 8760h");
   }
-  const target = findTarget(ownTarget(state, request), drainable(state, request));
+  const target = findTarget(normaliseTarget(state, request), drainable(state, request));
   const old = state.drains.find((each) => targetKey(each) === targetKey(target));
   const drain = {
     ...target,
     reason,
-    account: account && cutOutput(account, ACCOUNT_BYTES_LIMIT),
+    account: account && truncateOutput(account, USER_BYTES_LIMIT),
     untilMs: forMs && Math.round(now.unixMs + forMs),
     sinceMs: old?.sinceMs ?? now.unixMs,
   };
@@ -63,8 +63,8 @@ export function withoutDrain(
   state: MemberState,
   target: DrainTarget & Elsewhere,
 ): { readonly state: MemberState; readonly warnings: readonly string[] } {
-  const { ended, warnings } = planEnd(
-    ownTarget(state, target),
+  const { ended, warnings } = planDrainEnd(
+    normaliseTarget(state, target),
     state.drains,
     drainable(state, target),
   );
@@ -72,7 +72,7 @@ export function withoutDrain(
 }
 
 /** Ends the drains whose time is over. */
-export function withoutDueDrains(state: MemberState, now: Now): MemberState {
+export function withoutExpiredDrains(state: MemberState, now: Now): MemberState {
   return without(
     state,
     state.drains.filter(({ untilMs = Infinity }) => untilMs <= now.unixMs),
@@ -80,7 +80,7 @@ export function withoutDueDrains(state: MemberState, now: Now): MemberState {
 }
 
 /** The records that fit the state's tags and instances. Those that stay are the same objects. */
-export function followDrains(state: MemberState, now: Now): readonly Drain[] {
+export function reconcileDrains(state: MemberState, now: Now): readonly Drain[] {
   const known = new Map(state.drains.map((drain) => [targetKey(drain), drain]));
   const tagged = new Map(drainsInTags(state.otherTags).map((drain) => [targetKey(drain), drain]));
   const ids = new Set(fieldsOf(state).map(({ id }) => id));
@@ -117,7 +117,7 @@ function drainable(state: MemberState, { elsewhere = [] }: Elsewhere): readonly 
 }
 
 /** An instance that is only a tag has no letter, and is the only one of its name. */
-function ownTarget(state: MemberState, { id, service }: DrainTarget): DrainTarget {
+function normaliseTarget(state: MemberState, { id, service }: DrainTarget): DrainTarget {
   const isById = id !== undefined && service === undefined && !findById(fieldsOf(state), id);
   const found = isById ? findById(inTags(state), id) : undefined;
   return found === undefined ? { id, service } : { service: found.service };

@@ -7,7 +7,7 @@ import {
   TAG_BYTES_LIMIT,
 } from "../announcement/announcement.ts";
 import { CHECK_LIMIT, type CheckDefinition } from "../definitions/check-definition.ts";
-import { wordOf } from "../instance/instance-names.ts";
+import { quoteIfNeeded } from "../instance/instance-names.ts";
 import type { Tags } from "../instance/service-tags.ts";
 import type { MemberState } from "./member-state.ts";
 
@@ -76,7 +76,7 @@ export function checkDeclared(
   // A heartbeat may name a check without its instance.
   const owners = new Map<string, string>();
   for (const { id: ownerId, checks } of all) {
-    const owner = ownerId === undefined ? "the member" : wordOf(ownerId);
+    const owner = ownerId === undefined ? "the member" : quoteIfNeeded(ownerId);
     if (checks.length > CHECK_LIMIT) {
       throw new RangeError(
         `${owner} would have ${checks.length} checks in total: the limit is ${CHECK_LIMIT}`,
@@ -86,7 +86,7 @@ export function checkDeclared(
       const other = owners.get(id);
       if (other !== undefined) {
         throw new RangeError(
-          `the check id ${wordOf(id)} is used by both ${other} and ${owner}: check ids must be unique on a member`,
+          `the check id ${quoteIfNeeded(id)} is used by both ${other} and ${owner}: check ids must be unique on a member`,
         );
       }
       owners.set(id, owner);

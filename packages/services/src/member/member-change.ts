@@ -4,9 +4,9 @@ import type { CheckState, Tags } from "../instance/service-tags.ts";
 import type { CheckResult } from "./check-status.ts";
 import type { Elsewhere } from "./drains.ts";
 import type { MemberState } from "./member-state.ts";
-import type { MemberNote } from "./notes.ts";
+import type { MemberNote } from "./log-notes.ts";
 import type { ProgramResult, ProgramSource } from "./program-instances.ts";
-import type { CheckRun } from "./reports.ts";
+import type { CheckRun } from "./check-results.ts";
 import type { SavedServices } from "./saved-services.ts";
 import type {
   DrainRequest,
@@ -14,7 +14,7 @@ import type {
   Heartbeat,
   RegisterOptions,
   ServiceErrorCode,
-} from "./service-calls.ts";
+} from "./service-calls-api.ts";
 
 /** What a change that may bring new checks can say of them. */
 export interface NewChecks {

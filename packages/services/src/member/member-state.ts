@@ -6,16 +6,16 @@ import { encodeName } from "@x/swim/wire/internal";
 import type { HashedDocument } from "../announcement/document-query.ts";
 import { encodeDocument } from "../announcement/service-document.ts";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
-import type { LoneCheck } from "../definitions/lone-check.ts";
+import type { LoneCheck } from "../definitions/lone-check-definition.ts";
 import { findById } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 import type { Tags } from "../instance/service-tags.ts";
-import { cutOutput } from "../instance/texts.ts";
+import { truncateOutput } from "../instance/strings.ts";
 import type { CheckStatus } from "./check-status.ts";
 import { type CheckedInstance, heldUntilMs, instanceDeadlineMs } from "./checked-instance.ts";
 import type { Now } from "./now.ts";
 import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
-import type { Drain, OwnCheck, OwnInstance } from "./service-calls.ts";
+import type { Drain, OwnCheck, OwnInstance } from "./service-calls-api.ts";
 
 /** How much of a check's id and name a list has. Of its notes it has as much as of an output. */
 const LISTED_NAME_BYTES = 256;
@@ -160,12 +160,12 @@ export function listChecks(
   checks: readonly CheckStatus[],
 ): readonly OwnCheck[] {
   return checks.map(({ definition: { id, name, notes, kind }, state, output }) => {
-    const start = cutOutput(id, LISTED_NAME_BYTES);
+    const start = truncateOutput(id, LISTED_NAME_BYTES);
     return {
       // Two ids may begin alike.
       id: start === id ? id : `${start}~${settings.hash(encodeName(id))}`,
-      name: cutOutput(name, LISTED_NAME_BYTES),
-      notes: cutOutput(notes),
+      name: truncateOutput(name, LISTED_NAME_BYTES),
+      notes: truncateOutput(notes),
       kind,
       state,
       output,

@@ -3,14 +3,14 @@
  * them, and no file does: the next program announces its own.
  */
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
-import { wordOf } from "../instance/instance-names.ts";
+import { quoteIfNeeded } from "../instance/instance-names.ts";
 import type { CheckState } from "../instance/service-tags.ts";
-import { merged, readRegistered, replacement } from "./declared.ts";
+import { merged, readRegistered, replacement } from "./merge-definitions.ts";
 import { notFound } from "./drain-targets.ts";
 import { fieldsOf, findInstance, type MemberState } from "./member-state.ts";
 import type { Now } from "./now.ts";
 import { withoutRegistered } from "./registrations.ts";
-import { withRun } from "./reports.ts";
+import { withCheckRun } from "./check-results.ts";
 
 /** Such an instance has two checks: what its program has set, and what its function finds. The worse one counts. */
 export type ProgramSource = "state" | "check";
@@ -57,7 +57,7 @@ export function withProgramResult(
   const { key = "" } = announcedInstance(state, id).checks[PROGRAM_SOURCES.indexOf(source)] ?? {};
   const output =
     source === "state" ? `the application reported ${said}` : `its check returned ${said}`;
-  return withRun(state, { key, state: said, output, isFirst }, now);
+  return withCheckRun(state, { key, state: said, output, isFirst }, now);
 }
 
 /** One text for each of these instances whose place one of the program takes. */
@@ -67,7 +67,7 @@ export function displacedWarnings(
 ): string[] {
   return others
     .filter((each) => replacement(each, announced) !== undefined)
-    .map(({ fields }) => wordOf(fields.id))
+    .map(({ fields }) => quoteIfNeeded(fields.id))
     .map(
       (id) =>
         `The application's instance ${id} overrides the agent's instance: to keep both, give each a unique id`,

@@ -1,8 +1,12 @@
 /** The documents that a member has announced lately. A reader may ask for one that is no longer the newest. */
-import { askedHash, documentAnswer, type HashedDocument } from "../announcement/document-query.ts";
+import {
+  requestedHash,
+  documentAnswer,
+  type HashedDocument,
+} from "../announcement/document-query.ts";
 
 /** At the fastest pace of announcements these last for seconds. They have 16 MiB at most. */
-const KEPT_COUNT = 64;
+const RETAINED_COUNT = 64;
 
 /** Answers the query for a document. */
 export class RecentDocuments {
@@ -15,7 +19,7 @@ export class RecentDocuments {
     this.#documents.delete(document.hash);
     this.#documents.set(document.hash, document);
     const [oldest = ""] = this.#documents.keys();
-    if (this.#documents.size > KEPT_COUNT) this.#documents.delete(oldest);
+    if (this.#documents.size > RETAINED_COUNT) this.#documents.delete(oldest);
   }
 
   /** Whether the member has announced the document with this hash lately. */
@@ -24,8 +28,8 @@ export class RecentDocuments {
   }
 
   /** @returns `undefined` if the question is about another document. */
-  answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
-    const document = this.#documents.get(askedHash(question));
-    return document && documentAnswer(question, document, byteLimit);
+  answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
+    const document = this.#documents.get(requestedHash(request));
+    return document && documentAnswer(request, document, byteLimit);
   }
 }

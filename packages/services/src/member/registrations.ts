@@ -1,24 +1,24 @@
 /** What registering and removing do to the lists of a member's instances and checks. */
-import { atAddress, type CheckDefinition } from "../definitions/check-definition.ts";
+import { withDefaultAddress, type CheckDefinition } from "../definitions/check-definition.ts";
 import {
   type Declarations,
   type InstanceDefinition,
-  withChecksApart,
+  detachChecks,
 } from "../definitions/instance-definition.ts";
-import { type LoneCheck, loneCheck } from "../definitions/lone-check.ts";
-import { findById, wordOf } from "../instance/instance-names.ts";
-import { cutOutput } from "../instance/texts.ts";
+import { type LoneCheck, loneCheck } from "../definitions/lone-check-definition.ts";
+import { findById, quoteIfNeeded } from "../instance/instance-names.ts";
+import { truncateOutput } from "../instance/strings.ts";
 import {
   checksOwnedBy,
   declaredInstances,
   inheritedChecks,
   merged,
-  refuseAnnounced,
+  rejectProgramInstance,
   replacement,
-} from "./declared.ts";
+} from "./merge-definitions.ts";
 import { drainOf, notFound, targetFlag } from "./drain-targets.ts";
 import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-state.ts";
-import { type RegisterOptions, ServiceError } from "./service-calls.ts";
+import { type RegisterOptions, ServiceError } from "./service-calls-api.ts";
 
 /** An instance, and the one that is registered in its place. */
 type Replacement = Record<"old" | "definition", InstanceDefinition>;
@@ -36,14 +36,14 @@ export function withRegistered(
 ): MemberState {
   let state = before;
   for (const definition of instances) {
-    refuseAnnounced(before, definition.fields.id);
+    rejectProgramInstance(before, definition.fields.id);
     const old = before.instances.find((each) => replacement(each.definition, [definition]));
     const keeps = definition.form === "consul" && !replacesChecks;
     if (old !== undefined) state = withoutAdditions(state, old.definition);
     if (old === undefined || !keeps) continue;
     const move = { old: old.definition, definition };
-    state = withKept(state, before, move);
-    if (isLimited) refuseMovedSecrets(state, move);
+    state = withRetainedChecks(state, before, move);
+    if (isLimited) rejectRedirectedSecrets(state, move);
   }
   state = { ...state, registered: merged(state.registered, instances) };
   const known = declaredInstances(state).map(({ fields }) => fields);
@@ -51,7 +51,7 @@ export function withRegistered(
     if (lone.owner === undefined) return lone;
     const owner = findById(known, lone.owner)?.id;
     if (owner === undefined) throw notFound("instance", lone.owner, known);
-    refuseAnnounced(state, owner);
+    rejectProgramInstance(state, owner);
     return ownedBy(owner, lone);
   });
   const isReplaced = ({ owner, check }: LoneCheck): boolean =>
@@ -65,13 +65,13 @@ export function withoutInstance(state: MemberState, id: string): MemberState {
   const found = findInstance(state, id)?.definition;
   if (found === undefined) throw notFound("instance", id, fieldsOf(state));
   if (state.registered.includes(found)) return withoutRegistered(state, found);
-  refuseAnnounced(state, found.fields.id);
+  rejectProgramInstance(state, found.fields.id);
   const advice = "remove it there and reload, or drain it";
-  throw new RangeError(`${wordOf(id)} is in the agent's configuration: ${advice}`);
+  throw new RangeError(`${quoteIfNeeded(id)} is in the agent's configuration: ${advice}`);
 }
 
 /** One text for each configured instance that has got its place back. A drain of its id goes on. */
-export function returnWarnings(before: MemberState, after: MemberState): string[] {
+export function unshadowedWarnings(before: MemberState, after: MemberState): string[] {
   const shown = new Set(before.instances.map(({ definition }) => definition));
   return after.instances
     .filter(({ definition }) => !shown.has(definition))
@@ -79,7 +79,7 @@ export function returnWarnings(before: MemberState, after: MemberState): string[
       const drain = drainOf(fields, after.drains);
       const rest =
         drain && `, and it is drained: run 'serf drain -off${targetFlag(drain)}' to end the drain`;
-      return `the configured instance ${wordOf(fields.id)} is restored${rest ?? ""}.`;
+      return `the configured instance ${quoteIfNeeded(fields.id)} is restored${rest ?? ""}.`;
     });
 }
 
@@ -92,7 +92,7 @@ export function withoutRegistered(state: MemberState, definition: InstanceDefini
 /** @throws for an unknown or a configured check. */
 export function withoutCheck(state: MemberState, id: string): MemberState {
   const holder = state.registered.find(({ checks }) => checks.some((each) => each.id === id));
-  const apart = holder && withChecksApart(holder);
+  const apart = holder && detachChecks(holder);
   const all = uniqueChecks([...(apart?.loneChecks ?? []), ...state.registeredChecks]);
   const registeredChecks = all.filter(({ check }) => check.id !== id);
   if (registeredChecks.length < all.length) {
@@ -102,8 +102,8 @@ export function withoutCheck(state: MemberState, id: string): MemberState {
     return { ...state, registered, registeredChecks };
   }
   const owner = state.announced.find(({ checks }) => checks.some((each) => each.id === id));
-  if (owner !== undefined) refuseAnnounced(state, owner.fields.id);
-  const name = wordOf(id.slice(0, 200));
+  if (owner !== undefined) rejectProgramInstance(state, owner.fields.id);
+  const name = quoteIfNeeded(id.slice(0, 200));
   if (checksOf(state).some(({ definition }) => definition.id === id)) {
     throw new RangeError(
       `the check ${name} is in the agent's configuration: remove it there and reload`,
@@ -121,7 +121,7 @@ function withoutAdditions(state: MemberState, { fields: { id } }: InstanceDefini
 }
 
 /** Configured checks are not copied: they may be scripts, and a reload must still change them. */
-function withKept(
+function withRetainedChecks(
   state: MemberState,
   before: MemberState,
   { old, definition }: Replacement,
@@ -129,7 +129,7 @@ function withKept(
   const { id } = definition.fields;
   const wasRegistered = before.registered.includes(old);
   const kept = uniqueChecks([
-    ...(wasRegistered ? withChecksApart(old).loneChecks : []),
+    ...(wasRegistered ? detachChecks(old).loneChecks : []),
     ...before.registeredChecks.filter(({ owner }) => owner === old.fields.id),
   ])
     .filter(({ check }) => !definition.checks.some((each) => each.id === check.id))
@@ -143,14 +143,14 @@ function withKept(
 }
 
 /** A configured check counts also while a registered one hides it: that one can be removed again. */
-function refuseMovedSecrets(state: MemberState, { old, definition }: Replacement): void {
+function rejectRedirectedSecrets(state: MemberState, { old, definition }: Replacement): void {
   const { id } = definition.fields;
   const kept = [
     ...(state.heirs.includes(id) ? inheritedChecks(state, definition) : []),
     ...checksOwnedBy(id, state.registeredChecks),
   ];
   const urlAt = (check: CheckDefinition, { fields }: InstanceDefinition): string | false => {
-    const placed = atAddress(check, fields.ownAddress ?? state.host, fields.port);
+    const placed = withDefaultAddress(check, fields.ownAddress ?? state.host, fields.port);
     return placed.kind === "http" && placed.url;
   };
   const moved = kept.find(
@@ -159,7 +159,7 @@ function refuseMovedSecrets(state: MemberState, { old, definition }: Replacement
   if (moved === undefined) return;
   throw new ServiceError(
     "refused",
-    `${wordOf(id)} would keep its check ${wordOf(cutOutput(moved.id))}, and this token may not send that check's ` +
+    `${quoteIfNeeded(id)} would keep its check ${quoteIfNeeded(truncateOutput(moved.id))}, and this token may not send that check's ` +
       "headers, body or query to another address or port. Register with ?replace-existing-checks and a check of your own, or with the RPC token",
   );
 }

@@ -3,10 +3,10 @@
  * operator could not deregister it from an agent that is down.
  */
 import type { Declarations, InstanceDefinition } from "../definitions/instance-definition.ts";
-import { type LoneCheck, readLoneCheck } from "../definitions/lone-check.ts";
-import { readRegistered, refuseScripts } from "./declared.ts";
+import { type LoneCheck, readLoneCheck } from "../definitions/lone-check-definition.ts";
+import { readRegistered, rejectScriptChecks } from "./merge-definitions.ts";
 import type { MemberState } from "./member-state.ts";
-import type { MemberNote } from "./notes.ts";
+import type { MemberNote } from "./log-notes.ts";
 import type { SavedCheck, SavedServices } from "./saved-services.ts";
 
 /** The entries that a start takes over. */
@@ -18,19 +18,19 @@ export interface Restored extends Declarations {
 }
 
 /** @throws {RangeError} if the member cannot have these entries. */
-type Trial = (restored: Restored) => MemberState;
+type ValidateEntries = (restored: Restored) => MemberState;
 
 const NONE: Restored = { instances: [], loneChecks: [], skippedChecks: new Set(), notes: [] };
 
 /** All entries at once, or else as many as the trial accepts. @throws for a fault of the configuration. */
-export function restoreRegistered(saved: SavedServices, stateWith: Trial): Restored {
+export function restoreRegistered(saved: SavedServices, stateWith: ValidateEntries): Restored {
   try {
     const instances = uniqueIds(saved.registered.flatMap(readSavedInstance));
     const all = { ...NONE, instances, loneChecks: saved.checks.map(readSavedCheck) };
     stateWith(all);
     return all;
   } catch (error) {
-    if (!isRefusal(error)) throw error;
+    if (!isValidationError(error)) throw error;
   }
   // A fault of the configuration must not be blamed on the entries.
   stateWith(NONE);
@@ -40,7 +40,7 @@ export function restoreRegistered(saved: SavedServices, stateWith: Trial): Resto
   return restored;
 }
 
-function withInstance(before: Restored, entry: unknown, stateWith: Trial): Restored {
+function withInstance(before: Restored, entry: unknown, stateWith: ValidateEntries): Restored {
   let read: readonly InstanceDefinition[] = [];
   try {
     read = readSavedInstance(entry);
@@ -50,21 +50,21 @@ function withInstance(before: Restored, entry: unknown, stateWith: Trial): Resto
     const ids = read.flatMap(({ checks }) => checks.map(({ id }) => id));
     const what = `instance${read.map(({ fields }) => ` ${JSON.stringify(fields.id)}`).join()}`;
     const skippedChecks = new Set([...before.skippedChecks, ...ids]);
-    return { ...skipping(before, what, error), skippedChecks };
+    return { ...withSkippedEntry(before, what, error), skippedChecks };
   }
 }
 
-function withCheck(before: Restored, check: SavedCheck, stateWith: Trial): Restored {
+function withCheck(before: Restored, check: SavedCheck, stateWith: ValidateEntries): Restored {
   try {
     const tried = { ...before, loneChecks: [...before.loneChecks, readSavedCheck(check)] };
     return { ...before, loneChecks: stateWith(tried).registeredChecks };
   } catch (error) {
-    return skipping(before, "check", error);
+    return withSkippedEntry(before, "check", error);
   }
 }
 
-function skipping(before: Restored, what: string, error: unknown): Restored {
-  if (!isRefusal(error)) throw error;
+function withSkippedEntry(before: Restored, what: string, error: unknown): Restored {
+  if (!isValidationError(error)) throw error;
   const text = `The registered ${what} is skipped: ${error.message.replaceAll("\n", " ")}`;
   return { ...before, notes: [...before.notes, { topic: "setup", level: "ERR", text }] };
 }
@@ -84,10 +84,10 @@ function readSavedCheck({ entry, form }: SavedCheck): LoneCheck {
   const faults: string[] = [];
   const lone = readLoneCheck(entry, form, faults);
   if (lone === undefined || faults.length > 0) throw new RangeError(faults.join("; "));
-  refuseScripts(lone.check.id, [lone.check]);
+  rejectScriptChecks(lone.check.id, [lone.check]);
   return lone;
 }
 
-function isRefusal(error: unknown): error is Error {
+function isValidationError(error: unknown): error is Error {
   return error instanceof RangeError || error instanceof AggregateError;
 }

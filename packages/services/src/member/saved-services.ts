@@ -6,11 +6,11 @@
  * entries stand in `more_registered`, each with its position. Those agents skip lists that are new.
  */
 import { lacksHost } from "../definitions/check-definition.ts";
-import { givenValue, isObject, isTexts } from "../definitions/entry-fields.ts";
-import { type EntryForm, FORM_DEFAULTS, valueUnder } from "../definitions/entry-form.ts";
+import { rawValue, isObject, isStringArray } from "../definitions/field-reader.ts";
+import { type EntryForm, FORM_DEFAULTS, valueUnder } from "../definitions/entry-form-defaults.ts";
 import { isCheckState } from "../instance/service-tags.ts";
 import type { TtlReport } from "./check-status.ts";
-import type { Drain } from "./service-calls.ts";
+import type { Drain } from "./service-calls-api.ts";
 
 const VERSION = 1;
 
@@ -28,7 +28,7 @@ export interface SavedCheck {
 }
 
 /** An item of `more_registered`. */
-interface PlacedEntry {
+interface PositionedEntry {
   readonly position: number;
   readonly entry: unknown;
 }
@@ -56,31 +56,31 @@ export const NOTHING_SAVED: SavedServices = {
 /** A file that means the same as none. */
 export const NOTHING_SAVED_TEXT: string = `{"version": ${VERSION}, "registered": [], "drains": [], "reports": []}\n`;
 
-type FieldTests<Item> = { readonly [Key in keyof Item]-?: (value: unknown) => boolean };
+type FieldValidators<Item> = { readonly [Key in keyof Item]-?: (value: unknown) => boolean };
 
-const isText = (value: unknown): boolean => typeof value === "string";
-const maybeText = (value: unknown): boolean => value === undefined || isText(value);
-const maybeTime = (value: unknown): boolean => value === undefined || Number.isFinite(value);
+const isString = (value: unknown): boolean => typeof value === "string";
+const isOptionalString = (value: unknown): boolean => value === undefined || isString(value);
+const isOptionalTime = (value: unknown): boolean => value === undefined || Number.isFinite(value);
 
-const DRAIN: FieldTests<Drain> = {
-  service: maybeText,
-  id: maybeText,
-  reason: isText,
-  account: maybeText,
-  untilMs: maybeTime,
-  sinceMs: maybeTime,
+const DRAIN: FieldValidators<Drain> = {
+  service: isOptionalString,
+  id: isOptionalString,
+  reason: isString,
+  account: isOptionalString,
+  untilMs: isOptionalTime,
+  sinceMs: isOptionalTime,
 };
-const CHECK: FieldTests<SavedCheck> = {
+const CHECK: FieldValidators<SavedCheck> = {
   entry: isObject,
   form: (value) => typeof value === "string" && Object.hasOwn(FORM_DEFAULTS, value),
 };
-const PLACED: FieldTests<PlacedEntry> = { position: Number.isInteger, entry: isObject };
-const REPORT: FieldTests<SavedReport> = {
+const PLACED: FieldValidators<PositionedEntry> = { position: Number.isInteger, entry: isObject };
+const REPORT: FieldValidators<SavedReport> = {
   state: isCheckState,
-  output: isText,
+  output: isString,
   timeMs: Number.isFinite,
-  check: isText,
-  id: maybeText,
+  check: isString,
+  id: isOptionalString,
 };
 
 /**
@@ -92,11 +92,11 @@ export function savedText(saved: SavedServices): string | undefined {
   if (Object.values(saved).every((list: readonly unknown[]) => list.length === 0)) return undefined;
   const more = saved.registered
     .map((entry, position) => ({ position, entry }))
-    .filter(({ entry }) => !suitsEveryAgent(entry));
+    .filter(({ entry }) => !isLegacyCompatible(entry));
   const added = Object.entries({ more_registered: more, checks, heirs });
   const content = {
     version: VERSION,
-    registered: saved.registered.filter(suitsEveryAgent),
+    registered: saved.registered.filter(isLegacyCompatible),
     drains,
     reports,
     ...Object.fromEntries(added.filter(([, list]) => list.length > 0)),
@@ -114,7 +114,7 @@ export function readSaved(text: string): SavedServices {
   const { more_registered: more = [], checks = [], heirs = [] } = added;
   if (version !== VERSION) throw new RangeError(`it is not a version ${VERSION} file`);
   if (!Array.isArray(registered)) throw new RangeError("its 'registered' array is invalid");
-  if (!isTexts(heirs)) throw new RangeError("its 'heirs' array is invalid");
+  if (!isStringArray(heirs)) throw new RangeError("its 'heirs' array is invalid");
   for (const { position, entry } of items("more_registered", more, PLACED)) {
     registered.splice(position, 0, entry);
   }
@@ -127,18 +127,18 @@ export function readSaved(text: string): SavedServices {
   };
 }
 
-function suitsEveryAgent(entry: unknown): boolean {
+function isLegacyCompatible(entry: unknown): boolean {
   const service = valueUnder("service", entry) ?? entry;
-  const name = givenValue(service, "name");
+  const name = rawValue(service, "name");
   return (
     !(typeof name === "string" && name.includes(".")) &&
-    givenValue(service, "tagged_addresses") === undefined &&
-    [givenValue(service, "checks")].flat().every(isEarlyCheck)
+    rawValue(service, "tagged_addresses") === undefined &&
+    [rawValue(service, "checks")].flat().every(isLegacyCheck)
   );
 }
 
-function isEarlyCheck(check: unknown): boolean {
-  return givenValue(check, "grpc") === undefined && !lacksHost(String(givenValue(check, "http")));
+function isLegacyCheck(check: unknown): boolean {
+  return rawValue(check, "grpc") === undefined && !lacksHost(String(rawValue(check, "http")));
 }
 
 function parsed(text: string): Readonly<Record<string, unknown>> {
@@ -153,7 +153,7 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
 }
 
 /** Copies with the known fields alone. */
-function items<Item>(name: string, list: unknown, tests: FieldTests<Item>): readonly Item[] {
+function items<Item>(name: string, list: unknown, tests: FieldValidators<Item>): readonly Item[] {
   const damaged = (): never => {
     throw new RangeError(`its '${name}' array is invalid`);
   };

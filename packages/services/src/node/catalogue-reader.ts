@@ -3,7 +3,7 @@
  * it fetches documents, makes tries, follows the time, and tells the operator.
  *
  * Its **source** brings the news of members, and carries its questions. There are two: the own member
- * (`member-news.ts` of `@x/serf`), and an agent's RPC port (`rpc-follower.ts` of `@x/agent`).
+ * (`member-update-feed.ts` of `@x/serf`), and an agent's RPC port (`catalogue-replicator.ts` of `@x/agent`).
  *
  * Read `../reader/list-state.ts` first.
  */
@@ -11,7 +11,7 @@ import { TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import {
   type AgentFacts,
-  askedHash,
+  requestedHash,
   Catalogue,
   type CatalogueView,
   documentAnswer,
@@ -22,13 +22,13 @@ import {
   listStatus,
   type MemberNews,
   readDocumentTag,
-  READY_MS,
-  RESTART_MS,
+  DEFAULT_READY_TIMEOUT_MS,
+  RESTART_GRACE_MS,
   type TaggedMember,
 } from "../internal.ts";
-import { Alarm } from "./alarm.ts";
+import { DeadlineTimer } from "./deadline-timer.ts";
 import { catalogueWarnings } from "./catalogue-warnings.ts";
-import { ConnectionTrier, type TryConnection } from "./connection-trier.ts";
+import { ConnectionTester, type TryConnection } from "./connection-tester.ts";
 import { DocumentFetcher, type DocumentSource } from "./document-fetcher.ts";
 
 /** How long a program waits at its start, in milliseconds: with the start itself, less than 10 s. */
@@ -38,7 +38,7 @@ const SLICE_SIZE = 4_096;
 /** Other members decide how many reasons for a warning there are. */
 const WARNINGS_PER_SECOND = 20;
 /** The facts at each start of the agent. */
-const AT_START = { agent: undefined, hasDocuments: false, startMs: Infinity };
+const INITIAL_FACTS = { agent: undefined, hasDocuments: false, startMs: Infinity };
 
 /** What a reader needs. @internal */
 export interface ReaderOptions extends DocumentSource {
@@ -72,23 +72,23 @@ export class CatalogueReader<Member extends TaggedMember> {
   readonly core: Catalogue<Member>;
   readonly #options: ReaderOptions;
   readonly #fetcher: DocumentFetcher<Member>;
-  readonly #trier: ConnectionTrier<Member> | undefined;
-  readonly #expiry: Alarm;
-  readonly #waitEnd: Alarm;
-  readonly #tell: (services: Iterable<string>) => void;
+  readonly #connectionTester: ConnectionTester<Member> | undefined;
+  readonly #expiryTimer: DeadlineTimer;
+  readonly #startWaitTimer: DeadlineTimer;
+  readonly #warnAboutChanges: (services: Iterable<string>) => void;
   readonly #watchers = new Set<() => void>();
   readonly #unsubscribe: () => void;
   #duties: ReaderDuties;
   #facts: ListFacts;
-  #original: Original | undefined;
+  #upstream: Original | undefined;
   /** From the exchange on: the members whose documents the list still needs. */
-  #needed: Set<string> | undefined;
+  #membersAwaitingDocuments: Set<string> | undefined;
   /** The changed services whose warnings have not been logged yet. */
   #unreported: Set<string> | undefined;
   #isClosed = false;
 
   constructor(options: ReaderOptions, duties: ReaderDuties = { fetches: true, isRead: true }) {
-    const { clock, tryConnection, warn, waitMs = READY_MS } = options;
+    const { clock, tryConnection, warn, waitMs = DEFAULT_READY_TIMEOUT_MS } = options;
     const makesTries = tryConnection !== undefined;
     const core = new Catalogue<Member>({
       fetchesDocuments: true,
@@ -105,23 +105,23 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.core = core;
     this.#options = options;
     this.#duties = duties;
-    this.#facts = { ...AT_START, hasMemory: false, waitMs };
-    this.#tell = catalogueWarnings(core, { warn, warnRarely });
+    this.#facts = { ...INITIAL_FACTS, hasMemory: false, waitMs };
+    this.#warnAboutChanges = catalogueWarnings(core, { warn, warnRarely });
     this.#fetcher = new DocumentFetcher(core, {
       ...options,
       ...readers,
       warn: warnRarely,
       onProgress,
     });
-    this.#trier =
+    this.#connectionTester =
       tryConnection &&
-      new ConnectionTrier(core, { ...readers, clock, tryConnection, onFirstSuccess: onProgress });
-    this.#expiry = new Alarm(clock, () => {
+      new ConnectionTester(core, { ...readers, clock, tryConnection, onFirstSuccess: onProgress });
+    this.#expiryTimer = new DeadlineTimer(clock, () => {
       core.handleTimeout(clock.nowMs());
       this.lookAgain();
     });
-    this.#waitEnd = new Alarm(clock, () => this.#endWait());
-    this.#unsubscribe = core.subscribe(({ services }) => this.#follow(services));
+    this.#startWaitTimer = new DeadlineTimer(clock, () => this.#endWait());
+    this.#unsubscribe = core.subscribe(({ services }) => this.#handleChangedServices(services));
   }
 
   /** Always the same object. */
@@ -155,15 +155,15 @@ export class CatalogueReader<Member extends TaggedMember> {
 
   /** Whether a document is on its way that is not late. */
   get expectsDocument(): boolean {
-    return this.#original?.expectsDocument ?? this.core.expectsDocument;
+    return this.#upstream?.expectsDocument ?? this.core.expectsDocument;
   }
 
   /** Whether work is under way that ends within seconds, whatever other members do. */
   get isBusy(): boolean {
     return (
       this.core.isBehind ||
-      this.#trier?.isWaiting === true ||
-      (this.#duties.fetches && this.#fetcher.isAskingOwnAgent)
+      this.#connectionTester?.isWaiting === true ||
+      (this.#duties.fetches && this.#fetcher.isQueryingLocalAgent)
     );
   }
 
@@ -171,12 +171,12 @@ export class CatalogueReader<Member extends TaggedMember> {
   setDuties(duties: ReaderDuties): void {
     const { fetches, isRead } = this.#duties;
     if (duties.isRead && !isRead && this.core.awaited.size > 0) {
-      this.#learn({ hasDocuments: false, hasMemory: false });
-      this.#needed = undefined;
+      this.#updateFacts({ hasDocuments: false, hasMemory: false });
+      this.#membersAwaitingDocuments = undefined;
     }
     this.#duties = duties;
     if (duties.fetches !== fetches || duties.isRead !== isRead)
-      this.#follow(this.core.serviceNames());
+      this.#handleChangedServices(this.core.serviceNames());
   }
 
   /** Takes in news that says nothing about the agent, such as a part of its first list. */
@@ -188,16 +188,16 @@ export class CatalogueReader<Member extends TaggedMember> {
   /** Takes in news, and what the agent says about itself at the same moment. */
   observe(news: MemberNews<Member>, agent: AgentFacts, original?: Original): void {
     this.core.update(news, this.#options.clock.nowMs());
-    this.#learn({
+    this.#updateFacts({
       agent: this.agent?.exchange === "done" ? { ...agent, exchange: "done" } : agent,
     });
-    this.#original = original;
+    this.#upstream = original;
     this.lookAgain();
   }
 
   /** The catalogue has been given a complete list from before the agent's start. */
   noteMemory(): void {
-    this.#learn({ hasMemory: true });
+    this.#updateFacts({ hasMemory: true });
   }
 
   /** The next news may come from a new process of the agent. What it lacks is missing. */
@@ -205,9 +205,9 @@ export class CatalogueReader<Member extends TaggedMember> {
     const nowMs = this.#options.clock.nowMs();
     this.core.noteRestart(nowMs, nowMs);
     this.core.keepsMissing = true;
-    this.#learn({ ...AT_START, hasMemory: this.state !== "unknown" });
-    [this.#original, this.#needed] = [undefined, undefined];
-    this.#waitEnd.cancel();
+    this.#updateFacts({ ...INITIAL_FACTS, hasMemory: this.state !== "unknown" });
+    [this.#upstream, this.#membersAwaitingDocuments] = [undefined, undefined];
+    this.#startWaitTimer.cancel();
   }
 
   /**
@@ -215,7 +215,7 @@ export class CatalogueReader<Member extends TaggedMember> {
    * For the own member's document it is silent: that answer shows that its checks still run.
    */
   answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
-    const hash = askedHash(question);
+    const hash = requestedHash(question);
     const own = this.core.member(this.core.self);
     if (hash === readDocumentTag(own?.tags ?? {})?.hash) return undefined;
     const bytes = this.core.documentBytes(hash);
@@ -263,7 +263,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     if (this.#isClosed) return;
     if (this.agent !== undefined) this.#gatherFacts();
     const warningsDueMs = this.#flushWarnings();
-    this.#expiry.set(Math.min(this.core.nextDeadlineMs(), warningsDueMs));
+    this.#expiryTimer.set(Math.min(this.core.nextDeadlineMs(), warningsDueMs));
     for (const watcher of this.#watchers) watcher();
   }
 
@@ -271,27 +271,27 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.#isClosed = true;
     this.#unsubscribe();
     this.#fetcher.close();
-    this.#trier?.close();
-    this.#expiry.cancel();
-    this.#waitEnd.cancel();
+    this.#connectionTester?.close();
+    this.#expiryTimer.cancel();
+    this.#startWaitTimer.cancel();
     for (const watcher of this.#watchers) watcher();
   }
 
-  #learn(facts: Partial<ListFacts>): void {
+  #updateFacts(facts: Partial<ListFacts>): void {
     this.#facts = { ...this.#facts, ...facts };
   }
 
   #gatherFacts(): void {
     const { isRead } = this.#duties;
     if (this.status.reason === "no-documents" && this.#hasDocuments() && !this.isBusy)
-      this.#learn({ hasDocuments: true });
+      this.#updateFacts({ hasDocuments: true });
     const { state, reason } = this.status;
-    if (state === "unknown" && (this.#original?.state ?? state) !== "unknown" && !this.isBusy)
+    if (state === "unknown" && (this.#upstream?.state ?? state) !== "unknown" && !this.isBusy)
       this.noteMemory();
-    if (state === "complete") this.#waitEnd.cancel();
+    if (state === "complete") this.#startWaitTimer.cancel();
     else if (isRead && this.#facts.startMs === Infinity) {
-      this.#learn({ startMs: this.#options.clock.nowMs() });
-      this.#waitEnd.set(this.#facts.startMs + this.#facts.waitMs);
+      this.#updateFacts({ startMs: this.#options.clock.nowMs() });
+      this.#startWaitTimer.set(this.#facts.startMs + this.#facts.waitMs);
     }
     // A missing member's successor may be in a document that is on its way. Unread, none ever comes.
     this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
@@ -307,21 +307,21 @@ export class CatalogueReader<Member extends TaggedMember> {
     const services = this.#unreported;
     if (services === undefined) return Infinity;
     const { missing, inherited } = this.core;
-    const dueMs = this.#facts.startMs + RESTART_MS;
+    const dueMs = this.#facts.startMs + RESTART_GRACE_MS;
     const isRejoining = missing.size + inherited.size > 0 && this.state !== "complete";
     if (isRejoining && this.#options.clock.nowMs() < dueMs) return dueMs;
     this.#unreported = undefined;
-    this.#tell(services);
+    this.#warnAboutChanges(services);
     return Infinity;
   }
 
   #hasDocuments(): boolean {
-    if (this.#original !== undefined) return this.#original.state === "complete";
+    if (this.#upstream !== undefined) return this.#upstream.state === "complete";
     const { awaited } = this.core;
-    this.#needed ??= new Set(awaited);
-    for (const name of this.#needed) {
+    this.#membersAwaitingDocuments ??= new Set(awaited);
+    for (const name of this.#membersAwaitingDocuments) {
       if (awaited.has(name)) return false;
-      this.#needed.delete(name);
+      this.#membersAwaitingDocuments.delete(name);
     }
     return true;
   }
@@ -330,7 +330,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     const { clock, warn } = this.#options;
     const endMs = this.#facts.startMs + this.#facts.waitMs;
     // A timer may ring a moment before its time.
-    if (clock.nowMs() < endMs) return this.#waitEnd.set(endMs);
+    if (clock.nowMs() < endMs) return this.#startWaitTimer.set(endMs);
     this.lookAgain();
     const { state, explanation } = this;
     if (state === "complete") return;
@@ -341,11 +341,11 @@ export class CatalogueReader<Member extends TaggedMember> {
     warn(`The service list is incomplete. ${result}. Cause: ${explanation}`);
   }
 
-  #follow(services: Iterable<string>): void {
+  #handleChangedServices(services: Iterable<string>): void {
     if (this.#isClosed) return;
-    if (this.#duties.fetches) this.#fetcher.look();
+    if (this.#duties.fetches) this.#fetcher.startDueFetches();
     if (this.#duties.isRead) {
-      this.#trier?.look();
+      this.#connectionTester?.reconcile();
       this.#unreported ??= new Set();
       for (const name of services) this.#unreported.add(name);
     }

@@ -6,29 +6,29 @@
  * nobody sends, but asks less and less often. If all its members have failed, it asks the own agent once, whose
  * gateway may have kept the document.
  */
-import { sharedWaitMs, TokenBucket } from "@x/swim/core/internal";
+import { clusterJitterMs, TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import { encodeName } from "@x/swim/wire/internal";
 import type { Catalogue, MissingDocument, TaggedMember } from "../internal.ts";
-import { Alarm } from "./alarm.ts";
-import { type AskMember, type DocumentFetch, fetchDocument } from "./fetch-document.ts";
+import { DeadlineTimer } from "./deadline-timer.ts";
+import { type AskMember, type DocumentFetch, fetchDocumentPages } from "./fetch-document-pages.ts";
 
 /** How long a member has to answer, in milliseconds. */
-const ANSWER_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 /** The own agent answers at once, or never. */
-const OWN_ANSWER_MS = 300;
+const LOCAL_RESPONSE_TIMEOUT_MS = 300;
 /** How many documents are fetched at a time. */
-const RUNNING_LIMIT = 32;
+const CONCURRENCY_LIMIT = 32;
 /** A query that is gossiped reaches every member, so there must be few. */
 const GOSSIPED_PER_SECOND = 20;
 const DIRECT_PER_SECOND = 200;
 /** The pause after the first attempt that failed, in milliseconds. Each later one is twice as long. */
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 8_000;
+const INITIAL_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 8_000;
 /** After a document that has arrived and cannot be used. There may be room for it later. */
-const REFUSED_PAUSE_MS = 60_000;
+const REJECTED_BACKOFF_MS = 60_000;
 /** One lost answer is no reason for a warning. */
-const SILENCE_LIMIT = 2;
+const TIMEOUT_WARNING_THRESHOLD = 2;
 
 /** After a silence, every other attempt asks for short pages through relays: a long answer needs a direct path. */
 const THROUGH_RELAYS = { relayFactor: 2, staysDirect: true };
@@ -52,22 +52,22 @@ export interface DocumentFetcherOptions extends DocumentSource {
   readonly onProgress: () => void;
 }
 
-interface Attempts {
+interface RetryState {
   failureCount: number;
   /** `Infinity` while one runs. */
   dueMs: number;
   hasWarned: boolean;
-  hasAskedOwnAgent: boolean;
+  hasQueriedLocalAgent: boolean;
 }
 
 /** Asks members for the documents that a catalogue misses, at a limited rate. */
 export class DocumentFetcher<Member extends TaggedMember> {
   readonly #catalogue: Catalogue<Member>;
   readonly #options: DocumentFetcherOptions;
-  readonly #attempts = new WeakMap<MissingDocument, Attempts>();
+  readonly #attempts = new WeakMap<MissingDocument, RetryState>();
   readonly #gossiped = new TokenBucket(GOSSIPED_PER_SECOND);
   readonly #direct = new TokenBucket(DIRECT_PER_SECOND);
-  readonly #alarm: Alarm;
+  readonly #timer: DeadlineTimer;
   /** The members that are being asked for their own documents. */
   readonly #busy = new Set<string>();
   #runningCount = 0;
@@ -76,26 +76,26 @@ export class DocumentFetcher<Member extends TaggedMember> {
   constructor(catalogue: Catalogue<Member>, options: DocumentFetcherOptions) {
     this.#catalogue = catalogue;
     this.#options = options;
-    this.#alarm = new Alarm(options.clock, () => this.look());
+    this.#timer = new DeadlineTimer(options.clock, () => this.startDueFetches());
   }
 
   /** Whether the own agent may still send the document of a failed member. */
-  get isAskingOwnAgent(): boolean {
+  get isQueryingLocalAgent(): boolean {
     for (const missing of this.#catalogue.missingDocuments()) {
-      if (this.#isForOwnAgent(missing)) return true;
+      if (this.#shouldQueryLocalAgent(missing)) return true;
     }
     return false;
   }
 
   /** Starts the attempts that are due. Call it after each change of the catalogue. */
-  look(): void {
+  startDueFetches(): void {
     if (this.#isClosed) return;
     const nowMs = this.#options.clock.nowMs();
     let nextMs = Number.POSITIVE_INFINITY;
     // New documents come first, so that members which never answer cannot delay them for long.
     for (const wantsNew of [true, false]) {
       for (const missing of this.#catalogue.missingDocuments()) {
-        if (this.#runningCount === RUNNING_LIMIT) return;
+        if (this.#runningCount === CONCURRENCY_LIMIT) return;
         const attempts = this.#attemptsOf(missing);
         if (wantsNew !== (attempts.failureCount === 0)) continue;
         if (attempts.dueMs > nowMs) nextMs = Math.min(nextMs, attempts.dueMs);
@@ -103,15 +103,15 @@ export class DocumentFetcher<Member extends TaggedMember> {
         if (member !== undefined) void this.#attempt(missing, member, attempts);
       }
     }
-    this.#alarm.set(nextMs);
+    this.#timer.set(nextMs);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#alarm.cancel();
+    this.#timer.cancel();
   }
 
-  async #attempt(missing: MissingDocument, member: string, attempts: Attempts): Promise<void> {
+  async #attempt(missing: MissingDocument, member: string, attempts: RetryState): Promise<void> {
     const { clock } = this.#options;
     const { hash } = missing;
     const isAnnouncer = missing.members.has(member);
@@ -124,11 +124,11 @@ export class DocumentFetcher<Member extends TaggedMember> {
     if (isAnnouncer) this.#busy.delete(member);
     if (this.#isClosed) return;
     // The catalogue calls `look` for what it changes, so the next attempt is planned first.
-    attempts.hasAskedOwnAgent ||= !isAnnouncer;
+    attempts.hasQueriedLocalAgent ||= !isAnnouncer;
     if (isAnnouncer) attempts.failureCount += 1;
-    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (attempts.failureCount - 1), LONGEST_PAUSE_MS);
-    attempts.dueMs = clock.nowMs() + (bytes ? REFUSED_PAUSE_MS : isAnnouncer ? pauseMs : 0);
-    if (isAnnouncer) attempts.dueMs += this.#waitMs(missing);
+    const pauseMs = Math.min(INITIAL_BACKOFF_MS * 2 ** (attempts.failureCount - 1), MAX_BACKOFF_MS);
+    attempts.dueMs = clock.nowMs() + (bytes ? REJECTED_BACKOFF_MS : isAnnouncer ? pauseMs : 0);
+    if (isAnnouncer) attempts.dueMs += this.#jitterMs(missing);
     if (wrongAnswer !== undefined) this.#catalogue.giveUpOn(hash, wrongAnswer, clock.nowMs());
     else if (bytes === undefined) this.#catalogue.noteSilence(hash, clock.nowMs());
     const refusal = bytes ? this.#catalogue.addDocument(hash, bytes, clock.nowMs()) : wrongAnswer;
@@ -142,12 +142,12 @@ export class DocumentFetcher<Member extends TaggedMember> {
     if (refusal !== undefined) warn(`its service document was rejected: ${refusal}`);
     else if (bytes === undefined && !isAnnouncer)
       warn("it failed before its service document could be fetched");
-    else if (bytes === undefined && attempts.failureCount >= SILENCE_LIMIT) {
+    else if (bytes === undefined && attempts.failureCount >= TIMEOUT_WARNING_THRESHOLD) {
       warn(
         "it has not sent its service document. It may be down or unreachable. If it runs HashiCorp Serf, check that `serf check` is still running there",
       );
     }
-    this.look();
+    this.startDueFetches();
     this.#options.onProgress();
   }
 
@@ -176,8 +176,8 @@ export class DocumentFetcher<Member extends TaggedMember> {
       return answers;
     };
     try {
-      const timeoutMs = members.has(member) ? ANSWER_MS : OWN_ANSWER_MS;
-      return { bytes: await fetchDocument({ hash, member, timeoutMs, clock, ask }) };
+      const timeoutMs = members.has(member) ? RESPONSE_TIMEOUT_MS : LOCAL_RESPONSE_TIMEOUT_MS;
+      return { bytes: await fetchDocumentPages({ hash, member, timeoutMs, clock, ask }) };
     } catch (error) {
       // Any other error is that of the reader's own agent or connection, which has its own report.
       return error instanceof RangeError ? { refusal: error.message } : {};
@@ -189,38 +189,38 @@ export class DocumentFetcher<Member extends TaggedMember> {
     return encodeName(this.#catalogue.self).reduce((sum, byte) => (sum * 31 + byte) % 1_000_003, 0);
   }
 
-  #attemptsOf(missing: MissingDocument): Attempts {
+  #attemptsOf(missing: MissingDocument): RetryState {
     const known = this.#attempts.get(missing);
     if (known !== undefined) return known;
-    const waitMs = this.#waitMs(missing);
+    const waitMs = this.#jitterMs(missing);
     const attempts = {
       failureCount: 0,
       dueMs: waitMs > 0 ? this.#options.clock.nowMs() + waitMs : 0,
       hasWarned: false,
-      hasAskedOwnAgent: false,
+      hasQueriedLocalAgent: false,
     };
     this.#attempts.set(missing, attempts);
     return attempts;
   }
 
   /** The members that announce a document share its readers. The own agent has few. */
-  #waitMs({ members }: MissingDocument): number {
+  #jitterMs({ members }: MissingDocument): number {
     const { memberCount, random } = this.#options;
     if (members.has(this.#catalogue.self)) return 0;
-    return sharedWaitMs(memberCount() / Math.max(1, members.size), random);
+    return clusterJitterMs(memberCount() / Math.max(1, members.size), random);
   }
 
   /** The member to ask now; `undefined` if there is none. */
   #sourceOf(missing: MissingDocument): string | undefined {
-    if (this.#isForOwnAgent(missing)) return this.#catalogue.self;
+    if (this.#shouldQueryLocalAgent(missing)) return this.#catalogue.self;
     const free = [...missing.members].filter(
       (name) => this.#statusOf(name) === "alive" && !this.#busy.has(name),
     );
     return free[(this.#firstChoice() + this.#attemptsOf(missing).failureCount) % free.length];
   }
 
-  #isForOwnAgent(missing: MissingDocument): boolean {
-    if (this.#catalogue.self === "" || this.#attemptsOf(missing).hasAskedOwnAgent) return false;
+  #shouldQueryLocalAgent(missing: MissingDocument): boolean {
+    if (this.#catalogue.self === "" || this.#attemptsOf(missing).hasQueriedLocalAgent) return false;
     for (const name of missing.members) if (this.#statusOf(name) === "alive") return false;
     return [...missing.members].some((name) => this.#statusOf(name) === "failed");
   }

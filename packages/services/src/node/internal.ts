@@ -4,8 +4,8 @@
  * @internal
  * @packageDocumentation
  */
-export * from "./alarm.ts";
+export * from "./deadline-timer.ts";
 export * from "./catalogue-reader.ts";
-export * from "./connection-trier.ts";
+export * from "./connection-tester.ts";
 export * from "./document-fetcher.ts";
 export * from "./followed-services.ts";

@@ -1,8 +1,8 @@
 /** What goes into a catalogue, and what its readers see of it. */
 import type { Instance, TaggedMember } from "../instance/instance.ts";
-import type { MissingDocument } from "./document-shelf.ts";
-import type { Memories } from "./member-memory.ts";
-import type { CatalogueService } from "./traffic-rule.ts";
+import type { MissingDocument } from "./document-cache.ts";
+import type { Memories } from "./member-serialisation.ts";
+import type { CatalogueService } from "./instance-selection.ts";
 
 /** What one call has changed. */
 export interface CatalogueChange {

@@ -8,28 +8,33 @@
  * A restart of its agent forgets nothing: a member that the new list lacks is missing, and counts as
  * failed until it is listed again, is known to have left, or its time is over.
  *
- * Read `heard-member.ts` and `traffic-rule.ts` next.
+ * Read `member-announcements.ts` and `instance-selection.ts` next.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { decodeDocument } from "../announcement/service-document.ts";
-import { compare } from "../announcement/service-instances.ts";
+import { compare } from "../announcement/instances-from-tags.ts";
 import type { Instance, TaggedMember } from "../instance/instance.ts";
 import type { CatalogueChange, CatalogueView, MemberNews } from "./catalogue-view.ts";
-import { TRIED_LIMIT } from "./connection-tries.ts";
-import type { MissingDocument } from "./document-shelf.ts";
-import { asMissing, type HeardMember, withoutEarlier, withRecord } from "./heard-member.ts";
-import { MemberEntries } from "./member-entries.ts";
+import { TESTED_INSTANCE_LIMIT } from "./connection-test-planner.ts";
+import type { MissingDocument } from "./document-cache.ts";
 import {
-  failureMemory,
-  heardMemory,
+  asMissing,
+  type MemberAnnouncements,
+  withoutSupersededWait,
+  withRecord,
+} from "./member-announcements.ts";
+import { CatalogueMemberTable } from "./member-table.ts";
+import {
+  serialiseFailure,
+  serialiseAnnouncements,
   mayBeRemembered,
   type MemberMemory,
   type Memories,
-  recalled,
-  recalledFacts,
-} from "./member-memory.ts";
+  restoreAnnouncements,
+  restoreFailure,
+} from "./member-serialisation.ts";
 import { ServiceTable } from "./service-table.ts";
-import type { CatalogueService, LastResort } from "./traffic-rule.ts";
+import type { CatalogueService, LastResort } from "./instance-selection.ts";
 
 /** What the driver of a catalogue does. By default nothing, and port tags count at once. */
 export interface CatalogueOptions {
@@ -46,7 +51,7 @@ export interface CatalogueOptions {
 export class Catalogue<
   Member extends TaggedMember = TaggedMember,
 > implements CatalogueView<Member> {
-  readonly #members: MemberEntries<Member>;
+  readonly #members: CatalogueMemberTable<Member>;
   readonly #services: ServiceTable<Member>;
   readonly #listeners = new Set<(change: CatalogueChange) => void>();
   /** From `noteRestart` until the next whole list. */
@@ -57,10 +62,10 @@ export class Catalogue<
   constructor(driver: CatalogueOptions = {}) {
     const { fetchesDocuments = false, makesTries = false, sliceSize = Infinity } = driver;
     this.#services = new ServiceTable(
-      makesTries ? TRIED_LIMIT : 0,
+      makesTries ? TESTED_INSTANCE_LIMIT : 0,
       ({ member, id }) => this.#members.get(member.name)?.refused?.includes(id) === true,
     );
-    this.#members = new MemberEntries(this.#services, { fetchesDocuments, sliceSize });
+    this.#members = new CatalogueMemberTable(this.#services, { fetchesDocuments, sliceSize });
   }
 
   get self(): string {
@@ -107,17 +112,17 @@ export class Catalogue<
 
   /** Whether instances may still be pending, in a service document or in the next batch. */
   get isWaiting(): boolean {
-    return this.#members.awaited.size > 0 || this.isBehind;
+    return this.#members.awaitingDocument.size > 0 || this.isBehind;
   }
 
   /** Whether instances are waiting for the next batch. */
   get isBehind(): boolean {
-    return this.#members.behind.size > 0;
+    return this.#members.deferred.size > 0;
   }
 
   /** The live members whose latest service document has been neither received nor abandoned. */
   get awaited(): ReadonlySet<string> {
-    return this.#members.awaited;
+    return this.#members.awaitingDocument;
   }
 
   /** Whether any awaited service document is not yet overdue. */
@@ -152,12 +157,12 @@ export class Catalogue<
   }
 
   presumedAlive(): readonly Member[] {
-    const names = this.#isAlone ? [...this.#members.lately].sort(compare) : [];
+    const names = this.#isAlone ? [...this.#members.recentlyLost].sort(compare) : [];
     return names.flatMap((name) => this.member(name) ?? []);
   }
 
   missingDocuments(): Iterable<MissingDocument> {
-    return this.#members.shelf.missing;
+    return this.#members.documentCache.missing;
   }
 
   subscribe(listener: (change: CatalogueChange) => void): () => void {
@@ -172,7 +177,7 @@ export class Catalogue<
 
   /** The bytes of a document that a member announces; empty if they are not here. */
   documentBytes(hash: string): Uint8Array {
-    return this.#members.shelf.bytesOf(hash);
+    return this.#members.documentCache.bytesOf(hash);
   }
 
   /** The encoded service document from which a member's instances were built. */
@@ -183,12 +188,12 @@ export class Catalogue<
 
   /** The instances whose TCP connectivity the driver should test periodically. */
   wantedTries(): Iterable<Instance<Member>> {
-    return this.#services.tries.wanted;
+    return this.#services.connectionTests.wanted;
   }
 
   /** When `handleTimeout` is due; `Infinity` if never. */
   nextDeadlineMs(): number {
-    if (this.#spareInherited().length > 0) return 0;
+    if (this.#dropUnneededInherited().length > 0) return 0;
     return Math.min(this.#members.nextMs, this.#services.nextMs);
   }
 
@@ -198,12 +203,12 @@ export class Catalogue<
     entries.self = news.self ?? entries.self;
     entries.reconnectTimeoutMs = news.absentMs ?? entries.reconnectTimeoutMs;
     const given = new Set(news.listed);
-    if (news.memories !== undefined) this.#recall(news.memories, nowMs);
+    if (news.memories !== undefined) this.#restoreMemories(news.memories, nowMs);
     for (const member of news.members ?? []) {
       given.add(member.name);
       const before = entries.get(member.name);
       if (isEqual(member, before?.heard.member) && before?.missedMs === undefined) continue;
-      const heard = withRecord(before?.heard, member, entries.shelf);
+      const heard = withRecord(before?.heard, member, entries.documentCache);
       entries.put({ ...before, heard, missedMs: undefined, isInherited: false }, nowMs);
     }
     for (const name of news.removed ?? []) if (!given.has(name)) entries.remove(name, nowMs);
@@ -225,7 +230,7 @@ export class Catalogue<
    * Exports the state of the given members, where known, for use as another catalogue's `memories`.
    */
   memoriesOf(names: Iterable<string>, nowMs: number): Memories<Member> {
-    const { shelf } = this.#members;
+    const { documentCache: shelf } = this.#members;
     const documents = new Map<string, string>();
     const members = [...names].flatMap((name): MemberMemory<Member>[] => {
       const entry = this.#members.get(name);
@@ -235,13 +240,13 @@ export class Catalogue<
       if (hash !== undefined && !documents.has(hash))
         documents.set(hash, decodeName(shelf.bytesOf(hash)));
       const memory = {
-        ...heardMemory(heard, nowMs),
+        ...serialiseAnnouncements(heard, nowMs),
         refusal: shelf.refusalOf(heard.waiting.at(-1)?.hash ?? ""),
       };
       if (failedMs === undefined) return [memory];
       const lost = this.#services.forgottenAmong(entry.instances);
       const forgotten = [...new Set([...(entry.forgotten ?? []), ...lost])];
-      return [{ ...memory, ...failureMemory(entry, nowMs), forgotten }];
+      return [{ ...memory, ...serialiseFailure(entry, nowMs), forgotten }];
     });
     return { members, documents: [...documents] };
   }
@@ -252,7 +257,7 @@ export class Catalogue<
    * @returns why it is refused, if it is.
    */
   addDocument(hash: string, bytes: Uint8Array, nowMs: number): string | undefined {
-    const { refusal, members } = this.#shelve(hash, bytes);
+    const { refusal, members } = this.#storeDocument(hash, bytes);
     if (refusal === undefined) this.#change(members, nowMs);
     else this.giveUpOn(hash, refusal, nowMs);
     return refusal;
@@ -263,7 +268,7 @@ export class Catalogue<
    * overdue after this call.
    */
   noteQuestion(hash: string, nowMs: number): void {
-    this.#change(this.#members.shelf.note(hash, { isAsked: true }), nowMs);
+    this.#change(this.#members.documentCache.setFetchStatus(hash, { isAsked: true }), nowMs);
   }
 
   /**
@@ -271,8 +276,8 @@ export class Catalogue<
    * for the requested document.
    */
   noteSilence(hash: string, nowMs: number): void {
-    const members = this.#members.shelf.note(hash, { isAsked: false });
-    this.#change(members, nowMs, (heard) => withoutEarlier(heard, hash));
+    const members = this.#members.documentCache.setFetchStatus(hash, { isAsked: false });
+    this.#change(members, nowMs, (heard) => withoutSupersededWait(heard, hash));
   }
 
   /**
@@ -282,9 +287,13 @@ export class Catalogue<
    * @param refusal - why it cannot be used; `undefined` if it has only not arrived.
    */
   giveUpOn(hash: string, refusal: string | undefined, nowMs: number): void {
-    const members = this.#members.shelf.note(hash, { isAsked: false, refusal });
+    const members = this.#members.documentCache.setFetchStatus(hash, { isAsked: false, refusal });
     this.#change(members, nowMs, (heard) => {
-      return { ...withoutEarlier(heard, hash), askedMs: heard.askedMs ?? nowMs, isOverdue: true };
+      return {
+        ...withoutSupersededWait(heard, hash),
+        askedMs: heard.askedMs ?? nowMs,
+        isOverdue: true,
+      };
     });
   }
 
@@ -301,13 +310,13 @@ export class Catalogue<
   /** Expires waits and last resorts, and processes the next batch. It is safe to call early. */
   handleTimeout(nowMs: number): void {
     this.#services.forgetReplaced(this.#members.change, nowMs);
-    for (const name of this.#spareInherited()) this.#members.remove(name, nowMs);
+    for (const name of this.#dropUnneededInherited()) this.#members.remove(name, nowMs);
     this.#members.catchUp(nowMs);
     this.#publish();
   }
 
   /** The members of an image go as soon as no service depends on them. */
-  #spareInherited(): readonly string[] {
+  #dropUnneededInherited(): readonly string[] {
     const { inherited, keepsMissing } = this.#members;
     if (keepsMissing || this.isBehind) return [];
     return [...inherited].filter(
@@ -315,9 +324,12 @@ export class Catalogue<
     );
   }
 
-  #shelve(hash: string, bytes: Uint8Array): { members: readonly string[]; refusal?: string } {
+  #storeDocument(
+    hash: string,
+    bytes: Uint8Array,
+  ): { members: readonly string[]; refusal?: string } {
     try {
-      return { members: this.#members.shelf.add(hash, decodeDocument(bytes), bytes) };
+      return { members: this.#members.documentCache.add(hash, decodeDocument(bytes), bytes) };
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       return { members: [], refusal: error.message };
@@ -327,7 +339,7 @@ export class Catalogue<
   #change(
     names: readonly string[],
     nowMs: number,
-    change = (heard: HeardMember<Member>): HeardMember<Member> => heard,
+    change = (heard: MemberAnnouncements<Member>): MemberAnnouncements<Member> => heard,
   ): void {
     for (const name of names) {
       const entry = this.#members.get(name);
@@ -336,14 +348,14 @@ export class Catalogue<
     this.#publish();
   }
 
-  #recall({ members, documents }: Memories<Member>, nowMs: number): void {
+  #restoreMemories({ members, documents }: Memories<Member>, nowMs: number): void {
     const entries = this.#members;
-    const { shelf } = entries;
+    const { documentCache: shelf } = entries;
     // No member has an empty name. It holds the documents until their members do.
     const hashes = documents.map(([hash]) => hash);
-    shelf.hold("", [], hashes);
+    shelf.updateReferences("", [], hashes);
     const waiting = documents.flatMap(([hash, text]) =>
-      shelf.find(hash) ? [] : this.#shelve(hash, encodeName(text)).members,
+      shelf.find(hash) ? [] : this.#storeDocument(hash, encodeName(text)).members,
     );
     for (const { refusal, ...memory } of members) {
       const own = entries.get(memory.member.name);
@@ -352,12 +364,13 @@ export class Catalogue<
       if (isOlder && !mayBeRemembered(own.heard.member)) continue;
       const heard = isOlder
         ? asMissing(own.heard, shelf)
-        : recalled(memory, own?.heard, { documents: shelf, nowMs });
-      entries.put({ heard, ...recalledFacts(memory, nowMs) }, nowMs);
-      if (refusal !== undefined) shelf.note(heard.waiting.at(-1)?.hash ?? "", { refusal });
+        : restoreAnnouncements(memory, own?.heard, { documents: shelf, nowMs });
+      entries.put({ heard, ...restoreFailure(memory, nowMs) }, nowMs);
+      if (refusal !== undefined)
+        shelf.setFetchStatus(heard.waiting.at(-1)?.hash ?? "", { refusal });
     }
-    for (const name of waiting) entries.putAgain(name, nowMs);
-    shelf.hold("", hashes, []);
+    for (const name of waiting) entries.refresh(name, nowMs);
+    shelf.updateReferences("", hashes, []);
   }
 
   #keepOnly(listed: ReadonlySet<string>, nowMs: number): void {
@@ -366,7 +379,7 @@ export class Catalogue<
       const entry = entries.get(name);
       if (entry === undefined || listed.has(name) || entry.missedMs !== undefined) continue;
       if (this.#hasRestarted && mayBeRemembered(entry.heard.member)) {
-        const heard = asMissing(entry.heard, entries.shelf);
+        const heard = asMissing(entry.heard, entries.documentCache);
         entries.put({ ...entry, heard, missedMs: nowMs }, nowMs);
       } else entries.remove(name, nowMs);
     }
@@ -379,11 +392,11 @@ export class Catalogue<
       (name) => before.has(name) !== suspects.has(name),
     );
     if (changed.length > 0) this.#members.suspects = suspects;
-    for (const name of changed) this.#members.putAgain(name, nowMs);
+    for (const name of changed) this.#members.refresh(name, nowMs);
   }
 
   /** A reader that is cut off sees the others fail one by one, so the suspected ones count too. */
-  #seesNobody(): boolean {
+  #isIsolated(): boolean {
     const { alive, self, suspects } = this.#members;
     for (const name of alive) if (name !== self && !suspects.has(name)) return false;
     return self !== "";
@@ -391,11 +404,11 @@ export class Catalogue<
 
   #publish(): void {
     const wasAlone = this.#isAlone;
-    this.#isAlone = this.#seesNobody();
-    if (this.#isAlone && !wasAlone) this.#members.pardonRefused();
+    this.#isAlone = this.#isIsolated();
+    if (this.#isAlone && !wasAlone) this.#members.clearRefused();
     const change = this.#members.takeChange();
-    this.#services.settle({ isAlone: this.#isAlone }, change);
-    const isPresumptionNew = wasAlone !== this.#isAlone && this.#members.lately.size > 0;
+    this.#services.replanConnectionTests({ isAlone: this.#isAlone }, change);
+    const isPresumptionNew = wasAlone !== this.#isAlone && this.#members.recentlyLost.size > 0;
     if (change.services.size + change.members.size === 0 && !isPresumptionNew) return;
     this.#revision += 1;
     for (const listener of this.#listeners) listener(change);

@@ -10,9 +10,9 @@
  */
 
 /** The default of `ready_timeout`. HashiCorp's agent gets as long to find another member. */
-export const READY_MS = 60_000;
+export const DEFAULT_READY_TIMEOUT_MS = 60_000;
 /** An ordinary restart of an agent is over within this time, and must cost no reload of a file. */
-export const RESTART_MS = 12_000;
+export const RESTART_GRACE_MS = 12_000;
 
 /** Whether a service list is complete, remembered or unknown. */
 export type ListState = "complete" | "remembered" | "unknown";
@@ -72,7 +72,7 @@ export function listStatus(facts: ListFacts, nowMs: number): ListStatus {
     (reason === undefined || hasWaited || agent.isInDoubt || expectsNobody);
   const isPending =
     state === "remembered"
-      ? nowMs < startMs + RESTART_MS
+      ? nowMs < startMs + RESTART_GRACE_MS
       : reason === "only-itself" || reason === "no-documents";
   return { state, reason, isReady, isPending };
 }
@@ -88,7 +88,7 @@ function reasonOf(
 }
 
 /** A reason as the end of a sentence for people. */
-export function reasonText(reason: ListReason, agent: AgentFacts | undefined): string {
+export function describeListReason(reason: ListReason, agent: AgentFacts | undefined): string {
   switch (reason) {
     case "no-members":
       return "the agent has not listed its members yet";
@@ -103,7 +103,7 @@ export function reasonText(reason: ListReason, agent: AgentFacts | undefined): s
 
 /** The same with what the operator can do, if the reason does not end by itself. */
 export function explanationOf(reason: ListReason, agent: AgentFacts | undefined): string {
-  const text = reasonText(reason, agent);
+  const text = describeListReason(reason, agent);
   return reason === "no-exchange"
     ? `${text}. Join the agent to a cluster. If it is meant to run alone, remove the other members from ` +
         "retry_join, start_join or discover, and run 'serf force-leave' for each missing member"

@@ -1,7 +1,7 @@
 /** Services as far as port tags show them, for a reader that has only a list of members. */
 import type { TaggedMember } from "../instance/instance.ts";
 import { Catalogue } from "./catalogue.ts";
-import type { CatalogueService } from "./traffic-rule.ts";
+import type { CatalogueService } from "./instance-selection.ts";
 
 /** A catalogue of these members by their port tags, in which failed members get no traffic. */
 export function portTagCatalogue<Member extends TaggedMember>(

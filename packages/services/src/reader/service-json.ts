@@ -8,10 +8,10 @@ import {
   type ServiceInstance,
   type TaggedMember,
 } from "../instance/instance.ts";
-import { shownFields } from "../instance/shown-fields.ts";
-import { isStandbyOutput, timeText } from "../instance/texts.ts";
-import { compare, type Service } from "../announcement/service-instances.ts";
-import type { CatalogueService, LastResort } from "./traffic-rule.ts";
+import { exhaustiveFields } from "../instance/exhaustive-fields.ts";
+import { isStandbyOutput, formatTimestamp } from "../instance/strings.ts";
+import { compare, type Service } from "../announcement/instances-from-tags.ts";
+import type { CatalogueService, LastResort } from "./instance-selection.ts";
 
 /** A member with its IP address as text. */
 export type AddressedMember = TaggedMember & { readonly address: string };
@@ -126,7 +126,7 @@ export function instanceJson(
   const isStandby = check === "critical" && isStandbyOutput(output ?? "");
   return {
     name: member.name,
-    ...shownFields({
+    ...exhaustiveFields({
       service: {},
       id: { id },
       ownAddress: { ip: host },
@@ -148,13 +148,13 @@ export function instanceJson(
       // The tags may have had no room for the reason.
       reason: drainReason === "" ? (drain?.reason ?? "") : drainReason,
       output,
-      since: timeText(sinceMs),
-      held_until: timeText(heldUntilMs),
+      since: formatTimestamp(sinceMs),
+      held_until: formatTimestamp(heldUntilMs),
       drain:
         drain &&
         defined({
-          since: timeText(drain.sinceMs),
-          until: timeText(drain.untilMs),
+          since: formatTimestamp(drain.sinceMs),
+          until: formatTimestamp(drain.untilMs),
           account: drain.account,
         }),
     }),

@@ -1,13 +1,13 @@
 /** The instances of all members by their service, and the tries that their last resorts need. */
-import { compare } from "../announcement/service-instances.ts";
+import { compare } from "../announcement/instances-from-tags.ts";
 import type { Instance, TaggedMember } from "../instance/instance.ts";
-import { ConnectionTries } from "./connection-tries.ts";
+import { ConnectionTestPlanner } from "./connection-test-planner.ts";
 import { Deadlines } from "./deadlines.ts";
-import { LivingAddresses } from "./living-addresses.ts";
-import { type CatalogueService, ServiceTraffic } from "./traffic-rule.ts";
+import { LiveAddressIndex } from "./live-address-index.ts";
+import { type CatalogueService, ServiceTraffic } from "./instance-selection.ts";
 
 /** A change that is being collected. */
-export interface GrowingChange {
+export interface PendingChange {
   readonly services: Set<string>;
   readonly members: Set<string>;
 }
@@ -25,17 +25,17 @@ export interface Replacement<Member extends TaggedMember> {
 
 /** All services. Their keys are their names in lower case. */
 export class ServiceTable<Member extends TaggedMember> {
-  readonly tries: ConnectionTries<Member>;
+  readonly connectionTests: ConnectionTestPlanner<Member>;
   readonly #services = new Map<string, ServiceTraffic<Member>>();
-  readonly #living = new LivingAddresses();
-  readonly #forgetting = new Deadlines();
+  readonly #liveAddresses = new LiveAddressIndex();
+  readonly #forgetDeadlines = new Deadlines();
   #sorted: readonly CatalogueService<Member>[] | undefined;
   #instanceCount = 0;
 
   /** @param triedLimit - 0 for a reader that makes no tries. */
   constructor(triedLimit: number, isRefused: (instance: Instance<Member>) => boolean) {
-    this.tries = new ConnectionTries(triedLimit, {
-      isTaken: (instance) => this.#living.isTaken(instance),
+    this.connectionTests = new ConnectionTestPlanner(triedLimit, {
+      isTaken: (instance) => this.#liveAddresses.isTaken(instance),
       isRefused,
     });
   }
@@ -46,7 +46,7 @@ export class ServiceTable<Member extends TaggedMember> {
 
   /** When `forgetReplaced` is due. */
   get nextMs(): number {
-    return this.#forgetting.nextMs;
+    return this.#forgetDeadlines.nextMs;
   }
 
   keys(): Iterable<string> {
@@ -60,7 +60,7 @@ export class ServiceTable<Member extends TaggedMember> {
   /** Whether this instance of a failed member gets traffic. */
   isLastResort(instance: Instance<Member>): boolean {
     const traffic = this.find(instance.service);
-    return traffic?.needsStranded === true && traffic.lists(instance);
+    return traffic?.needsFailedMemberFallback === true && traffic.lists(instance);
   }
 
   /** The services, in lower case, for which these instances of one member are no last resort any more. */
@@ -69,7 +69,7 @@ export class ServiceTable<Member extends TaggedMember> {
     return instances
       .filter(
         ({ state, service, member }) =>
-          state === "failed" && !this.find(service)?.isStranded(member.name),
+          state === "failed" && !this.find(service)?.isFallbackMember(member.name),
       )
       .map(keyOf)
       .filter((key) => !usable.has(key));
@@ -82,7 +82,7 @@ export class ServiceTable<Member extends TaggedMember> {
     return this.#sorted;
   }
 
-  replace(replacement: Replacement<Member>, change: GrowingChange, nowMs: number): void {
+  replace(replacement: Replacement<Member>, change: PendingChange, nowMs: number): void {
     const { name, member, before, instances, failedMsFor } = replacement;
     const groups = new Map<string, Instance<Member>[]>(before.map((each) => [keyOf(each), []]));
     for (const instance of instances) {
@@ -90,29 +90,30 @@ export class ServiceTable<Member extends TaggedMember> {
       if (groups.get(key)?.push(instance) === undefined) groups.set(key, [instance]);
     }
     for (const [key, own] of groups) {
-      const traffic = this.#services.get(key) ?? new ServiceTraffic(key, this.tries.isListed);
+      const traffic =
+        this.#services.get(key) ?? new ServiceTraffic(key, this.connectionTests.isListed);
       for (const forgotten of traffic.forgetReplaced(nowMs)) change.members.add(forgotten);
       traffic.set(name, own, { nowMs, failedMs: failedMsFor(key) });
       if (traffic.isEmpty) this.#services.delete(key);
       else this.#services.set(key, traffic);
-      this.#forgetting.set(key, traffic.forgetMs);
-      this.tries.note(traffic);
+      this.#forgetDeadlines.set(key, traffic.forgetMs);
+      this.connectionTests.noteService(traffic);
       change.services.add(key);
     }
     this.#instanceCount += instances.length - before.length;
-    this.#living.set(name, member?.status === "alive" ? { member, instances } : undefined);
-    this.tries.noteChange();
+    this.#liveAddresses.set(name, member?.status === "alive" ? { member, instances } : undefined);
+    this.connectionTests.invalidate();
     if (groups.size > 0) this.#sorted = undefined;
     change.members.add(name);
   }
 
   /** Forgets the failed instances that others have replaced for long enough. No list changes by that. */
-  forgetReplaced(change: GrowingChange, nowMs: number): void {
-    if (nowMs < this.#forgetting.nextMs) return;
-    for (const key of this.#forgetting.take(nowMs)) {
+  forgetReplaced(change: PendingChange, nowMs: number): void {
+    if (nowMs < this.#forgetDeadlines.nextMs) return;
+    for (const key of this.#forgetDeadlines.take(nowMs)) {
       const traffic = this.#services.get(key);
       for (const forgotten of traffic?.forgetReplaced(nowMs) ?? []) change.members.add(forgotten);
-      this.#forgetting.set(key, traffic?.forgetMs ?? Infinity);
+      this.#forgetDeadlines.set(key, traffic?.forgetMs ?? Infinity);
     }
   }
 
@@ -122,9 +123,9 @@ export class ServiceTable<Member extends TaggedMember> {
   }
 
   /** Chooses the tries anew. */
-  settle(reader: { readonly isAlone: boolean }, change: GrowingChange): void {
-    for (const traffic of this.tries.settle(reader)) {
-      traffic.reconsider();
+  replanConnectionTests(reader: { readonly isAlone: boolean }, change: PendingChange): void {
+    for (const traffic of this.connectionTests.replan(reader)) {
+      traffic.invalidate();
       change.services.add(traffic.key);
       this.#sorted = undefined;
     }

@@ -14,7 +14,7 @@ import { describe, expect, it } from "vitest";
 import { ANNOUNCED_STATES } from "../../src/instance/instance.ts";
 import { isStateTag, readWithheld } from "../../src/announcement/state-tags.ts";
 import { encodedLength } from "../../src/announcement/announcement.ts";
-import { offering } from "../support/offers.ts";
+import { offering } from "../support/service-fixtures.ts";
 
 const bytesOf = (json: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(json));
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { atAddress } from "../../src/definitions/check-definition.ts";
+import { withDefaultAddress } from "../../src/definitions/check-definition.ts";
 import { readDefinitions } from "../../src/definitions/instance-definition.ts";
 
 const DEFAULTS = { intervalMs: 1_000, timeoutMs: 1_000, rise: 2, fall: 2 };
@@ -12,7 +12,8 @@ function web(check: object): object {
 describe("readDefinitions", () => {
   it("reads the flag as a check at the instance's own address", () => {
     const checks = readDefinitions(["web:8080:/health?deep=a:b", " my_db:6379\r"]).flatMap(
-      ({ fields, checks }) => checks.map((check) => atAddress(check, "fd00::1", fields.port)),
+      ({ fields, checks }) =>
+        checks.map((check) => withDefaultAddress(check, "fd00::1", fields.port)),
     );
 
     expect(checks).toMatchObject([

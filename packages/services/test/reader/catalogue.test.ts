@@ -8,10 +8,10 @@ import {
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
 import { beforeEach, describe, expect, it } from "vitest";
-import { SHELF_BYTES_LIMIT } from "../../src/reader/document-shelf.ts";
-import { afterRestart } from "../../src/reader/member-memory.ts";
-import { LAST_RESORTS, lastResortText } from "../../src/reader/traffic-rule.ts";
-import { type Offer, type Offering, offering } from "../support/offers.ts";
+import { CACHE_BYTES_LIMIT } from "../../src/reader/document-cache.ts";
+import { afterRestart } from "../../src/reader/member-serialisation.ts";
+import { LAST_RESORTS, lastResortText } from "../../src/reader/instance-selection.ts";
+import { type Offer, type Offering, offering } from "../support/service-fixtures.ts";
 
 type Member = TaggedMember & { readonly address: string };
 
@@ -497,7 +497,7 @@ describe("a member whose document has not arrived", () => {
   });
 
   it("is refused while the documents of others take all room", () => {
-    const bytes = new TextEncoder().encode('{"instances":[]}'.padEnd(SHELF_BYTES_LIMIT / 256));
+    const bytes = new TextEncoder().encode('{"instances":[]}'.padEnd(CACHE_BYTES_LIMIT / 256));
     const add = (index: number) => {
       const tags = { "serf.services": `hash${index}:` };
       catalogue.update({ members: [{ name: `${index}`, status: "alive", address: "", tags }] }, 0);

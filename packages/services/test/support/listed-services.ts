@@ -1,6 +1,6 @@
 /** A catalogue with a `web` service, for tests of the load balancer. */
 import { Catalogue, type InstanceFieldsInput, type TaggedMember } from "@x/services/internal";
-import { offering } from "./offers.ts";
+import { offering } from "./service-fixtures.ts";
 
 export type Listed = Partial<InstanceFieldsInput> & { tags?: TaggedMember["tags"] };
 

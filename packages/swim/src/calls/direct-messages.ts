@@ -80,7 +80,7 @@ export class DirectMessages {
     );
     const fields = { sequenceNumber, node: target.name, ...this.#context.sourceFields };
     const ping = encodeMessage({ kind: "ping", ...fields });
-    this.#dissemination.sendFilled(target.endpoint, ping);
+    this.#dissemination.sendWithPiggyback(target.endpoint, ping);
   }
 
   /** @throws {SwimError} `name-required`, or `too-large` if the payload does not fit into a datagram. */
@@ -89,7 +89,7 @@ export class DirectMessages {
     const bytes = payload.length + 1 + packetOverheadBytes(this.#context.settings);
     if (bytes > LARGEST_DATAGRAM_BYTES) throw tooLarge(payload.length, "send it reliably instead");
     const record = this.#recordOf(target);
-    this.#dissemination.sendAlone(target.endpoint, userMessage(payload), record);
+    this.#dissemination.sendWithoutPiggyback(target.endpoint, userMessage(payload), record);
   }
 
   /**

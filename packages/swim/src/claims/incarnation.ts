@@ -9,7 +9,7 @@
  */
 
 /** The greatest incarnation. Nobody could refute a claim that has it. */
-export const LAST_INCARNATION = 0xffff_ffff;
+export const MAX_INCARNATION = 0xffff_ffff;
 
 /**
  * A restarted member counts from 0 again, so an accusation far ahead of its counter may be genuine. Refuting any
@@ -27,7 +27,7 @@ export class Incarnation {
 
   /** Raises the incarnation by one, for an announcement of our own. */
   advance(): number {
-    this.#current = Math.min(this.#current + 1, LAST_INCARNATION);
+    this.#current = Math.min(this.#current + 1, MAX_INCARNATION);
     return this.#current;
   }
 
@@ -37,8 +37,8 @@ export class Incarnation {
    * @returns `undefined` if there is no greater one.
    */
   refute(accused: number): number | undefined {
-    if (accused >= LAST_INCARNATION) return undefined;
-    this.#current = Math.min(Math.max(this.#current + 1, accused + 1), LAST_INCARNATION);
+    if (accused >= MAX_INCARNATION) return undefined;
+    this.#current = Math.min(Math.max(this.#current + 1, accused + 1), MAX_INCARNATION);
     return this.#current;
   }
 }

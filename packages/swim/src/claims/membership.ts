@@ -6,18 +6,22 @@
  *
  * Source: behaviour specification §3.
  */
-import { Admission, hasAllVersions, type Refusal } from "./admission.ts";
+import { ClaimValidator, hasAllVersions, type Refusal } from "./claim-validator.ts";
 import type { CoreContext } from "../core-context.ts";
-import { wasCutOff } from "./cut-off.ts";
+import { wasRecentlyUnreachable } from "./partitioned-accuser.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
-import type { Topic } from "../gossip/news-queue.ts";
+import type { UpdateTopic } from "../gossip/gossip-queue.ts";
 import type { MemberDescription, NameKey } from "../members/member-record.ts";
-import { judgeAlive, judgeDead, judgeSuspect, type Standing } from "./override-rules.ts";
+import { judgeAlive, judgeDead, judgeSuspect, type KnownState } from "./override-rules.ts";
 import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { ALWAYS_REFUTED_BELOW, Incarnation } from "./incarnation.ts";
-import { RefusedReturns, type CallMember, type HeardIn } from "./refused-returns.ts";
-import { Reminders } from "./reminders.ts";
+import {
+  RejectedAliveHandler,
+  type VerifyRejoin,
+  type ClaimChannel,
+} from "./rejected-alive-handler.ts";
+import { ClaimNotifier } from "./claim-notifier.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
 import { SuspicionTable, type SendAccusation } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
@@ -39,7 +43,7 @@ export interface ClaimOrigin {
 }
 
 /** How others hear of a claim. */
-interface Announcing {
+interface AnnounceOptions {
   readonly encoded?: Uint8Array | undefined;
   readonly source?: Endpoint | undefined;
   readonly finished?: (() => void) | undefined;
@@ -53,7 +57,7 @@ export interface MembershipHooks {
   /** Another member has started a suspicion. */
   suspicionReceived(suspect: NameKey): void;
   memberDeparted(): void;
-  readonly call: CallMember;
+  readonly verifyRejoin: VerifyRejoin;
 }
 
 /** The member table with its rules. */
@@ -61,12 +65,12 @@ export class Membership {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
   readonly #order: ProbeOrder;
-  readonly #admission: Admission;
+  readonly #validator: ClaimValidator;
   readonly #incarnation = new Incarnation();
   readonly #suspicions: SuspicionTable;
   readonly #hooks: MembershipHooks;
-  readonly #reminders: Reminders;
-  readonly #returns: RefusedReturns;
+  readonly #notifier: ClaimNotifier;
+  readonly #rejectedAlive: RejectedAliveHandler;
   #isLeaving = false;
 
   constructor(
@@ -78,10 +82,10 @@ export class Membership {
     this.#hooks = hooks;
     this.#context = context;
     this.#dissemination = dissemination;
-    this.#reminders = new Reminders(context, dissemination);
-    this.#returns = new RefusedReturns(context, this.#reminders, hooks.call);
+    this.#notifier = new ClaimNotifier(context, dissemination);
+    this.#rejectedAlive = new RejectedAliveHandler(context, this.#notifier, hooks.verifyRejoin);
     this.#order = order;
-    this.#admission = new Admission(context.options);
+    this.#validator = new ClaimValidator(context.options);
     this.#suspicions = new SuspicionTable(
       context,
       hooks.sendAccusation,
@@ -90,7 +94,7 @@ export class Membership {
         const claim = { ...this.accusation(row), kind: "dead", minSuspicionMs } as const;
         // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
         this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
-        if (isUnconfirmed) this.#reminders.remind(row, nowMs);
+        if (isUnconfirmed) this.#notifier.notifyAccused(row, nowMs);
       },
     );
   }
@@ -106,15 +110,15 @@ export class Membership {
 
   /** Whether the allowed networks contain this address. */
   allowsAddress(address: Uint8Array): boolean {
-    return this.#admission.allowsAddress(address);
+    return this.#validator.allowsAddress(address);
   }
 
   /** Announces this member: at start, with new metadata, or when it is back after a `leave`. */
   announceSelf(meta: Uint8Array, nowMs: number, finished?: () => void, address?: Uint8Array): void {
     const { options, table } = this.#context;
     const known = table.find(options.name);
-    const kept = known === undefined ? undefined : table.record(known).address;
-    const self = describeSelf(options, meta, address ?? kept);
+    const currentAddress = known === undefined ? undefined : table.record(known).address;
+    const self = describeSelf(options, meta, address ?? currentAddress);
     this.#isLeaving = false;
     const claim: AliveMessage = {
       kind: "alive",
@@ -138,22 +142,22 @@ export class Membership {
     const { delegate, options, table } = this.#context;
     if (claim.node === options.name && this.#isLeaving) return;
     const known = table.find(claim.node);
-    if (known !== undefined && this.#isOldOrRepeated(known, claim)) {
-      return this.#returns.handleOld(known, claim, heardIn(origin), nowMs);
+    if (known !== undefined && this.#isStaleOrDuplicate(known, claim)) {
+      return this.#rejectedAlive.handleStale(known, claim, channelOf(origin), nowMs);
     }
     const refusal =
-      this.#admission.refuseAlive(claim) ??
-      this.#admission.refuseForTable(this.#context, known, claim) ??
-      refuseByVeto(delegate.vetoAlive?.(claimedMember(claim)));
+      this.#validator.validateAlive(claim) ??
+      this.#validator.validateAgainstTable(this.#context, known, claim) ??
+      vetoRefusal(delegate.vetoAlive?.(claimedMember(claim)));
     if (refusal !== undefined) return this.#reportRefusal(claim.node, refusal, origin);
     if (known !== undefined) return this.#judgeKnown(known, claim, origin, nowMs);
     const row = this.#add(claim.node, claim);
-    const lastIncarnation = table.reaped.incarnation(claim.node);
+    const lastIncarnation = table.tombstones.incarnation(claim.node);
     if (claim.incarnation > lastIncarnation) return this.#accept(row, claim, origin, nowMs);
     // The row is dead until it is reaped again. Meanwhile our states and acks tell of the death.
     table.setIncarnation(row, lastIncarnation);
     table.setState(row, "dead", nowMs);
-    this.#returns.handleOld(row, claim, heardIn(origin), nowMs);
+    this.#rejectedAlive.handleStale(row, claim, channelOf(origin), nowMs);
   }
 
   handleSuspect(claim: SuspectMessage, origin: ClaimOrigin, nowMs: number): void {
@@ -161,7 +165,7 @@ export class Membership {
     const row = table.find(claim.node);
     if (row === undefined || this.#isRefusedAccusation(row, claim, origin)) return;
     const { key } = table.record(row);
-    const verdict = judgeSuspect(this.#standing(row), {
+    const verdict = judgeSuspect(this.#knownState(row), {
       incarnation: claim.incarnation,
       isSelf: claim.node === options.name,
       isSuspicionRunning: this.#suspicions.has(key),
@@ -189,7 +193,7 @@ export class Membership {
     const { options, table } = this.#context;
     const row = table.find(claim.node);
     if (row === undefined || this.#isRefusedAccusation(row, claim, origin)) return finished?.();
-    const verdict = judgeDead(this.#standing(row), {
+    const verdict = judgeDead(this.#knownState(row), {
       incarnation: claim.incarnation,
       isSelf: claim.node === options.name,
       isLeaving: this.#isLeaving,
@@ -199,7 +203,7 @@ export class Membership {
       this.#refuteAgain(row, claim, nowMs);
       return finished?.();
     }
-    if (verdict === "dead" && wasCutOff(this.#context, claim.from, nowMs)) {
+    if (verdict === "dead" && wasRecentlyUnreachable(this.#context, claim.from, nowMs)) {
       return this.handleSuspect({ ...claim, kind: "suspect" }, {}, nowMs);
     }
     this.#forgetSuspicion(row);
@@ -214,7 +218,7 @@ export class Membership {
       const topic = claim.from === claim.node ? "change" : "failure";
       this.#announce(row, claim, topic, { encoded: origin.encoded, finished }, nowMs);
     }
-    this.#returns.successors.handleDeparture(claim.node, nowMs);
+    this.#rejectedAlive.addressChanges.handleDeparture(claim.node, nowMs);
     const { minSuspicionMs } = claim;
     const timing = minSuspicionMs === undefined ? {} : { minSuspicionMs };
     this.#publish({ kind: "member-left", member: table.member(row), ...timing }, nowMs);
@@ -244,7 +248,7 @@ export class Membership {
     const { options, table } = this.#context;
     const record = table.record(row);
     const deadMs = nowMs - table.changedMs(row);
-    const verdict = judgeAlive(this.#standing(row), {
+    const verdict = judgeAlive(this.#knownState(row), {
       incarnation: claim.incarnation,
       isSelf: claim.node === options.name,
       isBootstrap: false,
@@ -257,11 +261,11 @@ export class Membership {
     });
     switch (verdict) {
       case "stale":
-        return this.#returns.handleOld(row, claim, heardIn(origin), nowMs);
+        return this.#rejectedAlive.handleStale(row, claim, channelOf(origin), nowMs);
       case "echo":
         return;
       case "conflict":
-        return this.#returns.handleConflict(row, claim, heardIn(origin), nowMs);
+        return this.#rejectedAlive.handleConflict(row, claim, channelOf(origin), nowMs);
       case "refute":
         this.#forgetSuspicion(row);
         return this.#refute(row, claim.incarnation, { claim: "alive", from: "" }, nowMs);
@@ -271,7 +275,7 @@ export class Membership {
   }
 
   /** Most alive claims are, and need no further check. Source: behaviour specification §3.1. */
-  #isOldOrRepeated(row: number, claim: AliveMessage): boolean {
+  #isStaleOrDuplicate(row: number, claim: AliveMessage): boolean {
     const { options, table } = this.#context;
     if (claim.incarnation > table.incarnation(row) || claim.node === options.name) return false;
     const record = table.record(row);
@@ -286,7 +290,7 @@ export class Membership {
     const { options, table } = this.#context;
     if (claim.node === options.name && claim.incarnation < ALWAYS_REFUTED_BELOW) return false;
     const known = table.incarnation(row);
-    const refusal = this.#admission.refuseAccusation(claim.incarnation, known);
+    const refusal = this.#validator.validateAccusation(claim.incarnation, known);
     if (refusal !== undefined) this.#reportRefusal(claim.node, refusal, origin);
     return refusal !== undefined;
   }
@@ -310,18 +314,18 @@ export class Membership {
     const isMetaChanged = !record.hasMeta(claim.meta);
     const hasVersions = hasAllVersions(claim.versions);
     // If there are no new versions, keep the old: without any, the reference exchanges no state.
-    const told = hasVersions ? claim : { ...claim, versions: record.versionBytes };
-    table.describe(row, told);
+    const completeClaim = hasVersions ? claim : { ...claim, versions: record.versionBytes };
+    table.setDescription(row, completeClaim);
     table.setIncarnation(row, claim.incarnation);
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
-    const wasReaped = table.reaped.has(claim.node);
+    const wasReaped = table.tombstones.has(claim.node);
     if (wasReaped || previous?.state === "suspect" || previous?.state === "dead")
-      table.markBack(row);
+      table.markRecovered(row);
     this.#context.measure("alive-accepted", 1);
     const topic = wasReaped ? "join" : topicOfAlive(previous?.state, isMetaChanged);
-    table.reaped.forget(claim.node);
+    table.tombstones.forget(claim.node);
     if (origin.skipsGossip !== true) {
-      this.#announce(row, told, topic, hasVersions ? origin : {}, nowMs);
+      this.#announce(row, completeClaim, topic, hasVersions ? origin : {}, nowMs);
     }
 
     const member = table.member(row);
@@ -350,21 +354,21 @@ export class Membership {
     table.setIncarnation(row, incarnation);
     health.apply(1);
     outbox.report({ kind: "refuting", ...about, incarnation });
-    const refutation = this.#ownClaim(row);
+    const refutation = this.#localAliveClaim(row);
     const topic = about.claim === "alive" ? "change" : topicOfAlive(about.claim, false);
     this.#announce(row, refutation, topic, {}, nowMs);
-    this.#reminders.refute(about.from, refutation);
+    this.#notifier.sendRefutation(about.from, refutation);
     if (about.claim !== "alive") this.#hooks.refuted(nowMs);
   }
 
   /** An old accusation of ourselves: its sender has missed our refutation. */
   #refuteAgain(row: number, { from, node }: SuspectMessage | DeadMessage, nowMs: number): void {
     if (node !== this.#context.options.name || this.#isLeaving) return;
-    this.#reminders.refuteAgain(from, this.#ownClaim(row), nowMs);
+    this.#notifier.resendRefutation(from, this.#localAliveClaim(row), nowMs);
   }
 
   /** What we say about ourselves. */
-  #ownClaim(row: number): AliveMessage {
+  #localAliveClaim(row: number): AliveMessage {
     const { options, table } = this.#context;
     const self = describeSelf(options, table.record(row).meta, table.record(row).address);
     return { kind: "alive", incarnation: table.incarnation(row), node: options.name, ...self };
@@ -377,8 +381,8 @@ export class Membership {
   #announce(
     row: number,
     claim: AliveMessage | SuspectMessage | DeadMessage,
-    topic: Topic,
-    { encoded, finished, source }: Announcing,
+    topic: UpdateTopic,
+    { encoded, finished, source }: AnnounceOptions,
     nowMs: number,
   ): void {
     // Forward the received bytes, because they may have fields that we do not know. Copy them, so that a
@@ -397,17 +401,17 @@ export class Membership {
     this.#context.outbox.report({ kind: "claim-refused", name, source: origin.source, ...refusal });
   }
 
-  #standing(row: number): Standing {
+  #knownState(row: number): KnownState {
     const { table } = this.#context;
     return { state: table.state(row), incarnation: table.incarnation(row) };
   }
 }
 
-function heardIn({ encoded }: ClaimOrigin): HeardIn {
+function channelOf({ encoded }: ClaimOrigin): ClaimChannel {
   return encoded === undefined ? "state" : "gossip";
 }
 
-function refuseByVeto(reason: string | undefined): Refusal | undefined {
+function vetoRefusal(reason: string | undefined): Refusal | undefined {
   return reason === undefined ? undefined : { reason: "vetoed", message: reason };
 }
 
@@ -416,7 +420,7 @@ function refuseByVeto(reason: string | undefined): Refusal | undefined {
  *
  * @param previous - the state of the member before this alive claim; `undefined` if it is new.
  */
-function topicOfAlive(previous: MemberState | undefined, isMetaChanged: boolean): Topic {
+function topicOfAlive(previous: MemberState | undefined, isMetaChanged: boolean): UpdateTopic {
   if (previous === undefined) return "join";
   if (previous === "left") return "change";
   if (isMetaChanged) return previous === "alive" ? "update" : "change";

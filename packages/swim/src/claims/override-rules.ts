@@ -10,13 +10,13 @@
 import type { MemberState } from "../member.ts";
 
 /** What we know about the member that a claim is about. */
-export interface Standing {
+export interface KnownState {
   readonly state: MemberState;
   readonly incarnation: number;
 }
 
 /** What the decision about an alive claim depends on, besides the record. */
-export interface AliveCircumstances {
+export interface AliveClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
   /** Our own announcement. */
@@ -43,20 +43,20 @@ export type AliveVerdict =
   | "accept";
 
 /** Decides a claim that a *known* member is alive. An unknown one is created. */
-export function judgeAlive(standing: Standing, claim: AliveCircumstances): AliveVerdict {
-  const mayMove = standing.state === "left" || (standing.state === "dead" && claim.isReclaimable);
+export function judgeAlive(known: KnownState, claim: AliveClaimFacts): AliveVerdict {
+  const mayMove = known.state === "left" || (known.state === "dead" && claim.isReclaimable);
   if (!claim.isSameAddress && !mayMove) return "conflict";
-  const isReplacement = !claim.isSameAddress && !(standing.state === "left" && claim.keepsDeaths);
+  const isReplacement = !claim.isSameAddress && !(known.state === "left" && claim.keepsDeaths);
   if (claim.isSelf) {
-    if (claim.incarnation < standing.incarnation) return "stale";
+    if (claim.incarnation < known.incarnation) return "stale";
     if (claim.isBootstrap) return "accept";
-    const isEcho = claim.incarnation === standing.incarnation && claim.isSameDescription;
+    const isEcho = claim.incarnation === known.incarnation && claim.isSameDescription;
     return isEcho ? "echo" : "refute";
   }
-  return !isReplacement && claim.incarnation <= standing.incarnation ? "stale" : "accept";
+  return !isReplacement && claim.incarnation <= known.incarnation ? "stale" : "accept";
 }
 
-export interface SuspectCircumstances {
+export interface SuspectClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
   /** The member is a suspect, and its suspicion has not timed out yet. */
@@ -67,16 +67,16 @@ export type SuspectVerdict = "stale" | "confirm" | "refute" | "accept";
 
 /** Decides an accusation. `undefined` = the member is unknown. */
 export function judgeSuspect(
-  standing: Standing | undefined,
-  claim: SuspectCircumstances,
+  known: KnownState | undefined,
+  claim: SuspectClaimFacts,
 ): SuspectVerdict {
-  if (standing === undefined || claim.incarnation < standing.incarnation) return "stale";
+  if (known === undefined || claim.incarnation < known.incarnation) return "stale";
   if (claim.isSuspicionRunning) return "confirm";
-  if (standing.state !== "alive") return "stale";
+  if (known.state !== "alive") return "stale";
   return claim.isSelf ? "refute" : "accept";
 }
 
-export interface DeadCircumstances {
+export interface DeadClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
   /** We have announced that we leave. */
@@ -88,9 +88,9 @@ export interface DeadCircumstances {
 export type DeadVerdict = "stale" | "refute" | "dead" | "left";
 
 /** Decides a claim that a member is dead, or has left. `undefined` = the member is unknown. */
-export function judgeDead(standing: Standing | undefined, claim: DeadCircumstances): DeadVerdict {
-  if (standing === undefined || claim.incarnation < standing.incarnation) return "stale";
-  if (standing.state === "dead" || standing.state === "left") return "stale";
+export function judgeDead(known: KnownState | undefined, claim: DeadClaimFacts): DeadVerdict {
+  if (known === undefined || claim.incarnation < known.incarnation) return "stale";
+  if (known.state === "dead" || known.state === "left") return "stale";
   if (claim.isSelf && !claim.isLeaving) return "refute";
   return claim.isOwnWord ? "left" : "dead";
 }

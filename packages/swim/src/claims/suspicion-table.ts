@@ -27,7 +27,7 @@ import type { Timer } from "../core/timer-table.ts";
  *
  * Deviation: in the reference such a member declares every suspect dead at once.
  */
-const UNPROBED_INTERVAL_MS = 1_000;
+const FALLBACK_PROBE_INTERVAL_MS = 1_000;
 /** The wire field is a 32-bit integer. */
 const ANNOUNCED_TIMEOUT_LIMIT_MS = 0xffff_ffff;
 
@@ -113,7 +113,7 @@ export class SuspicionTable {
     const running = this.#running.get(key.number);
     if (running === undefined) return;
     running.suspicion.noteConnectionRefused();
-    if (running.suspicion.isAgreed) this.#arm(running);
+    if (running.suspicion.isFullyConfirmed) this.#arm(running);
   }
 
   forget(key: NameKey): void {
@@ -127,17 +127,17 @@ export class SuspicionTable {
   #fire(key: NameKey, running: RunningSuspicion, nowMs: number): void {
     const { outbox, table } = this.#context;
     const row = table.row(key);
-    if (row === undefined || this.#waitAfterConfirmation(running, row, nowMs)) return;
-    if (this.#remind(running, row, nowMs)) return;
+    if (row === undefined || this.#grantGracePeriod(running, row, nowMs)) return;
+    if (this.#remindSuspect(running, row, nowMs)) return;
     this.#running.delete(key.number);
     const { confirmationCount, isUnconfirmed } = running.suspicion;
-    if (!running.suspicion.isAgreed) this.#context.measure("unconfirmed-death", 1);
+    if (!running.suspicion.isFullyConfirmed) this.#context.measure("unconfirmed-death", 1);
     outbox.report({ kind: "suspicion-timed-out", name: key.name, confirmationCount });
     this.#timedOut(row, isUnconfirmed, nowMs);
   }
 
   get #intervalMs(): number {
-    return this.#context.options.probeIntervalMs || UNPROBED_INTERVAL_MS;
+    return this.#context.options.probeIntervalMs || FALLBACK_PROBE_INTERVAL_MS;
   }
 
   #arm({ hasNewConfirmation, suspicion, timer }: RunningSuspicion): void {
@@ -146,19 +146,19 @@ export class SuspicionTable {
   }
 
   /** After a new confirmation: gives the suspect its grace period. @returns whether it did. */
-  #waitAfterConfirmation(running: RunningSuspicion, row: number, nowMs: number): boolean {
+  #grantGracePeriod(running: RunningSuspicion, row: number, nowMs: number): boolean {
     if (!running.hasNewConfirmation) return false;
     running.hasNewConfirmation = false;
     const { suspicion } = running;
     const wasOver = suspicion.deadlineMs <= nowMs;
-    suspicion.lastUntil(nowMs + suspicion.adjustForRefusal(this.#intervalMs));
+    suspicion.extendUntil(nowMs + suspicion.adjustForRefusal(this.#intervalMs));
     this.#arm(running);
     if (wasOver) this.#sendAccusation(row, false, nowMs);
     return true;
   }
 
   /** If nobody has confirmed and time is left: tells the suspect. @returns whether it did. */
-  #remind(running: RunningSuspicion, row: number, nowMs: number): boolean {
+  #remindSuspect(running: RunningSuspicion, row: number, nowMs: number): boolean {
     const { suspicion, timer, wasReminded } = running;
     if (!suspicion.isUnconfirmed || nowMs >= suspicion.deadlineMs) return false;
     running.wasReminded = true;

@@ -86,7 +86,7 @@ function seconds(ms: number): number {
  * The wait is this much shorter if enough members have confirmed and the suspect's machine refused our
  * connection. A process that is gone cannot refute, and one that was restarted answers the next ping.
  */
-const REFUSED_SHARE = 0.5;
+const REFUSED_TIMEOUT_FACTOR = 0.5;
 
 /** In this last part of a wait that nobody has confirmed, the suspect is told again and again. */
 const REMINDER_SHARE = 1 / 3;
@@ -97,7 +97,7 @@ export class Suspicion {
   readonly #startedMs: number;
   readonly #accusers: Set<string>;
   #wasRefused = false;
-  #leastDeadlineMs = -Infinity;
+  #minDeadlineMs = -Infinity;
 
   constructor(bounds: SuspicionBounds, firstAccuser: string, startedMs: number) {
     this.#bounds = bounds;
@@ -112,7 +112,7 @@ export class Suspicion {
 
   /** When the suspect is declared dead unless it refutes. */
   get deadlineMs(): number {
-    return Math.max(this.#startedMs + this.#waitMs, this.#leastDeadlineMs);
+    return Math.max(this.#startedMs + this.#waitMs, this.#minDeadlineMs);
   }
 
   get #waitMs(): number {
@@ -121,11 +121,11 @@ export class Suspicion {
 
   /** Shortens a wait if the suspicion is fully confirmed and the suspect's machine refused our connection. */
   adjustForRefusal(waitMs: number): number {
-    return this.#wasRefused && this.isAgreed ? waitMs * REFUSED_SHARE : waitMs;
+    return this.#wasRefused && this.isFullyConfirmed ? waitMs * REFUSED_TIMEOUT_FACTOR : waitMs;
   }
 
   /** Whether enough members have confirmed for the shortest wait. */
-  get isAgreed(): boolean {
+  get isFullyConfirmed(): boolean {
     return this.confirmationCount >= this.#bounds.confirmationLimit;
   }
 
@@ -145,8 +145,8 @@ export class Suspicion {
    *
    * Deviation: in the reference a confirmation may end the wait at once.
    */
-  lastUntil(leastDeadlineMs: number): void {
-    this.#leastDeadlineMs = Math.max(this.#leastDeadlineMs, leastDeadlineMs);
+  extendUntil(minDeadlineMs: number): void {
+    this.#minDeadlineMs = Math.max(this.#minDeadlineMs, minDeadlineMs);
   }
 
   /**

@@ -10,11 +10,11 @@ export {
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   NetworkList,
-} from "../network-list.ts";
+} from "../cidr-allowlist.ts";
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   ReportLimit,
-} from "../core/report-limit.ts";
+} from "../core/report-rate-limit.ts";
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   type Timer,
@@ -38,10 +38,10 @@ export {
   shownValue,
   /** @deprecated Only our own packages need it. Copy it from the source. */
   type ArgumentKind,
-} from "../core/arguments.ts";
+} from "../core/argument-validation.ts";
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   parseJoinAddress,
   /** @deprecated Only our own packages need it. Copy it from the source. */
   type JoinAddress,
-} from "../calls/address-syntax.ts";
+} from "../calls/parse-join-address.ts";

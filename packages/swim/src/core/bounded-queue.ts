@@ -132,7 +132,7 @@ type Next<Item> = IteratorResult<Item, undefined>;
  *
  * @internal
  */
-export class AwaitedQueue<Item> {
+export class AsyncQueue<Item> {
   /** The items that the reader has not asked for yet. */
   readonly waiting: BoundedQueue<Item>;
   readonly #readers: ((next: Next<Item> | Promise<Next<Item>>) => void)[] = [];

@@ -1,7 +1,7 @@
 /** Collects the directives of a core, in order, until the driver takes them. */
 import type { Directive } from "./directive.ts";
 import type { Endpoint, StreamId } from "../endpoint.ts";
-import { provokedReports, ReportLimit } from "./report-limit.ts";
+import { rateLimitedReportKinds, ReportLimit } from "./report-rate-limit.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { swimReportLevel, type SwimReport } from "../swim-report.ts";
 
@@ -12,7 +12,7 @@ export class Outbox {
   #directives: Directive<SwimEvent, SwimReport>[] = [];
   #isClosed = false;
   #nowMs = 0;
-  readonly #reportLimit = new ReportLimit<SwimReport>(provokedReports, swimReportLevel);
+  readonly #reportLimit = new ReportLimit<SwimReport>(rateLimitedReportKinds, swimReportLevel);
 
   sendDatagram(target: Endpoint, bytes: Uint8Array): void {
     this.#add({ kind: "send-datagram", target, bytes });
@@ -43,7 +43,7 @@ export class Outbox {
     this.#add({ kind: "emit", event });
   }
 
-  /** Adds a report. Reports that the network can cause are limited in rate (`report-limit.ts`). */
+  /** Adds a report. Reports that the network can cause are limited in rate (`report-rate-limit.ts`). */
   report(report: SwimReport): void {
     for (const passed of this.#reportLimit.pass(report, this.#nowMs)) {
       this.#add({ kind: "report", report: passed });

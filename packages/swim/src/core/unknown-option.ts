@@ -16,12 +16,12 @@ interface Platform {
 /** After warnings about this many names there are no more. */
 const WARNED_NAME_LIMIT = 64;
 /** A shorter name is not taken for a part of another, as `timeout` is for `timeoutMs`. */
-const SHORTEST_PART = 4;
+const MIN_PARTIAL_MATCH_LENGTH = 4;
 /** A misspelt name has about one error in this many letters. */
 const LETTERS_PER_ERROR = 4;
 
 /** The options without which a member is open to strangers, and the letters of names that may stand for them. */
-const PROTECTIONS = [
+const SECURITY_OPTIONS = [
   {
     meant: "encryptKey",
     others: ["keyring", "keyringPath", "swim.keyring"],
@@ -52,7 +52,7 @@ export function warnOfMisspelling(call: string, options: object, known: readonly
     const absent = known.filter((option) => !(option in options));
     const meant =
       absent.find((option) => looksLike(name, option)) ??
-      absent.find((option) => isEndOf(name, option));
+      absent.find((option) => isWordSuffixOf(name, option));
     if (meant !== undefined) warn(call, name, meant);
   }
 }
@@ -91,14 +91,14 @@ export function warnOfExposure(
     ...Object.entries(options),
     ...Object.entries(swim ?? {}).map(([name, value]) => [`swim.${name}`, value] as const),
   ].flatMap(([name, value]) => (value === undefined || value === false ? [] : name));
-  const ownName = (name: string): string => letters(name.replace("swim.", ""));
-  for (const { meant, others, lookalikes, effect } of PROTECTIONS) {
+  const baseName = (name: string): string => normalizeName(name.replace("swim.", ""));
+  for (const { meant, others, lookalikes, effect } of SECURITY_OPTIONS) {
     if (given.some((name) => isKnown(name) && [meant, ...others].includes(name))) continue;
     // As from an environment variable that is not set.
     if (meant === "encryptKey" && meant in options)
-      show(`encryptKey of ${call} is empty, so ${effect}`, "EMPTY_KEY");
+      printWarning(`encryptKey of ${call} is empty, so ${effect}`, "EMPTY_KEY");
     for (const name of given) {
-      if (!isKnown(name) && lookalikes.test(ownName(name))) warn(call, name, meant, effect);
+      if (!isKnown(name) && lookalikes.test(baseName(name))) warn(call, name, meant, effect);
     }
   }
 }
@@ -109,34 +109,36 @@ function warn(call: string, name: string, meant: string, effect?: string): void 
   if (effect === undefined && (warnedNames.has(name) || !hasRoom)) return;
   if (hasRoom) warnedNames.add(name);
   const ignored = effect === undefined ? "ignored" : `ignored, so ${effect}`;
-  show(
+  printWarning(
     `${name} is not an option of ${call} and is ${ignored}: did you mean ${meant}?`,
     "UNKNOWN_OPTION",
   );
 }
 
-function show(message: string, code: string): void {
+function printWarning(message: string, code: string): void {
   const { process, console } = globalThis as Platform;
   if (process?.emitWarning) process.emitWarning(message, { code });
   else console?.warn(message);
 }
 
 function looksLike(name: string, option: string): boolean {
-  const [given, meant] = [letters(name), letters(option)];
-  if (given.length >= SHORTEST_PART && meant.startsWith(given)) return true;
+  const [given, meant] = [normalizeName(name), normalizeName(option)];
+  if (given.length >= MIN_PARTIAL_MATCH_LENGTH && meant.startsWith(given)) return true;
   const errorLimit = Math.round(meant.length / LETTERS_PER_ERROR);
   if (Math.abs(given.length - meant.length) > errorLimit) return false;
   return editDistance(given, meant) <= errorLimit;
 }
 
 /** As `tags` is of `filterTags`, but `port` is not of `transport`. */
-function isEndOf(name: string, option: string): boolean {
+function isWordSuffixOf(name: string, option: string): boolean {
   const words = option.split(/(?=[A-Z])|[-_.]/);
-  const ends = words.map((_, first) => letters(words.slice(first).join("")));
-  return letters(name).length >= SHORTEST_PART && ends.includes(letters(name));
+  const ends = words.map((_, first) => normalizeName(words.slice(first).join("")));
+  return (
+    normalizeName(name).length >= MIN_PARTIAL_MATCH_LENGTH && ends.includes(normalizeName(name))
+  );
 }
 
-function letters(name: string): string {
+function normalizeName(name: string): string {
   return name.toLowerCase().replaceAll(/[-_]/g, "");
 }
 

@@ -25,31 +25,31 @@ export interface AckWaiter {
   handleAbandoned?(): void;
 }
 
-interface Waiting {
+interface PendingAck {
   readonly waiter: AckWaiter;
   readonly timer: Timer;
 }
 
-const NUMBER_SPAN = 2 ** 31;
+const SEQUENCE_NUMBER_RANGE = 2 ** 31;
 
 /** Finds the waiter for an answer by the ping's sequence number. */
 export class AckTable {
   readonly #context: CoreContext;
-  readonly #waiting = new Map<number, Waiting>();
-  readonly #pingMark: number;
+  readonly #waiting = new Map<number, PendingAck>();
+  readonly #capabilityBit: number;
   #lastSequenceNumber: number;
 
-  /** @param pingMark - added to the numbers of our pings, which use 31 bits. */
-  constructor(context: CoreContext, pingMark: number) {
+  /** @param capabilityBit - added to the numbers of our pings, which use 31 bits. */
+  constructor(context: CoreContext, capabilityBit: number) {
     this.#context = context;
-    this.#pingMark = pingMark;
-    this.#lastSequenceNumber = Math.floor(context.random() * NUMBER_SPAN);
+    this.#capabilityBit = capabilityBit;
+    this.#lastSequenceNumber = Math.floor(context.random() * SEQUENCE_NUMBER_RANGE);
   }
 
   /** Takes the next sequence number and waits for its answer. */
   expect(waiter: AckWaiter, expiresMs: number): number {
-    this.#lastSequenceNumber = (this.#lastSequenceNumber + 1) % NUMBER_SPAN;
-    const sequenceNumber = this.#pingMark + this.#lastSequenceNumber;
+    this.#lastSequenceNumber = (this.#lastSequenceNumber + 1) % SEQUENCE_NUMBER_RANGE;
+    const sequenceNumber = this.#capabilityBit + this.#lastSequenceNumber;
     const timer = this.#context.timers.set(expiresMs, (nowMs) => {
       this.#waiting.delete(sequenceNumber);
       waiter.handleExpired(nowMs);

@@ -1,7 +1,7 @@
 /**
  * Finds failed members with one probe per interval.
  *
- * A probe is a ping. Without an answer it is repeated (`repeated-pings.ts`). Then other members ping the
+ * A probe is a ping. Without an answer it is repeated (`ping-retransmitter.ts`). Then other members ping the
  * target as well, and this one tries TCP. If nothing answers, the target becomes a suspect.
  *
  * Probe rounds never overlap. If one takes longer than the interval, the next one starts right after it.
@@ -24,7 +24,7 @@ import type { Endpoint } from "../endpoint.ts";
 import type { DatagramFailure } from "../core/protocol-core.ts";
 import type { PushPull } from "../exchange/push-pull.ts";
 import { chooseRows } from "../core/random-choice.ts";
-import { RepeatedPings, type PingingProbe } from "./repeated-pings.ts";
+import { PingRetransmitter, type RetransmittedProbe } from "./ping-retransmitter.ts";
 import { StreamExchange } from "../streams/stream-exchange.ts";
 import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
@@ -88,7 +88,7 @@ export class Prober {
   sendAccusation(row: number, isFirst: boolean, nowMs: number): void {
     const { dissemination, membership, pushPull } = this.#parts;
     const record = this.#context.table.record(row);
-    dissemination.sendExactly(record, [encodeMessage(membership.accusation(row))]);
+    dissemination.sendToMember(record, [encodeMessage(membership.accusation(row))]);
     if (isFirst) pushPull.exchange(record, false, nowMs, () => {});
   }
 
@@ -122,7 +122,7 @@ export class Prober {
 }
 
 /** The probe of one member, from the ping to the result. */
-class Probe implements AckWaiter, PingingProbe {
+class Probe implements AckWaiter, RetransmittedProbe {
   readonly indirectMs: number;
   readonly deadlineMs: number;
   readonly #context: CoreContext;
@@ -133,7 +133,7 @@ class Probe implements AckWaiter, PingingProbe {
   readonly #incarnation: number;
   readonly #sentMs: number;
   readonly #sequenceNumber: number;
-  #repeats: RepeatedPings | undefined;
+  #retransmitter: PingRetransmitter | undefined;
   readonly #indirectTimer: Timer;
   /** The process is gone, or a firewall on this path refuses connections. So the relays still get all their time. */
   #wasRefused = false;
@@ -141,10 +141,10 @@ class Probe implements AckWaiter, PingingProbe {
   /** The members that we asked to ping the target. */
   #relays: readonly Endpoint[] = [];
   /** How many of them send a nack if the target does not answer them. */
-  #nacksOwed = 0;
+  #expectedNacks = 0;
   readonly #nackSources = new Set<string>();
   #streamPing: StreamExchange | undefined;
-  #hasStreamAnswered = false;
+  #hasStreamAck = false;
 
   constructor(
     context: CoreContext,
@@ -175,7 +175,7 @@ class Probe implements AckWaiter, PingingProbe {
 
   begin(nowMs: number): void {
     this.ping(this.#sequenceNumber);
-    this.#repeats = new RepeatedPings(this.#context, this.#parts.acks, this, nowMs);
+    this.#retransmitter = new PingRetransmitter(this.#context, this.#parts.acks, this, nowMs);
   }
 
   ping(sequenceNumber: number): void {
@@ -188,12 +188,12 @@ class Probe implements AckWaiter, PingingProbe {
     if (row !== undefined && table.state(row) === "suspect") {
       // Buddy system (Lifeguard): the ping brings the suspicion along, so that the suspect can refute.
       const accusation = encodeMessage(membership.accusation(row));
-      dissemination.sendExactly(this.#record, [ping, accusation]);
+      dissemination.sendToMember(this.#record, [ping, accusation]);
     } else if (sequenceNumber === this.#sequenceNumber) {
-      dissemination.sendFilled(this.#record.endpoint, ping);
+      dissemination.sendWithPiggyback(this.#record.endpoint, ping);
     } else {
       // News for a silent member would probably be lost, and still count as sent.
-      dissemination.sendAlone(this.#record.endpoint, ping);
+      dissemination.sendWithoutPiggyback(this.#record.endpoint, ping);
     }
   }
 
@@ -206,7 +206,7 @@ class Probe implements AckWaiter, PingingProbe {
     const { message } = failure;
     this.#context.outbox.report({ kind: "probe-send-failed", name, message });
     this.#isPingSent = false;
-    this.#repeats?.cancel();
+    this.#retransmitter?.cancel();
     this.#context.timers.cancel(this.#indirectTimer);
     this.#probeIndirectly(nowMs);
   }
@@ -233,14 +233,14 @@ class Probe implements AckWaiter, PingingProbe {
    * datagram does not hide that another relay is silent.
    */
   handleNack(source: Endpoint): void {
-    if (this.#nackSources.size < this.#nacksOwed) {
+    if (this.#nackSources.size < this.#expectedNacks) {
       this.#nackSources.add(`${source.address} ${source.port}`);
     }
   }
 
   handleExpired(nowMs: number): void {
     const { endpoint, name } = this.#record;
-    if (!this.#hasStreamAnswered) return this.#fail(nowMs);
+    if (!this.#hasStreamAck) return this.#fail(nowMs);
     this.#context.outbox.report({ kind: "udp-unreachable", name, endpoint });
     this.succeedLate(nowMs);
   }
@@ -260,7 +260,7 @@ class Probe implements AckWaiter, PingingProbe {
     this.#relays = relays.map((relay) => relay.endpoint);
     for (const relay of relays) {
       const wantsNack = relay.protocolMax >= NACK_PROTOCOL;
-      if (wantsNack) this.#nacksOwed += 1;
+      if (wantsNack) this.#expectedNacks += 1;
       const request = encodeMessage({
         kind: "indirect-ping",
         sequenceNumber: this.#sequenceNumber,
@@ -270,7 +270,7 @@ class Probe implements AckWaiter, PingingProbe {
         wantsNack,
         ...this.#context.sourceFields,
       });
-      this.#parts.dissemination.sendFilled(relay.endpoint, request);
+      this.#parts.dissemination.sendWithPiggyback(relay.endpoint, request);
     }
     this.#pingByStream(nowMs);
   }
@@ -292,8 +292,7 @@ class Probe implements AckWaiter, PingingProbe {
         deadlineMs: this.deadlineMs,
         expectsReply: true,
         completed: (reply) => {
-          this.#hasStreamAnswered =
-            reply?.kind === "ack" && reply.sequenceNumber === sequenceNumber;
+          this.#hasStreamAck = reply?.kind === "ack" && reply.sequenceNumber === sequenceNumber;
         },
         failed: ({ code }) => {
           this.#wasRefused = code === "refused" && options.believeRefusals;
@@ -312,11 +311,11 @@ class Probe implements AckWaiter, PingingProbe {
     const { health, options, outbox } = this.#context;
     const { endpoint, name } = this.#record;
     outbox.report({ kind: "probe-failed", name, endpoint });
-    this.#parts.pushPull.repair.noteUnreached(name);
-    const missingCount = this.#nacksOwed - this.#nackSources.size;
+    this.#parts.pushPull.repair.noteProbeFailure(name);
+    const missingCount = this.#expectedNacks - this.#nackSources.size;
     if (missingCount > 0) outbox.report({ kind: "nacks-missing", name, missingCount });
     // Without nacks, only a refusal shows that the fault is not our own.
-    if (this.#nacksOwed > 0) health.apply(missingCount);
+    if (this.#expectedNacks > 0) health.apply(missingCount);
     else if (!this.#wasRefused) health.apply(1);
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };
     this.#parts.membership.handleSuspect({ kind: "suspect", ...claim }, {}, nowMs);
@@ -328,7 +327,7 @@ class Probe implements AckWaiter, PingingProbe {
     this.#context.measure("probe-ms", nowMs - this.#sentMs);
     this.#context.timers.cancel(this.#indirectTimer);
     this.#parts.acks.forget(this.#sequenceNumber);
-    this.#repeats?.cancel();
+    this.#retransmitter?.cancel();
     this.#streamPing?.cancel();
     this.#ended(nowMs);
   }

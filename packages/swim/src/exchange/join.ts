@@ -11,7 +11,7 @@ import type { Endpoint } from "../endpoint.ts";
 import type { ExchangeFailure } from "../streams/stream-exchange.ts";
 import type { ExchangeFailureCode } from "../swim-report.ts";
 import type { WireErrorCode } from "../wire/index.ts";
-import { JoinSample } from "./join-sample.ts";
+import { JoinTargetSampler } from "./join-target-sampler.ts";
 import type { PushPull } from "./push-pull.ts";
 
 /** One address to contact. */
@@ -53,7 +53,7 @@ export function joinCluster(
   nowMs: number,
   settled: (outcome: JoinOutcome) => void,
 ): void {
-  const sample = new JoinSample(context, targets);
+  const sampler = new JoinTargetSampler(context, targets);
   const failureOf = new Map<JoinTarget, JoinFailure>();
   let joinedCount = 0;
   let workerCount = context.options.joinParallelism;
@@ -61,18 +61,18 @@ export function joinCluster(
   const endWorker = (): void => {
     workerCount -= 1;
     if (workerCount > 0) return;
-    const { skipped } = sample;
+    const { skipped } = sampler;
     const failures = targets.flatMap((target) => failureOf.get(target) ?? []);
     settled({ joinedCount, failures, ...(skipped.length > 0 && { skipped }) });
   };
   const contactNext = (atMs: number): void => {
-    const target = sample.takeNext();
+    const target = sampler.takeNext();
     if (target === undefined) return endWorker();
     const partner = { name: target.name ?? "", endpoint: target.endpoint };
     pushPull.exchange(partner, true, atMs, (failure, settledMs) => {
       if (failure === undefined) {
         joinedCount += 1;
-        sample.noteAnswer(target);
+        sampler.noteResponse(target);
       } else failureOf.set(target, failureAt(target, failure));
       contactNext(settledMs);
     });

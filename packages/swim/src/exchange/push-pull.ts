@@ -9,12 +9,12 @@
  * joined. The reference also exchanges state only with alive members, so that a member that suspects all
  * others stays alone.
  *
- * Source: behaviour specification §3.5, §8, §12, §19.8, §19.24. Read next: `catch-up.ts`.
+ * Source: behaviour specification §3.5, §8, §12, §19.8, §19.24. Read next: `catch-up-schedule.ts`.
  */
-import { adoptAddressForm } from "./address-form.ts";
-import { CATCH_UP_WITHIN_MS, CatchUp, withoutSuspects } from "./catch-up.ts";
+import { adoptIpv4Encoding } from "./ipv4-encoding.ts";
+import { CATCH_UP_WITHIN_MS, CatchUpSchedule, withoutSuspects } from "./catch-up-schedule.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
-import type { SpreadPolicy } from "../gossip/spread-policy.ts";
+import type { GossipStrategy } from "../gossip/gossip-strategy.ts";
 import type { Membership } from "../claims/membership.ts";
 import { MergeQueue } from "./merge-queue.ts";
 import type { Endpoint } from "../endpoint.ts";
@@ -24,9 +24,12 @@ import { StreamExchange, type ExchangeFailure } from "../streams/stream-exchange
 import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { Repair } from "./repair.ts";
-import { recordsToAnswer, recordsToSend } from "./sent-records.ts";
-import { UnknownPingers } from "./unknown-pingers.ts";
-import { agreeOnVersions, type VersionAgreement } from "../claims/version-agreement.ts";
+import { recordsForResponse, recordsToSend } from "./push-pull-records.ts";
+import { UnknownPingerSync } from "./unknown-pinger-sync.ts";
+import {
+  checkVersionCompatibility,
+  type VersionCompatibility,
+} from "../claims/version-compatibility.ts";
 import { WireState, type PushPullMessage, type StreamMessage } from "../wire/index.ts";
 import { addressBytes } from "../wire/ip.ts";
 import type { MemberState } from "../member.ts";
@@ -34,14 +37,14 @@ import type { MemberState } from "../member.ts";
 const WIRE_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
 const NO_STATE = new Uint8Array(0);
 /** In clusters up to this size the interval is not longer. Source: behaviour specification §8. */
-const UNSCALED_MEMBERS = 32;
+const SCALE_THRESHOLD_MEMBERS = 32;
 /**
  * Of the state that its first join brings, a member passes on only so many records: the last ones, which the seed has
  * added last. The cluster knows the others. Passing on none makes a mass join three to four times as slow.
  *
  * Deviation: the reference gossips all of them back to the cluster, and so does a plain member.
  */
-const NEWEST_RECORDS = 256;
+const REBROADCAST_RECORD_LIMIT = 256;
 /** Why we ask for an exchange. */
 type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
 
@@ -49,7 +52,7 @@ type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
 /** Whether a received state can be merged, and which records to skip; or why not. */
 type CheckedState =
-  | Extract<VersionAgreement, { kind: "agreed" }>
+  | Extract<VersionCompatibility, { kind: "agreed" }>
   | ({ readonly kind: "refused" } & ExchangeFailure);
 
 /** The member to exchange state with. */
@@ -66,8 +69,8 @@ export interface ExchangePartner {
  * scaledPushPullMs(30_000, 33); // => 60_000
  */
 export function scaledPushPullMs(intervalMs: number, memberCount: number): number {
-  if (memberCount <= UNSCALED_MEMBERS) return intervalMs;
-  return intervalMs * (Math.ceil(Math.log2(memberCount) - Math.log2(UNSCALED_MEMBERS)) + 1);
+  if (memberCount <= SCALE_THRESHOLD_MEMBERS) return intervalMs;
+  return intervalMs * (Math.ceil(Math.log2(memberCount) - Math.log2(SCALE_THRESHOLD_MEMBERS)) + 1);
 }
 
 /** Both sides of the exchange. */
@@ -75,30 +78,30 @@ export class PushPull {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #streams: StreamTable;
-  readonly #spread: SpreadPolicy;
+  readonly #strategy: GossipStrategy;
   readonly #merges: MergeQueue;
   #hasRegularExchanges = false;
   #catchUpTimer: Timer | undefined;
   /** Several joins in a row share one extra exchange. */
   #afterJoinTimer: Timer | undefined;
-  readonly #catchUp: CatchUp;
+  readonly #catchUpSchedule: CatchUpSchedule;
   readonly repair: Repair;
-  readonly unknownPingers: UnknownPingers;
+  readonly unknownPingerSync: UnknownPingerSync;
 
   constructor(
     context: CoreContext,
     membership: Membership,
     streams: StreamTable,
-    spread: SpreadPolicy,
+    strategy: GossipStrategy,
   ) {
-    this.#spread = spread;
-    this.#catchUp = new CatchUp(context.random);
-    this.repair = new Repair(context, (partner, nowMs) => this.#exchangeOnceMore(nowMs, partner));
-    this.unknownPingers = new UnknownPingers(context, (pinger, nowMs) => {
+    this.#strategy = strategy;
+    this.#catchUpSchedule = new CatchUpSchedule(context.random);
+    this.repair = new Repair(context, (partner, nowMs) => this.#startExtraExchange(nowMs, partner));
+    this.unknownPingerSync = new UnknownPingerSync(context, (pinger, nowMs) => {
       // In a larger cluster the members catch up, and an exchange costs more.
-      if (context.table.size > UNSCALED_MEMBERS) return;
+      if (context.table.size > SCALE_THRESHOLD_MEMBERS) return;
       if (membership.allowsAddress(addressBytes(pinger.endpoint.address))) {
-        this.#exchangeOnceMore(nowMs, pinger);
+        this.#startExtraExchange(nowMs, pinger);
       }
     });
     this.#context = context;
@@ -113,7 +116,7 @@ export class PushPull {
     if (options.pushPullIntervalMs === 0) return;
     const timer: Timer = timers.set(nowMs + random() * this.#intervalMs, (tickMs) => {
       timers.move(timer, tickMs + this.#intervalMs);
-      this.exchangeWithAny(tickMs, () => {});
+      this.exchangeWithRandomPeer(tickMs, () => {});
     });
     this.#hasRegularExchanges = true;
   }
@@ -124,7 +127,7 @@ export class PushPull {
   }
 
   /** As `exchange`, with a random member. It does nothing if no other one lives. */
-  exchangeWithAny(nowMs: number, settled: Settled): void {
+  exchangeWithRandomPeer(nowMs: number, settled: Settled): void {
     const partner = this.#choosePartner();
     if (partner !== undefined) this.#exchange(partner, "regular", nowMs, settled);
   }
@@ -174,21 +177,21 @@ export class PushPull {
         }
         const checked = this.#check(reply, endpoint);
         if (checked.kind === "refused") return failed(checked, repliedMs);
-        adoptAddressForm(this.#context, this.#membership, reply.nodes, repliedMs);
+        adoptIpv4Encoding(this.#context, this.#membership, reply.nodes, repliedMs);
         const mustCatchUp =
           (isJoin || purpose === "catch-up") &&
-          this.#catchUp.end(isJoin || this.#hasNewMembers(reply));
+          this.#catchUpSchedule.end(isJoin || this.#hasNewMembers(reply));
         const merged = (mergedMs: number): void => {
           this.#context.measure("push-pull-ms", mergedMs - nowMs);
           if (mustCatchUp) this.catchUpSoon(mergedMs);
-          if (isJoin && table.size <= UNSCALED_MEMBERS) {
+          if (isJoin && table.size <= SCALE_THRESHOLD_MEMBERS) {
             // We may be among the first of many, so look at the size again.
             timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.#afterJoin(nowMs, dueMs));
           }
           settled(undefined, mergedMs);
         };
         const oldCount =
-          isFirstJoin && options.eagerGossip ? reply.nodes.length - NEWEST_RECORDS : 0;
+          isFirstJoin && options.eagerGossip ? reply.nodes.length - REBROADCAST_RECORD_LIMIT : 0;
         const message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
         this.#merges.add({ message, endpoint, ...checked, oldCount, merged }, repliedMs);
       },
@@ -216,10 +219,10 @@ export class PushPull {
     }
     const checked = this.#check(request, remote);
     if (checked.kind === "refused") return { kind: "error", error: checked.message };
-    adoptAddressForm(this.#context, this.#membership, request.nodes, nowMs);
-    const reply = isStateAlone(request)
-      ? this.#briefState()
-      : this.#localState(request.isJoin, recordsToAnswer(this.#context, request));
+    adoptIpv4Encoding(this.#context, this.#membership, request.nodes, nowMs);
+    const reply = isUserStateOnly(request)
+      ? this.#selfOnlyState()
+      : this.#localState(request.isJoin, recordsForResponse(this.#context, request));
     this.#merges.add({ message: request, endpoint: remote, ...checked, merged: () => {} }, nowMs);
     return reply;
   }
@@ -229,8 +232,8 @@ export class PushPull {
     const { table } = this.#context;
     if (!this.#hasRegularExchanges) return;
     // In small clusters gossip reaches nearly everybody (`#afterJoin`).
-    if (table.size <= UNSCALED_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    this.#catchUpAt(this.#catchUp.request(nowMs));
+    if (table.size <= SCALE_THRESHOLD_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
+    this.#catchUpAt(this.#catchUpSchedule.request(nowMs));
   }
 
   /** Exchanges state once more in a moment, because events are probably missing (`repair.ts`). */
@@ -242,27 +245,31 @@ export class PushPull {
     const { timers } = this.#context;
     timers.cancel(this.#catchUpTimer);
     this.#catchUpTimer = timers.set(dueMs, (nowMs) => {
-      const readyMs = this.#catchUp.readyMs(nowMs, this.#spread.muchNewsMs, this.#intervalMs);
+      const readyMs = this.#catchUpSchedule.readyMs(
+        nowMs,
+        this.#strategy.lastBurstMs,
+        this.#intervalMs,
+      );
       if (readyMs > nowMs) return this.#catchUpAt(readyMs);
-      this.#catchUp.begin();
+      this.#catchUpSchedule.begin();
       const partner = this.#choosePartner();
       if (partner !== undefined) this.#exchange(partner, "catch-up", nowMs, () => {});
     });
   }
 
-  #exchangeOnceMore(nowMs: number, partner = this.#choosePartner()): void {
+  #startExtraExchange(nowMs: number, partner = this.#choosePartner()): void {
     // A failure is reported, and the regular exchanges go on.
     if (partner !== undefined) this.#exchange(partner, "repair", nowMs, () => {});
   }
 
   #afterJoin(joinedMs: number, nowMs: number): void {
     const { random, table, timers } = this.#context;
-    if (table.size > UNSCALED_MEMBERS) return this.catchUpSoon(nowMs);
-    if (this.#spread.muchNewsMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
+    if (table.size > SCALE_THRESHOLD_MEMBERS) return this.catchUpSoon(nowMs);
+    if (this.#strategy.lastBurstMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     // In a small cluster only lost packets leave gaps, and one more exchange is enough.
     if (this.#afterJoinTimer?.isWaiting === true) return;
     this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
-      this.#exchangeOnceMore(dueMs),
+      this.#startExtraExchange(dueMs),
     );
   }
 
@@ -302,7 +309,7 @@ export class PushPull {
   }
 
   /** A short answer, for a member that only wanted to send something. */
-  #briefState(): PushPullMessage {
+  #selfOnlyState(): PushPullMessage {
     const nodes = recordsToSend(this.#context, "self");
     return { kind: "push-pull", isJoin: false, nodes, userState: NO_STATE };
   }
@@ -310,7 +317,7 @@ export class PushPull {
   /** Checks the versions and, for a join, asks the layer above. Changes nothing. */
   #check(message: PushPullMessage, endpoint: Endpoint): CheckedState {
     const { delegate, options, outbox, table } = this.#context;
-    const agreement = agreeOnVersions(message.nodes, table);
+    const agreement = checkVersionCompatibility(message.nodes, table);
     if (agreement.kind === "refused") {
       const { message: why, name } = agreement;
       outbox.report({ kind: "version-mismatch", endpoint, name, scope: "exchange", message: why });
@@ -329,6 +336,6 @@ export class PushPull {
 }
 
 /** Whether a request comes from `Swim.sendState`: it has state of the layer above, but no members. */
-function isStateAlone({ isJoin, nodes, userState }: PushPullMessage): boolean {
+function isUserStateOnly({ isJoin, nodes, userState }: PushPullMessage): boolean {
   return !isJoin && nodes.length === 0 && userState.length > 0;
 }

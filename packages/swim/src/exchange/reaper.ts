@@ -1,7 +1,7 @@
 /**
  * Reaps members: removes those that died or left long ago from the table.
  *
- * Only the incarnation stays (`reaped-members.ts`). A member that was reaped after it died is called *lost*.
+ * Only the incarnation stays (`tombstones.ts`). A member that was reaped after it died is called *lost*.
  * Reconnect attempts to lost members heal a partition. They stop after `lostMemberTimeoutMs`, because another
  * cluster may get the address.
  *
@@ -19,18 +19,18 @@ import type { Timer } from "../core/timer-table.ts";
 
 /** The reaper runs this many times in `gossipToTheDeadMs`, but with an interval within these bounds. */
 const RUNS_PER_WINDOW = 4;
-const SHORTEST_INTERVAL_MS = 1_000;
-const LONGEST_INTERVAL_MS = 60_000;
+const MIN_INTERVAL_MS = 1_000;
+const MAX_INTERVAL_MS = 60_000;
 /** The time between two contacts with the same lost member doubles at most this many times. */
-const DOUBLING_LIMIT = 6;
+const MAX_BACKOFF_EXPONENT = 6;
 /** How many members of a cluster, on average, contact a lost member when it is due. */
-const CONTACTING_MEMBERS = 3;
+const RECONNECTING_MEMBERS = 3;
 
 interface LostMember {
   readonly partner: ExchangePartner;
   readonly diedMs: number;
   failureCount: number;
-  nextTryMs: number;
+  nextAttemptMs: number;
 }
 
 /** Reaps members, and contacts lost ones. */
@@ -55,18 +55,18 @@ export class Reaper {
   start(nowMs: number): void {
     const { options, random, timers } = this.#context;
     const wantedMs = options.gossipToTheDeadMs / RUNS_PER_WINDOW;
-    const intervalMs = Math.min(Math.max(wantedMs, SHORTEST_INTERVAL_MS), LONGEST_INTERVAL_MS);
+    const intervalMs = Math.min(Math.max(wantedMs, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
     const timer: Timer = timers.set(nowMs + random() * intervalMs, (tickMs) => {
       timers.move(timer, tickMs + intervalMs);
       this.#reap(tickMs);
       this.#expireLost(tickMs);
-      this.#contactLostMember(tickMs);
+      this.#reconnectLostMember(tickMs);
     });
   }
 
   #reap(nowMs: number): void {
     const { options, outbox, table } = this.#context;
-    table.reaped.expire(nowMs);
+    table.tombstones.expire(nowMs);
     if (table.liveCount === table.size) return;
     // Go backwards, because removing a row moves the last one, which was checked already, into its place.
     for (let row = table.size - 1; row >= 0; row -= 1) {
@@ -79,17 +79,17 @@ export class Reaper {
       this.#membership.remove(row);
       outbox.report({ kind: "member-reaped", name });
       // An old claim had brought the row back. That is no second death.
-      if (table.reaped.has(name)) continue;
-      this.#rememberDeath(name, incarnation, nowMs);
+      if (table.tombstones.has(name)) continue;
+      this.#addTombstone(name, incarnation, nowMs);
       if (hasDied) this.#addLost({ name, endpoint }, changedMs, nowMs);
     }
   }
 
-  #rememberDeath(name: string, incarnation: number, nowMs: number): void {
+  #addTombstone(name: string, incarnation: number, nowMs: number): void {
     const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
     // A restarted member of an earlier release cannot refute such an incarnation, and would be locked out.
     if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
-    this.#context.table.reaped.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
+    this.#context.table.tombstones.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }
 
   #addLost(partner: ExchangePartner, diedMs: number, nowMs: number): void {
@@ -99,29 +99,29 @@ export class Reaper {
       const [oldest] = this.#lost.keys();
       if (oldest !== undefined) this.#lost.delete(oldest);
     }
-    const nextTryMs = nowMs + lostMemberRetryMs;
-    this.#lost.set(partner.name, { partner, diedMs, failureCount: 0, nextTryMs });
+    const nextAttemptMs = nowMs + lostMemberRetryMs;
+    this.#lost.set(partner.name, { partner, diedMs, failureCount: 0, nextAttemptMs });
   }
 
   #expireLost(nowMs: number): void {
     const { options, table } = this.#context;
     const { lostMemberTimeoutMs = DAY_MS } = options;
     for (const [name, { diedMs }] of this.#lost) {
-      const isBack = !table.reaped.has(name) && table.find(name) !== undefined;
+      const isBack = !table.tombstones.has(name) && table.find(name) !== undefined;
       if (isBack || nowMs - diedMs > lostMemberTimeoutMs) this.#lost.delete(name);
     }
   }
 
   /** Contacts at most one lost member per run: after a large partition there may be very many. */
-  #contactLostMember(nowMs: number): void {
+  #reconnectLostMember(nowMs: number): void {
     const { options, outbox, random, table } = this.#context;
     for (const [name, lost] of this.#lost) {
-      if (lost.nextTryMs > nowMs || this.#membership.isLeaving) continue;
-      lost.failureCount = Math.min(lost.failureCount + 1, DOUBLING_LIMIT);
-      lost.nextTryMs = nowMs + options.lostMemberRetryMs * 2 ** lost.failureCount;
+      if (lost.nextAttemptMs > nowMs || this.#membership.isLeaving) continue;
+      lost.failureCount = Math.min(lost.failureCount + 1, MAX_BACKOFF_EXPONENT);
+      lost.nextAttemptMs = nowMs + options.lostMemberRetryMs * 2 ** lost.failureCount;
       // The others have lost it too, and it is enough if a few of them contact it.
       const isLeftToOthers =
-        table.liveCount > CONTACTING_MEMBERS && random() * table.liveCount > CONTACTING_MEMBERS;
+        table.liveCount > RECONNECTING_MEMBERS && random() * table.liveCount > RECONNECTING_MEMBERS;
       if (isLeftToOthers) continue;
       const { endpoint } = lost.partner;
       outbox.report({ kind: "lost-member-tried", name, endpoint });

@@ -15,9 +15,9 @@ import type { Timer } from "../core/timer-table.ts";
 import type { MemberRecord } from "../members/member-record.ts";
 
 /** At most this many repairs in the time between two regular exchanges. */
-const MOST_PER_INTERVAL = 3;
+const MAX_REPAIRS_PER_INTERVAL = 3;
 /** A repair waits for one to two times this share of that time, so that not all members begin at once. */
-const WAIT_SHARE = 1 / 30;
+const DELAY_FRACTION = 1 / 30;
 
 /** Exchanges state with this member, or with any. */
 type Exchange = (partner: MemberRecord | undefined, nowMs: number) => void;
@@ -26,7 +26,7 @@ type Exchange = (partner: MemberRecord | undefined, nowMs: number) => void;
 export class Repair {
   readonly #context: CoreContext;
   readonly #exchange: Exchange;
-  #unreached: string | undefined;
+  #lastUnreachable: string | undefined;
   #timer: Timer | undefined;
 
   constructor(context: CoreContext, exchange: Exchange) {
@@ -35,8 +35,8 @@ export class Repair {
   }
 
   /** A probe of this member has failed. */
-  noteUnreached(name: string): void {
-    this.#unreached = name;
+  noteProbeFailure(name: string): void {
+    this.#lastUnreachable = name;
   }
 
   /** @param intervalMs - the time between two regular exchanges; 0 if there are none. */
@@ -44,8 +44,8 @@ export class Repair {
     const { delegate, options, random, timers } = this.#context;
     if (!options.eagerGossip || intervalMs === 0 || delegate.mergeRemoteState === undefined) return;
     if (this.#timer?.isWaiting === true) return;
-    const earliestMs = (this.#timer?.dueMs ?? -Infinity) + intervalMs / MOST_PER_INTERVAL;
-    const wantedMs = nowMs + (1 + random()) * WAIT_SHARE * intervalMs;
+    const earliestMs = (this.#timer?.dueMs ?? -Infinity) + intervalMs / MAX_REPAIRS_PER_INTERVAL;
+    const wantedMs = nowMs + (1 + random()) * DELAY_FRACTION * intervalMs;
     this.#timer = timers.set(Math.max(earliestMs, wantedMs), (dueMs) => {
       const partner = this.#takePartner();
       this.#exchange(partner, dueMs);
@@ -57,9 +57,9 @@ export class Repair {
   /** The member that we could not reach, if it is back. */
   #takePartner(): MemberRecord | undefined {
     const { table } = this.#context;
-    const row = this.#unreached === undefined ? undefined : table.find(this.#unreached);
+    const row = this.#lastUnreachable === undefined ? undefined : table.find(this.#lastUnreachable);
     if (row === undefined || table.state(row) !== "alive") return undefined;
-    this.#unreached = undefined;
+    this.#lastUnreachable = undefined;
     return table.record(row);
   }
 }

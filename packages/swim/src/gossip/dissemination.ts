@@ -4,53 +4,53 @@
  * Every `gossipIntervalMs` a member sends its news to `gossipFanout` others, chosen at random. It sends
  * each piece of news λ·log n times and then forgets it. If some members still miss it, an exchange of state
  * repairs that (`exchange/push-pull.ts`). A policy hears of all news from here, and may send it sooner
- * (`spread-policy.ts`). It may also leave out a round, and keep news that it is about to send out of other packets.
+ * (`gossip-strategy.ts`). It may also leave out a round, and keep news that it is about to send out of other packets.
  *
  * Deviation: the reference also counts packets to dead members. In a small cluster it sends the news of a
  * death only twice, and both packets may go to dead members. Here such packets are not counted.
  *
- * Source: behaviour specification §7; SWIM §4.1. Read next: `news-queue.ts`.
+ * Source: behaviour specification §7; SWIM §4.1. Read next: `gossip-queue.ts`.
  */
 import type { CoreContext } from "../core-context.ts";
-import { measureGossip } from "../core/measure.ts";
+import { measureGossip } from "../core/metrics.ts";
 import type { MemberRecord } from "../members/member-record.ts";
-import { sizeOf, type Announcement, type NewsChoice, type NewsQueue } from "./news-queue.ts";
-import { checksChecksums, userMessage, type PacketSender } from "./packet-sender.ts";
-import type { PromptMembers } from "./prompt-members.ts";
+import { sizeOf, type Announcement, type TakeOptions, type GossipQueue } from "./gossip-queue.ts";
+import { supportsChecksums, userMessage, type PacketSender } from "./packet-sender.ts";
+import type { EagerPeers } from "./eager-peers.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { chooseRows } from "../core/random-choice.ts";
-import type { ReceivedPacket, SpreadPolicy } from "./spread-policy.ts";
+import type { ReceivedPacket, GossipStrategy } from "./gossip-strategy.ts";
 import type { Timer } from "../core/timer-table.ts";
 
 /** The parts of the core that gossip uses. */
 export interface GossipParts {
-  readonly news: NewsQueue;
+  readonly broadcasts: GossipQueue;
   readonly sender: PacketSender;
-  readonly prompt: PromptMembers;
-  readonly spread: SpreadPolicy;
+  readonly eagerPeers: EagerPeers;
+  readonly strategy: GossipStrategy;
 }
 
 /** The gossip of one member. */
 export class Dissemination {
   readonly #context: CoreContext;
-  readonly #news: NewsQueue;
+  readonly #broadcasts: GossipQueue;
   readonly #sender: PacketSender;
-  readonly prompt: PromptMembers;
-  readonly spread: SpreadPolicy;
+  readonly eagerPeers: EagerPeers;
+  readonly strategy: GossipStrategy;
   #isStarted = false;
   #roundTimer: Timer | undefined;
 
-  constructor(context: CoreContext, { news, sender, prompt, spread }: GossipParts) {
+  constructor(context: CoreContext, { broadcasts, sender, eagerPeers, strategy }: GossipParts) {
     this.#context = context;
-    this.#news = news;
+    this.#broadcasts = broadcasts;
     this.#sender = sender;
-    this.prompt = prompt;
-    this.spread = spread;
+    this.eagerPeers = eagerPeers;
+    this.strategy = strategy;
   }
 
   /** The number of queued membership updates. */
   get depth(): number {
-    return this.#news.depth;
+    return this.#broadcasts.depth;
   }
 
   /** Starts the gossip rounds. */
@@ -61,20 +61,20 @@ export class Dissemination {
 
   /** Queues news, in place of older news about the same member. */
   announce(announcement: Announcement, nowMs: number): void {
-    this.#news.add(announcement);
-    this.spread.newsQueued(announcement, nowMs);
+    this.#broadcasts.add(announcement);
+    this.strategy.updateQueued(announcement, nowMs);
     this.#armRounds(nowMs);
   }
 
   /** The layer above has `count` pieces of news that no packet has brought; 0 if they can wait for a round. */
   requestGossip(count: number, nowMs: number): void {
-    if (count > 0) this.spread.userNewsQueued(count, nowMs);
+    if (count > 0) this.strategy.userBroadcastsQueued(count, nowMs);
     this.#armRounds(nowMs);
   }
 
   /** The layer above has judged the user messages of a packet. */
   handlePacket(packet: ReceivedPacket, nowMs: number): void {
-    this.spread.packetReceived(packet, nowMs);
+    this.strategy.packetReceived(packet, nowMs);
     if (packet.messages.some(({ verdict }) => verdict.kind === "new")) this.#armRounds(nowMs);
   }
 
@@ -84,9 +84,9 @@ export class Dissemination {
    * Deviation: the reference compresses these packets too. That saves no packet, and the time for it would count
    * as round-trip time.
    */
-  sendFilled(target: Endpoint, message: Uint8Array): void {
-    if (this.#news.hasAny) this.#sendWithNews(target, [message]);
-    else this.sendAlone(target, message);
+  sendWithPiggyback(target: Endpoint, message: Uint8Array): void {
+    if (this.#broadcasts.hasAny) this.#sendWithBroadcasts(target, [message]);
+    else this.sendWithoutPiggyback(target, message);
   }
 
   /** As `sendFilled`, for the ack of a direct ping. @param ping.row - of its sender, if that is a member. */
@@ -97,33 +97,39 @@ export class Dissemination {
     nowMs: number,
   ): void {
     const { row, sequenceNumber } = ping;
-    const isPrompt = row !== undefined && this.prompt.notePing(row, sequenceNumber, nowMs);
+    const isEager = row !== undefined && this.eagerPeers.notePing(row, sequenceNumber, nowMs);
     const { delegate } = this.#context;
     const extra =
-      isPrompt && this.prompt.isSelf ? delegate.messageForPromptMember?.(nowMs) : undefined;
+      isEager && this.eagerPeers.isLocalEager
+        ? delegate.messageForPromptMember?.(nowMs)
+        : undefined;
     const parts = extra && [ack, userMessage(extra)];
-    if (parts && sizeOf(parts) <= this.#news.packetBytes) this.#sendWithNews(target, parts);
-    else this.sendFilled(target, ack);
+    if (parts && sizeOf(parts) <= this.#broadcasts.packetBytes)
+      this.#sendWithBroadcasts(target, parts);
+    else this.sendWithPiggyback(target, ack);
   }
 
   /** Sends these encoded messages to a member, without any news. */
-  sendExactly(record: MemberRecord, parts: readonly Uint8Array[]): void {
+  sendToMember(record: MemberRecord, parts: readonly Uint8Array[]): void {
     this.#sender.sendTo(record, parts);
   }
 
   /** Sends one encoded message without any news. @param record - of the receiver, if it is a member. */
-  sendAlone(target: Endpoint, message: Uint8Array, record?: MemberRecord): void {
-    this.#sender.send(target, [message], record !== undefined && checksChecksums(record));
+  sendWithoutPiggyback(target: Endpoint, message: Uint8Array, record?: MemberRecord): void {
+    this.#sender.send(target, [message], record !== undefined && supportsChecksums(record));
   }
 
   /** Drops all waiting news, and calls its `finished` hooks. */
   stop(): void {
-    this.#news.reset();
+    this.#broadcasts.reset();
   }
 
-  #sendWithNews(target: Endpoint, parts: readonly Uint8Array[]): void {
-    const extras = this.#news.take(this.#news.packetBytes - sizeOf(parts), this.#choice);
-    this.#sender.sendAsIs(target, [...parts, ...extras]);
+  #sendWithBroadcasts(target: Endpoint, parts: readonly Uint8Array[]): void {
+    const extras = this.#broadcasts.take(
+      this.#broadcasts.packetBytes - sizeOf(parts),
+      this.#takeOptions,
+    );
+    this.#sender.sendUncompressed(target, [...parts, ...extras]);
   }
 
   /**
@@ -134,16 +140,16 @@ export class Dissemination {
     const { options, random } = this.#context;
     const intervalMs = options.gossipIntervalMs;
     if (!this.#isStarted || intervalMs === 0 || options.gossipFanout === 0) return;
-    if (this.#roundTimer?.isWaiting !== true) this.#planRound(nowMs + random() * intervalMs);
+    if (this.#roundTimer?.isWaiting !== true) this.#scheduleRound(nowMs + random() * intervalMs);
   }
 
-  #planRound(dueMs: number): void {
+  #scheduleRound(dueMs: number): void {
     const { measure, options, timers } = this.#context;
     this.#roundTimer = timers.set(dueMs, (nowMs) => {
-      if (this.spread.roundBegins(nowMs)) measureGossip(measure, () => this.#gossip(nowMs));
+      if (this.strategy.roundBegins(nowMs)) measureGossip(measure, () => this.#gossip(nowMs));
       // A hook that ran during the round may have planned the next one.
-      if (!this.#news.hasAny || this.#roundTimer?.isWaiting === true) return;
-      this.#planRound(Math.max(dueMs + options.gossipIntervalMs, nowMs));
+      if (!this.#broadcasts.hasAny || this.#roundTimer?.isWaiting === true) return;
+      this.#scheduleRound(Math.max(dueMs + options.gossipIntervalMs, nowMs));
     });
   }
 
@@ -153,19 +159,19 @@ export class Dissemination {
     const rows = chooseRows(random, table.size, options.gossipFanout, (row) =>
       this.#isTarget(row, nowMs),
     );
-    let told: Uint8Array[] | undefined;
+    let packetParts: Uint8Array[] | undefined;
     // Dead members come last, and get a copy of the packet that a live member got in this round.
     for (const row of rows.toSorted((a, b) => Number(table.isLive(b)) - Number(table.isLive(a)))) {
-      if (told === undefined || table.isLive(row)) {
-        told = this.#news.takePacket(this.#choice);
+      if (packetParts === undefined || table.isLive(row)) {
+        packetParts = this.#broadcasts.takePacket(this.#takeOptions);
       }
-      if (told.length === 0) return;
-      this.sendExactly(table.record(row), told);
+      if (packetParts.length === 0) return;
+      this.sendToMember(table.record(row), packetParts);
     }
   }
 
-  get #choice(): NewsChoice {
-    return { copies: 1, leavesFresh: this.spread.takesFreshNews };
+  get #takeOptions(): TakeOptions {
+    return { copies: 1, excludesFresh: this.strategy.takesFreshBroadcasts };
   }
 
   /** All others; the dead only for a while, so that a member that was declared dead by mistake can refute. */

@@ -8,13 +8,13 @@ import type { MemberRecord } from "../members/member-record.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { maxCompoundParts } from "../wire/compound.ts";
 import { MessageType, sealPacket } from "../wire/index.ts";
-import { packetMemory } from "../wire/packet-memory.ts";
+import { allocatePacket } from "../wire/packet-allocator.ts";
 
 /** Members with this protocol version or later check checksums. Source: behaviour specification §12. */
 const CHECKSUM_PROTOCOL = 5;
 
 /** Whether a member checks checksums. */
-export function checksChecksums({ protocolMax }: MemberRecord): boolean {
+export function supportsChecksums({ protocolMax }: MemberRecord): boolean {
   return protocolMax >= CHECKSUM_PROTOCOL;
 }
 
@@ -34,7 +34,7 @@ export class PacketSender {
   }
 
   /** As `send`, without a checksum and without compression. */
-  sendAsIs(target: Endpoint, parts: readonly Uint8Array[]): void {
+  sendUncompressed(target: Endpoint, parts: readonly Uint8Array[]): void {
     this.#send(target, parts, false, false);
   }
 
@@ -52,14 +52,14 @@ export class PacketSender {
   }
 
   sendTo(record: MemberRecord, parts: readonly Uint8Array[]): void {
-    this.send(record.endpoint, parts, checksChecksums(record));
+    this.send(record.endpoint, parts, supportsChecksums(record));
   }
 
   /** Sends the same parts to several members, and encodes them only once. */
   sendToAll(records: readonly MemberRecord[], parts: readonly Uint8Array[]): void {
     let checked: Uint8Array | undefined;
     for (const record of records) {
-      if (parts.length > maxCompoundParts || !checksChecksums(record)) this.sendTo(record, parts);
+      if (parts.length > maxCompoundParts || !supportsChecksums(record)) this.sendTo(record, parts);
       else {
         checked ??= this.#seal(parts, true, this.mayCompress);
         this.#context.outbox.sendCopy(record.endpoint, checked);
@@ -75,7 +75,7 @@ export class PacketSender {
 
 /** A user message as it is sent by UDP: type byte and payload. */
 export function userMessage(payload: Uint8Array): Uint8Array {
-  const message = packetMemory(payload.length + 1);
+  const message = allocatePacket(payload.length + 1);
   message[0] = MessageType.user;
   message.set(payload, 1);
   return message;

@@ -1,7 +1,7 @@
 /**
  * Passes each message of a datagram to the part that handles it.
  *
- * Pings and their answers are handled at once (`ping-answers.ts`, `ack-table.ts`). All other messages wait in
+ * Pings and their answers are handled at once (`ping-responder.ts`, `ack-table.ts`). All other messages wait in
  * `inbound-queue.ts` for `membership.ts` or the layer above. That layer answers each of its messages with a
  * verdict, and the gossip then gets the verdicts of a datagram together.
  */
@@ -10,10 +10,10 @@ import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { Datagram } from "../core/protocol-core.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { AckTable } from "../detector/ack-table.ts";
-import type { PingAnswers } from "../detector/ping-answers.ts";
+import type { PingResponder } from "../detector/ping-responder.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
-import type { JudgedMessage } from "../gossip/spread-policy.ts";
+import type { JudgedMessage } from "../gossip/gossip-strategy.ts";
 import type { NewsVerdict } from "../swim-delegate.ts";
 import {
   MessageType,
@@ -38,7 +38,7 @@ const REFUSED: NewsVerdict = { kind: "refused" };
 /** The parts of the core that handle messages. */
 export interface DatagramHandlers {
   readonly membership: Membership;
-  readonly answers: PingAnswers;
+  readonly pingResponder: PingResponder;
   readonly acks: AckTable;
   readonly dissemination: Dissemination;
 }
@@ -47,7 +47,7 @@ export interface DatagramHandlers {
 export class InboundDatagrams implements PacketSink {
   readonly #context: CoreContext;
   readonly #membership: Membership;
-  readonly #answers: PingAnswers;
+  readonly #pingResponder: PingResponder;
   readonly #acks: AckTable;
   readonly #dissemination: Dissemination;
   readonly #inbound: InboundQueue;
@@ -58,11 +58,11 @@ export class InboundDatagrams implements PacketSink {
 
   constructor(
     context: CoreContext,
-    { acks, answers, dissemination, membership }: DatagramHandlers,
+    { acks, pingResponder, dissemination, membership }: DatagramHandlers,
   ) {
     this.#context = context;
     this.#membership = membership;
-    this.#answers = answers;
+    this.#pingResponder = pingResponder;
     this.#acks = acks;
     this.#dissemination = dissemination;
     this.#inbound = new InboundQueue(context.options.inboundQueueLimit);
@@ -71,7 +71,7 @@ export class InboundDatagrams implements PacketSink {
   handle({ bytes, source }: Datagram, nowMs: number): void {
     this.#datagram = { source, isProbe: false };
     this.#nowMs = nowMs;
-    this.#answers.beginDatagram();
+    this.#pingResponder.beginDatagram();
     openPacket(bytes, this.#context.settings, this);
     this.#drain(nowMs);
   }
@@ -96,9 +96,9 @@ export class InboundDatagrams implements PacketSink {
     if ("sequenceNumber" in message) this.#datagram.isProbe = true;
     switch (message.kind) {
       case "ping":
-        return this.#answers.handlePing(message, source, this.#nowMs);
+        return this.#pingResponder.handlePing(message, source, this.#nowMs);
       case "indirect-ping":
-        return this.#answers.handleIndirectPing(message, source, this.#nowMs);
+        return this.#pingResponder.handleIndirectPing(message, source, this.#nowMs);
       case "ack":
         return this.#acks.handleAck(message, source, this.#nowMs);
       case "nack":

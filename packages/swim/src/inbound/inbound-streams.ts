@@ -7,8 +7,8 @@ import type { CoreContext } from "../core-context.ts";
 import type { Endpoint, StreamId } from "../endpoint.ts";
 import type { StreamFailure } from "../core/protocol-core.ts";
 import type { PushPull } from "../exchange/push-pull.ts";
-import { SlicedReader } from "../streams/sliced-reader.ts";
-import { isEncodedLater, isWorthCompressing } from "../streams/stream-exchange.ts";
+import { IncrementalReader } from "../streams/incremental-reader.ts";
+import { shouldDeferEncoding, isWorthCompressing } from "../streams/stream-exchange.ts";
 import type { AcceptedSession, StreamTable } from "../streams/stream-table.ts";
 import type { SwimReport } from "../swim-report.ts";
 import type { Timer } from "../core/timer-table.ts";
@@ -35,7 +35,7 @@ export class InboundStream implements AcceptedSession {
   readonly #parts: InboundParts;
   readonly #streamId: StreamId;
   readonly #remote: Endpoint;
-  readonly #reader: SlicedReader;
+  readonly #reader: IncrementalReader;
   readonly #timer: Timer;
   #replyTimer: Timer | undefined;
 
@@ -50,8 +50,8 @@ export class InboundStream implements AcceptedSession {
     this.#parts = parts;
     this.#streamId = streamId;
     this.#remote = remote;
-    this.#reader = new SlicedReader(context, "acceptor", remote, {
-      completed: (message, completedMs) => this.#answer(message, completedMs),
+    this.#reader = new IncrementalReader(context, "acceptor", remote, {
+      completed: (message, completedMs) => this.#handleRequest(message, completedMs),
       rejected: (error) => this.#reject(error),
     });
     this.#timer = context.timers.set(nowMs + context.options.streamTimeoutMs, () => {
@@ -80,14 +80,14 @@ export class InboundStream implements AcceptedSession {
     this.#finish();
   }
 
-  #answer(message: StreamMessage, nowMs: number): void {
+  #handleRequest(message: StreamMessage, nowMs: number): void {
     const { options } = this.#context;
     switch (message.kind) {
       case "ping":
-        return this.#answerPing(message);
+        return this.#handlePing(message);
       case "push-pull": {
         const state = this.#parts.pushPull.accept(message, this.#remote, nowMs);
-        if (state === undefined || !isEncodedLater(state)) return this.#reply(state);
+        if (state === undefined || !shouldDeferEncoding(state)) return this.#reply(state);
         this.#replyTimer = this.#context.timers.set(nowMs, () => this.#reply(state));
         return;
       }
@@ -111,7 +111,7 @@ export class InboundStream implements AcceptedSession {
     this.#parts.handleUserMessage(payload, nowMs);
   }
 
-  #answerPing(message: PingMessage): void {
+  #handlePing(message: PingMessage): void {
     const { name } = this.#context.options;
     if (message.node !== "" && message.node !== name) {
       return this.#drop("wrong-name", "a ping for another member");

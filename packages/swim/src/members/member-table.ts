@@ -18,7 +18,7 @@ import type {
   NameKey,
 } from "./member-record.ts";
 import { InvariantError } from "../errors.ts";
-import { ReapedMembers } from "./reaped-members.ts";
+import { Tombstones } from "./tombstones.ts";
 
 /** The states in the order of their numbers on the wire. Source: behaviour specification §1. */
 const STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
@@ -30,7 +30,7 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
 };
 
 /** The bit beside the number of the state that `markBack` sets. */
-const BACK_BIT = 4;
+const RECOVERED_BIT = 4;
 /** The bit that `markRetired` sets. */
 const RETIRED_BIT = 8;
 
@@ -39,12 +39,12 @@ const CELL_WORDS = 4;
 const CELL_BYTES = 4 * CELL_WORDS;
 
 const NO_ROW = -1;
-const FIRST_CAPACITY = 16;
+const INITIAL_CAPACITY = 16;
 
 /** The member table; the specification calls it node table. */
 export class MemberTable {
   /** What is left of the rows that were reaped. */
-  readonly reaped: ReapedMembers = new ReapedMembers();
+  readonly tombstones: Tombstones = new Tombstones();
   readonly #pool: MemberRecordPool;
   readonly #records: MemberRecord[] = [];
   /** All cells. `#times` is a second view of the same memory. */
@@ -60,7 +60,7 @@ export class MemberTable {
 
   constructor(pool: MemberRecordPool) {
     this.#pool = pool;
-    const capacity = Math.max(FIRST_CAPACITY, pool.expectedMembers);
+    const capacity = Math.max(INITIAL_CAPACITY, pool.expectedMembers);
     this.#reserveCells(capacity);
     this.#rows = new Int32Array(capacity).fill(NO_ROW);
   }
@@ -143,8 +143,8 @@ export class MemberTable {
   }
 
   /** Whether the last change of state was a return, and not a join. */
-  isBack(row: number): boolean {
-    return ((this.#words[row * CELL_WORDS + 1] ?? 0) & BACK_BIT) !== 0;
+  hasRecovered(row: number): boolean {
+    return ((this.#words[row * CELL_WORDS + 1] ?? 0) & RECOVERED_BIT) !== 0;
   }
 
   /** An immutable copy of one row. */
@@ -175,7 +175,7 @@ export class MemberTable {
     return row;
   }
 
-  describe(row: number, description: MemberDescription): void {
+  setDescription(row: number, description: MemberDescription): void {
     const record = this.record(row);
     if (record.equals(description)) return;
     const isAlive = this.#stateNumber(row) === STATE_NUMBERS.alive;
@@ -202,8 +202,8 @@ export class MemberTable {
   }
 
   /** Notes that the member has come back from a suspicion or a death. The next change of state clears it. */
-  markBack(row: number): void {
-    this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | BACK_BIT;
+  markRecovered(row: number): void {
+    this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | RECOVERED_BIT;
   }
 
   /** Notes that a dead member is not expected to return. The next change of state clears it. */
@@ -248,7 +248,7 @@ export class MemberTable {
   }
 
   #stateNumber(row: number): number {
-    return (this.#words[row * CELL_WORDS + 1] ?? 0) & ~(BACK_BIT | RETIRED_BIT);
+    return (this.#words[row * CELL_WORDS + 1] ?? 0) & ~(RECOVERED_BIT | RETIRED_BIT);
   }
 
   #reserve(row: number, number: number): void {

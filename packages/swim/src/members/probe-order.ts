@@ -16,7 +16,7 @@ export class ProbeOrder {
   /** `order[0 … position)` were probed in this round, the others were not. */
   readonly #order: number[] = [];
   /** The index in `order` of each row. */
-  readonly #places: number[] = [];
+  readonly #indexOfRow: number[] = [];
   #size = 0;
   #position = 0;
 
@@ -41,18 +41,18 @@ export class ProbeOrder {
 
   /** Removes a row. The last row gets its number, as in `MemberTable.remove`. */
   remove(row: number): void {
-    let place = this.#places[row] ?? 0;
-    if (place < this.#position) {
+    let index = this.#indexOfRow[row] ?? 0;
+    if (index < this.#position) {
       // Fill the gap with the row that was probed last. The new gap is then the first place of the others.
       this.#position -= 1;
-      this.#put(place, this.#order[this.#position] ?? 0);
-      place = this.#position;
+      this.#put(index, this.#order[this.#position] ?? 0);
+      index = this.#position;
     }
     const last = this.#size - 1;
     // If the gap is the last place, there is nothing to move.
-    if (place !== last) this.#put(place, this.#order[last] ?? 0);
+    if (index !== last) this.#put(index, this.#order[last] ?? 0);
     this.#size = last;
-    if (row !== last) this.#put(this.#places[last] ?? 0, row);
+    if (row !== last) this.#put(this.#indexOfRow[last] ?? 0, row);
   }
 
   /**
@@ -76,8 +76,8 @@ export class ProbeOrder {
     return undefined;
   }
 
-  #put(place: number, row: number): void {
-    this.#order[place] = row;
-    this.#places[row] = place;
+  #put(index: number, row: number): void {
+    this.#order[index] = row;
+    this.#indexOfRow[row] = index;
   }
 }

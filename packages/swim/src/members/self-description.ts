@@ -14,7 +14,7 @@ export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 5;
 
 /** The bytes of its address that this member begins with. */
-function firstOwnAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
+function initialLocalAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
   const bytes = canonicalAddress(addressBytes(advertiseEndpoint.address));
   const isMapped = mappedAddress === true && bytes.length === 4;
   return isMapped ? addressBytes(`::ffff:${bytes.join(".")}`) : bytes;
@@ -24,7 +24,7 @@ function firstOwnAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uin
 export function describeSelf(
   options: SwimOptions,
   meta: Uint8Array,
-  address: Uint8Array = firstOwnAddress(options),
+  address: Uint8Array = initialLocalAddress(options),
 ): MemberDescription {
   const { advertiseEndpoint, protocolVersion } = options;
   return {

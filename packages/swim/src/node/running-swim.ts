@@ -13,7 +13,7 @@ import {
   type Payload,
   payloadBytes,
   shownValue,
-} from "../core/arguments.ts";
+} from "../core/argument-validation.ts";
 import { SwimError, type SeedFailure } from "../errors.ts";
 import type { JoinOutcome, JoinTarget } from "../exchange/join.ts";
 import type { Keyring } from "../keyring.ts";
@@ -24,17 +24,17 @@ import type { Swim } from "../swim.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
 import type { Clock } from "./runtime/clock.ts";
-import { ClusterWait } from "./joining/cluster-wait.ts";
+import { ReadinessGate } from "./joining/readiness-gate.ts";
 import {
   type AddressOutcome,
   addressOutcomes,
   unresolvedOutcome,
   type AddressOutcomeKind,
 } from "./joining/address-outcome.ts";
-import { groupedTargets, type ListedJoin } from "./joining/listed-join.ts";
+import { groupedTargets, type SeedListInfo } from "./joining/seed-groups.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 import type { JoinResolver } from "./lookup/join-resolver.ts";
-import type { LoopDelay } from "./driver/loop-delay.ts";
+import type { LoopDelay } from "./driver/event-loop-delay.ts";
 import type { NodeDriver } from "./driver/node-driver.ts";
 import { PauseRecovery } from "./driver/pause-recovery.ts";
 import { PendingCalls } from "./driver/pending-calls.ts";
@@ -59,7 +59,7 @@ export interface JoinOptions extends Cancellable {
    */
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
   /** @internal Set if the addresses come from `retryJoin` or `retry_join`. */
-  readonly listed?: ListedJoin;
+  readonly listed?: SeedListInfo;
 }
 
 /** A member's name, or an address with the name of the member there. */
@@ -72,7 +72,7 @@ export interface RunningSwimParts {
   readonly events: EventBuffer<SwimEvent>;
   readonly resolve: JoinResolver;
   /** Default: ready at once. */
-  readonly wait?: ClusterWait;
+  readonly wait?: ReadinessGate;
 }
 
 const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
@@ -85,7 +85,7 @@ export class RunningSwim implements AsyncDisposable {
   readonly #driver: NodeDriver<SwimEvent, SwimReport>;
   readonly #events: EventBuffer<SwimEvent>;
   readonly #resolve: JoinResolver;
-  readonly #clusterWait: ClusterWait;
+  readonly #readinessGate: ReadinessGate;
   readonly #pending = new PendingCalls();
   /** @internal See {@link PauseRecovery.catchUp}. */
   readonly catchUp?: () => number;
@@ -98,7 +98,8 @@ export class RunningSwim implements AsyncDisposable {
     this.#events = parts.events;
     this.catchUp = new PauseRecovery(parts.core, parts.driver).catchUp;
     this.#resolve = parts.resolve;
-    this.#clusterWait = parts.wait ?? new ClusterWait({ isTold: false, clock: parts.driver.clock });
+    this.#readinessGate =
+      parts.wait ?? new ReadinessGate({ hasSeeds: false, clock: parts.driver.clock });
   }
 
   /**
@@ -106,12 +107,12 @@ export class RunningSwim implements AsyncDisposable {
    * `retryJoin` lists no other member. Rejects if the member is closed first.
    */
   get ready(): Promise<void> {
-    return this.#clusterWait.ready;
+    return this.#readinessGate.ready;
   }
 
   /** Whether `ready` has resolved. */
   get isReady(): boolean {
-    return this.#clusterWait.isReady;
+    return this.#readinessGate.isReady;
   }
 
   /** This member as the others see it. */
@@ -254,7 +255,7 @@ export class RunningSwim implements AsyncDisposable {
   ): Promise<number> {
     checkTarget("ping", target);
     checkOptions("ping", options, CANCELLABLE_KINDS);
-    const recipient = typeof target === "string" ? this.#known(target) : target;
+    const recipient = typeof target === "string" ? this.#requireMember(target) : target;
     const outcome = await this.#wait<PingOutcome>(options.signal, (nowMs, settled) =>
       this.#core.ping(recipient, nowMs, settled),
     );
@@ -314,8 +315,8 @@ export class RunningSwim implements AsyncDisposable {
 
   async #close(): Promise<void> {
     // Reject first: when the core shuts down, it settles waiting calls as if they had ended normally.
-    this.#pending.rejectAll(shutDown());
-    this.#clusterWait.abandon(shutDown());
+    this.#pending.rejectAll(shutDownError());
+    this.#readinessGate.abandon(shutDownError());
     this.#driver.call((nowMs) => this.#core.shutdown(nowMs));
     await this.#driver.close();
     this.#events.close();
@@ -358,14 +359,14 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   #checkOpen(): void {
-    if (this.isClosed) throw shutDown();
+    if (this.isClosed) throw shutDownError();
   }
 
   #recipient(target: Target): Recipient {
-    return typeof target === "string" ? this.#known(target) : target;
+    return typeof target === "string" ? this.#requireMember(target) : target;
   }
 
-  #known(name: string): Recipient & { readonly name: string } {
+  #requireMember(name: string): Recipient & { readonly name: string } {
     const member = this.#core.member(name);
     if (member !== undefined) return member;
     throw new SwimError("unknown-member", `no member is named ${JSON.stringify(name)}`);
@@ -394,7 +395,7 @@ function requiredBytes(given: Payload, name = "payload"): Uint8Array {
   return bytes;
 }
 
-function shutDown(): SwimError {
+function shutDownError(): SwimError {
   return new SwimError("shut-down", "this member is closed: start a new member");
 }
 
@@ -405,7 +406,7 @@ function broadcastTimeout(what: string, timeoutMs: number): SwimError {
   );
 }
 
-const TO_CHECK: Partial<Record<AddressOutcomeKind, string>> = {
+const ADVICE_BY_OUTCOME: Partial<Record<AddressOutcomeKind, string>> = {
   "wrong-key": "that all members have the same key",
   "other-label": "that all members have the same label",
   failed: "the seed's response",
@@ -425,7 +426,7 @@ function noSeedAnswered(
   const failures = unsorted.toSorted(
     (a, b) => (places.get(a.text) ?? 0) - (places.get(b.text) ?? 0),
   );
-  const advice = new Set(outcomes.map(({ kind }) => TO_CHECK[kind] ?? "the addresses"));
+  const advice = new Set(outcomes.map(({ kind }) => ADVICE_BY_OUTCOME[kind] ?? "the addresses"));
   const [first] = failures;
   const reason = first === undefined ? "" : `; ${first.text}: ${first.message}`;
   return new SwimError(

@@ -10,8 +10,8 @@ import {
   checkArgument,
   checkOptions,
   type ArgumentKind,
-} from "../core/arguments.ts";
-import type { SwimQuantity, TrafficQuantity } from "../core/measure.ts";
+} from "../core/argument-validation.ts";
+import type { SwimQuantity, TrafficQuantity } from "../core/metrics.ts";
 import { warnOfExposure, warnOfMisplacing } from "../core/unknown-option.ts";
 import { Keyring } from "../keyring.ts";
 import { Swim } from "../swim.ts";
@@ -24,7 +24,7 @@ import { whereFound } from "./addresses/advertised-address.ts";
 import { nodeAead } from "./runtime/aes-gcm.ts";
 import { parseBindAddress } from "./addresses/bind-address.ts";
 import { systemClock } from "./runtime/clock.ts";
-import { ClusterWait } from "./joining/cluster-wait.ts";
+import { ReadinessGate } from "./joining/readiness-gate.ts";
 import { EventBuffer } from "./driver/event-buffer.ts";
 import { joinResolver } from "./lookup/join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
@@ -38,7 +38,7 @@ import {
   retryJoinKinds,
   type RetryJoinOptions,
 } from "./joining/retry-join.ts";
-import { startSwimRetryJoin } from "./searching-swim.ts";
+import { startSwimRetryJoin } from "./swim-retry-join.ts";
 import { SocketTransport } from "./transport/socket-transport.ts";
 import { endpointText } from "../address.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";
@@ -135,11 +135,11 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
     options.eventBufferLimit === undefined ? {} : { bufferLimit: options.eventBufferLimit },
   );
   const transport = options.transport ?? (await bindSockets(options));
-  const wait = new ClusterWait({
-    isTold: hasRetryJoin(options),
+  const wait = new ReadinessGate({
+    hasSeeds: hasRetryJoin(options),
     clock: transport.simulation?.clock ?? systemClock,
     timeoutMs: options.readyTimeoutMs,
-    isExplained: options.onRetryJoin !== undefined,
+    suppressesWarning: options.onRetryJoin !== undefined,
   });
   let core: Swim;
   let driver: NodeDriver<SwimEvent, SwimReport> | undefined;
@@ -250,10 +250,10 @@ const START_KINDS: Readonly<
   signal,
 };
 
-const KNOWN = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
+const KNOWN_OPTIONS = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
 
 /** Options of `startSerf`, of the core alone, and of most servers. */
-const PLACES = new Map([
+const MISPLACED_OPTION_HINTS = new Map([
   ["keyringPath", "keyring"],
   ["tags", "meta"],
   ["swim", "its options at the top level"],
@@ -271,8 +271,8 @@ const PLACES = new Map([
 /** @throws {TypeError} naming an option of another type. Those of the protocol are checked there. */
 function checkStartOptions(options: StartSwimOptions): void {
   checkArgument("options of startSwim", options, record);
-  warnOfExposure("startSwim", options, (name) => KNOWN.has(name));
-  warnOfMisplacing("startSwim", options, PLACES);
+  warnOfExposure("startSwim", options, (name) => KNOWN_OPTIONS.has(name));
+  warnOfMisplacing("startSwim", options, MISPLACED_OPTION_HINTS);
   checkOptions("startSwim", options, START_KINDS);
   checkRetryJoin(options);
 }
@@ -289,7 +289,7 @@ function protocolOptions(
 function listener(
   options: StartSwimOptions,
   events: EventBuffer<SwimEvent>,
-  wait: ClusterWait,
+  wait: ReadinessGate,
 ): DriverListener<SwimEvent, SwimReport> {
   const { name = hostname() } = options;
   const { onReport = reportWarner(name), onTransportReport, onMeasure } = options;

@@ -13,7 +13,7 @@
 import type { CoreContext } from "../core-context.ts";
 import type { StreamFailure } from "../core/protocol-core.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { StreamExchange, UNWANTED, type ExchangeFailure } from "./stream-exchange.ts";
+import { StreamExchange, CANCELLED, type ExchangeFailure } from "./stream-exchange.ts";
 import type { StreamTable } from "./stream-table.ts";
 
 /** The most bytes of all messages that wait or are being sent. A further message fails at once. */
@@ -100,7 +100,7 @@ export class ReliableQueue {
       if (this.#openCount >= CONNECTION_LIMIT) return;
       this.#ready.delete(lane);
       const message = lane.waiting.shift();
-      if (message?.isWanted?.() === false) message.settled(UNWANTED);
+      if (message?.isWanted?.() === false) message.settled(CANCELLED);
       else if (message !== undefined) this.#open(lane, message, nowMs);
       this.#update(lane);
     }

@@ -6,7 +6,7 @@
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint, StreamId } from "../endpoint.ts";
 import type { StreamFailure } from "../core/protocol-core.ts";
-import { SlicedReader } from "./sliced-reader.ts";
+import { IncrementalReader } from "./incremental-reader.ts";
 import type { StreamSession, StreamTable } from "./stream-table.ts";
 import type { ExchangeFailureCode } from "../swim-report.ts";
 import type { Timer } from "../core/timer-table.ts";
@@ -26,7 +26,7 @@ export interface ExchangeFailure {
 }
 
 /** The failure of a message that its sender no longer wants to send. */
-export const UNWANTED = { code: "aborted", message: "the request was cancelled" } as const;
+export const CANCELLED = { code: "aborted", message: "the request was cancelled" } as const;
 
 export interface ExchangeRequest {
   readonly target: Endpoint;
@@ -49,7 +49,7 @@ export class StreamExchange implements StreamSession {
   readonly #context: CoreContext;
   readonly #streams: StreamTable;
   readonly #request: ExchangeRequest;
-  readonly #reader: SlicedReader;
+  readonly #reader: IncrementalReader;
   readonly #streamId: StreamId;
   readonly #timer: Timer;
   #writeTimer: Timer | undefined;
@@ -59,7 +59,7 @@ export class StreamExchange implements StreamSession {
     this.#context = context;
     this.#streams = streams;
     this.#request = request;
-    this.#reader = new SlicedReader(context, "dialler", request.target, {
+    this.#reader = new IncrementalReader(context, "dialler", request.target, {
       completed: (message, completedMs) => this.#complete(message, completedMs),
       rejected: (error, rejectedMs) => this.#fail(rejection(error), rejectedMs),
     });
@@ -76,9 +76,9 @@ export class StreamExchange implements StreamSession {
   }
 
   handleOpened(nowMs: number): void {
-    if (this.#request.isWanted?.() === false) return this.#fail(UNWANTED, nowMs);
+    if (this.#request.isWanted?.() === false) return this.#fail(CANCELLED, nowMs);
     const message = this.#request.message();
-    if (!isEncodedLater(message)) return this.#write(message, nowMs);
+    if (!shouldDeferEncoding(message)) return this.#write(message, nowMs);
     const { timers } = this.#context;
     this.#writeTimer = timers.set(nowMs, (dueMs) => this.#write(message, dueMs));
   }
@@ -160,7 +160,7 @@ export function isWorthCompressing(message: StreamMessage): boolean {
 }
 
 /** Whether to let the driver answer pings before encoding: collecting it took long already. */
-export function isEncodedLater(message: StreamMessage): boolean {
+export function shouldDeferEncoding(message: StreamMessage): boolean {
   if (message.kind !== "push-pull") return false;
   const { nodes, userState } = message;
   return nodes.length > LARGE_STATE_MEMBERS || userState.length > LARGE_USER_STATE_BYTES;

@@ -38,7 +38,10 @@ interface AcceptedStream {
   heldBytes: number;
 }
 
-const TOO_MUCH: StreamFailure = { code: "aborted", message: "too much data is already buffered" };
+const BUFFER_LIMIT_FAILURE: StreamFailure = {
+  code: "aborted",
+  message: "too much data is already buffered",
+};
 
 /** The sessions of all connections. */
 export class StreamTable {
@@ -121,7 +124,7 @@ export class StreamTable {
     const message = `${this.#heldBytes} bytes are buffered across all connections`;
     outbox.report({ kind: "stream-rejected", remote, code: "limit-reached", message });
     this.reset(streamId);
-    session.handleFailed(TOO_MUCH, nowMs);
+    session.handleFailed(BUFFER_LIMIT_FAILURE, nowMs);
     return false;
   }
 

@@ -23,7 +23,7 @@ function remainderOf(byte: number): number {
  * @example
  * plainCrc32(Uint8Array.of(0x61)).toString(16); // => "e8b7be43"
  */
-export const plainCrc32: Crc32 = (bytes) => {
+export const portableCrc32: Crc32 = (bytes) => {
   remainders ??= Int32Array.from({ length: 256 }, (_, byte) => remainderOf(byte));
   let crc = -1;
   for (let at = 0; at < bytes.length; at += 1) {

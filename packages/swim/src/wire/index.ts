@@ -8,7 +8,7 @@
  * Reading order: `message.ts` (the messages), `message-codec.ts` (their bytes), `packet.ts` (datagrams),
  * `stream-frame.ts` (streams); then the parts of these:
  * `record-format.ts` and `msgpack-dialect.ts`, `compound.ts`, `compression.ts` and `lzw.ts`,
- * `sealing.ts`, `label.ts`.
+ * `encryption.ts`, `label.ts`.
  *
  * @packageDocumentation
  */

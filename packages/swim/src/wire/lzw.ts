@@ -13,15 +13,15 @@
  * IEEE Computer 17 (6), 1984.
  */
 import { WireError } from "./errors.ts";
-import type { Workspace } from "./workspace.ts";
-import { newWorkspace, sharedWorkspace } from "./workspace.ts";
+import type { ScratchBuffer } from "./scratch-buffer.ts";
+import { newScratchBuffer, sharedScratchBuffer } from "./scratch-buffer.ts";
 
 const CLEAR_CODE = 256;
 const END_CODE = 257;
 const FIRST_ENTRY = 258;
 const LAST_ENTRY = 4095;
-const NARROWEST = 9;
-const WIDEST = 12;
+const MIN_CODE_BITS = 9;
+const MAX_CODE_BITS = 12;
 /** After this many data codes, the writer clears the table. Source: wire specification §7. */
 const CODES_PER_TABLE = 3838;
 
@@ -30,7 +30,7 @@ const BLOCK_BYTES = 1_024;
 
 /** The number of the entry at which codes become wider; `ofWidest` if they have the greatest width. */
 function nextSwitch(width: number, ofWidest: number): number {
-  return width === WIDEST ? ofWidest : FIRST_ENTRY + (1 << width) - END_CODE;
+  return width === MAX_CODE_BITS ? ofWidest : FIRST_ENTRY + (1 << width) - END_CODE;
 }
 
 /**
@@ -71,7 +71,7 @@ class LzwCompression {
   #at = 1;
   #prefix: number;
   #entry = FIRST_ENTRY;
-  #width = NARROWEST;
+  #width = MIN_CODE_BITS;
   /** Written, but not a whole byte yet: at most 7 bits. */
   #bits = 0;
   #bitCount = 0;
@@ -81,7 +81,7 @@ class LzwCompression {
     const length = bytes.length;
     this.#bytes = bytes;
     // A code stands for at least one byte and has at most 12 bits; a clear comes every 3838 codes.
-    this.#output = sharedWorkspace(Math.ceil(length * 1.5) + (length >>> 9) + 16).bytes;
+    this.#output = sharedScratchBuffer(Math.ceil(length * 1.5) + (length >>> 9) + 16).bytes;
     this.#slotBits = Math.min(14, 34 - Math.clz32(length));
     this.#prefix = bytes[0] ?? 0;
   }
@@ -163,7 +163,7 @@ class LzwCompression {
   /** Makes the codes wider if needed, or clears the table if they have the greatest width. */
   #switchWidth(): void {
     if (this.#entry < this.#nextSwitch()) return;
-    if (this.#width < WIDEST) this.#width += 1;
+    if (this.#width < MAX_CODE_BITS) this.#width += 1;
     else this.#startTable();
   }
 
@@ -176,7 +176,7 @@ class LzwCompression {
     firstFollowers.fill(-1, 0, FIRST_ENTRY + this.#bytes.length);
     slots.fill(0, 0, 1 << this.#slotBits);
     this.#entry = FIRST_ENTRY;
-    this.#width = NARROWEST;
+    this.#width = MIN_CODE_BITS;
   }
 
   /** Writes one code; the loop over a block does the same for itself. */
@@ -202,14 +202,14 @@ interface ExpansionMemory {
    * first byte of the next one. There are two more places, for the time when the table is full.
    */
   readonly starts: Int32Array;
-  readonly workspace: (size: number) => Workspace;
+  readonly workspace: (size: number) => ScratchBuffer;
 }
 
 function newMemory(): ExpansionMemory {
-  return { starts: new Int32Array(LAST_ENTRY + 3), workspace: newWorkspace };
+  return { starts: new Int32Array(LAST_ENTRY + 3), workspace: newScratchBuffer };
 }
 
-const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), workspace: sharedWorkspace };
+const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), workspace: sharedScratchBuffer };
 
 /**
  * Decompresses.
@@ -237,10 +237,10 @@ export class LzwExpansion {
   readonly #bitLength: number;
   readonly #maxBytes: number;
   readonly #memory: ExpansionMemory;
-  #output: Workspace;
+  #output: ScratchBuffer;
   #written = 0;
   #entry = FIRST_ENTRY;
-  #width = NARROWEST;
+  #width = MIN_CODE_BITS;
   #bitAt = 0;
 
   /** @param memory - shared memory, if everything is decompressed in one step. Default: new memory. */
@@ -279,7 +279,7 @@ export class LzwExpansion {
       if (code === END_CODE) return true;
       if (code === CLEAR_CODE) {
         this.#entry = FIRST_ENTRY;
-        this.#width = NARROWEST;
+        this.#width = MIN_CODE_BITS;
       } else if (this.#entry === nextSwitch(this.#width, NO_ENTRY)) {
         this.#width += 1;
       }

@@ -2,7 +2,7 @@
  * Encodes and decodes messages: a type byte and a msgpack body.
  *
  * Decoding has two steps. The first accepts the same bytes as the reference. The second
- * (`message-rules.ts`) refuses what no correct member sends. So the result of `decodeMessage` is
+ * (`message-validation.ts`) refuses what no correct member sends. So the result of `decodeMessage` is
  * well-formed, but its content may be wrong.
  *
  * Source: wire specification §9, §10.
@@ -19,7 +19,7 @@ import {
   type PingMessage,
   type SuspectMessage,
 } from "./message.ts";
-import { checkMessage } from "./message-rules.ts";
+import { checkMessage } from "./message-validation.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { flag, record, text, unsigned, type Format } from "./record-format.ts";

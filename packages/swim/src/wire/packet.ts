@@ -20,13 +20,13 @@ import {
   writeCompound,
 } from "./compound.ts";
 import { compressIfShorter, openCompressEnvelope } from "./compression.ts";
-import { plainCrc32, type Crc32 } from "./crc32.ts";
+import { portableCrc32, type Crc32 } from "./crc32.ts";
 import { WireError } from "./errors.ts";
 import { checkLabel, labelHeaderBytes, readLabel, writeLabelHeader } from "./label.ts";
 import { MessageType, type DatagramMessage } from "./message.ts";
 import { decodeMessage } from "./message-codec.ts";
-import { packetMemory } from "./packet-memory.ts";
-import { maxSealOverheadBytes, NONCE_BYTES, open, seal, type SealVersion } from "./sealing.ts";
+import { allocatePacket } from "./packet-allocator.ts";
+import { maxSealOverheadBytes, NONCE_BYTES, open, seal, type SealVersion } from "./encryption.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 /** Settings for encoding and decoding datagrams and streams. */
@@ -122,7 +122,7 @@ export function sealPacket(
   const key = sealingKey(settings);
   if (key !== undefined) body = sealBytes(body, key, settings.label, settings);
   if (settings.label.length === 0) return body;
-  const packet = packetMemory(labelHeaderBytes(settings.label) + body.length);
+  const packet = allocatePacket(labelHeaderBytes(settings.label) + body.length);
   writeLabelHeader(settings.label, packet);
   packet.set(body, packet.length - body.length);
   return packet;
@@ -162,19 +162,19 @@ export function requiredAead(settings: PacketSettings): Aead {
 function joined(
   parts: readonly Uint8Array[],
   first: Uint8Array,
-  { crc32 = plainCrc32 }: PacketSettings,
+  { crc32 = portableCrc32 }: PacketSettings,
   { checksum, compress }: SealPacketOptions,
 ): Uint8Array {
   if (parts.length > 1 && checksum && !compress) {
     // In a large cluster most packets are of this kind, so write them without copying twice.
-    const bytes = packetMemory(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
+    const bytes = allocatePacket(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
     writeCompound(parts, bytes, CHECKSUM_HEADER_BYTES);
     writeChecksum(bytes, crc32);
     return bytes;
   }
   let body = first;
   if (parts.length > 1) {
-    body = packetMemory(compoundBytes(parts));
+    body = allocatePacket(compoundBytes(parts));
     writeCompound(parts, body, 0);
   }
   if (compress) body = compressIfShorter(body);
@@ -182,7 +182,7 @@ function joined(
 }
 
 function withChecksum(body: Uint8Array, crc32: Crc32): Uint8Array {
-  const bytes = packetMemory(CHECKSUM_HEADER_BYTES + body.length);
+  const bytes = allocatePacket(CHECKSUM_HEADER_BYTES + body.length);
   bytes.set(body, CHECKSUM_HEADER_BYTES);
   writeChecksum(bytes, crc32);
   return bytes;
@@ -220,7 +220,7 @@ function unwrap(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
     (((body[1] ?? 0) << 24) | ((body[2] ?? 0) << 16) | ((body[3] ?? 0) << 8) | (body[4] ?? 0)) >>>
     0;
   const content = body.subarray(CHECKSUM_HEADER_BYTES);
-  const checksum = (settings.crc32 ?? plainCrc32)(content);
+  const checksum = (settings.crc32 ?? portableCrc32)(content);
   if (checksum !== expected) {
     const sums = `${checksum.toString(16)}, ${expected.toString(16)}`;
     throw new WireError("checksum-mismatch", `Got invalid checksum for UDP packet: ${sums}`);

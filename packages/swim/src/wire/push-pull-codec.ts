@@ -7,7 +7,7 @@
 import { WireError } from "./errors.ts";
 import { MessageType, type PushPullMessage, type PushPullNode } from "./message.ts";
 import { rawBytes, uint16, uint32, versions } from "./message-codec.ts";
-import { checkPushPullNode } from "./message-rules.ts";
+import { checkPushPullNode } from "./message-validation.ts";
 import type { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
 import { flag, record, signed, text, unsigned } from "./record-format.ts";
@@ -52,7 +52,7 @@ export function encodePushPull(message: PushPullMessage, writer: MsgpackWriter):
 }
 
 /** A push/pull message whose records are still arriving: first the header, then the members. */
-export class PushPullDraft {
+export class PushPullDecoder {
   readonly #limits: WireLimits;
   readonly #nodes: PushPullNode[] = [];
   #hasHeader = false;

@@ -10,10 +10,10 @@
 import { WireError } from "./errors.ts";
 import { MessageType, type StreamMessage } from "./message.ts";
 import { ack, ping } from "./message-codec.ts";
-import { checkMessage } from "./message-rules.ts";
+import { checkMessage } from "./message-validation.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
-import { PushPullDraft } from "./push-pull-codec.ts";
+import { PushPullDecoder } from "./push-pull-codec.ts";
 import { bytes, record, unsigned, type Format } from "./record-format.ts";
 import type { StreamBuffer } from "./stream-buffer.ts";
 import { decodeName } from "./utf8.ts";
@@ -44,7 +44,7 @@ export class StreamBodyReader {
   #scannedBytes = 0;
   #phase: Phase = "type";
   #userBytes = 0;
-  #pushPull: PushPullDraft | undefined;
+  #pushPull: PushPullDecoder | undefined;
   #message: StreamMessage | undefined;
 
   constructor(limits: WireLimits, role: StreamRole) {
@@ -93,7 +93,7 @@ export class StreamBodyReader {
     }
     buffer.discard(1);
     this.#phase = phase;
-    if (phase === "push-pull") this.#pushPull = new PushPullDraft(this.#limits);
+    if (phase === "push-pull") this.#pushPull = new PushPullDecoder(this.#limits);
     return true;
   }
 

@@ -6,16 +6,16 @@
  */
 const NO_BYTES = new Uint8Array(0);
 /** Smaller pieces are not kept. */
-const LEAST_SPARE_BYTES = 16 * 1024;
+const MIN_POOLED_BYTES = 16 * 1024;
 /** The most memory that is kept in total: enough for two large exchanges. */
-export const SPARE_LIMIT_BYTES: number = 4 * 1024 * 1024;
+export const POOL_LIMIT_BYTES: number = 4 * 1024 * 1024;
 
 /** Memory of ended streams, for new ones. */
-const SPARES: Uint8Array[] = [];
+const BUFFER_POOL: Uint8Array[] = [];
 
 /** How many bytes are kept for new streams. */
-export function spareBytes(): number {
-  return SPARES.reduce((sum, { length }) => sum + length, 0);
+export function pooledBytes(): number {
+  return BUFFER_POOL.reduce((sum, { length }) => sum + length, 0);
 }
 
 /**
@@ -90,7 +90,7 @@ export class StreamBuffer {
 
   /** Removes the content. All views become invalid. */
   release(): void {
-    if (this.#isOwn) keepSpare(this.#bytes);
+    if (this.#isOwn) releaseToPool(this.#bytes);
     this.#isOwn = false;
     this.#bytes = NO_BYTES;
     this.#start = 0;
@@ -102,9 +102,9 @@ export class StreamBuffer {
     const needed = this.length + count;
     const content = this.#bytes.subarray(this.#start, this.#end);
     const hasRoom = this.#isOwn && 2 * needed <= this.#bytes.length;
-    const target = hasRoom ? this.#bytes : memoryOf(Math.max(256, 2 * needed));
+    const target = hasRoom ? this.#bytes : acquireBuffer(Math.max(256, 2 * needed));
     target.set(content);
-    if (this.#isOwn && !hasRoom) keepSpare(this.#bytes);
+    if (this.#isOwn && !hasRoom) releaseToPool(this.#bytes);
     this.#isOwn = true;
     this.#bytes = target;
     this.#end -= this.#start;
@@ -113,17 +113,17 @@ export class StreamBuffer {
 }
 
 /** Memory of at least this size. It may have old content. */
-function memoryOf(bytes: number): Uint8Array {
-  if (bytes < LEAST_SPARE_BYTES) return new Uint8Array(bytes);
-  const index = SPARES.findIndex(({ length }) => length >= bytes);
-  const [spare] = index < 0 ? [] : SPARES.splice(index, 1);
+function acquireBuffer(bytes: number): Uint8Array {
+  if (bytes < MIN_POOLED_BYTES) return new Uint8Array(bytes);
+  const index = BUFFER_POOL.findIndex(({ length }) => length >= bytes);
+  const [spare] = index < 0 ? [] : BUFFER_POOL.splice(index, 1);
   return spare ?? new Uint8Array(bytes);
 }
 
 /** Keeps memory for new streams. Larger pieces are preferred. */
-function keepSpare(bytes: Uint8Array): void {
-  if (bytes.length < LEAST_SPARE_BYTES || bytes.length > SPARE_LIMIT_BYTES) return;
-  SPARES.push(bytes);
-  SPARES.sort((first, second) => first.length - second.length);
-  while (spareBytes() > SPARE_LIMIT_BYTES) SPARES.shift();
+function releaseToPool(bytes: Uint8Array): void {
+  if (bytes.length < MIN_POOLED_BYTES || bytes.length > POOL_LIMIT_BYTES) return;
+  BUFFER_POOL.push(bytes);
+  BUFFER_POOL.sort((first, second) => first.length - second.length);
+  while (pooledBytes() > POOL_LIMIT_BYTES) BUFFER_POOL.shift();
 }

@@ -17,7 +17,7 @@ import { MsgpackScanner } from "./msgpack-scanner.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { requiredAead, sealBytes, sealingKey, sealVersion, type PacketSettings } from "./packet.ts";
 import { encodePushPull } from "./push-pull-codec.ts";
-import { open, sealedBytes } from "./sealing.ts";
+import { open, sealedBytes } from "./encryption.ts";
 import { errorRecord, StreamBodyReader, userHeader, type StreamRole } from "./stream-body.ts";
 import { StreamBuffer } from "./stream-buffer.ts";
 import { encodeName } from "./utf8.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Incarnation, LAST_INCARNATION } from "../../src/claims/incarnation.ts";
+import { Incarnation, MAX_INCARNATION } from "../../src/claims/incarnation.ts";
 
 describe("Incarnation", () => {
   it("announces itself with 1 first (behaviour specification §2)", () => {
@@ -20,15 +20,15 @@ describe("Incarnation", () => {
   it("stops at the end instead of starting again at 0", () => {
     const incarnation = new Incarnation();
 
-    expect(incarnation.refute(LAST_INCARNATION - 1)).toBe(LAST_INCARNATION);
-    expect(incarnation.advance()).toBe(LAST_INCARNATION);
+    expect(incarnation.refute(MAX_INCARNATION - 1)).toBe(MAX_INCARNATION);
+    expect(incarnation.advance()).toBe(MAX_INCARNATION);
   });
 
   it("does not change after an accusation that cannot be refuted", () => {
     const incarnation = new Incarnation();
     incarnation.advance();
 
-    expect(incarnation.refute(LAST_INCARNATION)).toBeUndefined();
+    expect(incarnation.refute(MAX_INCARNATION)).toBeUndefined();
     expect(incarnation.current).toBe(1);
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { addressBytes } from "@x/swim/wire";
-import { aliveOf, endpoint, LoneCore, VERSIONS } from "../support/lone-core.ts";
+import { aliveOf, endpoint, CoreHarness, VERSIONS } from "../support/core-harness.ts";
 
 const META = Uint8Array.of(1, 2, 3);
 
 /** The waiting news of the core. */
-function rumours(core: LoneCore): readonly string[] {
+function rumours(core: CoreHarness): readonly string[] {
   // An ack carries everything that waits; the first message is the ack itself.
   core.takeSent();
   core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
@@ -23,7 +23,7 @@ function claimNumber(message: object): number {
 
 describe("an alive claim (behaviour specification §3.1, §18)", () => {
   it("adds a new member, with one event and one piece of news", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     rumours(core);
 
     core.receive(aliveOf("a", 2));
@@ -36,7 +36,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("at an old incarnation does not clear a suspicion, at a newer one does, without a join", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 3 }));
     core.receive({ kind: "suspect", incarnation: 3, node: "a", from: "b" });
 
@@ -53,7 +53,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("with other metadata is an update, told with the member before", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 
     core.receive(aliveOf("a", 2, { incarnation: 2, meta: META }));
@@ -65,7 +65,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("about ourselves is refuted, and our metadata stays", () => {
-    const core = new LoneCore({ meta: META });
+    const core = new CoreHarness({ meta: META });
     rumours(core);
 
     core.receive(aliveOf("self", 1, { incarnation: 7, meta: Uint8Array.of(9) }));
@@ -77,7 +77,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("of our own that comes back is ignored", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive(aliveOf("self", 1));
 
@@ -87,7 +87,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
 
   it("from another address is a conflict: the hook is called, and the claim is not forwarded", () => {
     const conflicts: string[] = [];
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegate: {
         handleConflict: (existing, other) =>
           conflicts.push(`${existing.endpoint.address} ${other.endpoint.address}`),
@@ -105,7 +105,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("from another address takes the name over once its member has left, if no deaths are remembered", () => {
-    const core = new LoneCore({ deathMemoryMs: 0 });
+    const core = new CoreHarness({ deathMemoryMs: 0 });
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "a" });
 
@@ -118,7 +118,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("from another address takes a dead member's name only after the reclaim time", () => {
-    const core = new LoneCore({ deadReclaimMs: 1_000 });
+    const core = new CoreHarness({ deadReclaimMs: 1_000 });
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
 
@@ -132,7 +132,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("in the IPv4-mapped form of the same address is no conflict", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     const mapped = addressBytes("::ffff:10.0.0.2");
 
@@ -144,7 +144,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("without versions keeps those of a known member, and is forwarded with them", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 
     core.receive(aliveOf("a", 2, { incarnation: 2, versions: new Uint8Array(0) }));
@@ -158,7 +158,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     ["missing-versions", { versions: new Uint8Array(0) }],
     ["invalid-name", { node: "x".repeat(256) }],
   ] as const)("is refused: %s", (reason, more) => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive(aliveOf("a", 2, more));
 
@@ -167,7 +167,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("with incarnation 0 does not even leave the codec", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive(aliveOf("a", 2, { incarnation: 0 }));
 
@@ -176,7 +176,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("is ignored when the layer above vetoes it", () => {
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegate: { vetoAlive: (member) => (member.name === "a" ? "not wanted" : undefined) },
     });
 
@@ -187,7 +187,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("is refused once the table is full", () => {
-    const core = new LoneCore({ memberLimit: 3 });
+    const core = new CoreHarness({ memberLimit: 3 });
 
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
 
@@ -196,7 +196,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("is judged by the network of its sender, of a new member and of a new address", () => {
-    const core = new LoneCore({ allowedNetworks: ["10.0.0.0/29"] });
+    const core = new CoreHarness({ allowedNetworks: ["10.0.0.0/29"] });
 
     core.receive(aliveOf("a", 2), endpoint(200));
     core.receive(aliveOf("b", 200), endpoint(3));
@@ -208,7 +208,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("with port 0 means our own bind port, and is forwarded with it", () => {
-    const core = new LoneCore({ bindPort: 9_000 });
+    const core = new CoreHarness({ bindPort: 9_000 });
 
     core.receive(aliveOf("a", 2, { port: 0 }));
 
@@ -216,7 +216,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("makes us tell a restarted member that we consider it dead (behaviour specification §19.2)", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "b" });
     core.takeSent();
@@ -232,7 +232,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
   });
 
   it("is answered so at a limited rate", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "b" });
     core.takeSent();
@@ -245,7 +245,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
 
 describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   it("about an unknown member is ignored", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
 
@@ -253,7 +253,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("is forwarded once, and the member is dead if it does not refute", () => {
-    const core = new LoneCore({ probeIntervalMs: 1_000, gossipToTheDeadMs: 60_000 });
+    const core = new CoreHarness({ probeIntervalMs: 1_000, gossipToTheDeadMs: 60_000 });
     core.receive(aliveOf("a", 2));
     rumours(core);
 
@@ -275,7 +275,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     ["ends at its least time when that is all", { suspicionMaxTimeoutMultiplier: 1 }, 4_000, 0, 0],
   ])("%s", (_title, options, deadMs, accusationCount, exchangeCount) => {
     // Four others: two could confirm. Unconfirmed it lasts six times the least wait of 4 s.
-    const core = new LoneCore({ probeIntervalMs: 1_000, disableStreamPings: true, ...options });
+    const core = new CoreHarness({ probeIntervalMs: 1_000, disableStreamPings: true, ...options });
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
     const startMs = core.nowMs;
@@ -298,7 +298,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("that repeats is neither forwarded nor extends the time", () => {
-    const core = new LoneCore({ probeIntervalMs: 1_000, disableStreamPings: true });
+    const core = new CoreHarness({ probeIntervalMs: 1_000, disableStreamPings: true });
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
     const events = core.eventNames().length;
@@ -311,7 +311,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("of another accuser is forwarded with that accuser, and shortens the time", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
     core.takeSent();
@@ -324,7 +324,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("at an older incarnation is ignored", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
 
     core.receive({ kind: "suspect", incarnation: 4, node: "a", from: "b" });
@@ -333,7 +333,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("about ourselves is answered to the accuser directly, if we know it and it has not left", () => {
-    const core = new LoneCore({ gossipIntervalMs: 0 });
+    const core = new CoreHarness({ gossipIntervalMs: 0 });
     core.receive([aliveOf("b", 2), aliveOf("c", 3), aliveOf("d", 4)]);
     core.receive({ kind: "dead", incarnation: 1, node: "c", from: "b" });
     core.receive({ kind: "dead", incarnation: 1, node: "d", from: "d" });
@@ -353,7 +353,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("about ourselves makes one refutation and costs health", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     rumours(core);
 
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "b" });
@@ -367,7 +367,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("far above the known incarnation is refused", () => {
-    const core = new LoneCore({ incarnationJumpLimit: 100 });
+    const core = new CoreHarness({ incarnationJumpLimit: 100 });
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
 
     core.receive({ kind: "suspect", incarnation: 106, node: "a", from: "b" });
@@ -379,7 +379,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it("with the last incarnation does not exhaust ours (behaviour specification §19.1)", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive({ kind: "suspect", incarnation: 0xffff_ffff, node: "self", from: "evil" });
 
@@ -389,7 +389,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
 
 describe("a dead claim (behaviour specification §3.3, §18)", () => {
   it("about an unknown member is ignored", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
 
@@ -398,7 +398,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
   });
 
   it("distinguishes a failure from a leave, and is forwarded with its accuser", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
 
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "c" });
@@ -415,7 +415,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
   });
 
   it("that repeats is silent", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "c" });
     const count = core.events.length;
@@ -427,7 +427,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
   });
 
   it("about ourselves is refuted and costs health", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive({ kind: "dead", incarnation: 3, node: "self", from: "b" });
 
@@ -436,7 +436,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
   });
 
   it("has no effect if the member refutes in the same packet: alive claims go first", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 
     core.receive([
@@ -451,7 +451,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
 
 describe("a rumour", () => {
   it("is forwarded with exactly the received bytes", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { versions: Uint8Array.of(...VERSIONS, 99) }));
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
 

@@ -4,7 +4,7 @@ import {
   judgeAlive,
   judgeDead,
   judgeSuspect,
-  type AliveCircumstances,
+  type AliveClaimFacts,
   type AliveVerdict,
   type DeadVerdict,
   type SuspectVerdict,
@@ -14,10 +14,7 @@ import {
 const KNOWN = 5;
 type ByIncarnation<Verdict> = readonly [older: Verdict, equal: Verdict, newer: Verdict];
 
-function alive(
-  state: MemberState,
-  circumstances: Partial<AliveCircumstances> = {},
-): AliveVerdict[] {
+function alive(state: MemberState, circumstances: Partial<AliveClaimFacts> = {}): AliveVerdict[] {
   return [4, 5, 6].map((incarnation) =>
     judgeAlive(
       { state, incarnation: KNOWN },

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { resolveSwimOptions, type SwimOptionsInput } from "@x/swim";
 import { AckTable, type AckWaiter } from "../../src/detector/ack-table.ts";
 import { createContext, type CoreContext } from "../../src/core-context.ts";
-import { PROMPT_BIT } from "../../src/gossip/prompt-members.ts";
-import { endpoint } from "../support/lone-core.ts";
+import { EAGER_BIT } from "../../src/gossip/eager-peers.ts";
+import { endpoint } from "../support/core-harness.ts";
 
 function table(settings: Partial<SwimOptionsInput> = {}, random = 0.5, pingMark = 0) {
   const options = resolveSwimOptions({
@@ -109,7 +109,7 @@ describe("AckTable (behaviour specification §5.4)", () => {
 
   it("numbers its pings in sequence from a random start, and starts again after 31 bits", () => {
     const { acks } = table({}, 1 - 2 ** -31);
-    const { acks: marked } = table({}, 1 - 2 ** -31, PROMPT_BIT);
+    const { acks: marked } = table({}, 1 - 2 ** -31, EAGER_BIT);
 
     expect([acks.expect(terse, 1), acks.expect(terse, 1)]).toEqual([0, 1]);
     expect([marked.expect(terse, 1), marked.expect(terse, 1)]).toEqual([2 ** 31, 2 ** 31 + 1]);

@@ -1,11 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { addressBytes, type AckMessage, type DatagramMessage } from "@x/swim/wire";
-import { aliveOf, endpoint, LoneCore, type LoneCoreSettings } from "../support/lone-core.ts";
+import {
+  aliveOf,
+  endpoint,
+  CoreHarness,
+  type CoreHarnessSettings,
+} from "../support/core-harness.ts";
 
 const PROBING = { probeIntervalMs: 1_000, probeTimeoutMs: 300 } as const;
 
-function probing(settings: LoneCoreSettings = {}): LoneCore {
-  return new LoneCore({ ...PROBING, ...settings });
+function probing(settings: CoreHarnessSettings = {}): CoreHarness {
+  return new CoreHarness({ ...PROBING, ...settings });
 }
 
 function ack(sequenceNumber: number, payload = new Uint8Array(0)): AckMessage {
@@ -13,7 +18,7 @@ function ack(sequenceNumber: number, payload = new Uint8Array(0)): AckMessage {
 }
 
 /** Runs to the next ping. @returns its number and target. */
-function nextPing(core: LoneCore): { sequenceNumber: number; target: string; atMs: number } {
+function nextPing(core: CoreHarness): { sequenceNumber: number; target: string; atMs: number } {
   for (let step = 0; step < 5_000; step += 1) {
     core.advance(1);
     for (const { messages, target } of core.takeSent()) {
@@ -27,7 +32,7 @@ function nextPing(core: LoneCore): { sequenceNumber: number; target: string; atM
 }
 
 function indirectPings(
-  core: LoneCore,
+  core: CoreHarness,
 ): readonly { readonly target: string; readonly message: DatagramMessage }[] {
   return core
     .takeSent()
@@ -361,7 +366,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     expect(core.swim.member("a")?.state).toBe("suspect");
   });
 
-  it.each<[string, LoneCoreSettings, number]>([
+  it.each<[string, CoreHarnessSettings, number]>([
     ["switched off", { disableStreamPings: true }, 5],
     ["switched off for this member", { disableStreamPingsFor: (name) => name === "a" }, 5],
     ["too new for the member", {}, 2],
@@ -437,7 +442,7 @@ describe("the health score (behaviour specification §6)", () => {
   const OLD = Uint8Array.of(1, 3, 2, 0, 0, 0);
 
   /** One failed round, in which so many relays send a nack. */
-  function failWithNacks(core: LoneCore, nackCount: number): void {
+  function failWithNacks(core: CoreHarness, nackCount: number): void {
     const { sequenceNumber } = nextPing(core);
     core.advance(300);
     for (const { target } of indirectPings(core).slice(0, nackCount)) {

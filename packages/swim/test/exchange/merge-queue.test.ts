@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { asked, entries, joined, state, stepUntilAnswered } from "../support/exchanges.ts";
-import { LoneCore } from "../support/lone-core.ts";
-import { drainRumours } from "../support/rumours.ts";
+import { asked, entries, joined, state, stepUntilAnswered } from "../support/push-pull-helpers.ts";
+import { CoreHarness } from "../support/core-harness.ts";
+import { drainRumours } from "../support/gossip-helpers.ts";
 
 const HOUR_MS = 3_600_000;
 /** Large states are merged at once. */
@@ -24,7 +24,7 @@ describe("states that wait for each other", () => {
   const SLICED = { ...WITH_GOSSIP, pushPullIntervalMs: HOUR_MS, mergeSliceLimit: 10 } as const;
 
   /** A new member that catches up, and gets the answer while it merges the state of another member. */
-  function mergesTwo(core: LoneCore, foundByLook: number): void {
+  function mergesTwo(core: CoreHarness, foundByLook: number): void {
     core.advance(2_000);
     const { streamId } = asked(core);
     const { id } = core.dialWith(state(entries(300, 1_000)));
@@ -45,7 +45,7 @@ describe("states that wait for each other", () => {
   });
 
   it("are merged in the order of arrival, in slices", () => {
-    const core = new LoneCore({ mergeSliceLimit: 10 });
+    const core = new CoreHarness({ mergeSliceLimit: 10 });
     const steps: number[] = [];
     const step = (): void => {
       core.call(() => core.swim.handleTimeout(core.nowMs));
@@ -69,7 +69,7 @@ describe("states that wait for each other", () => {
   });
 
   it("are merged at once if they are not larger than a slice", () => {
-    const core = new LoneCore({ mergeSliceLimit: 10 });
+    const core = new CoreHarness({ mergeSliceLimit: 10 });
 
     core.dialWith(state(entries(10)));
 

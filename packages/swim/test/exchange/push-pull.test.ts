@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import type { PushPullNode } from "@x/swim/wire";
-import { asked, startJoin, state } from "../support/exchanges.ts";
+import { asked, startJoin, state } from "../support/push-pull-helpers.ts";
 import {
   aliveOf,
   endpoint,
   entryOf,
-  LoneCore,
-  type LoneCoreSettings,
-} from "../support/lone-core.ts";
+  CoreHarness,
+  type CoreHarnessSettings,
+} from "../support/core-harness.ts";
 
 describe("an accepted push/pull (behaviour specification §8)", () => {
   it("is answered with the table as it was before, and merged", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 3 }));
 
     const { id, reply } = core.dialWith(state([entryOf("b", 3)]));
@@ -28,7 +28,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
 
   it("repeats the join flag and carries both states of the layer above", () => {
     const merged: unknown[] = [];
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegate: {
         localState: (isJoin) => Uint8Array.of(isJoin ? 1 : 0),
         mergeRemoteState: (bytes, isJoin) => void merged.push([...bytes, isJoin]),
@@ -44,7 +44,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
 
   it("is answered in a few bytes when it only brings state of the layer above", () => {
     const merged: unknown[] = [];
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegate: {
         localState: () => new Uint8Array(5_000),
         mergeRemoteState: (bytes) => void merged.push([...bytes]),
@@ -59,7 +59,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
   });
 
   it("turns received deaths into our own suspicions, but accepts that a member left (§3.5)", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
 
     core.dialWith(
@@ -81,7 +81,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
   });
 
   it("adds a new member with exactly one event, and refutes claims about us", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.dialWith(state([entryOf("a", 2), entryOf("self", 1, { state: 2, incarnation: 4 })]));
 
@@ -90,7 +90,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
   });
 
   it("is merged in slices, without losing an entry", () => {
-    const core = new LoneCore({ mergeSliceLimit: 10 });
+    const core = new CoreHarness({ mergeSliceLimit: 10 });
     const nodes = Array.from({ length: 45 }, (_, index) =>
       entryOf(`m${index}`, 2, { port: 1_000 + index }),
     );
@@ -105,7 +105,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
   });
 
   it("of a large cluster is asked for and answered apart from collecting the state", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const nodes = Array.from({ length: 2_001 }, (_, index) =>
       entryOf(`m${index}`, 2, { port: 1_000 + index }),
     );
@@ -127,7 +127,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
   });
 
   it("is closed unread when too many are being merged", () => {
-    const core = new LoneCore({ mergeSliceLimit: 2, pushPullServeLimit: 1 });
+    const core = new CoreHarness({ mergeSliceLimit: 2, pushPullServeLimit: 1 });
     const nodes = [2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number));
     const first = core.dialWith(state(nodes));
     while (core.written(first.id, "dialler") === undefined) {
@@ -146,7 +146,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
 
 describe("a push/pull that is too large or wrong", () => {
   it("is closed unread when the members that wait would be more than one message may hold", () => {
-    const core = new LoneCore({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
+    const core = new CoreHarness({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
     const nodes = [2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number));
     const first = core.dialWith(state(nodes));
     while (core.written(first.id, "dialler") === undefined) {
@@ -162,7 +162,7 @@ describe("a push/pull that is too large or wrong", () => {
   });
 
   it("is merged without invalid records, and reports their number", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.dialWith(state([entryOf("a", 2), entryOf("", 3), entryOf("c", 4, { state: 9 })]));
 
@@ -183,7 +183,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     ["a range in which ours does not lie", [3, 5, 3, 0, 0, 0], false],
     ["a delegate protocol we do not understand", [1, 5, 2, 1, 3, 2], false],
   ])("with %s", (_what, numbers, isAgreed) => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     const { reply } = core.dialWith(state([entryOf("a", 2, { versions: versions(...numbers) })]));
 
@@ -198,7 +198,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     ["a delegate protocol we do not speak", [1, 5, 2, 1, 1, 1], false],
     ["a protocol above its own range", [1, 3, 4, 0, 0, 0], false],
   ])("with %s", (_what, numbers, isAgreed) => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.dialWith(state([entryOf("a", 2, { versions: versions(...numbers) })]));
 
@@ -214,7 +214,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     ["that is ours, of a member that would not understand it", [1, 5, 2, 4, 5, 4], false],
     ["at our least, of a member that understands no more", [1, 5, 2, 0, 2, 2], false],
   ])("with a delegate protocol %s", (_what, numbers, isAgreed) => {
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegateProtocolMin: 2,
       delegateProtocolMax: 4,
       delegateProtocolVersion: 3,
@@ -229,7 +229,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     const known = aliveOf("known", 3, { versions: versions(1, 3, 2, 0, 0, 0) });
     const newcomer = state([entryOf("a", 2, { versions: versions(1, 5, 4, 0, 0, 0) })]);
     const meets = (isDead: boolean): string | undefined => {
-      const core = new LoneCore();
+      const core = new CoreHarness();
       core.receive(known);
       if (isDead) core.receive({ kind: "dead", incarnation: 1, node: "known", from: "b" });
       return core.dialWith(newcomer).reply?.kind;
@@ -239,7 +239,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
   });
 
   it("name the member of ours that does not fit, if it is alive", () => {
-    const core = new LoneCore({ protocolVersion: 3 });
+    const core = new CoreHarness({ protocolVersion: 3 });
     const ours = versions(1, 5, 2, 0, 0, 0);
     core.receive([aliveOf("dead", 3, { versions: ours })]);
     core.receive({ kind: "dead", incarnation: 1, node: "dead", from: "x" });
@@ -252,7 +252,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
   });
 
   it("may be incompatible between two other members: then the exchange is refused too", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const nodes = [
       entryOf("a", 2, { versions: versions(1, 3, 2, 0, 0, 0) }),
       entryOf("b", 3, { versions: versions(1, 5, 4, 0, 0, 0) }),
@@ -268,7 +268,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     ["of a dead member that fits nobody", { state: 2, versions: versions(7, 7, 7, 0, 0, 0) }],
     ["without versions", { versions: new Uint8Array(0) }],
   ])("leave out a single record %s (§19.9)", (_what, more) => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     const { reply } = core.dialWith(state([entryOf("bad", 2, more), entryOf("good", 3)]));
 
@@ -279,14 +279,14 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
 });
 
 describe("the veto on a merge", () => {
-  const vetoing: LoneCoreSettings = {
+  const vetoing: CoreHarnessSettings = {
     delegate: {
       vetoMerge: (members) => (members.some(({ name }) => name === "bad") ? "no" : undefined),
     },
   };
 
   it("is told to the joiner, and nothing is merged (behaviour specification §19.8)", () => {
-    const core = new LoneCore(vetoing);
+    const core = new CoreHarness(vetoing);
 
     const { reply } = core.dialWith(state([entryOf("bad", 2)], { isJoin: true }));
 
@@ -295,7 +295,7 @@ describe("the veto on a merge", () => {
   });
 
   it("is asked on a join only", () => {
-    const core = new LoneCore(vetoing);
+    const core = new CoreHarness(vetoing);
 
     core.dialWith(state([entryOf("bad", 2)]));
 
@@ -303,7 +303,7 @@ describe("the veto on a merge", () => {
   });
 
   it("fails the join on our side too", () => {
-    const core = new LoneCore(vetoing);
+    const core = new CoreHarness(vetoing);
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
 
@@ -316,7 +316,7 @@ describe("the veto on a merge", () => {
 
 describe("a join (behaviour specification §9)", () => {
   it("sends our state, takes theirs and counts", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
     expect(core.written(streamId, "acceptor")).toMatchObject({
@@ -335,7 +335,7 @@ describe("a join (behaviour specification §9)", () => {
 
   it("is followed by another exchange, sooner in a cluster above 32, since others arrive at the same time", () => {
     const exchangesAfter = (entryCount: number, ...pausesMs: readonly number[]): number[] => {
-      const core = new LoneCore({ pushPullIntervalMs: 3_600_000, gossipIntervalMs: 60_000 });
+      const core = new CoreHarness({ pushPullIntervalMs: 3_600_000, gossipIntervalMs: 60_000 });
       const { streamId } = startJoin(core);
       core.opened(streamId);
       const nodes = Array.from({ length: entryCount }, (_, index) =>
@@ -354,7 +354,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("is followed by exchanges with only our own record, until two bring no new member", () => {
-    const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
+    const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
     const entries = (count: number): PushPullNode[] =>
       Array.from({ length: count }, (_, index) => entryOf(`m${index}`, 2, { port: 1 + index }));
     const { streamId } = startJoin(core);
@@ -381,7 +381,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("is followed by gossip of all that it has brought, if this member had a cluster of its own", () => {
-    const core = new LoneCore({ eagerGossip: true });
+    const core = new CoreHarness({ eagerGossip: true });
     core.dialWith(state([entryOf("fellow", 3)]));
     const before = core.swim.waitingNewsCount;
     const { streamId } = startJoin(core);
@@ -395,7 +395,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   /** Joins 40 members, and answers two exchanges to catch up with these records. */
-  function caughtUp(core: LoneCore, others: readonly PushPullNode[] = []): void {
+  function caughtUp(core: CoreHarness, others: readonly PushPullNode[] = []): void {
     const entries = Array.from({ length: 40 }, (_, at) => entryOf(`m${at}`, 2, { port: 1 + at }));
     startJoin(core);
     for (const nodes of [entries, [...entries, ...others], [...entries, ...others]]) {
@@ -407,7 +407,7 @@ describe("a join (behaviour specification §9)", () => {
   }
 
   it("takes no member that has left before it came for a new one", () => {
-    const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
+    const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
 
     caughtUp(core, [entryOf("gone", 3, { state: 3 })]);
 
@@ -419,7 +419,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("joins no suspicion when it catches up, but refutes one of itself", () => {
-    const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
+    const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
     const { name, endpoint } = core.swim.localMember;
     const suspect = { state: 1, incarnation: 9 } as const;
 
@@ -433,7 +433,10 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("keeps the times of its regular exchanges when it catches up", () => {
-    const core = new LoneCore({ pushPullIntervalMs: 50_000, environment: { random: () => 0.2 } });
+    const core = new CoreHarness({
+      pushPullIntervalMs: 50_000,
+      environment: { random: () => 0.2 },
+    });
     const startMs = core.nowMs;
     const regularCount = (): number =>
       core.reportsOf("push-pull-started").filter((each) => !each.isJoin && !each.isExtra).length;
@@ -446,7 +449,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("fails when nobody answers within the stream timeout", () => {
-    const core = new LoneCore({ streamTimeoutMs: 700 });
+    const core = new CoreHarness({ streamTimeoutMs: 700 });
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
 
@@ -462,7 +465,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("fails with what the other side says", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
 
@@ -472,7 +475,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("fails when the connection is refused, or closed without an answer", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const refused = startJoin(core);
     const failure = { code: "refused", message: "connection refused" } as const;
     core.call(() =>
@@ -493,7 +496,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("contacts all, a bounded number at a time", () => {
-    const core = new LoneCore({ joinParallelism: 2 });
+    const core = new CoreHarness({ joinParallelism: 2 });
     const targets = [2, 3, 4].map((number) => ({ endpoint: endpoint(number), text: `${number}` }));
     let joinedCount = -1;
     core.call(() =>
@@ -514,7 +517,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("tells failures in the order of the addresses, whichever fails first", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const targets = [2, 3, 4].map((number) => ({ endpoint: endpoint(number), text: `${number}` }));
     let failed: readonly string[] = [];
     core.call(() =>
@@ -532,7 +535,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("wants names when names are required", () => {
-    const core = new LoneCore({ requireNames: true });
+    const core = new CoreHarness({ requireNames: true });
 
     const { outcome } = startJoin(core);
 
@@ -542,7 +545,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 
   it("without addresses settles at once", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     let joinedCount = -1;
 
     core.call(() => core.swim.join([], core.nowMs, (outcome) => ({ joinedCount } = outcome)));
@@ -553,7 +556,7 @@ describe("a join (behaviour specification §9)", () => {
 
 describe("a state that tells nothing new", () => {
   it("is skipped without any effect, and counted", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     const before = core.events.length;
 
@@ -568,7 +571,7 @@ describe("a state that tells nothing new", () => {
     ["a state that is not alive", { state: 1 }, "member-suspected a"],
     ["a departure", { state: 3 }, "member-left a"],
   ])("is not passed over for %s", (_what, more, event) => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
 
     core.dialWith(state([entryOf("a", 2, more), entryOf("b", 3)]));
@@ -577,7 +580,7 @@ describe("a state that tells nothing new", () => {
   });
 
   it("is not skipped if it has another address: that is a name conflict", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 
     core.dialWith(state([entryOf("a", 3)]));
@@ -588,7 +591,7 @@ describe("a state that tells nothing new", () => {
   it("is shown completely if the layer above can veto a join", () => {
     const shown: number[] = [];
     const vetoMerge = (members: readonly unknown[]): undefined => void shown.push(members.length);
-    const core = new LoneCore({ delegate: { vetoMerge } });
+    const core = new CoreHarness({ delegate: { vetoMerge } });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
 
     core.dialWith(state([entryOf("a", 2), entryOf("b", 3)], { isJoin: true }));
@@ -599,7 +602,7 @@ describe("a state that tells nothing new", () => {
 
 describe("regular exchanges", () => {
   it("pick an alive member, else a suspect, and stretch with the cluster", () => {
-    const core = new LoneCore({ pushPullIntervalMs: 1_000, streamTimeoutMs: 100 });
+    const core = new CoreHarness({ pushPullIntervalMs: 1_000, streamTimeoutMs: 100 });
     core.advance(5_000);
     expect(core.dialled()).toEqual([]);
 
@@ -616,7 +619,7 @@ describe("regular exchanges", () => {
 });
 
 describe("state of the layer above, handed to one member", () => {
-  function handOver(core: LoneCore): () => unknown {
+  function handOver(core: CoreHarness): () => unknown {
     let outcome: unknown;
     core.call(() =>
       core.swim.sendState(
@@ -632,7 +635,7 @@ describe("state of the layer above, handed to one member", () => {
   }
 
   it("travels as a push/pull without members, whose answer is not merged", () => {
-    const core = new LoneCore({ delegate: { mergeRemoteState: () => expect.unreachable() } });
+    const core = new CoreHarness({ delegate: { mergeRemoteState: () => expect.unreachable() } });
     const outcome = handOver(core);
 
     const { message, streamId } = asked(core);
@@ -645,7 +648,7 @@ describe("state of the layer above, handed to one member", () => {
   });
 
   it("fails with the reason when nobody answers", () => {
-    const core = new LoneCore({ streamTimeoutMs: 300 });
+    const core = new CoreHarness({ streamTimeoutMs: 300 });
     const outcome = handOver(core);
 
     core.advance(300);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { LoneCore } from "../support/lone-core.ts";
-import { fillTable } from "../support/rumours.ts";
+import { CoreHarness } from "../support/core-harness.ts";
+import { fillTable } from "../support/gossip-helpers.ts";
 
 /** One of twelve live members, at the moment at which it forgets a dead one. */
-function justReaped(random: number, options = {}): LoneCore {
+function justReaped(random: number, options = {}): CoreHarness {
   const environment = { random: () => random };
-  const core = new LoneCore({
+  const core = new CoreHarness({
     gossipToTheDeadMs: 1_000,
     lostMemberRetryMs: 5_000,
     ...options,

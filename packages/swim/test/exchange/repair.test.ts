@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { asked, entries, state } from "../support/exchanges.ts";
-import { aliveOf, LoneCore, type LoneCoreSettings } from "../support/lone-core.ts";
+import { asked, entries, state } from "../support/push-pull-helpers.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../support/core-harness.ts";
 
 /** The first regular exchange comes after half an hour, a repair in a small cluster after three minutes. */
 const RARE = {
@@ -11,9 +11,9 @@ const RARE = {
 } as const;
 
 /** How many exchanges begin in a minute in which a repair is requested ten times a second. */
-function exchangeCount(settings: LoneCoreSettings): number {
+function exchangeCount(settings: CoreHarnessSettings): number {
   const delegate = { mergeRemoteState: () => {} };
-  const core = new LoneCore({
+  const core = new CoreHarness({
     eagerGossip: true,
     pushPullIntervalMs: 30_000,
     delegate,
@@ -37,7 +37,7 @@ describe("repairs", () => {
     ["a death", { kind: "dead", incarnation: 1, node: "self", from: "a" }, 1],
     ["a wrong record", aliveOf("self", 1, { incarnation: 5 }), 0],
   ] as const)("follow the refutation of an accusation only: %s", (_what, claim, count) => {
-    const core = new LoneCore(RARE);
+    const core = new CoreHarness(RARE);
 
     core.receive([aliveOf("a", 2), claim]);
     core.advance(200_000);
@@ -46,7 +46,7 @@ describe("repairs", () => {
   });
 
   it("are left out if there is nobody to ask", () => {
-    const core = new LoneCore(RARE);
+    const core = new CoreHarness(RARE);
 
     core.call(() => core.swim.requestRepair(core.nowMs));
     core.advance(200_000);
@@ -55,7 +55,7 @@ describe("repairs", () => {
   });
 
   it("do not make a member catch up, even if they bring a new member", () => {
-    const core = new LoneCore({ ...RARE, streamTimeoutMs: 300_000 });
+    const core = new CoreHarness({ ...RARE, streamTimeoutMs: 300_000 });
     core.dialWith(state(entries(40)));
     core.call(() => core.swim.requestRepair(core.nowMs));
     core.advance(400_000);
@@ -78,7 +78,7 @@ describe("repairs", () => {
 
 describe("a state that the layer above asks for", () => {
   it("comes from one exchange, even if it brings a new member", () => {
-    const core = new LoneCore(RARE);
+    const core = new CoreHarness(RARE);
     core.dialWith(state(entries(40)));
     const sizes: number[] = [];
 
@@ -91,7 +91,7 @@ describe("a state that the layer above asks for", () => {
   });
 
   it("does not come if there is nobody to ask", () => {
-    const core = new LoneCore(RARE);
+    const core = new CoreHarness(RARE);
 
     core.call(() => core.swim.refreshState(core.nowMs, () => expect.unreachable()));
 

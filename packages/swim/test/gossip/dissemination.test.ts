@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { MessageType } from "../../src/wire/index.ts";
-import { aliveOf, endpoint, LoneCore } from "../support/lone-core.ts";
-import { drainRumours, fillTable } from "../support/rumours.ts";
+import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
+import { drainRumours, fillTable } from "../support/gossip-helpers.ts";
 
 const GOSSIP = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 
 describe("gossip (behaviour specification §7)", () => {
   it("tells a few members per round, once the first interval is over", () => {
-    const core = new LoneCore(GOSSIP);
+    const core = new CoreHarness(GOSSIP);
     fillTable(core, 10);
     core.takeSent();
 
@@ -20,7 +20,7 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("compresses a round, but not an ack with the same news", () => {
-    const core = new LoneCore(GOSSIP);
+    const core = new CoreHarness(GOSSIP);
     fillTable(core, 10);
     core.takeSent();
 
@@ -35,7 +35,7 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("ends after the retransmit limit", () => {
-    const core = new LoneCore(GOSSIP);
+    const core = new CoreHarness(GOSSIP);
     fillTable(core, 5);
 
     core.advance(30_000);
@@ -48,7 +48,7 @@ describe("gossip (behaviour specification §7)", () => {
 
   it("is sent equally often in a large cluster, even if others repeat it", () => {
     const count = (isHeardAgain: boolean): number => {
-      const core = new LoneCore(GOSSIP);
+      const core = new CoreHarness(GOSSIP);
       fillTable(core, 100);
       drainRumours(core);
       core.receive(aliveOf("m5", 5, { incarnation: 2 }));
@@ -65,7 +65,7 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("keeps its news while there are no other members", () => {
-    const core = new LoneCore(GOSSIP);
+    const core = new CoreHarness(GOSSIP);
 
     core.advance(10_000);
 
@@ -73,7 +73,7 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("reaches dead members within the window and not after it, and never those that left", () => {
-    const core = new LoneCore({ ...GOSSIP, gossipToTheDeadMs: 1_000 });
+    const core = new CoreHarness({ ...GOSSIP, gossipToTheDeadMs: 1_000 });
     core.receive([aliveOf("dead", 2), aliveOf("left", 3)]);
     core.receive({ kind: "dead", incarnation: 1, node: "dead", from: "x" });
     core.receive({ kind: "dead", incarnation: 1, node: "left", from: "left" });
@@ -91,7 +91,7 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("does not count packets to dead members", () => {
-    const core = new LoneCore({ ...GOSSIP, retransmitMultiplier: 1 });
+    const core = new CoreHarness({ ...GOSSIP, retransmitMultiplier: 1 });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     core.advance(5_000);
     core.takeSent();
@@ -104,7 +104,7 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("fills packets up to the budget and never beyond", () => {
-    const core = new LoneCore({ ...GOSSIP, datagramBytes: 1_400, compress: false });
+    const core = new CoreHarness({ ...GOSSIP, datagramBytes: 1_400, compress: false });
     fillTable(core, 60);
     core.takeSent();
 
@@ -117,7 +117,7 @@ describe("gossip (behaviour specification §7)", () => {
 
   it("adds a checksum for members that check it", () => {
     const old = Uint8Array.of(1, 4, 2, 0, 0, 0);
-    const core = new LoneCore({ ...GOSSIP, compress: false });
+    const core = new CoreHarness({ ...GOSSIP, compress: false });
     core.receive([aliveOf("new", 2), aliveOf("old", 3, { versions: old })]);
     core.takeSent();
 
@@ -130,7 +130,7 @@ describe("gossip (behaviour specification §7)", () => {
 
 describe("piggybacking", () => {
   it("puts the answer first and rumours behind it", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     core.receive({ kind: "ping", sequenceNumber: 77, node: "self" });
 
@@ -141,7 +141,7 @@ describe("piggybacking", () => {
   });
 
   it("puts our own claims before the news of others", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     fillTable(core, 60);
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "m2" });
     core.takeSent();
@@ -155,7 +155,7 @@ describe("piggybacking", () => {
     const delegate = {
       takeBroadcasts: () => Array.from({ length: 600 }, () => new Uint8Array(0)),
     };
-    const core = new LoneCore({ delegate, datagramBytes: 8_000 });
+    const core = new CoreHarness({ delegate, datagramBytes: 8_000 });
 
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
 
@@ -174,7 +174,7 @@ describe("the broadcasts of the layer above", () => {
         return limitBytes >= 100 + overheadBytes ? [new Uint8Array(100).fill(asked)] : [];
       },
     };
-    const core = new LoneCore({ delegate, compress: false });
+    const core = new CoreHarness({ delegate, compress: false });
     fillTable(core, 100);
     core.takeSent();
 
@@ -191,7 +191,7 @@ describe("the broadcasts of the layer above", () => {
       takeBroadcasts: (overheadBytes: number, limitBytes: number) =>
         limitBytes >= 100 + overheadBytes ? [new Uint8Array(100)] : [],
     };
-    const core = new LoneCore({ delegate, userBroadcastShare: 0.5, compress: false });
+    const core = new CoreHarness({ delegate, userBroadcastShare: 0.5, compress: false });
     const large = aliveOf("x".repeat(255), 2, { meta: new Uint8Array(512).fill(1) });
     core.receive(large);
     core.takeSent();
@@ -202,7 +202,7 @@ describe("the broadcasts of the layer above", () => {
   });
 
   it("leave the space to news about members while there are none", () => {
-    const core = new LoneCore({
+    const core = new CoreHarness({
       delegate: { takeBroadcasts: () => [] },
       compress: false,
       eagerGossip: false,
@@ -220,7 +220,7 @@ describe("the broadcasts of the layer above", () => {
 
   it("are dropped and reported beyond what was offered", () => {
     const delegate = { takeBroadcasts: () => [new Uint8Array(10), new Uint8Array(3_000)] };
-    const core = new LoneCore({ delegate });
+    const core = new CoreHarness({ delegate });
 
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
 
@@ -231,7 +231,7 @@ describe("the broadcasts of the layer above", () => {
 
 describe("the rumour queue", () => {
   it("stays within its limit and says so", () => {
-    const core = new LoneCore({ broadcastQueueLimit: 16 });
+    const core = new CoreHarness({ broadcastQueueLimit: 16 });
 
     fillTable(core, 30);
 
@@ -244,7 +244,7 @@ describe("eager gossip", () => {
   const EAGER = { ...GOSSIP, eagerGossip: true } as const;
 
   it("sends news at once instead of at the next round", () => {
-    const core = new LoneCore(EAGER);
+    const core = new CoreHarness(EAGER);
     fillTable(core, 5);
     core.advance(10_000);
     drainRumours(core);
@@ -258,7 +258,7 @@ describe("eager gossip", () => {
   });
 
   it("sends all news that arrived together in one packet", () => {
-    const core = new LoneCore(EAGER);
+    const core = new CoreHarness(EAGER);
     fillTable(core, 5);
     core.advance(10_000);
     drainRumours(core);
@@ -271,7 +271,7 @@ describe("eager gossip", () => {
 
   it("sends no more in total than the rounds alone would", () => {
     const count = (eagerGossip: boolean): number => {
-      const core = new LoneCore({ ...GOSSIP, eagerGossip });
+      const core = new CoreHarness({ ...GOSSIP, eagerGossip });
       fillTable(core, 20);
       core.advance(60_000);
       drainRumours(core);
@@ -284,7 +284,7 @@ describe("eager gossip", () => {
   });
 
   it("stays under its rate, and leaves the rest to the rounds", () => {
-    const core = new LoneCore({ ...EAGER, eagerGossipPerSecond: 5, gossipIntervalMs: 60_000 });
+    const core = new CoreHarness({ ...EAGER, eagerGossipPerSecond: 5, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.takeSent();
 
@@ -299,7 +299,7 @@ describe("eager gossip", () => {
   });
 
   it("waits between rounds, so that all news that arrives meanwhile is sent together", () => {
-    const core = new LoneCore({ ...EAGER, gossipIntervalMs: 60_000 });
+    const core = new CoreHarness({ ...EAGER, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.advance(1_000);
     drainRumours(core);
@@ -321,7 +321,7 @@ describe("eager gossip", () => {
 
   it("sends enough packets for all new news, up to twelve per target", () => {
     let waiting = 40;
-    const core = new LoneCore({
+    const core = new CoreHarness({
       ...EAGER,
       gossipIntervalMs: 60_000,
       delegate: {
@@ -347,7 +347,7 @@ describe("eager gossip", () => {
   });
 
   it("collects news while many members join, and sends a single piece at once", () => {
-    const core = new LoneCore({ ...EAGER, gossipIntervalMs: 60_000 });
+    const core = new CoreHarness({ ...EAGER, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.advance(10_000);
     drainRumours(core);
@@ -377,7 +377,7 @@ describe("eager gossip", () => {
 
   it("waits for a round where the layer above can wait", () => {
     let waiting = 0;
-    const core = new LoneCore({
+    const core = new CoreHarness({
       ...EAGER,
       delegate: {
         takeBroadcasts: () => (waiting-- > 0 ? [Uint8Array.of(1)] : []),
@@ -400,7 +400,7 @@ describe("eager gossip", () => {
   });
 
   it("is asked for by the layer above", () => {
-    const core = new LoneCore({
+    const core = new CoreHarness({
       ...EAGER,
       delegate: { takeBroadcasts: () => [Uint8Array.of(1)] },
     });
@@ -425,8 +425,8 @@ describe("gossip in a mass join", () => {
   } as const;
 
   /** A member of a cluster of 100 that hears of ten more every five milliseconds. */
-  function busyCore(): LoneCore {
-    const core = new LoneCore(EAGER);
+  function busyCore(): CoreHarness {
+    const core = new CoreHarness(EAGER);
     fillTable(core, 100);
     core.advance(10_000);
     drainRumours(core);
@@ -442,7 +442,7 @@ describe("gossip in a mass join", () => {
     aliveOf(`new${number}`, 2, { port: 1_000 + number });
 
   /** To how many members each newcomer is told in the next round. */
-  function toldIn(core: LoneCore, durationMs: number): Map<string, number> {
+  function toldIn(core: CoreHarness, durationMs: number): Map<string, number> {
     core.advance(durationMs);
     const told = new Map<string, number>();
     for (const message of core.takeMessages()) {

@@ -96,7 +96,7 @@ function apply(
       known.incarnation = it.value;
       return;
     case "meta":
-      table.describe(row, describeMember({ meta: Uint8Array.of(it.value) }));
+      table.setDescription(row, describeMember({ meta: Uint8Array.of(it.value) }));
       known.meta = it.value;
       return;
   }

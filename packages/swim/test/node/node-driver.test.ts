@@ -5,9 +5,9 @@ import { InvariantError } from "../../src/errors.ts";
 import { NodeDriver, type DriverListener } from "../../src/node/driver/node-driver.ts";
 import { SocketTransport } from "../../src/node/transport/socket-transport.ts";
 import type { TransportReport } from "../../src/node/transport/transport.ts";
-import { HandTransport } from "./support/hand-transport.ts";
-import { ToyCore } from "./support/toy-core.ts";
-import { turns } from "./support/turns.ts";
+import { StubTransport } from "./support/stub-transport.ts";
+import { StubCore } from "./support/stub-core.ts";
+import { turns } from "./support/event-loop-turns.ts";
 
 type Driver = NodeDriver<string, string>;
 
@@ -17,7 +17,7 @@ describe("NodeDriver", () => {
   const drivers: Driver[] = [];
   const network: MemoryNetwork = new Map();
   let nextPort = 1;
-  const drive = (core: ToyCore, listener: DriverListener<string, string> = {}): Driver => {
+  const drive = (core: StubCore, listener: DriverListener<string, string> = {}): Driver => {
     nextPort += 1;
     const transport = new MemoryTransport(network, { address: "192.0.2.1", port: nextPort });
     const driver = new NodeDriver(core, transport, listener);
@@ -29,7 +29,7 @@ describe("NodeDriver", () => {
   });
 
   it("performs directives in order, at the start and after every call", () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const heard: string[] = [];
     core.emit("before");
     const driver = drive(core, {
@@ -47,7 +47,7 @@ describe("NodeDriver", () => {
   });
 
   it("returns what the call returns, and throws what it throws after performing", () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const heard: string[] = [];
     const driver = drive(core, { onEvent: (event) => heard.push(event) });
 
@@ -62,7 +62,7 @@ describe("NodeDriver", () => {
   });
 
   it("lets a listener call the core; its directives come after the earlier ones", () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const heard: string[] = [];
     const driver = drive(core, {
       onEvent: (event) => {
@@ -77,7 +77,7 @@ describe("NodeDriver", () => {
   });
 
   it("lets a hook call the core during a call, and carries out the directives at the end", () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const heard: string[] = [];
     const driver = drive(core, { onEvent: (event) => heard.push(event) });
 
@@ -92,7 +92,7 @@ describe("NodeDriver", () => {
   });
 
   it("carries out the other directives when a listener throws, and does not hide the error", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const heard: string[] = [];
     const driver = drive(core, {
       onEvent: (event) => {
@@ -115,7 +115,7 @@ describe("NodeDriver", () => {
   });
 
   it("calls at the deadline, not before, and measures how late", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const driver = drive(core);
     let firedAtMs = 0;
     core.onInput = () => (firedAtMs = performance.now());
@@ -129,7 +129,7 @@ describe("NodeDriver", () => {
   });
 
   it("moves the timer when an earlier deadline appears", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const driver = drive(core);
 
     driver.call((nowMs) => (core.deadlineMs = nowMs + 3_600_000));
@@ -140,7 +140,7 @@ describe("NodeDriver", () => {
   });
 
   it("does not call for a deadline that moved away a little", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const driver = drive(core);
 
     driver.call((nowMs) => (core.deadlineMs = nowMs + 1));
@@ -151,9 +151,9 @@ describe("NodeDriver", () => {
   });
 
   it("moves the timer with a deadline that moved far away, or went", async () => {
-    const clock = new ToyCore();
+    const clock = new StubCore();
     const moved = [3_600_000, Infinity].map((far) => {
-      const core = new ToyCore();
+      const core = new StubCore();
       const driver = drive(core);
       driver.call((nowMs) => (core.deadlineMs = nowMs + 1));
       driver.call((nowMs) => (core.deadlineMs = nowMs + far));
@@ -168,7 +168,7 @@ describe("NodeDriver", () => {
   });
 
   it("handles a deadline that is further away than Node's longest timer (24.8 days)", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const driver = drive(core);
 
     driver.call((nowMs) => (core.deadlineMs = nowMs + 30 * 86_400_000));
@@ -179,7 +179,7 @@ describe("NodeDriver", () => {
   });
 
   it("handles datagrams even if a timer is always due", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const driver = drive(core);
     const sender = new MemoryTransport(network, { address: "192.0.2.9", port: 9 });
     let roundCount = 0;
@@ -198,8 +198,8 @@ describe("NodeDriver", () => {
   });
 
   it("never lets the time go back, whatever the transport says", () => {
-    const core = new ToyCore();
-    const transport = new HandTransport();
+    const core = new StubCore();
+    const transport = new StubTransport();
     const driver = new NodeDriver(core, transport);
 
     const laterMs = driver.call((nowMs) => nowMs);
@@ -210,11 +210,11 @@ describe("NodeDriver", () => {
   });
 
   it("passes reports of the transport to the listener", () => {
-    const transport = new HandTransport();
+    const transport = new StubTransport();
     const reports: TransportReport[] = [];
     const report = { kind: "accept-failed", message: "no descriptor left", retryMs: 5 } as const;
     drivers.push(
-      new NodeDriver(new ToyCore(), transport, {
+      new NodeDriver(new StubCore(), transport, {
         onTransportReport: (fact) => reports.push(fact),
       }),
     );
@@ -225,8 +225,8 @@ describe("NodeDriver", () => {
   });
 
   it("can be closed twice; then it handles no input, carries out nothing, and refuses calls", async () => {
-    const core = new ToyCore();
-    const transport = new HandTransport();
+    const core = new StubCore();
+    const transport = new StubTransport();
     const driver = new NodeDriver(core, transport);
     driver.call((nowMs) => (core.deadlineMs = nowMs + 1));
 
@@ -243,7 +243,7 @@ describe("NodeDriver", () => {
   });
 
   it("stops in the middle of a batch when a listener closes it", () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const heard: string[] = [];
     const driver = drive(core, {
       onEvent: (event) => {
@@ -260,7 +260,7 @@ describe("NodeDriver", () => {
 
 describe("NodeDriver on sockets", () => {
   it("knows its port before its core, and runs two cores that send to each other", async () => {
-    const [leftCore, rightCore] = [new ToyCore(), new ToyCore()];
+    const [leftCore, rightCore] = [new StubCore(), new StubCore()];
     await using left = new NodeDriver(leftCore, await bindLoopback());
     await using right = new NodeDriver(rightCore, await bindLoopback());
     const target = right.localEndpoint;
@@ -282,7 +282,7 @@ describe("NodeDriver on sockets", () => {
   });
 
   it("has only one timer between two deadlines, which fires once", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     await using driver = new NodeDriver(core, await bindLoopback());
     const timersBefore = timerCount();
 
@@ -298,7 +298,7 @@ describe("NodeDriver on sockets", () => {
   });
 
   it("reads received data before timeouts after the process was blocked", async () => {
-    const core = new ToyCore();
+    const core = new StubCore();
     const inputs: string[] = [];
     core.onInput = (kind) => inputs.push(kind);
     await using driver = new NodeDriver(core, await bindLoopback());

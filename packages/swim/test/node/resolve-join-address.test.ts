@@ -8,7 +8,7 @@ import {
   resolveJoinAddress,
   type ResolveOptions,
 } from "../../src/node/lookup/resolve-join-address.ts";
-import { firstNameServer } from "../../src/node/lookup/resolver-file.ts";
+import { firstNameServer } from "../../src/node/lookup/resolv-conf.ts";
 import type { JoinTarget } from "../../src/exchange/join.ts";
 import { A, AAAA, CNAME, FakeDnsServer, type Answer } from "./support/dns-server.ts";
 

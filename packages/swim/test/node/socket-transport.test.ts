@@ -7,8 +7,8 @@ import {
   SocketTransport,
   type SocketTransportOptions,
 } from "../../src/node/transport/socket-transport.ts";
-import { record, type Recorded } from "./support/recorder.ts";
-import { turns } from "./support/turns.ts";
+import { record, type Recorded } from "./support/transport-recorder.ts";
+import { turns } from "./support/event-loop-turns.ts";
 
 describe("SocketTransport", () => {
   const opened: SocketTransport[] = [];

@@ -2,8 +2,8 @@ import { SeededRandom } from "@x/simulator";
 import { resolveSwimOptions } from "@x/swim";
 import { describe, expect, it } from "vitest";
 import { converged, simulateCluster, type SimulatedCluster } from "../support/simulate-cluster.ts";
-import { detectionBoundMs } from "./checkers/stated-bounds.ts";
-import { campaignOf, tally } from "./stories.ts";
+import { detectionBoundMs } from "./checkers/convergence-bounds.ts";
+import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("a crash", "crash-is-detected");
 const OPTIONS = resolveSwimOptions({

@@ -14,7 +14,7 @@ import {
   simulateCluster,
   type SimulatedCluster,
 } from "../support/simulate-cluster.ts";
-import { campaignOf, tally } from "./stories.ts";
+import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("faults of every kind", "faults-of-every-kind");
 const NAMES = ["m0", "m1", "m2", "m3", "m4", "m5"];

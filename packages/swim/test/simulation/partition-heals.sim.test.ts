@@ -1,7 +1,7 @@
 import { SeededRandom } from "@x/simulator";
 import { describe, expect, it } from "vitest";
 import { agreeing, converged, simulateCluster } from "../support/simulate-cluster.ts";
-import { campaignOf, tally } from "./stories.ts";
+import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("a partition", "partition-heals");
 

@@ -1,9 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { RELIABLE_BYTES_LIMIT } from "../../src/streams/reliable-queue.ts";
-import { endpoint, LoneCore } from "../support/lone-core.ts";
+import { endpoint, CoreHarness } from "../support/core-harness.ts";
 
 /** Sends messages to the member with this number. @returns a list that gets the outcome of each. */
-function send(core: LoneCore, number: number, count: number, payload = Uint8Array.of(1)): string[] {
+function send(
+  core: CoreHarness,
+  number: number,
+  count: number,
+  payload = Uint8Array.of(1),
+): string[] {
   const outcomes: string[] = [];
   const target = { endpoint: endpoint(number) };
   for (let index = 0; index < count; index += 1) {
@@ -17,7 +22,7 @@ function send(core: LoneCore, number: number, count: number, payload = Uint8Arra
 }
 
 /** This member reads and closes every connection, also those that are dialled meanwhile. */
-function openAll(core: LoneCore, number: number): void {
+function openAll(core: CoreHarness, number: number): void {
   for (let index = 0; index < core.dialled().length; index += 1) {
     const { streamId = 0, target } = core.dialled()[index] ?? {};
     if (target?.address !== endpoint(number).address) continue;
@@ -28,7 +33,7 @@ function openAll(core: LoneCore, number: number): void {
 
 describe("reliable messages", () => {
   it("share a few connections at a time, and are all sent", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     const outcomes = send(core, 2, 100);
 
@@ -38,7 +43,7 @@ describe("reliable messages", () => {
   });
 
   it("of a burst wait for a receiver that does not read", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const outcomes = send(core, 2, 100);
 
     for (let index = 0; index < core.dialled().length; index += 1)
@@ -49,7 +54,7 @@ describe("reliable messages", () => {
   });
 
   it("open a limited number of connections to all receivers together", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
 
     for (let number = 2; number < 250; number += 1) send(core, number, 1);
 
@@ -59,7 +64,7 @@ describe("reliable messages", () => {
   });
 
   it("for a machine that is gone delay no others, and all fail within one timeout", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const [gone, alive] = [send(core, 2, 500), send(core, 3, 1)];
 
     openAll(core, 3);
@@ -70,7 +75,7 @@ describe("reliable messages", () => {
   });
 
   it("fail at once above the limit of bytes, until there is room again", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const quarter = new Uint8Array(RELIABLE_BYTES_LIMIT / 4);
 
     expect(send(core, 2, 4, quarter)).toEqual(["aborted"]);
@@ -80,7 +85,7 @@ describe("reliable messages", () => {
   });
 
   it("that wait fail when the member shuts down", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     const outcomes = send(core, 2, 50);
 
     core.call(() => core.swim.shutdown(core.nowMs));
@@ -89,7 +94,7 @@ describe("reliable messages", () => {
   });
 
   it("are not compressed if they are long, which would keep the processor busy", () => {
-    const core = new LoneCore();
+    const core = new CoreHarness();
     send(core, 2, 1, new Uint8Array(100_000));
 
     openAll(core, 2);

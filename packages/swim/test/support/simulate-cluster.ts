@@ -23,12 +23,12 @@ import {
   type SwimReport,
 } from "@x/swim";
 import { nodeAead } from "@x/swim/node";
-import { findsTheCrashed } from "../simulation/checkers/finds-the-crashed.ts";
-import { incarnationsNeverFall } from "../simulation/checkers/incarnations-never-fall.ts";
+import { detectionCompleteness } from "../simulation/checkers/detection-completeness.ts";
+import { monotonicIncarnations } from "../simulation/checkers/monotonic-incarnations.ts";
 import { limitsHold } from "../simulation/checkers/limits-hold.ts";
-import { onlyTheMemberRaises } from "../simulation/checkers/only-the-member-raises.ts";
-import { sparesTheLiving } from "../simulation/checkers/spares-the-living.ts";
-import { timersAreKept } from "../simulation/checkers/timers-are-kept.ts";
+import { incarnationOwnership } from "../simulation/checkers/incarnation-ownership.ts";
+import { detectionAccuracy } from "../simulation/checkers/detection-accuracy.ts";
+import { noLostTimers } from "../simulation/checkers/no-lost-timers.ts";
 import { noResurrection } from "../simulation/checkers/no-resurrection.ts";
 import { GroundTruth } from "./ground-truth.ts";
 
@@ -65,12 +65,12 @@ export class SimulatedCluster implements FaultTarget {
       seed: setup.seed,
       network: { mtuBytes: 1_400, ...setup.network },
       checkers: [
-        incarnationsNeverFall(),
-        onlyTheMemberRaises(),
+        monotonicIncarnations(),
+        incarnationOwnership(),
         noResurrection(),
-        sparesTheLiving(this.truth, options),
-        findsTheCrashed(this.truth, options),
-        timersAreKept(this.truth, options, (name) => this.simulation.traffic(name).datagramsSent),
+        detectionAccuracy(this.truth, options),
+        detectionCompleteness(this.truth, options),
+        noLostTimers(this.truth, options, (name) => this.simulation.traffic(name).datagramsSent),
         limitsHold(options, (name) => this.simulation.traffic(name).dropped["too-large"]),
       ],
       onEvent: (_name, event) => this.#observeEvent(event),

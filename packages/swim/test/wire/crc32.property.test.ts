@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { plainCrc32 } from "../../src/wire/crc32.ts";
+import { portableCrc32 } from "../../src/wire/crc32.ts";
 import { encodeMessage, openPacket, sealPacket, type PacketSettings } from "@x/swim/wire";
 import { packetSettings } from "../support/packet-settings.ts";
 
@@ -22,7 +22,7 @@ describe("CRC-32", () => {
   it("is the same in JavaScript as in zlib", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
-        expect(plainCrc32(bytes)).toBe(crc32(bytes));
+        expect(portableCrc32(bytes)).toBe(crc32(bytes));
       }),
     );
   });

@@ -1,6 +1,6 @@
 /** Memory of streams: what is in it, and what is kept of it. */
 import { describe, expect, it } from "vitest";
-import { SPARE_LIMIT_BYTES, spareBytes, StreamBuffer } from "../../src/wire/stream-buffer.ts";
+import { POOL_LIMIT_BYTES, pooledBytes, StreamBuffer } from "../../src/wire/stream-buffer.ts";
 
 const KIB = 1_024;
 
@@ -50,37 +50,37 @@ describe("the memory of a stream", () => {
     });
     const largest = buffers.at(-1)?.bytes;
     for (const buffer of buffers) buffer.release();
-    expect(spareBytes()).toBeGreaterThan(SPARE_LIMIT_BYTES / 2);
-    expect(spareBytes()).toBeLessThanOrEqual(SPARE_LIMIT_BYTES);
+    expect(pooledBytes()).toBeGreaterThan(POOL_LIMIT_BYTES / 2);
+    expect(pooledBytes()).toBeLessThanOrEqual(POOL_LIMIT_BYTES);
     const next = new StreamBuffer();
     next.append(filled(1_200 * KIB, 9));
     expect(next.bytes).toBe(largest);
     next.release();
 
     const huge = new StreamBuffer();
-    huge.append(filled(SPARE_LIMIT_BYTES, 1));
-    const before = spareBytes();
+    huge.append(filled(POOL_LIMIT_BYTES, 1));
+    const before = pooledBytes();
     huge.release();
-    expect(spareBytes()).toBe(before);
+    expect(pooledBytes()).toBe(before);
   });
 
   it("is not kept if it is small or belongs to another owner", () => {
-    const before = spareBytes();
+    const before = pooledBytes();
     const small = new StreamBuffer();
     small.append(filled(4 * KIB, 1));
     small.release();
     const given = new StreamBuffer();
     given.replace(filled(64 * KIB, 1));
     given.release();
-    expect(spareBytes()).toBe(before);
+    expect(pooledBytes()).toBe(before);
   });
 
   it("is left alone while what it is replaced by lies within it", () => {
     const buffer = new StreamBuffer();
     buffer.append(filled(64 * KIB, 5));
-    const before = spareBytes();
+    const before = pooledBytes();
     buffer.replace(buffer.view(40 * KIB).subarray(10));
-    expect(spareBytes()).toBe(before);
+    expect(pooledBytes()).toBe(before);
     buffer.append(filled(100 * KIB, 6));
     expect(buffer.at(0)).toBe(5);
     expect(buffer.at(40 * KIB - 10)).toBe(6);

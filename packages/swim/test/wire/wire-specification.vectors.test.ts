@@ -6,7 +6,7 @@ import { compressEnvelope } from "../../src/wire/compression.ts";
 import type { DatagramMessage } from "../../src/wire/message.ts";
 import { decodeMessage, encodeMessage } from "../../src/wire/message-codec.ts";
 import { sealPacket } from "../../src/wire/packet.ts";
-import { open, seal } from "../../src/wire/sealing.ts";
+import { open, seal } from "../../src/wire/encryption.ts";
 import { encodeStream, StreamReader } from "../../src/wire/stream-frame.ts";
 import { packetSettings } from "../support/packet-settings.ts";
 import { hex, unhex } from "../support/vectors.ts";

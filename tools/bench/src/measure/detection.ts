@@ -2,13 +2,13 @@
  * Measures failure detection: the time from a fault until every other member has logged the failure.
  *
  * Each subject keeps one cluster for all runs, which settles while the other subjects take their turns.
- * The agents exit with the measurement's PID namespace (`isolated.ts`).
+ * The agents exit with the measurement's PID namespace (`run-in-namespace.ts`).
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BenchCluster } from "../bench-cluster.ts";
-import { type FigureName, GONE_LIMIT_MS, TUNED_CONFIG } from "../figures.ts";
-import { temporaryFolder } from "../installed.ts";
+import { type FigureName, GONE_LIMIT_MS, TUNED_CONFIG } from "../metric-definitions.ts";
+import { temporaryFolder } from "../install-package.ts";
 import type { Subject } from "../results.ts";
 import { type Measurement, type Turn, wait } from "./measurement.ts";
 

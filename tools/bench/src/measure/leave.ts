@@ -1,6 +1,6 @@
 /** Measures how long it takes until all members know that one has left. */
 import { BenchCluster } from "../bench-cluster.ts";
-import { GONE_LIMIT_MS } from "../figures.ts";
+import { GONE_LIMIT_MS } from "../metric-definitions.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const MEMBER_COUNT = 9;

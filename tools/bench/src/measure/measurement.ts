@@ -1,6 +1,6 @@
 /** The interface of a measurement. */
 import type { Program } from "../../../interop/src/programs.ts";
-import type { FigureName } from "../figures.ts";
+import type { FigureName } from "../metric-definitions.ts";
 import type { Subject } from "../results.ts";
 
 /** The values of one turn. */
@@ -28,7 +28,7 @@ export interface Measurement {
 }
 
 /** Time limit for every step of a measurement. */
-export const patienceMs = 60_000;
+export const waitTimeoutMs = 60_000;
 
 export function wait(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));

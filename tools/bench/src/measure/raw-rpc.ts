@@ -5,7 +5,7 @@
  * Source: RPC specification §3, §5.
  */
 import { connect, type Socket } from "node:net";
-import { patienceMs } from "./measurement.ts";
+import { waitTimeoutMs } from "./measurement.ts";
 
 /** Every request has the same number, so that the length of its answer does not change. */
 const sequenceNumber = 1;
@@ -105,7 +105,7 @@ export class RawRpc {
     await new Promise<void>((resolve, reject) => {
       const giveUp = (): void =>
         reject(new Error(`${received} bytes instead of ${requests.length * answerBytes}`));
-      const timer = setTimeout(giveUp, patienceMs);
+      const timer = setTimeout(giveUp, waitTimeoutMs);
       this.#onBytes = (count) => {
         const answeredBefore = Math.floor(received / answerBytes);
         received += count;

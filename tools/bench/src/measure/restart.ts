@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { until } from "@x/test-support";
 import type { Program } from "../../../interop/src/programs.ts";
 import { AgentGroup, type AgentProcess } from "../../../interop/src/agent-process.ts";
-import { RESTART_LIMIT_MS } from "../figures.ts";
+import { RESTART_LIMIT_MS } from "../metric-definitions.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const names = Array.from({ length: 16 }, (_, index) => `m${index}`);

@@ -3,8 +3,8 @@
  * events arrive.
  */
 import { BenchCluster } from "../bench-cluster.ts";
-import { cpuMs, networkCounters, residentMib } from "../process-figures.ts";
-import { sendEvent, startEventClock } from "./event-clock.ts";
+import { cpuMs, networkCounters, residentMib } from "../resource-usage.ts";
+import { sendEvent, startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const MEMBER_COUNT = 16;

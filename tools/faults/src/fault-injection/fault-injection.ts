@@ -1,17 +1,17 @@
 /** Injects faults into one site per product, and measures failed requests or detection times. */
 import { join } from "node:path";
-import { figureNames, TUNED_CONFIG } from "../../../bench/src/figures.ts";
+import { figureNames, TUNED_CONFIG } from "../../../bench/src/metric-definitions.ts";
 import type { Values } from "../../../bench/src/results.ts";
 import { condaProgram } from "../../../interop/src/conda-programs.ts";
 import { ourProgram, referenceProgram } from "../../../interop/src/programs.ts";
 import { pause } from "../cluster.ts";
-import type { TestHost } from "../test-network.ts";
-import type { Disturbance, Extras } from "./disturbances.ts";
+import type { TestHost } from "../namespace-network.ts";
+import type { Disturbance, Extras } from "./injected-faults.ts";
 import { Machine } from "./machine.ts";
-import { consulProduct, type Machines, type Product, serfProduct } from "./products.ts";
+import { consulProduct, type Machines, type Product, serfProduct } from "./discovery-products.ts";
 import type { Outcome } from "./request-table.ts";
-import { Site } from "./site.ts";
-import { withTraffic } from "./traffic.ts";
+import { Site } from "./load-balanced-site.ts";
+import { withTraffic } from "./load-generator.ts";
 
 /** Three web servers, the balancer, and Consul's server. */
 const SITE_HOST_COUNT = 5;

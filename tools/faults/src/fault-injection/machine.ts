@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { switchAddress, type TestHost } from "../test-network.ts";
+import { switchAddress, type TestHost } from "../namespace-network.ts";
 
 /** An executable and its arguments. */
 export type CommandLine = readonly string[];

@@ -1,7 +1,7 @@
 /** Formats the failed requests of the fault-injection benchmark as a Markdown table. */
 import { aligned } from "../fault-table.ts";
-import type { Extras } from "./disturbances.ts";
-import type { RouteFigures, RouteName } from "./traffic.ts";
+import type { Extras } from "./injected-faults.ts";
+import type { RouteFigures, RouteName } from "./load-generator.ts";
 
 /** One disturbance of one product's site. */
 export interface Outcome {

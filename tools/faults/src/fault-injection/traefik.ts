@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { condaProgram } from "../../../interop/src/conda-programs.ts";
 import { adapted } from "../../../interop/src/recipe-cluster.ts";
 import type { Machine } from "./machine.ts";
-import type { Target } from "./traffic.ts";
+import type { Target } from "./load-generator.ts";
 
 /** Absent, its columns are left out. */
 export const traefik: string | undefined = condaProgram("traefik");

@@ -66,7 +66,7 @@ export const hang: Fault = absence(
   (primary) => primary.shell("kill -CONT $(cat /run/redis-server.main-pid)"),
 );
 
-export const cut: Fault = absence(
+export const partition: Fault = absence(
   "a primary whose machine is cut off",
   20 * 5,
   (primary) => primary.link("down"),
@@ -74,7 +74,7 @@ export const cut: Fault = absence(
 );
 
 /** Gossip goes on, so the other machines still see what the old primary's check says. */
-export const cutOfRedis: Fault = absence(
+export const redisPartition: Fault = absence(
   "a primary that is cut off from the other Redis and Sentinels only",
   20 * 5,
   (primary) =>
@@ -104,7 +104,7 @@ export const ORDERS: readonly (readonly [Role, Role, Role])[] = [
 ];
 
 /** One replica is off and misses a write. Then all lose power, and Sentinel acts after each return. */
-export function powerCut(order: readonly [Role, Role, Role]): Fault {
+export function powerOutage(order: readonly [Role, Role, Role]): Fault {
   return {
     name: `a power cut, and the return of ${order.join(", ")}`,
     mayLoseMarks: order[2] === "primary",

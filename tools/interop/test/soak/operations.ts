@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
-import { patienceMs } from "@x/test-support";
+import { waitTimeoutMs } from "@x/test-support";
 import { expect } from "vitest";
 import type { Consumer, Deployment } from "./deployment.ts";
 
@@ -203,7 +203,7 @@ export const OPERATIONS: readonly Operation[] = [
     warmUpCount: 200,
     async run(deployment, name) {
       for (const port of ["dns", "standaloneDns"] as const) {
-        const resolver = new Resolver({ timeout: patienceMs });
+        const resolver = new Resolver({ timeout: waitTimeoutMs });
         resolver.setServers([deployment.address(port)]);
         await resolver.resolveSrv("web.service.serf");
         await expect(resolver.resolve4(`${name}.service.serf`)).rejects.toThrow("ENOTFOUND");

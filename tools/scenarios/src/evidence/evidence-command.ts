@@ -1,6 +1,6 @@
 /** `pnpm sim evidence`: repeats the measurements of the papers with our code. */
 import { stdout } from "node:process";
-import { writeBlocks } from "../../../bench/src/pages.ts";
+import { writeBlocks } from "../../../bench/src/update-docs.ts";
 import { readArguments } from "../arguments.ts";
 import { UsageError } from "../scenario.ts";
 import { epidemicEvidence } from "./epidemic-evidence.ts";

@@ -8,7 +8,7 @@
  * Source: Dadgar, Phillips, Currey, *Lifeguard*, arXiv:1707.00788, §V: a part of the members is
  * blocked before it sends and after it receives, runs for a moment, and is blocked again.
  */
-import { shown, table } from "../../../bench/src/pages.ts";
+import { formatNumber, table } from "../../../bench/src/update-docs.ts";
 import type { CoreEvent, SwimKnobs } from "../cluster.ts";
 import { quantile } from "../measurements.ts";
 import { crash, formedCluster, secondsText } from "./evidence.ts";
@@ -43,7 +43,9 @@ export function lifeguardEvidence(): string {
   ];
   const rows = Object.entries(CONFIGURATIONS).map(([title, swim]) => {
     const counts = delays.map((behindMs) => slowMembers({ seed: 1, swim, behindMs }));
-    const cells = counts.map(({ all, atHealthy }) => `${shown(all)} (${shown(atHealthy)})`);
+    const cells = counts.map(
+      ({ all, atHealthy }) => `${formatNumber(all)} (${formatNumber(atHealthy)})`,
+    );
     return [title, ...cells, secondsText(crashKnownMs(swim))];
   });
   return table([head, ...rows]);

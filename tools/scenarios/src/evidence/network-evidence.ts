@@ -1,7 +1,7 @@
 /** Default members beside plain ones in every network, and what each switch gains and costs. */
-import { table } from "../../../bench/src/pages.ts";
+import { table } from "../../../bench/src/update-docs.ts";
 import { compare, type Difference } from "../networks/comparison.ts";
-import type { FigureName } from "../networks/figures.ts";
+import type { FigureName } from "../networks/trial-metrics.ts";
 import { NETWORKS } from "../networks/networks.ts";
 import type { Switches } from "../networks/trial.ts";
 

@@ -4,7 +4,7 @@
  * Source: Suresh et al., *Stable and Consistent Membership at Scale with Rapid*, USENIX ATC 2018, §7.
  */
 import { injectFaults, type Fault } from "@x/simulator";
-import { table } from "../../../bench/src/pages.ts";
+import { table } from "../../../bench/src/update-docs.ts";
 import type { CoreEvent, SerfKnobs } from "../cluster.ts";
 import { formedCluster, mean, secondsText } from "./evidence.ts";
 

@@ -1,5 +1,5 @@
 /** Large clusters: what happens when all members react to the same news, beside plain gossip. */
-import { shown, table } from "../../../bench/src/pages.ts";
+import { formatNumber, table } from "../../../bench/src/update-docs.ts";
 import { measureStorms, STORM_MEMBERS, type Storms } from "../storms/all-storms.ts";
 
 const DERIVED_SIZES = [5_000, 10_000] as const;
@@ -60,22 +60,27 @@ export async function stormEvidence(): Promise<string> {
 }
 
 export function stormTable(ours: Storms, plain: Storms): string {
-  const head = [`${shown(STORM_MEMBERS)} members`, "default", "standard gossip", "grows with"];
+  const head = [
+    `${formatNumber(STORM_MEMBERS)} members`,
+    "default",
+    "standard gossip",
+    "grows with",
+  ];
   const rows = ROWS.map(([label, read, growth]) => [
     label,
-    shown(read(ours)),
-    shown(read(plain)),
+    formatNumber(read(ours)),
+    formatNumber(read(plain)),
     growth ?? "",
     ...DERIVED_SIZES.map((size) => (growth ? rounded(read(ours) * GROWTH[growth](size)) : "")),
   ]);
   return table([
-    [...head, ...DERIVED_SIZES.map((size) => `${shown(size)}, extrapolated`)],
+    [...head, ...DERIVED_SIZES.map((size) => `${formatNumber(size)}, extrapolated`)],
     ...rows,
   ]);
 }
 
 function rounded(value: number): string {
-  return shown(Number(value.toPrecision(2)));
+  return formatNumber(Number(value.toPrecision(2)));
 }
 
 function sum(storms: Storms, count: "dropped" | "droppedAtCollector"): number {

@@ -2,10 +2,10 @@
 import { stderr, stdout } from "node:process";
 import { readArguments } from "../arguments.ts";
 import { ProgressLine } from "../progress.ts";
-import { exploreAll } from "./exhaustive.ts";
+import { exploreAll } from "./model-checker.ts";
 import { exploreSwim, type Failure, type Sightings } from "./random-exploration.ts";
 import { playSeed } from "./random-scenario.ts";
-import type { Budget } from "./small-world.ts";
+import type { Budget } from "./three-member-model.ts";
 
 /** @returns the exit code: 1 if something went wrong. */
 export function exploreCommand(args: readonly string[]): number {

@@ -3,11 +3,11 @@
  * at every step. `random-exploration.ts` does the same for SWIM alone.
  */
 import { randomFaults, SeededRandom, SimulationError, type Checker } from "@x/simulator";
-import { clocksNeverGoBack } from "../../../../packages/serf/test/simulation/checkers/clocks-never-go-back.ts";
+import { monotonicClocks } from "../../../../packages/serf/test/simulation/checkers/monotonic-clocks.ts";
 import { limitsHold } from "../../../../packages/serf/test/simulation/checkers/limits-hold.ts";
-import { incarnationsNeverFall } from "../../../../packages/swim/test/simulation/checkers/incarnations-never-fall.ts";
+import { monotonicIncarnations } from "../../../../packages/swim/test/simulation/checkers/monotonic-incarnations.ts";
 import { noResurrection } from "../../../../packages/swim/test/simulation/checkers/no-resurrection.ts";
-import { onlyTheMemberRaises } from "../../../../packages/swim/test/simulation/checkers/only-the-member-raises.ts";
+import { incarnationOwnership } from "../../../../packages/swim/test/simulation/checkers/incarnation-ownership.ts";
 import { believesInItself, ofSerf, ofSwim } from "../checkers.ts";
 import type { Core } from "../cluster.ts";
 import { runScenario, shrinkFaults, type Outcome } from "../run-scenario.ts";
@@ -87,10 +87,10 @@ export function playSeed(seed: number): Outcome | Failure {
 /** Creates all checkers. Each run needs new ones, because they have state. */
 export function everyChecker(): readonly Checker<Core>[] {
   return [
-    ofSwim(incarnationsNeverFall()),
-    ofSwim(onlyTheMemberRaises()),
+    ofSwim(monotonicIncarnations()),
+    ofSwim(incarnationOwnership()),
     ofSwim(noResurrection()),
-    ofSerf(clocksNeverGoBack()),
+    ofSerf(monotonicClocks()),
     ofSerf(limitsHold()),
     believesInItself(),
   ];

@@ -2,28 +2,28 @@
 import { stderr, stdout } from "node:process";
 import { readArguments } from "../arguments.ts";
 import { UsageError } from "../scenario.ts";
-import { doorNames, everyDoor, shareOf } from "./every-door.ts";
-import { fuzzDoor } from "./fuzz-door.ts";
+import { targetNames, allTargets, shareOf } from "./all-targets.ts";
+import { runFuzzer } from "./fuzzer.ts";
 
 const DEFAULT_CASES = 1_000_000;
 
 /** @returns the exit code: 1 if there was a finding. */
 export function fuzzCommand(args: readonly string[]): number {
   const { numbers, words } = readArguments(args, ["cases", "seed"]);
-  const unknown = words.filter((word) => !doorNames.some((name) => name === word));
+  const unknown = words.filter((word) => !targetNames.some((name) => name === word));
   if (unknown.length > 0) {
-    throw new UsageError(`${unknown.join(", ")}: no door; there are ${doorNames.join(", ")}`);
+    throw new UsageError(`${unknown.join(", ")}: no door; there are ${targetNames.join(", ")}`);
   }
-  const doors = doorNames.filter((name) => words.length === 0 || words.includes(name));
-  const percentOfAll = doors.reduce((sum, name) => sum + everyDoor[name].percent, 0);
+  const doors = targetNames.filter((name) => words.length === 0 || words.includes(name));
+  const percentOfAll = doors.reduce((sum, name) => sum + allTargets[name].percent, 0);
   const casesForAll = ((numbers["cases"] ?? DEFAULT_CASES) * 100) / percentOfAll;
   let findingCount = 0;
   for (const name of doors) {
-    const { make, recorded } = everyDoor[name];
+    const { make, recorded } = allTargets[name];
     const seeds = recorded();
     const startMs = performance.now();
     const caseCount = shareOf(name, casesForAll);
-    const findings = fuzzDoor({ name, make, seeds, caseCount, seed: numbers["seed"] ?? 1 });
+    const findings = runFuzzer({ name, make, seeds, caseCount, seed: numbers["seed"] ?? 1 });
     const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
     stdout.write(
       `${name}: ${caseCount} cases from ${seeds.length} recorded inputs, ${findings.length} findings, ${seconds} s\n`,

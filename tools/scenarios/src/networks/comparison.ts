@@ -1,7 +1,7 @@
 /** Compares two kinds of members in one network, with the same seeds. */
-import { FIGURES, isClearlyWorse, Tally, type FigureName } from "./figures.ts";
-import type { Network } from "./network.ts";
-import { PLAIN, runTrial, type Switches } from "./trial.ts";
+import { FIGURES, isClearlyWorse, Tally, type FigureName } from "./trial-metrics.ts";
+import type { Network } from "./network-definition.ts";
+import { STANDARD_GOSSIP, runTrial, type Switches } from "./trial.ts";
 
 /** One figure of default members, and of the others. */
 export interface Difference {
@@ -13,7 +13,10 @@ export interface Difference {
 }
 
 /** @param other - the members that default ones are compared with. */
-export function compare(network: Network, other: Switches = PLAIN): readonly Difference[] {
+export function compare(
+  network: Network,
+  other: Switches = STANDARD_GOSSIP,
+): readonly Difference[] {
   const [ourTally, otherTally] = [tallyOf(network, {}), tallyOf(network, other)];
   return (Object.keys(FIGURES) as FigureName[]).map((figure) => {
     const [ours, theirs] = [FIGURES[figure].of(ourTally), FIGURES[figure].of(otherTally)];

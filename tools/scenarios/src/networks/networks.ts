@@ -5,7 +5,7 @@
  */
 import type { LinkRule } from "@x/simulator";
 import { TokenBucket } from "@x/swim/core/internal";
-import type { Load, Network, Stage } from "./network.ts";
+import type { Load, Network, Stage } from "./network-definition.ts";
 
 type Effect = Omit<LinkRule, "from" | "to">;
 

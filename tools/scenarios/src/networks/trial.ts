@@ -8,8 +8,8 @@ import {
 } from "@x/serf";
 import { Simulation, type LatencyModel, type LinkRule, type SeededRandom } from "@x/simulator";
 import type { SwimReport } from "@x/swim";
-import type { Share, Tally } from "./figures.ts";
-import type { Load, Network, Stage } from "./network.ts";
+import type { Share, Tally } from "./trial-metrics.ts";
+import type { Load, Network, Stage } from "./network-definition.ts";
 
 /** The switches of a member. */
 export type Switches = Partial<Omit<SerfOptionsInput, "swim">> & {
@@ -17,7 +17,7 @@ export type Switches = Partial<Omit<SerfOptionsInput, "swim">> & {
 };
 
 /** Stands in for HashiCorp's Serf. It keeps our rules that have no switch, so it is a little better. */
-export const PLAIN: Switches = {
+export const STANDARD_GOSSIP: Switches = {
   flapFailureLimit: 0,
   partitionShare: 0,
   reaskMemberLimit: 0,
@@ -210,7 +210,7 @@ class Trial implements Stage {
 
   #switchesOf(member: number): Switches {
     const { plainCount = 0 } = this.#network;
-    return member >= this.names.length - plainCount ? PLAIN : this.#switches;
+    return member >= this.names.length - plainCount ? STANDARD_GOSSIP : this.#switches;
   }
 
   #join(member: number): void {
@@ -245,7 +245,7 @@ class Trial implements Stage {
     const name = String(this.#queries.push(query) - 1);
     // The reference gossips a query that names a member, as ours does with one that names its tag.
     const filter =
-      this.#switchesOf(this.names.indexOf(asker)) === PLAIN
+      this.#switchesOf(this.names.indexOf(asker)) === STANDARD_GOSSIP
         ? { filterTags: { id: `<${this.names.indexOf(target ?? "")}>` } }
         : { filterNodes: [target ?? ""] };
     const parameters = { ...(whom === "named" && filter), ack: this.#load.queries === "acked" };

@@ -8,9 +8,9 @@ import {
   queryToAll,
   restAfterSenders,
   rollingDeploy,
-  shortCut,
-} from "./situations.ts";
-import { type StormSetup, WatchedCluster } from "./watched-cluster.ts";
+  shortPartition,
+} from "./storm-scenarios.ts";
+import { type StormSetup, InstrumentedCluster } from "./instrumented-cluster.ts";
 
 /** The size of the cluster in `docs/evidence.md`. */
 export const STORM_MEMBERS = 2_000;
@@ -19,17 +19,17 @@ export type Storms = Awaited<ReturnType<typeof measureStorms>>;
 
 /** With 2,000 members it takes up to a quarter of an hour, and 3 GB. */
 export async function measureStorms(setup: StormSetup) {
-  const storm = new WatchedCluster(setup);
+  const storm = new InstrumentedCluster(setup);
   return {
     event: oneEvent(storm),
     query: queryToAll(storm),
     key: installKey(storm),
     document: await newDocument(storm),
     deploy: rollingDeploy(storm),
-    cut: shortCut(storm),
+    cut: shortPartition(storm),
     // The next two come late: 400 senders make each later exchange longer, and a plain newcomer gossips for minutes.
     burst: eventsAtOnce(storm, 400),
     join: oneJoin(storm),
-    senders: restAfterSenders(new WatchedCluster({ ...setup, memberCount: 8 }), 9_000),
+    senders: restAfterSenders(new InstrumentedCluster({ ...setup, memberCount: 8 }), 9_000),
   };
 }

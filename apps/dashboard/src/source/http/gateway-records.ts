@@ -37,7 +37,7 @@ export function readMembers(answer: unknown): readonly SourceMember[] {
   return listOf(fieldsOf(answer)["members"]).map(readMember);
 }
 
-export function readFigures(answer: unknown): AgentFigures {
+export function readStats(answer: unknown): AgentFigures {
   return Object.fromEntries(
     Object.entries(fieldsOf(answer)).map(([group, figures]) => [group, textsOf(figures)]),
   );

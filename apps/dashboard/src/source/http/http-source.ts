@@ -21,7 +21,7 @@ import {
   readAnswer,
   readCoordinates,
   readDiagnosis,
-  readFigures,
+  readStats,
   readHappening,
   readKeyResult,
   readMembers,
@@ -33,7 +33,7 @@ import {
 import { LogReader } from "./log-reader.ts";
 import { followServices } from "./service-follower.ts";
 import { sleep } from "./sleep.ts";
-import { Suspicions } from "./suspicions.ts";
+import { SuspicionTracker } from "./suspicion-tracker.ts";
 
 /** All events, and those that only some agents have. The latter must be requested by name. */
 const EVENTS_PATH =
@@ -244,7 +244,7 @@ export class HttpSource implements ClusterSource {
     if (status.fault !== undefined) {
       throw new GatewayFault(503, `The agent is not responding: ${status.fault}.`);
     }
-    const figures = readFigures(await this.#client.json("GET", "v1/agent", { signal }));
+    const figures = readStats(await this.#client.json("GET", "v1/agent", { signal }));
     observer.figuresRead(figures, this.nowMs());
     return status;
   }
@@ -324,7 +324,7 @@ export class HttpSource implements ClusterSource {
 
   /** Follows the log, which is also the only place where HashiCorp's agent tells of suspicions. */
   async #followLog(observer: SourceObserver, log: LogReader, signal: AbortSignal): Promise<void> {
-    const suspicions = new Suspicions(observer, signal);
+    const suspicions = new SuspicionTracker(observer, signal);
     const startMs = this.nowMs();
     await this.#followStream("v1/logs", { signal }, (record) => {
       const happening = log.read(record);

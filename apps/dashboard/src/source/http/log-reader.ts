@@ -6,8 +6,8 @@
  */
 import type { Happening, SourceObserver } from "../cluster-source.ts";
 import { fieldsOf, textOf, timeOf } from "./gateway-records.ts";
-import { readLogLine } from "./log-history.ts";
-import { ToldSuspicions } from "./told-suspicions.ts";
+import { readLogLine } from "./log-parser.ts";
+import { SuspicionDeduplicator } from "./suspicion-deduplicator.ts";
 
 /** Twice as many as an agent sends again. */
 const KNOWN_LIMIT = 1_024;
@@ -19,7 +19,7 @@ const EARLIER_MS = { member: 5_000, message: 2_000 };
 
 export class LogReader {
   readonly #observer: SourceObserver;
-  readonly #suspicions = new ToldSuspicions();
+  readonly #suspicions = new SuspicionDeduplicator();
   /** The last lines, the oldest first. */
   readonly #known = new Set<string>();
   /** After a gap, the log begins again with the agent's last lines. */

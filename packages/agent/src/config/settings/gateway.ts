@@ -1,5 +1,5 @@
 /** Settings: the gateway's servers for HTTP, DNS, and tools that read Consul. */
-import { oldSetting, setting, type Settings } from "./setting.ts";
+import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /** A part of `AgentConfig`. */
 export interface GatewayConfig {
@@ -31,7 +31,7 @@ export interface GatewayConfig {
 
 /** The entry of each field. */
 export const gatewaySettings: Settings<GatewayConfig> = {
-  httpAddress: oldSetting("http_addr", "text", "", {
+  httpAddress: legacySetting("http_addr", "text", "", {
     flag: "-http-addr=<addr>",
     help: "Address for the dashboard, the HTTP API and Prometheus metrics. Disabled by default.",
   }),
@@ -40,32 +40,32 @@ export const gatewaySettings: Settings<GatewayConfig> = {
     help: "Host names that clients or a proxy use to reach `http_addr`.",
     isReloaded: true,
   }),
-  httpReadToken: oldSetting("http_read_token", "text", "", {
+  httpReadToken: legacySetting("http_read_token", "text", "", {
     flag: "-http-read-token=<token>",
     help: "Read-only token for `http_addr`, with no access to encryption keys or logs.",
     isReloaded: true,
     isSecret: true,
   }),
-  httpReadTokenFile: oldSetting("http_read_token_file", "text", "", {
+  httpReadTokenFile: legacySetting("http_read_token_file", "text", "", {
     flag: "-http-read-token-file=<path>",
     help: "File that contains the read-only token.",
     isReloaded: true,
   }),
-  httpCertFile: oldSetting("http_cert_file", "text", "", {
+  httpCertFile: legacySetting("http_cert_file", "text", "", {
     flag: "-http-cert-file=<path>",
     help: "Certificate chain file (PEM). Enables HTTPS on `http_addr`.",
     isReloaded: true,
   }),
-  httpKeyFile: oldSetting("http_key_file", "text", "", {
+  httpKeyFile: legacySetting("http_key_file", "text", "", {
     flag: "-http-key-file=<path>",
     help: "Private key file (PEM) of the HTTPS certificate.",
     isReloaded: true,
   }),
-  dnsAddress: oldSetting("dns_addr", "text", "", {
+  dnsAddress: legacySetting("dns_addr", "text", "", {
     flag: "-dns-addr=<addr>",
     help: "Address for the DNS server, which resolves members and services. Disabled by default.",
   }),
-  dnsDomain: oldSetting("dns_domain", "text", "serf.", {
+  dnsDomain: legacySetting("dns_domain", "text", "serf.", {
     flag: "-dns-domain=<name>",
     help: "DNS domain to serve.",
   }),
@@ -75,7 +75,7 @@ export const gatewaySettings: Settings<GatewayConfig> = {
       "In DNS responses, prefer instances whose member shares this tag's value with the agent, " +
       "for example `zone`. If none of them is usable, fall back to the other instances.",
   }),
-  dnsTtlSeconds: oldSetting("dns_ttl", "seconds", 0, {
+  dnsTtlSeconds: legacySetting("dns_ttl", "seconds", 0, {
     flag: "-dns-ttl=<duration>",
     help: "TTL of DNS records: how long resolvers may cache them.",
   }),

@@ -1,5 +1,5 @@
 /** Settings: finding the cluster, leaving it, and forgetting members. */
-import { oldSetting, setting, type Settings } from "./setting.ts";
+import { legacySetting, setting, type Settings } from "./setting.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -44,71 +44,71 @@ export const joiningSettings: Settings<JoiningConfig> = {
       "`file:PATH` or `exec:COMMAND` to read addresses from a file or from a command's output.",
     isReloaded: true,
   }),
-  retryIntervalMs: oldSetting("retry_interval", "duration", 30_000, {
+  retryIntervalMs: legacySetting("retry_interval", "duration", 30_000, {
     flag: "-retry-interval=<duration>",
     help: "Interval between `retry_join` attempts, at least 1 s.",
     isReloaded: true,
   }),
-  retryMaxAttempts: oldSetting("retry_max_attempts", "count", 0, {
+  retryMaxAttempts: legacySetting("retry_max_attempts", "count", 0, {
     flag: "-retry-max=<n>",
     help: "Exit after this many failed retries of `retry_join`. 0 retries forever.",
     isReloaded: true,
   }),
-  retryJoinOnce: oldSetting("retry_join_once", "boolean", false, {
+  retryJoinOnce: legacySetting("retry_join_once", "boolean", false, {
     help: "Stop using `retry_join` after the first successful join, as HashiCorp Serf does. By default, the agent keeps checking `retry_join` for unknown members.",
     isReloaded: true,
   }),
-  replayOnJoin: oldSetting("replay_on_join", "boolean", false, {
+  replayOnJoin: legacySetting("replay_on_join", "boolean", false, {
     flag: "-replay",
     help: "Replay user events that were sent before the join.",
     isReloaded: true,
   }),
-  readyTimeoutMs: oldSetting("ready_timeout", "duration", 60_000, {
+  readyTimeoutMs: legacySetting("ready_timeout", "duration", 60_000, {
     help: "How long an agent with join addresses waits to find another member before it reports ready anyway.",
   }),
-  discover: oldSetting("discover", "text", "", {
+  discover: legacySetting("discover", "text", "", {
     flag: "-discover=<name>",
     help: "Cluster name for mDNS discovery. Agents on the local network with the same cluster name join each other.",
   }),
-  mdnsInterface: oldSetting("mdns.interface", "text", "", {
+  mdnsInterface: legacySetting("mdns.interface", "text", "", {
     flag: "-mdns-iface=<name>",
     help: "Network interface for mDNS discovery.",
   }),
-  mdnsDisableIpv4: oldSetting("mdns.disable_ipv4", "boolean", false, {
+  mdnsDisableIpv4: legacySetting("mdns.disable_ipv4", "boolean", false, {
     flag: "-mdns-disable-ipv4",
     help: "Do not send mDNS queries over IPv4.",
   }),
-  mdnsDisableIpv6: oldSetting("mdns.disable_ipv6", "boolean", false, {
+  mdnsDisableIpv6: legacySetting("mdns.disable_ipv6", "boolean", false, {
     flag: "-mdns-disable-ipv6",
     help: "Do not send mDNS queries over IPv6.",
   }),
-  snapshotPath: oldSetting("snapshot_path", "text", "", {
+  snapshotPath: legacySetting("snapshot_path", "text", "", {
     flag: "-snapshot=<path>",
     help: "Snapshot file that stores the known members, so that the agent can rejoin after a restart.",
   }),
-  rejoinAfterLeave: oldSetting("rejoin_after_leave", "boolean", false, {
+  rejoinAfterLeave: legacySetting("rejoin_after_leave", "boolean", false, {
     flag: "-rejoin",
     help: "Rejoin the cluster from the snapshot even after a graceful leave.",
   }),
-  leaveOnTerminate: oldSetting("leave_on_terminate", "boolean", false, {
+  leaveOnTerminate: legacySetting("leave_on_terminate", "boolean", false, {
     help: "Leave the cluster gracefully on `SIGTERM` before shutting down.",
     isReloaded: true,
   }),
-  skipLeaveOnInterrupt: oldSetting("skip_leave_on_interrupt", "boolean", false, {
+  skipLeaveOnInterrupt: legacySetting("skip_leave_on_interrupt", "boolean", false, {
     help: "Shut down without leaving the cluster on `SIGINT` (Ctrl-C).",
     isReloaded: true,
   }),
-  broadcastTimeoutMs: oldSetting("broadcast_timeout", "duration", 5_000, {
+  broadcastTimeoutMs: legacySetting("broadcast_timeout", "duration", 5_000, {
     flag: "-broadcast-timeout=<duration>",
     help: "Timeout for broadcasting a leave or a tag change, at least 1 s.",
   }),
-  reconnectIntervalMs: oldSetting("reconnect_interval", "duration", 30_000, {
+  reconnectIntervalMs: legacySetting("reconnect_interval", "duration", 30_000, {
     help: "Interval between attempts to reconnect to failed members.",
   }),
-  reconnectTimeoutMs: oldSetting("reconnect_timeout", "duration", DAY_MS, {
+  reconnectTimeoutMs: legacySetting("reconnect_timeout", "duration", DAY_MS, {
     help: "How long a failed member stays in the member list before it is reaped.",
   }),
-  tombstoneTimeoutMs: oldSetting("tombstone_timeout", "duration", DAY_MS, {
+  tombstoneTimeoutMs: legacySetting("tombstone_timeout", "duration", DAY_MS, {
     help: "How long a member that left stays in the member list before it is reaped.",
   }),
 };

@@ -1,6 +1,6 @@
 /** Settings: who this member is, what it offers, and how it is controlled. */
 import type { ServiceEntry } from "@x/services/internal";
-import { oldSetting, setting, type Settings } from "./setting.ts";
+import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /** The default address of the RPC server. */
 export const defaultRpcAddress = "127.0.0.1:7373";
@@ -37,15 +37,15 @@ export interface MemberConfig {
 
 /** The entry of each field. */
 export const memberSettings: Settings<MemberConfig> = {
-  nodeName: oldSetting("node_name", "text", "", {
+  nodeName: legacySetting("node_name", "text", "", {
     flag: "-node=<name>",
     help: "Name of this member. Must be unique in the cluster.",
     shownDefault: "the host name",
   }),
-  validateNodeNames: oldSetting("validate_node_names", "boolean", false, {
+  validateNodeNames: legacySetting("validate_node_names", "boolean", false, {
     help: "Reject member names that are longer than 128 bytes or contain characters other than letters, digits, dots and hyphens.",
   }),
-  disableNameResolution: oldSetting("disable_name_resolution", "boolean", false, {
+  disableNameResolution: legacySetting("disable_name_resolution", "boolean", false, {
     help: "Only log name conflicts. By default, the cluster votes and the member that loses shuts down.",
   }),
   tags: setting(
@@ -59,11 +59,11 @@ export const memberSettings: Settings<MemberConfig> = {
       isReloaded: true,
     },
   ),
-  tagsFile: oldSetting("tags_file", "text", "", {
+  tagsFile: legacySetting("tags_file", "text", "", {
     flag: "-tags-file=<path>",
     help: "File that persists tags changed at runtime.",
   }),
-  role: oldSetting("role", "text", "", {
+  role: legacySetting("role", "text", "", {
     flag: "-role=<role>",
     help: "Deprecated: sets the tag `role`.",
     flagHelp: "Deprecated: use -tag role=ROLE.",
@@ -84,18 +84,18 @@ export const memberSettings: Settings<MemberConfig> = {
     help: "Event handler scripts, in the form `[FILTER=]SCRIPT`.",
     isReloaded: true,
   }),
-  handlerTimeoutMs: oldSetting("handler_timeout", "duration", 0, {
+  handlerTimeoutMs: legacySetting("handler_timeout", "duration", 0, {
     help: "Kill an event handler that runs longer than this. 0 disables the timeout.",
   }),
-  rpcAddress: oldSetting("rpc_addr", "text", defaultRpcAddress, {
+  rpcAddress: legacySetting("rpc_addr", "text", defaultRpcAddress, {
     flag: "-rpc-addr=<addr>",
     help: "Address of the RPC server. Any client with access to it has full control of the cluster.",
   }),
-  rpcAuth: oldSetting("rpc_auth", "text", "", {
+  rpcAuth: legacySetting("rpc_auth", "text", "", {
     help: "Auth token that RPC clients must present.",
     isSecret: true,
   }),
-  rpcAuthFile: oldSetting("rpc_auth_file", "text", "", {
+  rpcAuthFile: legacySetting("rpc_auth_file", "text", "", {
     flag: "-rpc-auth-file=<path>",
     help: "File that contains the RPC auth token.",
   }),
@@ -107,5 +107,5 @@ export const memberSettings: Settings<MemberConfig> = {
     flag: "-services-token-file=<path>",
     help: "File that contains the services token.",
   }),
-  disableRpc: oldSetting("disable_rpc", "boolean", false, { help: "Disable the RPC server." }),
+  disableRpc: legacySetting("disable_rpc", "boolean", false, { help: "Disable the RPC server." }),
 };

@@ -1,6 +1,6 @@
 /** Settings: the log and metrics. */
 import { logLevels } from "../../log/log-level.ts";
-import { oldSetting, type Settings } from "./setting.ts";
+import { legacySetting, type Settings } from "./setting.ts";
 
 /** A part of `AgentConfig`. */
 export interface MonitoringConfig {
@@ -17,28 +17,28 @@ export interface MonitoringConfig {
 
 /** The entry of each field. */
 export const monitoringSettings: Settings<MonitoringConfig> = {
-  logLevel: oldSetting("log_level", "text", "INFO", {
+  logLevel: legacySetting("log_level", "text", "INFO", {
     flag: "-log-level=<level>",
     help: "Minimum log level.",
     choices: logLevels,
     isReloaded: true,
   }),
-  logFormat: oldSetting("log_format", "text", "text", {
+  logFormat: legacySetting("log_format", "text", "text", {
     flag: "-log-format=<format>",
     help: "Log output format.",
     choices: ["text", "json"],
   }),
-  enableSyslog: oldSetting("enable_syslog", "boolean", false, {
+  enableSyslog: legacySetting("enable_syslog", "boolean", false, {
     flag: "-syslog",
     help: "Also send logs to syslog.",
   }),
-  syslogFacility: oldSetting("syslog_facility", "text", "LOCAL0", {
+  syslogFacility: legacySetting("syslog_facility", "text", "LOCAL0", {
     help: "Syslog facility, used with `enable_syslog`.",
   }),
-  statsiteAddress: oldSetting("statsite_addr", "text", "", {
+  statsiteAddress: legacySetting("statsite_addr", "text", "", {
     help: "Address of a statsite server to send metrics to (TCP).",
   }),
-  statsdAddress: oldSetting("statsd_addr", "text", "", {
+  statsdAddress: legacySetting("statsd_addr", "text", "", {
     help: "Address of a statsd server to send metrics to (UDP).",
   }),
 };

@@ -1,5 +1,5 @@
 /** Settings: the traffic between members. */
-import { oldSetting, setting, type Settings } from "./setting.ts";
+import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /**
  * The range of `packet_size`. The lower end has room for news about a member with 512 bytes of tags
@@ -51,20 +51,20 @@ export interface NetworkConfig {
 
 /** The entry of each field. */
 export const networkSettings: Settings<NetworkConfig> = {
-  bind: oldSetting("bind", "text", "0.0.0.0", {
+  bind: legacySetting("bind", "text", "0.0.0.0", {
     flag: "-bind=<addr>",
     help: "Address and port to listen on for gossip between members.",
     shownDefault: "0.0.0.0:7946",
   }),
-  interfaceName: oldSetting("interface", "text", "", {
+  interfaceName: legacySetting("interface", "text", "", {
     flag: "-iface=<name>",
     help: "Network interface to bind to, instead of an address.",
   }),
-  advertise: oldSetting("advertise", "text", "", {
+  advertise: legacySetting("advertise", "text", "", {
     flag: "-advertise=<addr>",
     help: "Address to advertise to other members if it differs from `bind`, for example behind NAT or in a container.",
   }),
-  encryptKey: oldSetting("encrypt_key", "text", "", {
+  encryptKey: legacySetting("encrypt_key", "text", "", {
     flag: "-encrypt=<key>",
     help: "Gossip encryption key: 16, 24 or 32 bytes, base64-encoded.",
     flagHelp:
@@ -72,7 +72,7 @@ export const networkSettings: Settings<NetworkConfig> = {
       "read it from a file, or - for standard input.",
     isSecret: true,
   }),
-  keyringFile: oldSetting("keyring_file", "text", "", {
+  keyringFile: legacySetting("keyring_file", "text", "", {
     flag: "-keyring-file=<path>",
     help: "File that stores the encryption keys, with the primary key first. Changes made with `serf keys` are saved to this file.",
   }),
@@ -82,11 +82,11 @@ export const networkSettings: Settings<NetworkConfig> = {
   encryptVerifyOutgoing: setting("encrypt_verify_outgoing", "boolean", true, {
     help: "Encrypt outgoing messages. See [enabling encryption](encryption.md).",
   }),
-  label: oldSetting("label", "text", "", {
+  label: legacySetting("label", "text", "", {
     flag: "-label=<text>",
     help: "Cluster label. Members communicate only if their labels match, which prevents two clusters from merging by accident.",
   }),
-  profile: oldSetting("profile", "text", "lan", {
+  profile: legacySetting("profile", "text", "lan", {
     flag: "-profile=<name>",
     help: "Timing profile for the type of network. Use `local` for a cluster on one machine.",
     choices: ["lan", "wan", "local"],
@@ -102,26 +102,26 @@ export const networkSettings: Settings<NetworkConfig> = {
     help: "Compress messages sent to other members.",
     flagHelp: "Disable message compression.",
   }),
-  packetSizeBytes: oldSetting("packet_size", "count", 1400, {
+  packetSizeBytes: legacySetting("packet_size", "count", 1400, {
     flag: "-packet-size=<bytes>",
     help: `Maximum UDP packet size in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}. Lower it on networks that [drop large packets](troubleshooting.md#large-packets).`,
   }),
-  userEventSizeLimit: oldSetting("user_event_size_limit", "count", 512, {
+  userEventSizeLimit: legacySetting("user_event_size_limit", "count", 512, {
     help: "Maximum size of a user event in bytes, up to 9216.",
   }),
-  querySizeLimit: oldSetting("query_size_limit", "count", 1024, {
+  querySizeLimit: legacySetting("query_size_limit", "count", 1024, {
     help: "Maximum size of a query in bytes.",
   }),
-  queryResponseSizeLimit: oldSetting("query_response_size_limit", "count", 1024, {
+  queryResponseSizeLimit: legacySetting("query_response_size_limit", "count", 1024, {
     help: "Maximum size of a query response in bytes.",
   }),
-  disableCoordinates: oldSetting("disable_coordinates", "boolean", false, {
+  disableCoordinates: legacySetting("disable_coordinates", "boolean", false, {
     help: "Disable network coordinates, which estimate round-trip times.",
   }),
-  disableFlapDamping: oldSetting("disable_flap_damping", "boolean", false, {
+  disableFlapDamping: legacySetting("disable_flap_damping", "boolean", false, {
     help: "Disable flap damping, so that every failure and recovery of an unstable member is reported immediately.",
   }),
-  disableEagerGossip: oldSetting("disable_eager_gossip", "boolean", false, {
+  disableEagerGossip: legacySetting("disable_eager_gossip", "boolean", false, {
     help:
       "Use standard gossip instead of eager gossip: send updates only in gossip rounds and " +
       "piggybacked on pings, as HashiCorp Serf does. Events have higher latency and may be " +

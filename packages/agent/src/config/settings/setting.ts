@@ -38,7 +38,7 @@ export interface Setting<Value = unknown> {
   readonly flag?: `-${string}`;
   /** Only for a flag that `help` does not describe. */
   readonly flagHelp?: string;
-  /** The values that help and completion offer. `config-faults.ts` refuses invalid values. */
+  /** The values that help and completion offer. `config-validation.ts` refuses invalid values. */
   readonly choices?: readonly string[];
   /** The default in words, if `usual` does not tell it. */
   readonly shownDefault?: string;
@@ -50,7 +50,7 @@ export interface Setting<Value = unknown> {
    * Values that count as not set. A new setting has none: only absence means "not set", and 0,
    * `false` and `""` replace an earlier value like any other. But HashiCorp's program ignores these
    * three, and so have our released versions. Their files must keep their meaning, so the keys that
-   * they knew are an {@link oldSetting}.
+   * they knew are an {@link legacySetting}.
    */
   readonly ignores?: (value: unknown) => boolean;
 }
@@ -85,7 +85,7 @@ export function setting<Kind extends SettingKind>(
 }
 
 /** Makes an entry that ignores 0, `false` and `""`. Not for new settings: see {@link Setting.ignores}. */
-export const oldSetting: typeof setting = (key, kind, usual, details) =>
+export const legacySetting: typeof setting = (key, kind, usual, details) =>
   setting(key, kind, usual, { ignores: (value) => !value, ...details });
 
 /** Whether a file or flag that gives this value sets anything. */

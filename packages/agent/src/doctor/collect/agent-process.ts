@@ -13,8 +13,8 @@ import { readConfigFiles } from "../../config/config-file.ts";
 import { defaultAgentConfig } from "../../config/config-keys.ts";
 import { mergeConfig } from "../../config/config-merge.ts";
 import { parsePort, splitHostPort } from "../../formats/host-port.ts";
-import { ownAddresses } from "./examine.ts";
-import type { AgentProcess } from "./host.ts";
+import { localAddresses } from "./collect-facts.ts";
+import type { AgentProcess } from "./host-resources.ts";
 
 const LISTENING = "0A";
 
@@ -25,7 +25,7 @@ const LISTENING = "0A";
 export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess | undefined> {
   try {
     const { host, port } = splitHostPort(rpcAddress);
-    const own = ownAddresses();
+    const own = localAddresses();
     const addresses = await lookupHost(host === "" || host === "0.0.0.0" ? "127.0.0.1" : host);
     if (!addresses.every((address) => isLoopback(address) || own.has(address))) return undefined;
     const pid = ownerOf(listeningSockets(addresses, parsePort(port)));
@@ -76,7 +76,7 @@ function ownerOf(sockets: ReadonlySet<string>): number | undefined {
 /** @returns `undefined` for a process that is no agent, such as a tunnel to one. */
 function describe(pid: number): AgentProcess | undefined {
   const text = readFileSync(`/proc/${pid}/cmdline`, "utf8").replace(/\0+$/, "");
-  // If a title has replaced the command line (see `secret-words.ts`), its words are separated by
+  // If a title has replaced the command line (see `secret-args.ts`), its words are separated by
   // spaces.
   const words = text.split(text.includes("\0") ? "\0" : " ");
   if (!words.includes("agent")) return undefined;

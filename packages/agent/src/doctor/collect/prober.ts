@@ -1,7 +1,7 @@
 /** Sends probes from the agent's own socket, and repeats them. `path-probe.ts` of `@x/serf` has the messages. */
 import type { QueryOptions, RunningSerf } from "@x/serf/node";
-import { DIAL_PARALLELISM } from "./contact.ts";
-import { PING_QUERY } from "./gossiped-pings.ts";
+import { DIAL_PARALLELISM } from "./connection-test.ts";
+import { PING_QUERY } from "./reachability-query.ts";
 
 /** What to test, and how patiently. */
 export interface Probe extends Omit<NonNullable<QueryOptions["probe"]>, "names"> {
@@ -27,7 +27,7 @@ export type Prober = (
 const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
 
 /** Its functions reject if the member has shut down, or cannot send queries. */
-export function proberOf(serf: Pick<RunningSerf, "query">): Prober {
+export function createProber(serf: Pick<RunningSerf, "query">): Prober {
   return async (names, { relayFactor = 0, timeoutsMs = PROBE_TIMEOUTS_MS, ...what }) => {
     const results = new Map<string, ProbeResult>();
     // The other probes open a connection to each member.

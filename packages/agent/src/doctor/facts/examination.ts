@@ -2,14 +2,14 @@
 import type { MissingDocument, ServiceJson } from "@x/serf/services";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { CertificateDates } from "../../formats/certificate-dates.ts";
-import type { WriteFault } from "../../config/written-file.ts";
+import type { WriteAccessError } from "../../config/write-access.ts";
 import type { Readiness } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
-import type { FileFaults } from "../../services/file-faults.ts";
-import type { LogLine } from "./log-lines.ts";
+import type { StateFileErrors } from "../../services/state-file-errors.ts";
+import type { LogLine } from "./log-parser.ts";
 
 /** What the doctor needs of a member. One that only the snapshot knows has the status `missing`. */
-export type SeenMember = Pick<RpcMember, "name" | "address" | "port" | "status" | "tags">;
+export type ObservedMember = Pick<RpcMember, "name" | "address" | "port" | "status" | "tags">;
 
 /**
  * What became of a TCP connection.
@@ -19,7 +19,7 @@ export type SeenMember = Pick<RpcMember, "name" | "address" | "port" | "status" 
  * - `silent`: the system accepted the connection, but the program did not.
  * - `untried`: this machine could not try it.
  */
-export type Contact = "answers" | "refused" | "unanswered" | "silent" | "untried";
+export type TcpOutcome = "answers" | "refused" | "unanswered" | "silent" | "untried";
 
 /** Which datagrams between the agent and a member are lost. `lost`: both directions, or it is not known which. */
 export type UdpState = "works" | "outward-lost" | "inward-lost" | "lost";
@@ -41,7 +41,7 @@ export interface UdpPath {
 }
 
 /** The way between the agent and one member. */
-export type Path = UdpPath & { readonly member: SeenMember; readonly tcp: Contact };
+export type Path = UdpPath & { readonly member: ObservedMember; readonly tcp: TcpOutcome };
 
 /** What the tests of the network have found. */
 export interface PathTests {
@@ -65,11 +65,11 @@ export interface FirewallChain {
 }
 
 /** The network of the agent's machine. */
-export interface OwnNetwork {
+export interface LocalNetwork {
   /** The addresses of all interfaces that work, each with the name of its interface. */
   readonly interfaces: ReadonlyMap<string, string>;
   /** A connection to the address that the agent announces. */
-  readonly tcp: Contact;
+  readonly tcp: TcpOutcome;
   /** The address from which this machine has reached a member. */
   readonly sourceAddress: string | undefined;
   /** Empty if they cannot be read. */
@@ -81,7 +81,7 @@ export interface Host {
   readonly isLinux: boolean;
   readonly pid: number;
   readonly userId: number;
-  readonly unwritable: readonly (WriteFault & { readonly path: string })[];
+  readonly unwritable: readonly (WriteAccessError & { readonly path: string })[];
   /** The one in `http_cert_file`. */
   readonly certificate?: (CertificateDates & { readonly path: string }) | undefined;
   readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;
@@ -101,9 +101,9 @@ export type JoinAttempt = Readiness["joinAddresses"][number];
 export interface Examination extends Omit<PathTests, "paths"> {
   /** Milliseconds since 1970. */
   readonly nowMs: number;
-  readonly self: SeenMember;
+  readonly self: ObservedMember;
   /** At the end of the examination, with the agent's own member. */
-  readonly members: readonly SeenMember[];
+  readonly members: readonly ObservedMember[];
   /** To the other members; in a large cluster, to some of them. */
   readonly paths: readonly Path[];
   readonly isEncrypted: boolean;
@@ -120,8 +120,8 @@ export interface Examination extends Omit<PathTests, "paths"> {
   /** IP addresses of no member, from which connections keep coming. */
   readonly callers: readonly string[];
   /** Absent if the doctor does not run on the agent's machine. */
-  readonly network: OwnNetwork | undefined;
-  readonly fileFaults?: FileFaults | undefined;
+  readonly network: LocalNetwork | undefined;
+  readonly fileFaults?: StateFileErrors | undefined;
   /** Absent, like `settings`, if the agent's process was not found. */
   readonly host: Host | undefined;
   readonly settings: Pick<CompleteAgentConfig, "bind" | "advertise" | "keyringFile"> | undefined;
@@ -135,7 +135,7 @@ export interface Examination extends Omit<PathTests, "paths"> {
 }
 
 /** Whether a member takes part, as far as the agent knows. */
-export function isLiving({ status }: Pick<SeenMember, "status">): boolean {
+export function isLiving({ status }: Pick<ObservedMember, "status">): boolean {
   return status === "alive" || status === "leaving";
 }
 

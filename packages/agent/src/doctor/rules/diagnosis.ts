@@ -4,19 +4,24 @@
  */
 import { currentInstanceCount } from "@x/services/internal";
 import type { Examination } from "../facts/examination.ts";
-import { familyFault } from "./family-finding.ts";
+import { findIpFamilyMismatch } from "./ip-family-finding.ts";
 import type { Diagnosis, Finding } from "./finding.ts";
 import { hostFindings } from "./host-findings.ts";
 import { keyFindings } from "./key-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
-import { misleadingAddressFault } from "./misleading-address.ts";
-import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
-import { aloneNotes, clockFindings, joinFindings, ownFault } from "./own-findings.ts";
+import { findMisleadingAddresses } from "./misleading-address-finding.ts";
+import { healthFindings, networkFindings, localNetworkFindings } from "./network-findings.ts";
+import {
+  singleMemberNotes,
+  clockFindings,
+  joinFindings,
+  findLocalRootCause,
+} from "./local-agent-findings.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
 import { documentNotes, serviceFindings } from "./service-findings.ts";
 import { stateFileFindings } from "./state-file-findings.ts";
-import { symptomsOf } from "./symptom.ts";
+import { symptomsOf } from "./path-symptoms.ts";
 
 const HOST_UNCHECKED =
   "The agent's files and system limits: run serf doctor on the agent's machine (Linux), as root or as the agent's user.";
@@ -49,7 +54,9 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
     })),
     unchecked: [
       // A finding about a failed join says more.
-      ...(cluster.some(({ member }) => member === self.name) ? [] : aloneNotes(examination, serf)),
+      ...(cluster.some(({ member }) => member === self.name)
+        ? []
+        : singleMemberNotes(examination, serf)),
       ...documentNotes(examination),
       ...examination.unchecked,
       ...(host?.unchecked ?? [HOST_UNCHECKED]),
@@ -58,7 +65,7 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
 }
 
 function clusterFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
-  const misleading = misleadingAddressFault(examination, serf);
+  const misleading = findMisleadingAddresses(examination, serf);
   const paths = examination.paths.filter((path) => misleading?.paths.includes(path) !== true);
   const others = faultFindings({ ...examination, paths }, serf);
   if (misleading !== undefined) return [misleading.finding, ...others];
@@ -66,20 +73,20 @@ function clusterFindings(examination: Examination, serf: AgentCommand): readonly
 }
 
 function faultFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
-  const family = familyFault(examination, serf);
+  const family = findIpFamilyMismatch(examination, serf);
   if (family !== undefined) {
     // Joins at addresses of the other family fail for the same cause.
     const paths = examination.paths.filter((path) => !family.paths.includes(path));
     return [family.finding, ...pathFindings({ ...examination, paths }, serf)];
   }
-  const own = ownFault(examination, serf);
+  const own = findLocalRootCause(examination, serf);
   if (own !== undefined) return [own];
   return [...joinFindings(examination, serf), ...pathFindings(examination, serf)];
 }
 
 function pathFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   return [
-    ...ownNetworkFindings(examination),
+    ...localNetworkFindings(examination),
     ...symptomsOf(examination).flatMap(([symptom, paths]) => [
       ...memberFindings(examination, symptom, paths, serf),
       ...networkFindings(examination, symptom, paths),

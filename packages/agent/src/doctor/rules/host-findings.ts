@@ -1,14 +1,14 @@
 /** Findings about the files and limits of the agent's process. */
-import type { WriteFault } from "../../config/written-file.ts";
+import type { WriteAccessError } from "../../config/write-access.ts";
 import type { Examination, Host } from "../facts/examination.ts";
-import { shellWord, shown } from "../facts/wording.ts";
+import { shellWord, quoteIfNeeded } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy } from "./remedies.ts";
 
 /** The fraction of allowed open files above which a problem is reported. */
 const OPEN_FILES_SHARE = 0.8;
 /** With a lower limit, there is no room for the connections of a busy cluster. */
-const LEAST_OPEN_FILES = 256;
+const MIN_OPEN_FILES = 256;
 /** Both programs ask for this buffer, and get at most `rmem_max`. Source: behaviour specification §14. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 const CERTIFICATE_WARNING_MS = 7 * 86_400_000;
@@ -23,14 +23,14 @@ export function hostFindings(
   const findings = host.unwritable.map((fault): Finding => ({
     kind: "file-not-writable",
     member: self.name,
-    problem: `The agent cannot write ${shown(fault.path)}.`,
-    evidence: `Write access to ${shown(fault.place)} failed for user ${userId}: ${fault.text}.`,
+    problem: `The agent cannot write ${quoteIfNeeded(fault.path)}.`,
+    evidence: `Write access to ${quoteIfNeeded(fault.place)} failed for user ${userId}: ${fault.text}.`,
     fix: fileRemedy(host, fault),
   }));
   const add = (problem: string, evidence: string, fix: string): void =>
     void findings.push({ kind: "system-limit", member: self.name, problem, evidence, fix });
   const { count = 0, limit = Infinity } = openFiles ?? {};
-  if (limit < LEAST_OPEN_FILES || count > limit * OPEN_FILES_SHARE) {
+  if (limit < MIN_OPEN_FILES || count > limit * OPEN_FILES_SHARE) {
     const wanted = Math.max(4_096, 4 * limit);
     const unit = `also set LimitNOFILE=${wanted} in the systemd unit`;
     add(
@@ -76,7 +76,7 @@ function certificateFindings({ certificate }: Host, member: string, nowMs: numbe
   return [{ kind: "certificate", member, problem, evidence, fix }];
 }
 
-function fileRemedy({ isLinux, pid, userId }: Host, { kind, place }: WriteFault): string {
+function fileRemedy({ isLinux, pid, userId }: Host, { kind, place }: WriteAccessError): string {
   // The agent may have mounts of its own. This way to its files works from outside of them too.
   const path = shellWord(isLinux ? `/proc/${pid}/root${place}` : place);
   switch (kind) {

@@ -1,13 +1,13 @@
 /** The finding about keys that a restart forgets. */
 import type { Examination } from "../facts/examination.ts";
-import { someNames } from "../facts/wording.ts";
+import { formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy, restartWith } from "./remedies.ts";
 
 /** A member with only `encrypt_key` is well until its keys change. */
 export function keyFindings({ unsavedKeyHolders }: Examination): readonly Finding[] {
   if (unsavedKeyHolders.length === 0) return [];
-  const names = someNames(unsavedKeyHolders);
+  const names = formatNameList(unsavedKeyHolders);
   return [
     {
       kind: "unsaved-keys",

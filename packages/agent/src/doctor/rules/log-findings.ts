@@ -1,12 +1,12 @@
 /**
  * Finds problems that only the agent's log shows. The patterns match the reference's sentences, which
- * our agent uses too. `log-lines.ts` says why each must match a whole line.
+ * our agent uses too. `log-parser.ts` says why each must match a whole line.
  */
 import { type Examination, isLiving } from "../facts/examination.ts";
-import { ENDPOINT, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-lines.ts";
-import { at, quoted, shown } from "../facts/wording.ts";
+import { ENDPOINT, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-parser.ts";
+import { at, quoted, quoteIfNeeded } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
-import { giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
+import { copyKeyRemedy, copyLabelRemedy, remedy, restartWith } from "./remedies.ts";
 
 interface LogRule {
   /** What follows the level, to the end of the line. Its first group is the subject. */
@@ -44,11 +44,12 @@ const RULES: readonly LogRule[] = [
       if (paths.some(({ member, udp }) => member.name === name && udp !== "works"))
         return undefined;
       // Each of the two takes the other for the newcomer.
-      const place = name === self.name ? `here or on ${shown(theirs)}` : `on ${shown(theirs)}`;
+      const place =
+        name === self.name ? `here or on ${quoteIfNeeded(theirs)}` : `on ${quoteIfNeeded(theirs)}`;
       return {
         kind: "duplicate-name",
         member: name,
-        problem: `Two members are called ${shown(name)}: one at ${shown(mine)}, one at ${shown(theirs)}.`,
+        problem: `Two members are called ${quoteIfNeeded(name)}: one at ${quoteIfNeeded(mine)}, one at ${quoteIfNeeded(theirs)}.`,
         fix: remedy(restartWith(`-node=${name}-2`), `${place}: names must be unique`),
       };
     },
@@ -56,7 +57,8 @@ const RULES: readonly LogRule[] = [
   {
     pattern: UNDECRYPTED,
     withinSeconds: RETRY_SECONDS,
-    finding: ([address = ""], facts) => keptOut(address, "key", giveKey(address, facts), facts),
+    finding: ([address = ""], facts) =>
+      rejectedPeerFinding(address, "key", copyKeyRemedy(address, facts), facts),
   },
   {
     pattern: `memberlist: (?:discarding \\w+ with unacceptable label .*|(?:failed to receive: )?the label is not that of this cluster) from=${ENDPOINT}`,
@@ -64,7 +66,7 @@ const RULES: readonly LogRule[] = [
     finding([address = ""], facts) {
       const orElse =
         "if that agent belongs to another cluster, remove this agent's address from its configuration";
-      return keptOut(address, "label", `${giveLabel(address)}; ${orElse}`, facts);
+      return rejectedPeerFinding(address, "label", `${copyLabelRemedy(address)}; ${orElse}`, facts);
     },
   },
   {
@@ -73,7 +75,7 @@ const RULES: readonly LogRule[] = [
     finding: ([name = ""]) => ({
       kind: "other-protocol",
       member: name,
-      problem: `${shown(name)} and this cluster have no common protocol version.`,
+      problem: `${quoteIfNeeded(name)} and this cluster have no common protocol version.`,
       fix: remedy(
         "serf version",
         "on that member: run a version with a compatible protocol, or set -protocol",
@@ -117,7 +119,7 @@ export function logFindings(examination: Examination): readonly Finding[] {
 }
 
 /** Connections come from random ports, so an agent that is no member is known by its IP address only. */
-function keptOut(
+function rejectedPeerFinding(
   address: string,
   cause: "key" | "label",
   fix: string,

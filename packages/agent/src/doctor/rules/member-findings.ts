@@ -5,21 +5,21 @@ import {
   isLiving,
   isStillAlive,
   type Path,
-  type SeenMember,
+  type ObservedMember,
 } from "../facts/examination.ts";
-import { heldMembers } from "../facts/log-lines.ts";
-import { ownNetworkOf } from "../facts/own-networks.ts";
-import { at, someNames } from "../facts/wording.ts";
+import { heldMembers } from "../facts/log-parser.ts";
+import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
+import { at, formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import {
   type AgentCommand,
   forceLeave,
-  giveKey,
-  giveLabel,
+  copyKeyRemedy,
+  copyLabelRemedy,
   remedy,
   restartWith,
 } from "./remedies.ts";
-import type { Symptom } from "./symptom.ts";
+import type { Symptom } from "./path-symptoms.ts";
 
 /** Some paths with the same symptom, which make one finding. */
 export interface Group {
@@ -34,15 +34,15 @@ export interface Group {
 /** Up to so many members with the same symptom each get a finding. More probably share a cause. */
 const SEPARATE_LIMIT = 3;
 /** If this fraction of a cluster is gone, the cluster is probably split. */
-const SPLIT_SHARE = 0.25;
+const PARTITION_FRACTION = 0.25;
 /** A join needs only a few addresses, and a few members with a wrong address show the cause. */
 const COMMAND_LIMIT = 5;
 
 /** One group for all paths. */
 export function groupOf(paths: readonly Path[]): Group {
   const names = namesOf(paths);
-  const places = someNames(paths.map(({ member }) => at(member)));
-  return { paths, member: names.join(", "), names: someNames(names), places };
+  const places = formatNameList(paths.map(({ member }) => at(member)));
+  return { paths, member: names.join(", "), names: formatNameList(names), places };
 }
 
 function namesOf(paths: readonly Path[]): readonly string[] {
@@ -61,7 +61,7 @@ export function memberFindings(
   paths: readonly Path[],
   serf: AgentCommand,
 ): readonly Finding[] {
-  if (symptom === "apart") return apartFindings(examination, paths, serf);
+  if (symptom === "apart") return separatedMemberFindings(examination, paths, serf);
   if (symptom === "gone") return goneFindings(examination, paths, serf);
   const groups = symptom === "stopped" ? downGroups(examination, paths) : groupsOf(paths);
   return groups.flatMap((group): Finding[] => {
@@ -69,12 +69,14 @@ export function memberFindings(
     if (symptom === "other-key") {
       const problem = `The encryption key of ${names} does not match this cluster's key.`;
       const evidence = `An agent responds at ${places}, but it has no key in common with this agent.`;
-      return [{ kind: "other-key", member, problem, evidence, fix: giveKey(names, examination) }];
+      return [
+        { kind: "other-key", member, problem, evidence, fix: copyKeyRemedy(names, examination) },
+      ];
     }
     if (symptom === "other-label") {
       const problem = `The label of ${names} probably does not match this cluster's label.`;
       const evidence = `A process at ${places} accepts connections, then closes them without responding.`;
-      const fix = giveLabel(names);
+      const fix = copyLabelRemedy(names);
       return [{ kind: "other-label", member, problem, evidence, fix }];
     }
     if (symptom === "paused") {
@@ -94,7 +96,7 @@ export function memberFindings(
 }
 
 /** A member that flaps also answers while it counts as failed. A join would not help it. */
-function apartFindings(
+function separatedMemberFindings(
   { log }: Examination,
   paths: readonly Path[],
   serf: AgentCommand,
@@ -112,10 +114,15 @@ function apartFindings(
       `on ${names}, while the problem lasts; check for a firewall, an unreliable link or an overloaded machine`,
     ),
   }));
-  return apart.length === 0 ? flapping : [apartFinding(groupOf(apart), serf), ...flapping];
+  return apart.length === 0
+    ? flapping
+    : [separatedMemberFinding(groupOf(apart), serf), ...flapping];
 }
 
-function apartFinding({ paths, member, names, places }: Group, serf: AgentCommand): Finding {
+function separatedMemberFinding(
+  { paths, member, names, places }: Group,
+  serf: AgentCommand,
+): Finding {
   const addresses = paths.map((path) => at(path.member));
   const statuses = [...new Set(paths.map((path) => path.member.status))].join(" or ");
   return {
@@ -137,13 +144,13 @@ function goneFindings(
   serf: AgentCommand,
 ): readonly Finding[] {
   const living = new Map(examination.members.filter(isLiving).map((each) => [at(each), each]));
-  const heirOf = ({ member }: Path): SeenMember | undefined => {
+  const heirOf = ({ member }: Path): ObservedMember | undefined => {
     if (at(member) === at(examination.self)) return examination.self;
     return isLiving(member) ? undefined : living.get(at(member));
   };
   const replaced = groupsOf(paths.filter(heirOf)).map(
     ({ paths: own, member, names, places }): Finding => {
-      const heirs = someNames([...new Set(own.flatMap((path) => heirOf(path)?.name ?? []))]);
+      const heirs = formatNameList([...new Set(own.flatMap((path) => heirOf(path)?.name ?? []))]);
       return {
         kind: "unreachable-address",
         member,
@@ -174,7 +181,7 @@ function silentFindings(
   const gone = paths.filter((_, index) => misplaced[index] === undefined);
   const others = examination.paths.filter(({ member }) => member.status !== "left");
   const found = misplaced.filter((finding) => finding !== undefined).slice(0, COMMAND_LIMIT);
-  if (gone.length < 2 || gone.length < others.length * SPLIT_SHARE) {
+  if (gone.length < 2 || gone.length < others.length * PARTITION_FRACTION) {
     return [
       ...found,
       ...downGroups(examination, gone).map((group) => downFinding(examination, group, serf)),
@@ -215,8 +222,8 @@ function addressFinding(
     (other) => other.member.status !== "left" && other.tcp !== "answers",
   ).length;
   const isFound = real !== undefined && further.length === 0 && silentCount === 1;
-  const network = ownNetworkOf(address);
-  const isPrivate = network !== undefined && network !== ownNetworkOf(self.address);
+  const network = hostLocalNetworkOf(address);
+  const isPrivate = network !== undefined && network !== hostLocalNetworkOf(self.address);
   if (!isFound && !isPrivate) return undefined;
   return {
     kind: isPrivate ? "private-address" : "unreachable-address",
@@ -241,7 +248,7 @@ function lostServices({ services }: Examination, paths: readonly Path[]): Examin
 
 function lostText(examination: Examination, paths: readonly Path[]): string {
   const names = lostServices(examination, paths).map(({ name }) => name);
-  return names.length === 0 ? "" : ` No instance of ${someNames(names)} is usable.`;
+  return names.length === 0 ? "" : ` No instance of ${formatNameList(names)} is usable.`;
 }
 
 function getsTraffic(examination: Examination, paths: readonly Path[]): boolean {

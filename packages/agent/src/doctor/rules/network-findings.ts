@@ -6,15 +6,15 @@
  */
 import { PACKET_BYTES } from "../../config/settings/network.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
-import { isSendingForbidden } from "../facts/log-lines.ts";
-import { shellWord } from "../facts/wording.ts";
+import { isSendingForbidden } from "../facts/log-parser.ts";
+import { shellWord } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
-import { openFirewall, type Opening, remedy, restartWith } from "./remedies.ts";
-import type { Symptom } from "./symptom.ts";
+import { openFirewall, type FirewallOpening, remedy, restartWith } from "./remedies.ts";
+import type { Symptom } from "./path-symptoms.ts";
 
 /** A firewall's rule. Its port is the machine's own, but for `TCP_OUT` that of the others. */
-type Rule = Omit<Opening, "value">;
+type Rule = Omit<FirewallOpening, "value">;
 
 const UDP_IN: Rule = { hook: "input", protocol: "udp", field: "dport" };
 const UDP_OUT: Rule = { hook: "output", protocol: "udp", field: "sport" };
@@ -61,7 +61,7 @@ const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidenc
 /** IP and UDP headers. Source: RFC 791, RFC 8200, RFC 768. */
 const HEADER_BYTES = { 4: 28, 6: 48 } as const;
 /** With a lower MTU, an interface loses its IPv6 addresses. Source: RFC 8200 §5. */
-const LEAST_IPV6_MTU = 1_280;
+const MIN_IPV6_MTU = 1_280;
 /** With this health score, an agent waits several times as long before it suspects others. */
 const POOR_HEALTH_SCORE = 3;
 const BUSY = "check for high CPU load or memory pressure";
@@ -82,7 +82,7 @@ export function networkFindings(
   const isForbidden = symptom === "outward-lost" && isSendingForbidden(examination.log);
   const isHere = running.every((path) => paths.includes(path)) && (paths.length > 1 || isForbidden);
   const place = isHere ? "here" : "there";
-  if (symptom === "large-lost") return [largeFinding(examination, groupOf(paths), place)];
+  if (symptom === "large-lost") return [mtuFinding(examination, groupOf(paths), place)];
   if (symptom === "slow") return groupsOf(paths).map(slowFinding);
   const losses = LOSSES[symptom];
   if (losses === undefined) return [];
@@ -90,7 +90,7 @@ export function networkFindings(
   if (isHere) {
     const which =
       paths.length === 1 ? groupOf(paths).names : `any of the ${paths.length} other members`;
-    return [lossHere(examination, here, `${seen} ${which}.`)];
+    return [localLoss(examination, here, `${seen} ${which}.`)];
   }
   return groupsOf(paths).map((group) => {
     const evidence = `${seen} ${group.names}.`;
@@ -101,7 +101,10 @@ export function networkFindings(
     const orHere =
       running.length === 1 ? "; if that does not help, the cause is on this machine" : "";
     const [problem, ...rules] = there;
-    const fix = remedy(openThere(group, rules), `on ${group.names}; ${ELSEWHERE}${orHere}`);
+    const fix = remedy(
+      openRemoteFirewall(group, rules),
+      `on ${group.names}; ${ELSEWHERE}${orHere}`,
+    );
     return {
       kind: kindOf(rules),
       member: group.member,
@@ -113,9 +116,9 @@ export function networkFindings(
 }
 
 /** Findings about this agent that no single path shows. */
-export function ownNetworkFindings(examination: Examination): readonly Finding[] {
+export function localNetworkFindings(examination: Examination): readonly Finding[] {
   const evidence = "Members were asked to connect to this agent, and none could.";
-  return examination.acceptsTcp === false ? [lossHere(examination, NO_TCP_IN, evidence)] : [];
+  return examination.acceptsTcp === false ? [localLoss(examination, NO_TCP_IN, evidence)] : [];
 }
 
 /** Many faults raise the health score, so it is only a finding if there is no other. */
@@ -128,8 +131,8 @@ export function healthFindings({ healthScore, self }: Examination): readonly Fin
   ];
 }
 
-function lossHere(examination: Examination, [problem, ...rules]: Loss, evidence: string): Finding {
-  const fix = remedy(openHere(examination, rules), `here; ${ELSEWHERE}`);
+function localLoss(examination: Examination, [problem, ...rules]: Loss, evidence: string): Finding {
+  const fix = remedy(openLocalFirewall(examination, rules), `here; ${ELSEWHERE}`);
   const member = examination.self.name;
   return { kind: kindOf(rules), member, problem: problem("this machine"), evidence, fix };
 }
@@ -138,7 +141,10 @@ function kindOf([rule]: readonly Rule[]): Finding["kind"] {
   return rule?.protocol === "tcp" ? "tcp-blocked" : "udp-blocked";
 }
 
-function openHere({ network, paths, self }: Examination, rules: Rule[]): readonly string[] {
+function openLocalFirewall(
+  { network, paths, self }: Examination,
+  rules: Rule[],
+): readonly string[] {
   const theirs = new Set(paths.flatMap(({ member }) => (isLiving(member) ? member.port : [])));
   const openings = rules.flatMap((rule) =>
     (rule === TCP_OUT ? [...theirs].slice(0, 3) : [self.port]).map((value) => ({ ...rule, value })),
@@ -146,7 +152,7 @@ function openHere({ network, paths, self }: Examination, rules: Rule[]): readonl
   return openFirewall(openings, network?.chains);
 }
 
-function openThere({ paths: [first] }: Group, rules: Rule[]): readonly string[] {
+function openRemoteFirewall({ paths: [first] }: Group, rules: Rule[]): readonly string[] {
   return openFirewall(rules.map((rule) => ({ ...rule, value: first?.member.port ?? 0 })));
 }
 
@@ -165,14 +171,16 @@ function pathFinding(
     : ["UDP packets", seen];
   if (symptom === "outward-lost") {
     const problem = `${packets} from this agent do not reach ${names}, though packets from other members do.`;
-    const commands = isAll ? openFirewall([allFrom(examination.self)]) : openThere(group, [UDP_IN]);
+    const commands = isAll
+      ? openFirewall([allFrom(examination.self)])
+      : openRemoteFirewall(group, [UDP_IN]);
     const fix = remedy(commands, `on ${names}; ${ELSEWHERE}`);
     return { kind: "cannot-reach", member, problem, evidence, fix };
   }
   const openings = paths.slice(0, 3).map((path) => allFrom(path.member));
   const commands = isAll
     ? openFirewall(openings, examination.network?.chains)
-    : openHere(examination, [UDP_IN]);
+    : openLocalFirewall(examination, [UDP_IN]);
   if (symptom === "lost") {
     const problem = `Packets between this agent and ${names} are lost in both directions, though other members reach both.`;
     const fix = remedy(
@@ -191,11 +199,11 @@ function pathFinding(
   };
 }
 
-function allFrom({ address: value }: { readonly address: string }): Opening {
+function allFrom({ address: value }: { readonly address: string }): FirewallOpening {
   return { hook: "input", protocol: value.includes(":") ? "ip6" : "ip", field: "saddr", value };
 }
 
-function largeFinding(examination: Examination, group: Group, place: "here" | "there"): Finding {
+function mtuFinding(examination: Examination, group: Group, place: "here" | "there"): Finding {
   const isHere = place === "here";
   const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
   const streams = examination.areStreamsLost === true ? " Large TCP messages were lost too." : "";
@@ -204,12 +212,12 @@ function largeFinding(examination: Examination, group: Group, place: "here" | "t
     member: isHere ? examination.self.name : group.member,
     problem: `Large UDP packets between this machine and ${isHere ? "all other members" : group.names} are lost, which delays events and membership updates.`,
     evidence: `Packets of ${bytes} bytes get through. The agents also send larger packets, and those were lost in every test.${streams}`,
-    fix: largeRemedy(examination, group, bytes),
+    fix: mtuRemedy(examination, group, bytes),
   };
 }
 
 /** Where long TCP messages are lost, an agent that is restarted may not be able to join again. */
-function largeRemedy(
+function mtuRemedy(
   { areStreamsLost, canShrinkPackets, network, self }: Examination,
   { paths: [first] }: Group,
   bytes: number,
@@ -224,14 +232,14 @@ function largeRemedy(
   else if (areStreamsLost !== true) return remedy(restartWith(flag), place);
   const aboutFlag = `The flag ${flag} (packet_size) ${flagLimit}`;
   // A lower MTU would take away the addresses at which the members reach each other.
-  if (family === 6 && mtu < LEAST_IPV6_MTU) {
+  if (family === 6 && mtu < MIN_IPV6_MTU) {
     return remedy(
       `ip route get ${shellWord(first?.member.address ?? "ADDRESS")}`,
-      `here, to see the first hop; every link on that path needs an MTU of at least ${LEAST_IPV6_MTU} for IPv6. ${aboutFlag}`,
+      `here, to see the first hop; every link on that path needs an MTU of at least ${MIN_IPV6_MTU} for IPv6. ${aboutFlag}`,
     );
   }
   const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
-  const warning = mtu < LEAST_IPV6_MTU ? `. This MTU disables IPv6 on ${device}` : "";
+  const warning = mtu < MIN_IPV6_MTU ? `. This MTU disables IPv6 on ${device}` : "";
   return remedy(`ip link set dev ${device} mtu ${mtu}`, `${place}. ${aboutFlag}${warning}`);
 }
 

@@ -6,17 +6,17 @@
  */
 import { defaultRpcAddress } from "../../config/config-keys.ts";
 import type { FirewallChain } from "../facts/examination.ts";
-import { shellWord } from "../facts/wording.ts";
+import { shellWord } from "../facts/quoting.ts";
 
 /** Packets that a firewall should let through, in the words of nftables. */
-export interface Opening extends Pick<FirewallChain, "hook"> {
+export interface FirewallOpening extends Pick<FirewallChain, "hook"> {
   readonly protocol: "udp" | "tcp" | "ip" | "ip6";
   readonly field: "sport" | "dport" | "saddr";
   readonly value: number | string;
 }
 
 /** The chains of Debian's `/etc/nftables.conf`, and of the examples of nftables. */
-const USUAL_CHAINS: readonly FirewallChain[] = [
+const DEFAULT_CHAINS: readonly FirewallChain[] = [
   { family: "inet", table: "filter", name: "input", hook: "input" },
   { family: "inet", table: "filter", name: "output", hook: "output" },
 ];
@@ -53,12 +53,12 @@ export function forceLeave(serf: AgentCommand, names: readonly string[]): string
 
 /** @param chains - of that machine's firewall, if they are known. */
 export function openFirewall(
-  openings: readonly Opening[],
+  openings: readonly FirewallOpening[],
   chains: readonly FirewallChain[] = [],
 ): readonly string[] {
   const isKnown = chains.some((chain) => openings.some(({ hook }) => hook === chain.hook));
   return openings.flatMap(({ hook, protocol, field, value }) =>
-    (isKnown ? chains : USUAL_CHAINS)
+    (isKnown ? chains : DEFAULT_CHAINS)
       // A table for one family refuses an address of the other.
       .filter(({ family }) => field !== "saddr" || family === "inet" || family === protocol)
       .filter((chain) => chain.hook === hook)
@@ -80,13 +80,16 @@ export function installKey(serf: AgentCommand): string {
 }
 
 /** Gives the label of the examined agent to another one. */
-export function giveLabel(place: string): string {
+export function copyLabelRemedy(place: string): string {
   const comment = `on ${place}, with the label that 'serf config' shows here`;
   return remedy(restartWith("-label=LABEL"), comment);
 }
 
 /** Gives the key of the examined agent to another one, whose settings are not known. No finding holds a key. */
-export function giveKey(place: string, { isEncrypted }: { readonly isEncrypted: boolean }): string {
+export function copyKeyRemedy(
+  place: string,
+  { isEncrypted }: { readonly isEncrypted: boolean },
+): string {
   if (!isEncrypted) {
     const comment = `on ${place}: without encrypt_key and keyring_file, since this cluster has no key`;
     return remedy(restartWith(), comment);

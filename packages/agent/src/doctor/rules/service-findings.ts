@@ -1,13 +1,13 @@
 /** Findings about services on alive members. A member that is down has its own finding. */
 import { drainReason, type InstanceJson, type ServiceJson, shownState } from "@x/serf/services";
 import type { Examination } from "../facts/examination.ts";
-import { quoted, shown, someNames } from "../facts/wording.ts";
+import { quoted, quoteIfNeeded, formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
 
 /** An instance that has a finding, with its service. */
-type Case = InstanceJson & { readonly service: ServiceJson };
-type Group = readonly [Case, ...Case[]];
+type AffectedInstance = InstanceJson & { readonly service: ServiceJson };
+type Group = readonly [AffectedInstance, ...AffectedInstance[]];
 
 /** Other members decide how many services there are. */
 const FINDING_LIMIT = 32;
@@ -20,9 +20,9 @@ export function serviceFindings(examination: Examination, serf: AgentCommand): r
   const { nowMs, services } = examination;
   const cases = services
     .flatMap((service) => service.instances.map((instance) => ({ ...instance, service })))
-    .filter((each) => isTrouble(each, nowMs))
+    .filter((each) => needsFinding(each, nowMs))
     .sort((a, b) => rankOf(a) - rankOf(b) || startOf(a, nowMs) - startOf(b, nowMs));
-  const groups = new Map<string, [Case, ...Case[]]>();
+  const groups = new Map<string, [AffectedInstance, ...AffectedInstance[]]>();
   for (const each of cases) {
     const key = JSON.stringify([shownState(each), ...causeOf(each)]);
     if (groups.get(key)?.push(each) === undefined) groups.set(key, [each]);
@@ -34,7 +34,7 @@ export function serviceFindings(examination: Examination, serf: AgentCommand): r
   ].slice(0, FINDING_LIMIT);
 }
 
-function isTrouble(each: Case, nowMs: number): boolean {
+function needsFinding(each: AffectedInstance, nowMs: number): boolean {
   const [state, { instances, usable }] = [shownState(each), each.service];
   if (state === "draining") return usable === 0 || nowMs - startOf(each, nowMs) > OLD_DRAIN_MS;
   // If the active instance is critical, that is the finding.
@@ -43,24 +43,24 @@ function isTrouble(each: Case, nowMs: number): boolean {
   return STATES.includes(state);
 }
 
-function rankOf(each: Case): number {
+function rankOf(each: AffectedInstance): number {
   return STATES.indexOf(shownState(each));
 }
 
 /** Members that do not say since when come last. */
-function startOf({ drain, since, state }: Case, nowMs: number): number {
+function startOf({ drain, since, state }: AffectedInstance, nowMs: number): number {
   return Date.parse((state === "draining" ? drain?.since : since) ?? "") || nowMs;
 }
 
 /** What instances of one finding share. An output counts without the address that was checked. */
-function causeOf(each: Case): readonly unknown[] {
+function causeOf(each: AffectedInstance): readonly unknown[] {
   const { ip, output = "", reason, service, state } = each;
   if (state === "draining") return [reason, ...drainFlags(each)];
   const plain = output.replaceAll(/https?:\S+/g, "").replaceAll(ip, "");
   return plain !== "" && each.withheld === undefined ? [plain] : ["", service.name];
 }
 
-function drainFlags({ id, service, tags }: Case): readonly string[] {
+function drainFlags({ id, service, tags }: AffectedInstance): readonly string[] {
   if (drainReason(tags) !== undefined) return [];
   return [drainReason(tags, service.name) === undefined ? `-id=${id}` : `-service=${service.name}`];
 }
@@ -71,16 +71,16 @@ function groupFinding(group: Group, examination: Examination, serf: AgentCommand
   const [state, service] = [shownState(first), first.service.name];
   const services = [...new Set(group.map((each) => each.service))];
   const members = [...new Set(group.map(({ name }) => name))];
-  const [all, where] = [someNames(services.map(({ name }) => name)), someNames(members)];
+  const [all, where] = [formatNameList(services.map(({ name }) => name)), formatNameList(members)];
   const lost = services.filter(({ usable }) => usable === 0).map(({ name }) => name);
-  const ofLost = services.length > 1 ? ` of ${someNames(lost)}` : "";
+  const ofLost = services.length > 1 ? ` of ${formatNameList(lost)}` : "";
   const none = lost.length === 0 ? "" : `, and no instance${ofLost} is usable`;
   const word = state === "draining" ? "drained" : state === "standby" ? "on standby" : state;
   const problem = `The ${services.length > 1 ? `services ${all} are` : `service ${all} is`} ${word} on ${where}${none}.`;
   const about = { kind: "not-responding", member: members.join(", "), service, problem } as const;
-  const instance = `${shown(id)} at ${shown(address)}`;
+  const instance = `${quoteIfNeeded(id)} at ${quoteIfNeeded(address)}`;
   if (state === "draining") {
-    const by = drain?.account === undefined ? "" : ` by ${shown(drain.account)}`;
+    const by = drain?.account === undefined ? "" : ` by ${quoteIfNeeded(drain.account)}`;
     const evidence = `${instance} is drained${by}${when("since", drain?.since)}: ${quoted(reason)}.`;
     const isHere = members.length === 1 && first.name === examination.self.name;
     const command = (isHere ? serf : agentCommand())("drain", ["-off", ...drainFlags(first)]);
@@ -122,8 +122,8 @@ function severalActive({ instances, name, usable }: ServiceJson): Finding[] {
   const active = instances.filter(({ serving }) => serving);
   const members = [...new Set(active.map((each) => each.name))];
   const member = members.join(", ");
-  const problem = `The active/standby service ${shown(name)} has ${usable} active instances, on ${someNames(members)}.`;
-  const evidence = `Traffic goes to ${someNames(active.map(({ address }) => address))}.`;
+  const problem = `The active/standby service ${quoteIfNeeded(name)} has ${usable} active instances, on ${formatNameList(members)}.`;
+  const evidence = `Traffic goes to ${formatNameList(active.map(({ address }) => address))}.`;
   const comment =
     "on all but the intended active member; then compare their data, and demote the drained instances to standby";
   const fix = remedy(agentCommand()("drain", [`-service=${name}`]), comment);
@@ -137,7 +137,7 @@ function documentFindings({ members, missingDocuments, paths }: Examination): re
   const running = members.filter(({ name, status }) => status === "alive" && !silent.has(name));
   return missingDocuments.flatMap(({ members: announcing, refusal }) => {
     const names = running.map(({ name }) => name).filter((name) => announcing.has(name));
-    const [member, where] = [names.join(", "), someNames(names)];
+    const [member, where] = [names.join(", "), formatNameList(names)];
     const problem = `The service document of ${where} cannot be fetched, so instances may be missing.`;
     const evidence = refusal
       ? `The document was rejected: ${quoted(refusal)}.`
@@ -166,7 +166,7 @@ export function documentNotes({
     ...(names.length === 0
       ? []
       : [
-          `Other services on ${someNames(names)}: a failed member cannot send its service document.`,
+          `Other services on ${formatNameList(names)}: a failed member cannot send its service document.`,
         ]),
   ];
 }

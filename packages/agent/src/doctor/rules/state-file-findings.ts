@@ -1,6 +1,6 @@
 /** Findings about the files that hold an agent's state and configuration. The agent reports them itself. */
 import type { Examination } from "../facts/examination.ts";
-import { quoted, shellWord, shown } from "../facts/wording.ts";
+import { quoted, shellWord, quoteIfNeeded } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy } from "./remedies.ts";
 
@@ -16,7 +16,7 @@ export function stateFileFindings({ fileFaults, host, self }: Examination): read
       .map(({ path, fault }): Finding => ({
         kind: "file-not-writable",
         member: self.name,
-        problem: `The agent cannot write ${shown(path)}, so a restart would lose the latest service changes.`,
+        problem: `The agent cannot write ${quoteIfNeeded(path)}, so a restart would lose the latest service changes.`,
         evidence: `The write failed with ${quoted(fault)}.`,
         fix: remedy(
           `ls -ld ${shellWord(path)}`,
@@ -28,7 +28,7 @@ export function stateFileFindings({ fileFaults, host, self }: Examination): read
       member: self.name,
       problem:
         "The agent could not restore all of its saved state: registered instances or drains may be missing.",
-      evidence: `The damaged file was kept as ${shown(path)}. The agent logged the reason at startup.`,
+      evidence: `The damaged file was kept as ${quoteIfNeeded(path)}. The agent logged the reason at startup.`,
       fix: remedy(
         `rm ${shellWord(path)}`,
         "here, after you have restored the missing registrations and drains",
@@ -37,7 +37,7 @@ export function stateFileFindings({ fileFaults, host, self }: Examination): read
     ...broken.map((path): Finding => ({
       kind: "broken-definition",
       member: self.name,
-      problem: `The agent skipped services or health checks in ${shown(path)}, so a dead service may be listed as passing.`,
+      problem: `The agent skipped services or health checks in ${quoteIfNeeded(path)}, so a dead service may be listed as passing.`,
       evidence: "The agent logged an error in that file at startup.",
       fix: remedy(
         "serf reload",
@@ -54,7 +54,7 @@ function failedReload(member: string, time: string): Finding {
     member,
     problem:
       "The last configuration reload failed, so the agent may not start after a restart or upgrade.",
-    evidence: `The agent rejected its configuration at ${shown(time)}.`,
+    evidence: `The agent rejected its configuration at ${quoteIfNeeded(time)}.`,
     fix: remedy(
       "serf reload",
       "here: the reload reports the errors, or applies the files once you have fixed them",

@@ -1,5 +1,5 @@
 /** The arguments of the client's calls. */
-import type { RpcPayload, RpcTags } from "./arguments.ts";
+import type { RpcPayload, RpcTags } from "./validate-arguments.ts";
 import type { Cancellable } from "./rpc-session.ts";
 
 /** The options of a client's stream, such as `events`. */

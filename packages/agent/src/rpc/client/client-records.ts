@@ -6,7 +6,7 @@ import { eventKinds } from "../../formats/event-filter.ts";
 import { sortedKeys } from "../../formats/json.ts";
 import { recordCodecs } from "../commands/command.ts";
 import type { AnswerRecord, MembersResponse, ResponseBody } from "../commands/command.ts";
-import type { KeysResponse, WireMember } from "../codec/fields.ts";
+import type { KeysResponse, WireMember } from "../codec/body-schema.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
 
 /** A member as the agent describes it. */

@@ -1,5 +1,5 @@
 /** Connects to an agent. */
-import { checkOptions, numberOf, secretOf, textOf } from "./arguments.ts";
+import { checkOptions, numberOf, secretOf, stringOf } from "./validate-arguments.ts";
 import { dial } from "./dial.ts";
 import { RpcClient } from "./rpc-client.ts";
 import { RpcError } from "./rpc-error.ts";
@@ -30,7 +30,7 @@ export interface ConnectRpcOptions {
 
 const DEFAULT_TIMEOUT_MS = 10_000;
 /** The longest time of a timer. Node runs a timer with a longer one immediately. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Connects to an agent, performs the handshake, and authenticates if a token is given.
@@ -45,10 +45,10 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
  */
 export async function connectRpc(options: ConnectRpcOptions = {}): Promise<RpcClient> {
   checkOptions("connectRpc", options, ["address", "authKey", "timeoutMs"]);
-  const address = textOf("address", options.address ?? DEFAULT_RPC_ADDRESS);
+  const address = stringOf("address", options.address ?? DEFAULT_RPC_ADDRESS);
   const authKey = secretOf("authKey", options.authKey ?? "");
   const givenMs = numberOf("timeoutMs", options.timeoutMs, DEFAULT_TIMEOUT_MS);
-  const timeoutMs = Math.min(givenMs, LONGEST_TIMER_MS);
+  const timeoutMs = Math.min(givenMs, MAX_TIMER_MS);
   const connect = ({ signal }: Cancellable): Promise<RpcSession> =>
     openSession({ address, authKey, timeoutMs }, signal);
   return new RpcClient(await connect(options), connect);

@@ -24,7 +24,7 @@ export interface DialOptions {
 export function dial(address: string, options: DialOptions): Promise<Socket> {
   options.signal?.throwIfAborted();
   const target = parseTarget(address);
-  const place = placeText(target);
+  const place = formatTarget(target);
   return new Promise((resolve, reject) => {
     const { signal, timeoutMs } = options;
     const socket = connect({ ...target, noDelay: true, autoSelectFamily: true });
@@ -60,7 +60,7 @@ export type DialTarget =
   | { readonly path: string };
 
 /** `tcp 127.0.0.1:7373` or `unix /run/serf.sock`. */
-function placeText(target: DialTarget): string {
+function formatTarget(target: DialTarget): string {
   return "path" in target ? `unix ${target.path}` : `tcp ${joinHostPort(target.host, target.port)}`;
 }
 
@@ -79,7 +79,7 @@ function parseTarget(address: string): DialTarget {
 }
 
 /** The system's errors in the reference's words. */
-const CONNECT_FAULTS: ReadonlyMap<string, string> = new Map([
+const CONNECT_ERRORS: ReadonlyMap<string, string> = new Map([
   ["EACCES", "permission denied"],
   ["EADDRNOTAVAIL", "cannot assign requested address"],
   ["ECONNREFUSED", "connection refused"],
@@ -101,29 +101,29 @@ interface SystemError extends Error {
 
 /** @returns an error with the reference's text. Its cause is the system's error. */
 export function toDialError(error: Error, target: DialTarget): RpcError {
-  const fault = firstFault(error);
+  const fault = firstError(error);
   if ("path" in target) {
-    const why = CONNECT_FAULTS.get(fault.code ?? "") ?? fault.message;
-    return new RpcError("dial-failed", `dial ${placeText(target)}: connect: ${why}`, {
+    const why = CONNECT_ERRORS.get(fault.code ?? "") ?? fault.message;
+    return new RpcError("dial-failed", `dial ${formatTarget(target)}: connect: ${why}`, {
       cause: error,
     });
   }
   if (fault.syscall === "getaddrinfo") {
-    const text = `dial tcp: lookup ${target.host}${lookupFault(fault)}`;
+    const text = `dial tcp: lookup ${target.host}${lookupError(fault)}`;
     return new RpcError("dial-failed", text, { cause: error });
   }
   const endpoint = joinHostPort(fault.address ?? target.host, fault.port ?? target.port);
-  const why = CONNECT_FAULTS.get(fault.code ?? "") ?? fault.message;
+  const why = CONNECT_ERRORS.get(fault.code ?? "") ?? fault.message;
   return new RpcError("dial-failed", `dial tcp ${endpoint}: connect: ${why}`, { cause: error });
 }
 
 /** If a name has several addresses, the error of the first one is reported. */
-function firstFault(error: Error): SystemError {
+function firstError(error: Error): SystemError {
   // Not by `instanceof`, which fails for Node's own errors under Jest.
   return (error as Partial<AggregateError>).errors?.[0] ?? error;
 }
 
-function lookupFault(fault: SystemError): string {
+function lookupError(fault: SystemError): string {
   if (fault.code !== "ENOTFOUND") return ": Temporary failure in name resolution";
   // Loaded only here, since it would take a tenth of the time of a whole command.
   const [server] = process.getBuiltinModule("node:dns").getServers();

@@ -7,12 +7,12 @@
  * @packageDocumentation
  */
 export { connectRpc, DEFAULT_RPC_ADDRESS } from "./connect-rpc.ts";
-export type { RpcPayload, RpcTags } from "./arguments.ts";
+export type { RpcPayload, RpcTags } from "./validate-arguments.ts";
 export type { ConnectRpcOptions } from "./connect-rpc.ts";
 export { RpcClient } from "./rpc-client.ts";
 export type { MembersFilter, RpcQuery, SubscribeOptions } from "./call-options.ts";
-export type { ReloadOutcome } from "../../config/running-config.ts";
-export type { ShownConfig } from "../../config/shown-config.ts";
+export type { ReloadOutcome } from "../../config/config-reload.ts";
+export type { ShownConfig } from "../../config/redacted-config.ts";
 export type { Cancellable } from "./rpc-session.ts";
 export { Subscription } from "./subscription.ts";
 export type { SubscriptionOptions } from "./subscription.ts";

@@ -10,5 +10,5 @@ export {
   type CallResult,
   calls,
   type CallWith,
-  type Right,
+  type Permission,
 } from "../commands/calls.ts";

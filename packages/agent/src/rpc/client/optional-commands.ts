@@ -6,12 +6,12 @@ import type { Cancellable, RpcSession } from "./rpc-session.ts";
 /** Remembers which of them the agent of one connection has. */
 export class OptionalCommands {
   readonly #session: RpcSession;
-  readonly #connectAgain: ((options: Cancellable) => Promise<RpcSession>) | undefined;
-  readonly #isKnown = new Map<CommandName, boolean>();
+  readonly #openConnection: ((options: Cancellable) => Promise<RpcSession>) | undefined;
+  readonly #isSupported = new Map<CommandName, boolean>();
 
   constructor(session: RpcSession, connectAgain?: (options: Cancellable) => Promise<RpcSession>) {
     this.#session = session;
-    this.#connectAgain = connectAgain;
+    this.#openConnection = connectAgain;
   }
 
   /**
@@ -24,20 +24,20 @@ export class OptionalCommands {
     request: RequestBody<C>,
     options: Cancellable,
   ): Promise<NonNullable<ResponseBody<C>> | undefined> {
-    if (!this.#isKnown.has(command)) {
+    if (!this.#isSupported.has(command)) {
       const { error, body } = await this.#session.call("stats", null, options);
       if (error !== "") throw new RpcError("remote", error);
       // HashiCorp's agent would log an error each time.
       if (body?.["runtime"]?.["version"]?.startsWith("go") === true)
-        this.#isKnown.set(command, false);
+        this.#isSupported.set(command, false);
     }
-    const isKnown = this.#isKnown.get(command);
+    const isKnown = this.#isSupported.get(command);
     if (isKnown === false) return undefined;
-    const trial = isKnown === true ? undefined : await this.#connectAgain?.(options);
+    const trial = isKnown === true ? undefined : await this.#openConnection?.(options);
     try {
       const { error, body } = await (trial ?? this.#session).call(command, request, options);
-      this.#isKnown.set(command, refusalOf(error) !== "unsupported-command");
-      if (this.#isKnown.get(command) === false) return undefined;
+      this.#isSupported.set(command, refusalOf(error) !== "unsupported-command");
+      if (this.#isSupported.get(command) === false) return undefined;
       if (error !== "" || body === undefined || body === null) throw new RpcError("remote", error);
       return body;
     } finally {

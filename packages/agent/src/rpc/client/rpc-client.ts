@@ -2,14 +2,14 @@
  * Sends commands to an agent, ours or the reference's, over one connection.
  *
  * Source: RPC specification §5 and §12. Read next: `rpc-session.ts` (sending and waiting),
- * `call-table.ts` (assigns messages to calls), `subscription.ts` (streams).
+ * `response-dispatcher.ts` (assigns messages to calls), `subscription.ts` (streams).
  */
 import type { Coordinate } from "@x/vivaldi";
-import type { ReloadOutcome } from "../../config/running-config.ts";
-import type { ShownConfig } from "../../config/shown-config.ts";
+import type { ReloadOutcome } from "../../config/config-reload.ts";
+import type { ShownConfig } from "../../config/redacted-config.ts";
 import type { Readiness } from "../../readiness.ts";
 import { forwardedCalls, type ServiceCalls } from "@x/services/internal";
-import type { KeysResponse } from "../codec/fields.ts";
+import type { KeysResponse } from "../codec/body-schema.ts";
 import {
   commandCodecs,
   type CommandName,
@@ -24,7 +24,7 @@ import { decodeValue } from "../codec/rpc-values.ts";
 import {
   checkNames,
   checkOptions,
-  flagOf,
+  booleanOf,
   idOf,
   nanosecondsOf,
   numberOf,
@@ -33,9 +33,9 @@ import {
   relayFactorOf,
   secretOf,
   tagsOf,
-  textOf,
-  textsOf,
-} from "./arguments.ts";
+  stringOf,
+  stringsOf,
+} from "./validate-arguments.ts";
 import type { MembersFilter, RpcQuery, SubscribeOptions, TagChange } from "./call-options.ts";
 import {
   decodeEvent,
@@ -49,7 +49,7 @@ import {
   toRpcMembers,
 } from "./client-records.ts";
 import { OptionalCommands } from "./optional-commands.ts";
-import { RepeatedBody } from "./repeated-body.ts";
+import { DecodeCache } from "./decode-cache.ts";
 import { RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 import type { Subscription } from "./subscription.ts";
@@ -76,18 +76,18 @@ export class RpcClient implements AsyncDisposable {
     return call(rpcServices((command, body) => this.#optional.call(command, body, {}), this));
   });
   readonly #session: RpcSession;
-  readonly #membersBody = new RepeatedBody(commandCodecs.members.response);
+  readonly #membersCache = new DecodeCache(commandCodecs.members.response);
   #lastMembers:
     | { readonly body: MembersResponse; readonly members: readonly RpcMember[] }
     | undefined;
 
-  readonly #connectAgain: ((options: Cancellable) => Promise<RpcSession>) | undefined;
+  readonly #openConnection: ((options: Cancellable) => Promise<RpcSession>) | undefined;
   readonly #optional: OptionalCommands;
 
   /** @param connectAgain - opens a second connection to the same agent. */
   constructor(session: RpcSession, connectAgain?: (options: Cancellable) => Promise<RpcSession>) {
     this.#session = session;
-    this.#connectAgain = connectAgain;
+    this.#openConnection = connectAgain;
     this.#optional = new OptionalCommands(session, connectAgain);
   }
 
@@ -104,7 +104,7 @@ export class RpcClient implements AsyncDisposable {
   async members(options: Cancellable = {}): Promise<readonly RpcMember[]> {
     checkOptions("members", options);
     const read = (_: unknown, bytes: Uint8Array): MembersResponse =>
-      this.#membersBody.decode(bytes);
+      this.#membersCache.decode(bytes);
     const { error, body } = await this.#session.call("members", null, options, read);
     if (error !== "" || body === undefined) throw new RpcError("remote", error);
     if (this.#lastMembers?.body !== body) this.#lastMembers = { body, members: toRpcMembers(body) };
@@ -120,8 +120,8 @@ export class RpcClient implements AsyncDisposable {
     checkNames("filter", filter, ["tags", "status", "name"]);
     const body = {
       Tags: tagsOf("filter.tags", filter.tags ?? {}),
-      Status: textOf("filter.status", filter.status ?? ""),
-      Name: textOf("filter.name", filter.name ?? ""),
+      Status: stringOf("filter.status", filter.status ?? ""),
+      Name: stringOf("filter.name", filter.name ?? ""),
     };
     return toRpcMembers(await this.#fetch("members-filtered", body, options));
   }
@@ -136,8 +136,8 @@ export class RpcClient implements AsyncDisposable {
   ): Promise<number> {
     checkOptions("join", options, ["replay"]);
     const body = {
-      Existing: textsOf("addresses", addresses),
-      Replay: flagOf("replay", options.replay),
+      Existing: stringsOf("addresses", addresses),
+      Replay: booleanOf("replay", options.replay),
     };
     return (await this.#fetch("join", body, options)).Num;
   }
@@ -156,7 +156,7 @@ export class RpcClient implements AsyncDisposable {
     checkOptions("forceLeave", options, ["prune"]);
     await this.#session.command(
       "force-leave",
-      { Node: textOf("name", name), Prune: flagOf("prune", options.prune) },
+      { Node: stringOf("name", name), Prune: booleanOf("prune", options.prune) },
       options,
     );
   }
@@ -168,10 +168,10 @@ export class RpcClient implements AsyncDisposable {
     options: { readonly coalesce?: boolean } & Cancellable = {},
   ): Promise<void> {
     checkOptions("userEvent", options, ["coalesce"]);
-    const Coalesce = flagOf("coalesce", options.coalesce);
+    const Coalesce = booleanOf("coalesce", options.coalesce);
     await this.#session.command(
       "event",
-      { Name: textOf("name", name), Payload: payloadOf("payload", payload), Coalesce },
+      { Name: stringOf("name", name), Payload: payloadOf("payload", payload), Coalesce },
       options,
     );
   }
@@ -182,7 +182,7 @@ export class RpcClient implements AsyncDisposable {
     checkNames("change", change, ["set", "deleted"]);
     const body = {
       Tags: tagsOf("change.set", change.set ?? {}),
-      DeleteTags: textsOf("change.deleted", change.deleted ?? []),
+      DeleteTags: stringsOf("change.deleted", change.deleted ?? []),
     };
     await this.#session.command("tags", body, options);
   }
@@ -284,7 +284,7 @@ export class RpcClient implements AsyncDisposable {
   async coordinate(name: string, options: Cancellable = {}): Promise<Coordinate | undefined> {
     checkOptions("coordinate", options);
     return toCoordinate(
-      await this.#fetch("get-coordinate", { Node: textOf("name", name) }, options),
+      await this.#fetch("get-coordinate", { Node: stringOf("name", name) }, options),
     );
   }
 
@@ -298,7 +298,7 @@ export class RpcClient implements AsyncDisposable {
     const limit = numberOf("bufferLimit", options.bufferLimit, DEFAULT_BUFFER_LIMIT);
     return this.#session.subscribe(
       "stream",
-      { Type: textOf("filter", filter) },
+      { Type: stringOf("filter", filter) },
       limit,
       options,
       (body, subscription) => {
@@ -318,7 +318,7 @@ export class RpcClient implements AsyncDisposable {
     const limit = numberOf("bufferLimit", options.bufferLimit, DEFAULT_BUFFER_LIMIT);
     return this.#session.subscribe(
       "monitor",
-      { LogLevel: textOf("level", level) },
+      { LogLevel: stringOf("level", level) },
       limit,
       options,
       (body, subscription) => subscription.push(decodeValue(recordCodecs.log, body).Log),
@@ -334,12 +334,12 @@ export class RpcClient implements AsyncDisposable {
     const limit = numberOf("bufferLimit", options.bufferLimit, DEFAULT_ANSWER_LIMIT);
     checkNames("query", query, QUERY_NAMES);
     const body = {
-      FilterNodes: textsOf("query.filterNodes", query.filterNodes ?? []),
+      FilterNodes: stringsOf("query.filterNodes", query.filterNodes ?? []),
       FilterTags: tagsOf("query.filterTags", query.filterTags ?? {}),
-      RequestAck: flagOf("query.ack", query.ack),
+      RequestAck: booleanOf("query.ack", query.ack),
       RelayFactor: relayFactorOf("query.relayFactor", query.relayFactor),
       Timeout: nanosecondsOf("query.timeoutMs", query.timeoutMs),
-      Name: textOf("query.name", query.name),
+      Name: stringOf("query.name", query.name),
       Payload: payloadOf("query.payload", query.payload),
     };
     return this.#session.subscribe("query", body, limit, options, (bytes, subscription) => {
@@ -352,7 +352,7 @@ export class RpcClient implements AsyncDisposable {
 
   /** Opens another connection to the same agent, also after this one has ended. @internal */
   async connectAgain(options: Cancellable): Promise<RpcClient> {
-    const connect = this.#connectAgain;
+    const connect = this.#openConnection;
     if (connect === undefined)
       throw new RpcError("client-closed", "the agent's address is unknown");
     return new RpcClient(await connect(options), connect);

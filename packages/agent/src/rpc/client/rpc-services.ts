@@ -5,9 +5,9 @@ import {
   ServiceError,
   type ServiceErrorCode,
 } from "@x/services/internal";
-import { type TagAgent, tagDrains, unsupported } from "./tag-drains.ts";
+import { type TagAgent, tagDrains, unsupported } from "./drain-via-tags.ts";
 import type { RequestBody, ResponseBody, ServiceCommand } from "../commands/command.ts";
-import { checkNames, nanosecondsOf, textOf } from "./arguments.ts";
+import { checkNames, nanosecondsOf, stringOf } from "./validate-arguments.ts";
 
 /** Sends a command. @returns `undefined` if the agent does not have it. */
 export type ServiceSender = <C extends ServiceCommand>(
@@ -35,29 +35,32 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
       return need("Registering", send("register", body));
     },
     deregister: async (id, options) =>
-      passOn(await need("Deregistering", send("deregister", { ID: textOf("id", id) })), options),
+      forwardWarnings(
+        await need("Deregistering", send("deregister", { ID: stringOf("id", id) })),
+        options,
+      ),
     deregisterCheck: async (id, options) =>
-      passOn(
-        await need("Removing a check", send("deregister-check", { ID: textOf("id", id) })),
+      forwardWarnings(
+        await need("Removing a check", send("deregister-check", { ID: stringOf("id", id) })),
         options,
       ),
     async heartbeat(heartbeat, options) {
       checkNames("heartbeat", heartbeat, ["id", "check", "state", "output"]);
       const body = {
-        ID: textOf("id", heartbeat.id ?? ""),
-        Check: textOf("check", heartbeat.check ?? ""),
-        State: textOf("state", heartbeat.state ?? ""),
-        Output: textOf("output", heartbeat.output ?? ""),
+        ID: stringOf("id", heartbeat.id ?? ""),
+        Check: stringOf("check", heartbeat.check ?? ""),
+        State: stringOf("state", heartbeat.state ?? ""),
+        Output: stringOf("output", heartbeat.output ?? ""),
       };
-      passOn(await need("A heartbeat", send("heartbeat", body)), options);
+      forwardWarnings(await need("A heartbeat", send("heartbeat", body)), options);
     },
     async drain(request = {}) {
       checkNames("request", request, ["service", "id", "reason", "forMs", "account"]);
       const response = await send("drain", {
         ...targetBody(request),
-        Reason: textOf("reason", request.reason ?? ""),
+        Reason: stringOf("reason", request.reason ?? ""),
         For: nanosecondsOf("forMs", request.forMs),
-        Account: textOf("account", request.account ?? ""),
+        Account: stringOf("account", request.account ?? ""),
       });
       if (response !== undefined) return resultOf<Result<"drain">>(response);
       return tagDrains(agent).drain(request);
@@ -72,7 +75,7 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
   };
 }
 
-function passOn(
+function forwardWarnings(
   { warnings = [] }: { readonly warnings?: readonly string[] },
   options: Parameters<ServiceCalls["deregister"]>[1],
 ): void {
@@ -84,7 +87,7 @@ function targetBody({ service, id }: DrainTarget): RequestBody<"end-drain"> {
   if (service === "" || id === "") {
     throw new ServiceError("refused", `the ${id === "" ? "id" : "service"} must not be empty`);
   }
-  return { Service: textOf("service", service ?? ""), ID: textOf("id", id ?? "") };
+  return { Service: stringOf("service", service ?? ""), ID: stringOf("id", id ?? "") };
 }
 
 function resultOf<Value>({ Json, Code, Message }: ResponseBody<ServiceCommand>): Value {

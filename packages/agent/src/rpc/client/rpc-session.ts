@@ -9,8 +9,8 @@ import type { Format } from "@x/swim/wire/internal";
 import { IPC_VERSION, commandCodecs, recordCodecs } from "../commands/command.ts";
 import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { decodeValue, encodeValue } from "../codec/rpc-values.ts";
-import { CallTable } from "./call-table.ts";
-import type { PendingCall } from "./call-table.ts";
+import { ResponseDispatcher } from "./response-dispatcher.ts";
+import type { PendingCall } from "./response-dispatcher.ts";
 import { RpcError } from "./rpc-error.ts";
 import { Subscription } from "./subscription.ts";
 
@@ -27,7 +27,7 @@ export interface Cancellable {
 export const CALL_LIMIT = 4096;
 
 /** How long `close` waits for the agent to close its side. */
-const GOODBYE_MS = 100;
+const CLOSE_TIMEOUT_MS = 100;
 
 /** A response: the agent's error text (empty for success), and the body if there was one. */
 export interface CallOutcome<C extends CommandName> {
@@ -38,12 +38,12 @@ export interface CallOutcome<C extends CommandName> {
 export class RpcSession {
   readonly closed: Promise<void>;
   readonly #socket: Socket;
-  readonly #table = new CallTable();
+  readonly #dispatcher = new ResponseDispatcher();
   readonly #writeTimeoutMs: number;
   #unwrittenCount = 0;
   #writeTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
-  #hasAskedToClose = false;
+  #isCloseRequested = false;
 
   /** @param socket - connected; no other code reads from it. */
   constructor(socket: Socket, options: { readonly writeTimeoutMs: number }) {
@@ -62,11 +62,11 @@ export class RpcSession {
   }
 
   close(): Promise<void> {
-    this.#hasAskedToClose = true;
+    this.#isCloseRequested = true;
     this.#settle(new RpcError("client-closed", "client closed"));
     // A socket that closes with unread answers resets the connection, and agents log that as an error.
     this.#socket.end();
-    const timer = setTimeout(() => this.#socket.destroy(), GOODBYE_MS);
+    const timer = setTimeout(() => this.#socket.destroy(), CLOSE_TIMEOUT_MS);
     return this.closed.then(() => clearTimeout(timer));
   }
 
@@ -104,7 +104,7 @@ export class RpcSession {
       return await new Promise((resolve, reject) => {
         onAbort = () => reject(signal?.reason);
         signal?.addEventListener("abort", onAbort);
-        this.#send(this.#table.nextSeq(), command, body, {
+        this.#send(this.#dispatcher.nextSeq(), command, body, {
           hasBody: codec !== null,
           onReply(error, bytes) {
             try {
@@ -133,13 +133,13 @@ export class RpcSession {
     { signal }: Cancellable,
     onRecord: (body: Uint8Array, subscription: Subscription<Item>) => void,
   ): Subscription<Item> {
-    const seq = this.#table.nextSeq();
+    const seq = this.#dispatcher.nextSeq();
     const onAbort = (): void => subscription.abort(signal?.reason);
     const subscription = new Subscription<Item>({
       bufferLimit,
       onEnd: () => {
         signal?.removeEventListener("abort", onAbort);
-        this.#table.unsubscribe(seq);
+        this.#dispatcher.unsubscribe(seq);
       },
       onClose: () => {
         if (command !== "query") this.#stop(seq);
@@ -159,7 +159,7 @@ export class RpcSession {
         }
         if (subscription.isEnded) return;
         subscription.grant();
-        this.#table.subscribe(seq, {
+        this.#dispatcher.subscribe(seq, {
           onRecord: (record) => onRecord(record, subscription),
           onLost: (fault) => (fault === undefined ? subscription.end() : subscription.fail(fault)),
         });
@@ -174,7 +174,7 @@ export class RpcSession {
     if (this.#isClosed) return;
     const ignored = (): void => {};
     const call = { hasBody: false, onReply: ignored, onLost: ignored };
-    this.#send(this.#table.nextSeq(), "stop", { Stop: seq }, call);
+    this.#send(this.#dispatcher.nextSeq(), "stop", { Stop: seq }, call);
   }
 
   #send<C extends CommandName>(
@@ -187,14 +187,14 @@ export class RpcSession {
       call.onLost(new RpcError("client-closed", "client closed"));
       return;
     }
-    if (this.#table.pendingCallCount >= CALL_LIMIT) {
+    if (this.#dispatcher.pendingCallCount >= CALL_LIMIT) {
       const text = `${CALL_LIMIT} calls are already pending: the agent is not keeping up`;
       call.onLost(new RpcError("too-many-calls", text));
       return;
     }
     const header = encodeValue(recordCodecs.requestHeader, { Command: command, Seq: seq });
     const codec = commandCodecs[command].request as Format<RequestBody<C>> | null;
-    this.#table.expectReply(seq, call);
+    this.#dispatcher.expectReply(seq, call);
     this.#write(codec === null ? header : Buffer.concat([header, encodeValue(codec, body)]));
   }
 
@@ -203,7 +203,7 @@ export class RpcSession {
    * call. A single call is written at once.
    */
   #write(bytes: Uint8Array): void {
-    if (this.#socket.writableCorked === 0 && this.#table.pendingCallCount > 1) {
+    if (this.#socket.writableCorked === 0 && this.#dispatcher.pendingCallCount > 1) {
       this.#socket.cork();
       process.nextTick(() => this.#socket.uncork());
     }
@@ -231,7 +231,7 @@ export class RpcSession {
   #handleBytes(segment: Uint8Array): void {
     if (this.#isClosed) return;
     try {
-      this.#table.handleBytes(segment);
+      this.#dispatcher.handleBytes(segment);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.#settle(toProtocolError(error));
@@ -242,7 +242,7 @@ export class RpcSession {
   #settle(fault: RpcError): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#table.close(fault, { wasWanted: this.#hasAskedToClose });
+    this.#dispatcher.close(fault, { wasWanted: this.#isCloseRequested });
   }
 }
 

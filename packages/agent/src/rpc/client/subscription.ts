@@ -4,7 +4,7 @@
  * One connection carries all streams of its client, so a slow reader of one stream must not delay
  * the others. Items that do not fit into its queue are dropped and counted.
  */
-import { AwaitedQueue } from "@x/swim/queue/internal";
+import { AsyncQueue } from "@x/swim/queue/internal";
 
 /** Buffering options for a `Subscription`. */
 export interface SubscriptionOptions {
@@ -32,7 +32,7 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
    * throws.
    */
   readonly ready: Promise<void>;
-  readonly #queue: AwaitedQueue<Item>;
+  readonly #queue: AsyncQueue<Item>;
   readonly #onEnd: () => void;
   readonly #onClose: () => void;
   #hasThrown = false;
@@ -40,7 +40,7 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
   #rejectReady: (reason: unknown) => void = () => {};
 
   constructor(options: SubscriptionOptions) {
-    this.#queue = new AwaitedQueue({ count: options.bufferLimit });
+    this.#queue = new AsyncQueue({ count: options.bufferLimit });
     this.#onEnd = options.onEnd;
     this.#onClose = options.onClose;
     this.ready = new Promise((resolve, reject) => {

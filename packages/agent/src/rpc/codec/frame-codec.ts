@@ -45,7 +45,7 @@ export class FrameSplitter {
   }
 
   /** Changes the limits, starting with the next value. */
-  allow(limits: FrameLimits): void {
+  setLimits(limits: FrameLimits): void {
     this.#limits = limits;
   }
 

@@ -8,18 +8,18 @@ import type { CheckState } from "@x/serf/services";
 import type { LocalSerf } from "@x/serf/node";
 import type { ServiceCalls, ServiceInput } from "@x/services/internal";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
-import type { ReloadOutcome } from "../../config/running-config.ts";
-import type { ShownConfig } from "../../config/shown-config.ts";
-import { hasJoinCommand, withoutJoinCommand } from "../../formats/hidden-commands.ts";
+import type { ReloadOutcome } from "../../config/config-reload.ts";
+import type { ShownConfig } from "../../config/redacted-config.ts";
+import { hasJoinCommand, redactJoinCommand } from "../../formats/redact-commands.ts";
 import type { AgentKnowledge, Readiness } from "../../readiness.ts";
-import type { Description, ValueOf } from "../codec/fields.ts";
+import type { BodySchema, ValueOf } from "../codec/body-schema.ts";
 
 /**
  * What a token must allow, over RPC and over HTTP. Every token may `read`, so nothing with a secret
  * may need only that. `services` is to register, report and drain on the agent itself, and `logs` is to
  * see its log, its commands and its settings.
  */
-export type Right = "read" | "services" | "change" | "keys" | "logs";
+export type Permission = "read" | "services" | "change" | "keys" | "logs";
 
 /** What handlers work with. */
 export interface CallHost {
@@ -67,11 +67,11 @@ interface Sent<Name> {
 
 /** An entry of the table. */
 interface Call<Given, Caller> {
-  readonly needs: Right;
+  readonly needs: Permission;
   /** An empty text or a 0 means absent. */
-  readonly request: Description;
+  readonly request: BodySchema;
   /** `json` takes any object that `run` returns. `serviceResult` also carries a `ServiceError`. */
-  readonly response: Description;
+  readonly response: BodySchema;
   /** The client gets the message of an error. */
   readonly run: (host: CallHost, sent: Given, caller: Caller) => object | Promise<object>;
   /** The result without secrets, for the read token and the token for services. */
@@ -94,7 +94,7 @@ export const calls = {
     },
     hide({ knowledge, ...page }: Page): Page {
       if (knowledge === undefined) return page;
-      return { ...page, knowledge: { ...knowledge, reason: withoutJoinCommand(knowledge.reason) } };
+      return { ...page, knowledge: { ...knowledge, reason: redactJoinCommand(knowledge.reason) } };
     },
   },
   readiness: {
@@ -129,11 +129,11 @@ export const calls = {
     },
     hide: (readiness: WireReadiness): WireReadiness => ({
       ...readiness,
-      Reason: withoutJoinCommand(readiness.Reason),
+      Reason: redactJoinCommand(readiness.Reason),
       JoinAddresses: readiness.JoinAddresses.map((outcome) => ({
         ...outcome,
-        Text: withoutJoinCommand(outcome.Text),
-        Message: hasJoinCommand(outcome.Text) ? "" : withoutJoinCommand(outcome.Message),
+        Text: redactJoinCommand(outcome.Text),
+        Message: hasJoinCommand(outcome.Text) ? "" : redactJoinCommand(outcome.Message),
       })),
     }),
   },

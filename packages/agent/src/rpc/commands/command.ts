@@ -7,9 +7,9 @@
  * Source: RPC specification §5 to §8.
  */
 import { type Format, MsgpackFields, MsgpackReader } from "@x/swim/wire/internal";
-import { codecOf, type Description, type ValueOf } from "../codec/fields.ts";
+import { codecOf, type BodySchema, type ValueOf } from "../codec/body-schema.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
-import { calls, type CallWith, type Right } from "./calls.ts";
+import { calls, type CallWith, type Permission } from "./calls.ts";
 
 /** The only version of the protocol. Source: RPC specification §1. */
 export const IPC_VERSION = 1;
@@ -49,7 +49,7 @@ const recordFields = {
 } as const;
 
 /** The right that each command of the reference needs, and its bodies. `request-runner.ts` runs them. */
-const referenceCommands = {
+const hashicorpCommands = {
   handshake: { needs: "read", request: { Version: "int32" }, response: null },
   auth: { needs: "read", request: { AuthKey: "text" }, response: null },
   event: {
@@ -117,16 +117,16 @@ export type ResponseHeader = ValueOf<Records["responseHeader"]>;
 /** An answer to a query. */
 export type AnswerRecord = ValueOf<Records["answer"]>;
 
-type Bodies = typeof referenceCommands & typeof calls;
+type Bodies = typeof hashicorpCommands & typeof calls;
 
 interface Command {
-  readonly needs: Right;
-  readonly request: Description;
-  readonly response: Description;
+  readonly needs: Permission;
+  readonly request: BodySchema;
+  readonly response: BodySchema;
 }
 
 /** Every command: those of the reference, and our own. */
-export const commands: Readonly<Record<CommandName, Command>> = { ...referenceCommands, ...calls };
+export const commands: Readonly<Record<CommandName, Command>> = { ...hashicorpCommands, ...calls };
 
 export type CommandName = keyof Bodies;
 export type RequestBody<C extends CommandName> = ValueOf<Bodies[C]["request"]>;
@@ -159,7 +159,7 @@ export function isCommandName(name: string): name is CommandName {
 }
 
 /** A command's name for the log: shortened and on one line, since any client can choose it. */
-export function shownCommand(name: string): string {
+export function commandNameForLog(name: string): string {
   return name.slice(0, 64).replaceAll(/\p{Cc}/gu, "?");
 }
 

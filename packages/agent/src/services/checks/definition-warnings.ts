@@ -4,7 +4,7 @@ import {
   type CheckDefinition,
   type InstanceFields,
   readDeclarations,
-  wordOf,
+  quoteIfNeeded,
 } from "@x/services/internal";
 import { commandOf } from "./probes.ts";
 
@@ -22,10 +22,10 @@ export interface WarnedChecks {
 /** One text for each trap. */
 export function definitionWarnings({ fields, checks }: WarnedChecks): readonly string[] {
   return checks.flatMap((check) => {
-    const trap = trapOf(check);
+    const trap = pitfallOf(check);
     return trap === undefined
       ? []
-      : `The check ${fields ? `of ${wordOf(fields.id)}` : wordOf(check.id)} ${trap}`;
+      : `The check ${fields ? `of ${quoteIfNeeded(fields.id)}` : quoteIfNeeded(check.id)} ${trap}`;
   });
 }
 
@@ -41,7 +41,7 @@ export function entryWarnings(entry: unknown): readonly string[] {
   }
 }
 
-function trapOf(check: CheckDefinition): string | undefined {
+function pitfallOf(check: CheckDefinition): string | undefined {
   switch (check.kind) {
     case "tcp":
       if (check.port !== MYSQL_PORT) return undefined;

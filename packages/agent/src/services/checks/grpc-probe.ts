@@ -7,9 +7,9 @@
 import { unescape } from "node:querystring";
 import type { CheckState, GrpcProbe } from "@x/services/internal";
 import { joinHostPort } from "@x/swim/address/internal";
-import { callHttp2, type Http2Answer, NoHttp2Error } from "./http2-call.ts";
-import { sevenBitNumber } from "./http2-fields.ts";
-import { connectCheck } from "./secure-connection.ts";
+import { callHttp2, type Http2Response, NoHttp2Error } from "./http2-client.ts";
+import { encodeVarint } from "./hpack.ts";
+import { connectCheck } from "./tls-connection.ts";
 
 /** By their numbers. */
 const SERVING_STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
@@ -53,14 +53,14 @@ export async function probeGrpc(
 
 function requestBytes(service: string): Buffer {
   const name = Buffer.from(service);
-  const head = Buffer.from([TEXT_FIELD, ...sevenBitNumber(name.length)]);
+  const head = Buffer.from([TEXT_FIELD, ...encodeVarint(name.length)]);
   const message = Buffer.concat(service === "" ? [] : [head, name]);
   const prefix = Buffer.alloc(PREFIX_BYTES);
   prefix.writeUInt32BE(message.length, 1);
   return Buffer.concat([prefix, message]);
 }
 
-function outcomeOf({ fields, body }: Http2Answer): string {
+function outcomeOf({ fields, body }: Http2Response): string {
   const status = fields.get("grpc-status");
   if (status === undefined)
     return `the response is not gRPC: HTTP status ${fields.get(":status") ?? "missing"}`;

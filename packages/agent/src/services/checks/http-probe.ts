@@ -3,8 +3,8 @@ import { unescape } from "node:querystring";
 import type { CheckState } from "@x/serf/services";
 import { withoutBrackets } from "@x/swim/address/internal";
 import type { HttpProbe } from "@x/services/internal";
-import { type HttpResponse, readResponse } from "./http-response.ts";
-import { connectCheck } from "./secure-connection.ts";
+import { type HttpResponse, readResponse } from "./http-response-parser.ts";
+import { connectCheck } from "./tls-connection.ts";
 
 const TOO_MANY_REQUESTS = 429;
 const REDIRECT_LIMIT = 10;
@@ -12,10 +12,10 @@ const REDIRECT_LIMIT = 10;
 const GET_REDIRECTS = [301, 302, 303];
 const REDIRECTS = [...GET_REDIRECTS, 307, 308];
 /** They follow from the request itself. */
-const OWN_HEADERS = ["connection", "content-length", "transfer-encoding"];
+const GENERATED_HEADERS = ["connection", "content-length", "transfer-encoding"];
 
 /** A URL for people. Its password and its query are left out. */
-export function urlText(url: string | URL): string {
+export function redactedUrl(url: string | URL): string {
   const { protocol, host, pathname } = new URL(url);
   return `${protocol}//${host}${pathname}`;
 }
@@ -38,18 +38,18 @@ export async function probeHttp(
       request = redirected(request, status, url);
       continue;
     }
-    const from = count === 0 ? "" : ` from ${urlText(request.url)}`;
+    const from = count === 0 ? "" : ` from ${redactedUrl(request.url)}`;
     const line = `${status} ${reason}`.trim() + from;
     if (status >= 200 && status < 300) return { state: "passing", output: line };
     const isByDefault = probe.isRedirectDefault && !probe.followsRedirects;
     const advice = isByDefault ? ". To follow it, set 'follow_redirects'" : "";
-    const detail = url === undefined ? body : `redirects to ${urlText(url)}${advice}`;
+    const detail = url === undefined ? body : `redirects to ${redactedUrl(url)}${advice}`;
     return {
       state: status === TOO_MANY_REQUESTS ? "warning" : "critical",
       output: detail === "" ? line : `${line}: ${detail}`,
     };
   }
-  throw new Error(`more than ${REDIRECT_LIMIT} redirects, the last to ${urlText(request.url)}`);
+  throw new Error(`more than ${REDIRECT_LIMIT} redirects, the last to ${redactedUrl(request.url)}`);
 }
 
 /** Headers and the body may hold secrets, so they go to no other host, and never leave TLS. */
@@ -79,7 +79,7 @@ async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpRespon
 }
 
 function requestText({ method, headers, body }: HttpProbe, url: URL): string {
-  const given = headers.filter(([name]) => !OWN_HEADERS.includes(name.toLowerCase()));
+  const given = headers.filter(([name]) => !GENERATED_HEADERS.includes(name.toLowerCase()));
   const account = unescape(`${url.username}:${url.password}`);
   const hasLength = body !== "" || (method !== "GET" && method !== "HEAD");
   const usual = Object.entries({

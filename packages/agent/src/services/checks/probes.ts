@@ -1,7 +1,7 @@
 /** One run of a check: an HTTP request, a gRPC call, a TCP connection or a script. The results are Consul's. */
 import {
   type CheckResult,
-  cutOutput,
+  truncateOutput,
   isStandbyOutput,
   OUTPUT_BYTES,
   type Probe,
@@ -10,8 +10,8 @@ import { joinHostPort } from "@x/swim/address/internal";
 import { runScript, type ScriptRun } from "../../handler/script-runner.ts";
 import { shellWord } from "../../shell/shell.ts";
 import { probeGrpc } from "./grpc-probe.ts";
-import { connectHost } from "./host-connection.ts";
-import { probeHttp, urlText } from "./http-probe.ts";
+import { connectHost } from "./resolve-and-connect.ts";
+import { probeHttp, redactedUrl } from "./http-probe.ts";
 import { explainTlsError } from "./tls-errors.ts";
 
 /** What a run needs beside its probe. */
@@ -24,7 +24,7 @@ export interface ProbeRun {
 
 /** The result of a probe that has got no answer. */
 export function failedResult(probe: Probe, why: string): CheckResult {
-  return { state: failureState(why), output: cutOutput(`${probeText(probe)}: ${why}`) };
+  return { state: failureState(why), output: truncateOutput(`${probeText(probe)}: ${why}`) };
 }
 
 /**
@@ -43,7 +43,7 @@ export async function runProbe(probe: Probe, run: ProbeRun): Promise<CheckResult
 function probeText(probe: Probe): string {
   switch (probe.kind) {
     case "http":
-      return `HTTP ${probe.method} ${urlText(probe.url)}`;
+      return `HTTP ${probe.method} ${redactedUrl(probe.url)}`;
     case "grpc":
       return `gRPC ${joinHostPort(probe.host, probe.port)}${probe.service && `/${probe.service}`}`;
     case "tcp":
@@ -60,11 +60,11 @@ async function resultOf(probe: Probe, run: ProbeRun): Promise<CheckResult> {
       const { state, output } = await (probe.kind === "http"
         ? probeHttp(probe, run.signal)
         : probeGrpc(probe, run.signal));
-      return { state, output: cutOutput(`${probeText(probe)}: ${output}`) };
+      return { state, output: truncateOutput(`${probeText(probe)}: ${output}`) };
     }
     case "tcp":
       (await connectHost(probe, run.signal)).destroy();
-      return { state: "passing", output: cutOutput(`${probeText(probe)}: connected`) };
+      return { state: "passing", output: truncateOutput(`${probeText(probe)}: connected`) };
     case "script":
       return probeScript(commandOf(probe), run);
   }
@@ -80,11 +80,11 @@ async function probeScript(script: string, run: ProbeRun): Promise<CheckResult> 
   });
   run.signal.throwIfAborted();
   const text = output.toString().trim();
-  if (failure === undefined) return { state: "passing", output: endOfOutput(text) };
+  if (failure === undefined) return { state: "passing", output: outputTail(text) };
   const whole = text === "" ? failure : `${text} (${failure})`;
   return {
     state: exitCode === 1 ? "warning" : failureState(failure),
-    output: isStandbyOutput(whole) ? cutOutput(whole) : endOfOutput(whole),
+    output: isStandbyOutput(whole) ? truncateOutput(whole) : outputTail(whole),
   };
 }
 
@@ -94,7 +94,7 @@ export function commandOf({ script }: Extract<Probe, { readonly kind: "script" }
 }
 
 /** The end of a text, in whole characters. A script says last what went wrong. */
-function endOfOutput(text: string): string {
+function outputTail(text: string): string {
   const bytes = Buffer.from(text);
   let start = Math.max(0, bytes.length - OUTPUT_BYTES);
   while (((bytes[start] ?? 0) & 0xc0) === 0x80) start += 1;

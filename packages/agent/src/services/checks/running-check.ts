@@ -33,7 +33,7 @@ export class RunningCheck {
     this.#definition = definition;
     this.#ports = ports;
     // Agents that start together must not check at the same moments ever after.
-    this.firstResult = this.#runAndPlan({ periodMs: definition.intervalMs * Math.random() });
+    this.firstResult = this.#runAndReschedule({ periodMs: definition.intervalMs * Math.random() });
   }
 
   get lastResult(): CheckResult | undefined {
@@ -44,7 +44,7 @@ export class RunningCheck {
   async startOver(): Promise<void> {
     if (this.#run !== undefined || this.#isClosed) return;
     clearTimeout(this.#timer);
-    await this.#runAndPlan({ isFirst: true });
+    await this.#runAndReschedule({ isFirst: true });
   }
 
   close(): void {
@@ -54,7 +54,7 @@ export class RunningCheck {
   }
 
   /** @param periodMs - from the start of this run to that of the next one. */
-  async #runAndPlan({
+  async #runAndReschedule({
     periodMs = this.#definition.intervalMs,
     isFirst = false,
   } = {}): Promise<void> {
@@ -66,7 +66,7 @@ export class RunningCheck {
     if (this.#isClosed) return;
     const nextMs = startMs + periodMs * (isFirstFailure ? CONFIRM_RATIO : 1);
     this.#timer = setTimeout(
-      () => void this.#runAndPlan(),
+      () => void this.#runAndReschedule(),
       Math.max(0, nextMs - performance.now()),
     );
   }

@@ -12,7 +12,7 @@ import {
   DOCUMENT_TAG,
   type Drain,
   drainOf,
-  LIST_TAG,
+  SERF_CHECK_TAG,
   type MemberChange,
   type MemberState,
 } from "@x/services/internal";
@@ -22,19 +22,19 @@ import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import { type Environment, rpcEnvironment } from "../../handler/rpc-environment.ts";
 import type { WriteLine } from "../../log/line-limit.ts";
 import { INSTANCE_QUERY, SERVICE_QUERIES } from "../../rpc/commands/service-queries.ts";
-import { detailsAnswer } from "../instance-query.ts";
-import { SURVIVES_KEY } from "../../rpc/client/tag-drains.ts";
-import { instanceAnswer } from "./member-answers.ts";
-import { MemberDriver, newMember, type RegisteringChange, tried } from "./member-driver.ts";
-import { ownAddress } from "./own-address.ts";
-import { RefusedChange } from "./refused-change.ts";
-import { readSavedFiles, type SavedFiles, type ServicesConfig, startOf } from "./saved-files.ts";
+import { encodeDetailsResponse } from "../instance-details-query.ts";
+import { SURVIVES_KEY } from "../../rpc/client/drain-via-tags.ts";
+import { instanceQueryResponse } from "./instance-query-responder.ts";
+import { MemberDriver, newMember, type RegisteringChange, applyOrThrow } from "./member-driver.ts";
+import { ownAddress } from "./default-check-address.ts";
+import { RejectedChangeError } from "./rejected-change-error.ts";
+import { readStateFiles, type StateFiles, type ServicesConfig, startOf } from "./state-files.ts";
 import { ServiceStore, type Stored } from "./service-store.ts";
 
 /** Scripts that needed the RPC port delay the start at most this long. */
 const RETRY_WAIT_MS = 2_000;
 /** A report that only repeats the state is saved after this time, together with all others. */
-const REPORT_SAVE_MS = 1_000;
+const HEARTBEAT_SAVE_DELAY_MS = 1_000;
 
 type StartConfig = ServicesConfig & Pick<CompleteAgentConfig, "rpcAddress" | "disableRpc">;
 
@@ -62,7 +62,7 @@ export class AgentServices {
   #isStopping = false;
   #isClosed = false;
 
-  private constructor(config: StartConfig, found: SavedFiles, ports: ServicesPorts) {
+  private constructor(config: StartConfig, found: StateFiles, ports: ServicesPorts) {
     const { log } = ports;
     this.#ports = ports;
     // The token follows when the port is open. Until then a script must not reach another agent.
@@ -73,9 +73,9 @@ export class AgentServices {
       logsDrains: true,
       loadChecks: () => import("../../services/internal.ts"),
       environment: () => this.environment,
-      onChange: (change, before) => this.#follow(change, before),
+      onChange: (change, before) => this.#handleStateChange(change, before),
     });
-    this.#store = new ServiceStore(found, () => this.#lastingState(), log);
+    this.#store = new ServiceStore(found, () => this.#persistentState(), log);
   }
 
   /**
@@ -90,7 +90,7 @@ export class AgentServices {
     ports: ServicesPorts,
   ): Promise<AgentServices> {
     try {
-      const found = await readSavedFiles(config, fileTags);
+      const found = await readStateFiles(config, fileTags);
       const services = new AgentServices(config, found, ports);
       const { registered, checks } = found.saved;
       const hasEntries = config.services.length + registered.length + checks.length > 0;
@@ -116,7 +116,7 @@ export class AgentServices {
   get stats(): Tags {
     const hasDrainTag = this.state.drains.some(({ id }) => id === undefined);
     return {
-      ...(hasDrainTag && { [SURVIVES_KEY]: String(this.#store.keepsTags) }),
+      ...(hasDrainTag && { [SURVIVES_KEY]: String(this.#store.persistsTags) }),
       ...this.#store.faults,
     };
   }
@@ -132,7 +132,7 @@ export class AgentServices {
       },
     });
     this.#running = { serf, announcer };
-    agentLists.set(serf, this.#programList(announcer));
+    agentLists.set(serf, this.#embeddedServiceList(announcer));
     announcer.announceSoon();
     void this.#store.save();
   }
@@ -143,15 +143,15 @@ export class AgentServices {
     await this.#driver.retryScripts(RETRY_WAIT_MS);
   }
 
-  /** Applies a change at once. @throws {RefusedChange} */
+  /** Applies a change at once. @throws {RejectedChangeError} */
   apply(change: MemberChange): AcceptedChange {
-    this.#adoptForeignTags();
+    this.#adoptExternalTags();
     return this.#driver.apply(change);
   }
 
-  /** Applies a change at once, and resolves when its new checks have run. @throws {RefusedChange} */
+  /** Applies a change at once, and resolves when its new checks have run. @throws {RejectedChangeError} */
   register(change: RegisteringChange): Promise<AcceptedChange> {
-    this.#adoptForeignTags();
+    this.#adoptExternalTags();
     // Looking at the interfaces takes time, and only a reload or the first instance needs it.
     const host = this.state.instances.length === 0 ? this.#host() : undefined;
     return this.#driver.register({ ...change, host });
@@ -163,8 +163,8 @@ export class AgentServices {
   }
 
   /** Resolves when the member has the tags of the present state, which takes 50 ms at most. */
-  async shown(): Promise<void> {
-    if (!this.#isClosed) await this.#running?.announcer.shown();
+  async tagsApplied(): Promise<void> {
+    if (!this.#isClosed) await this.#running?.announcer.whenApplied();
   }
 
   /** Never rejects. */
@@ -181,8 +181,8 @@ export class AgentServices {
   changeTags(next: (previous: Tags) => Tags): Promise<{ readonly told: Promise<void> }> {
     const changed = this.#lastTagChange.then(async () => {
       const change = (): MemberChange => ({ kind: "tags", tags: next(this.state.otherTags) });
-      this.#adoptForeignTags();
-      await this.#store.writeTagsAhead(tried(this.state, change()).state);
+      this.#adoptExternalTags();
+      await this.#store.writeTagsAhead(applyOrThrow(this.state, change()).state);
       try {
         // Other changes may have come during the write.
         this.apply(change());
@@ -202,10 +202,10 @@ export class AgentServices {
    * Applies the tags and services of a new configuration: all of them, or none.
    *
    * @returns the warnings that it has logged.
-   * @throws {RefusedChange}
+   * @throws {RejectedChangeError}
    */
   async reload({ tags, services }: ServicesConfig): Promise<readonly string[]> {
-    this.#adoptForeignTags();
+    this.#adoptExternalTags();
     const host = this.#host();
     const { warnings } = await this.#driver.declare({ kind: "reload", tags, services, host });
     await this.#store.save();
@@ -213,13 +213,14 @@ export class AgentServices {
   }
 
   /** @returns whether the query has asked about this agent's instances or drains. */
-  answers(query: QueryEvent): boolean {
+  handleQuery(query: QueryEvent): boolean {
     if (this.#running === undefined || !SERVICE_QUERIES.includes(query.name)) return false;
     const { serf, announcer } = this.#running;
     const answer = (byteLimit: number): Uint8Array | undefined =>
       query.name === DOCUMENT_QUERY
         ? announcer.documents.answer(query.payload, byteLimit)
-        : (instanceAnswer(this.state, query, byteLimit) ?? this.#drainAnswer(query, byteLimit));
+        : (instanceQueryResponse(this.state, query, byteLimit) ??
+          this.#drainResponse(query, byteLimit));
     // Any member can send queries whose time has run out, so a failure must not fill the log.
     return respondWithin(query, serf.localMember.name, answer, ({ message }) =>
       this.#ports.log("DEBUG", `Failed to respond to ${query.name}: ${message}`),
@@ -236,7 +237,7 @@ export class AgentServices {
   }
 
   /** What `announceService` uses in the program around this agent. */
-  #programList({ documents }: TagAnnouncer): ServiceList {
+  #embeddedServiceList({ documents }: TagAnnouncer): ServiceList {
     const driver = this.#driver;
     const apply = (change: MemberChange): AcceptedChange =>
       this.apply(change.kind === "announce" ? { ...change, host: this.#host() } : change);
@@ -245,19 +246,19 @@ export class AgentServices {
         return driver.state;
       },
       documents,
-      apply: (change) => RefusedChange.asRangeError(() => apply(change)),
+      apply: (change) => RejectedChangeError.asRangeError(() => apply(change)),
       announce: () => this.announce({ isRepeated: true }),
       // The tags themselves are adopted like all that the program sets on the member.
       fit: (tags, withdrawn) =>
-        RefusedChange.asRangeError(() => {
+        RejectedChangeError.asRangeError(() => {
           const changes = withdrawn.map((id): MemberChange => ({ kind: "withdraw", id }));
-          const rest = changes.reduce((state, each) => tried(state, each).state, this.state);
-          const fitted = tried(rest, { kind: "tags", tags }).state.tags;
+          const rest = changes.reduce((state, each) => applyOrThrow(state, each).state, this.state);
+          const fitted = applyOrThrow(rest, { kind: "tags", tags }).state.tags;
           for (const change of changes) apply(change);
           return fitted;
         }),
       drainForStop: async () => {
-        this.#adoptForeignTags();
+        this.#adoptExternalTags();
         if (this.#memberDrain() !== undefined) return;
         this.#isStopping = true;
         this.apply({ kind: "drain", reason: STOP_REASON });
@@ -267,9 +268,9 @@ export class AgentServices {
   }
 
   /** The drain of a program that stops must not keep its successor from getting traffic. */
-  #lastingState(): MemberState {
+  #persistentState(): MemberState {
     const isStop = this.#isStopping && this.#memberDrain()?.reason === STOP_REASON;
-    return isStop ? tried(this.state, { kind: "end-drain" }).state : this.state;
+    return isStop ? applyOrThrow(this.state, { kind: "end-drain" }).state : this.state;
   }
 
   #memberDrain(): Drain | undefined {
@@ -280,14 +281,14 @@ export class AgentServices {
     return this.#running && ownAddress(this.#running.serf.localMember.endpoint.address);
   }
 
-  #follow(change: MemberChange, before: MemberState): void {
+  #handleStateChange(change: MemberChange, before: MemberState): void {
     if (this.#running === undefined || this.#isClosed) return;
     const { announcer } = this.#running;
     const { tags, saved, otherTags } = this.state;
     // The callers of these announce them at once, and wait until the cluster knows.
     const isByCaller = ["tags", "drain", "end-drain"].includes(change.kind);
     if (tags !== before.tags && !isByCaller) {
-      this.#adoptForeignTags();
+      this.#adoptExternalTags();
       announcer.announceSoon();
     }
     if (saved === before.saved && otherTags === before.otherTags) return;
@@ -295,17 +296,17 @@ export class AgentServices {
     this.#saveTimer ??= setTimeout(() => {
       this.#saveTimer = undefined;
       void this.#store.save();
-    }, REPORT_SAVE_MS).unref();
+    }, HEARTBEAT_SAVE_DELAY_MS).unref();
   }
 
   /** A program may call `setTags` on `agent.serf` itself. */
-  #adoptForeignTags(): void {
-    const tags = this.#running?.announcer.withForeignChanges(this.state.otherTags);
+  #adoptExternalTags(): void {
+    const tags = this.#running?.announcer.withExternalChanges(this.state.otherTags);
     if (tags === undefined) return;
     try {
       this.#driver.apply({ kind: "tags", tags });
     } catch (error) {
-      if (!(error instanceof RefusedChange)) throw error;
+      if (!(error instanceof RejectedChangeError)) throw error;
       this.#ports.log(
         "WARN",
         `Tags that were set directly on the member will be reverted: ${error.message}`,
@@ -314,11 +315,11 @@ export class AgentServices {
   }
 
   /** For the member itself, and for a service that is only a tag. `serf check` answers for its own. */
-  #drainAnswer({ name, payload }: QueryEvent, byteLimit: number): Uint8Array | undefined {
+  #drainResponse({ name, payload }: QueryEvent, byteLimit: number): Uint8Array | undefined {
     const { otherTags, drains } = this.state;
     const id = Buffer.from(payload).toString();
-    const isForOthers = id !== "" && [LIST_TAG, DOCUMENT_TAG].some((tag) => tag in otherTags);
+    const isForOthers = id !== "" && [SERF_CHECK_TAG, DOCUMENT_TAG].some((tag) => tag in otherTags);
     if (name !== INSTANCE_QUERY || isForOthers) return undefined;
-    return detailsAnswer({ drain: drainOf({ service: id, id }, drains) }, byteLimit);
+    return encodeDetailsResponse({ drain: drainOf({ service: id, id }, drains) }, byteLimit);
   }
 }

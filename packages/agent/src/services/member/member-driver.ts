@@ -3,7 +3,7 @@
  * checks that the state has, and writes the log. Every decision is that of `applyChange`.
  *
  * Its owner announces and stores each new state: `agent-services.ts` in our agent, and
- * `remote-instances.ts` beside any other.
+ * `sidecar-checks.ts` beside any other.
  */
 import {
   type AcceptedChange,
@@ -25,7 +25,7 @@ import { startLongTimer } from "@x/swim/internal";
 import { limitLines, type WriteLine } from "../../log/line-limit.ts";
 import type { definitionWarnings } from "../checks/definition-warnings.ts";
 import type { CheckPorts, RunningCheck } from "../checks/running-check.ts";
-import { RefusedChange } from "./refused-change.ts";
+import { RejectedChangeError } from "./rejected-change-error.ts";
 
 /** A check with a long time-out delays a start or reload only this long. */
 const FIRST_RESULT_WAIT_MS = 10_000;
@@ -46,7 +46,7 @@ export type RegisteringChange = Extract<
 >;
 
 /** The code that runs checks. */
-export interface CheckCode {
+export interface ChecksModule {
   readonly RunningCheck: typeof RunningCheck;
   readonly definitionWarnings: typeof definitionWarnings;
 }
@@ -60,7 +60,7 @@ export interface MemberPorts {
   readonly onChange: (change: MemberChange, before: MemberState) => void;
   readonly environment: CheckPorts["environment"];
   /** It is first called when the member may get an instance or a check. */
-  readonly loadChecks: () => CheckCode | Promise<CheckCode>;
+  readonly loadChecks: () => ChecksModule | Promise<ChecksModule>;
 }
 
 /** The present moment. */
@@ -68,10 +68,10 @@ export function now(): Now {
   return { monotonicMs: performance.now(), unixMs: Date.now() };
 }
 
-/** What a change would do to a state. @throws {RefusedChange} */
-export function tried(state: MemberState, change: MemberChange): AcceptedChange {
+/** What a change would do to a state. @throws {RejectedChangeError} */
+export function applyOrThrow(state: MemberState, change: MemberChange): AcceptedChange {
   const outcome = applyChange(state, change, now());
-  if (outcome.faults !== undefined) throw new RefusedChange(outcome.faults);
+  if (outcome.faults !== undefined) throw new RejectedChangeError(outcome.faults);
   return outcome;
 }
 
@@ -87,8 +87,8 @@ export class MemberDriver {
   /** By their keys: the checks of the state, and those of a change that waits for its first results. */
   readonly #running = new Map<string, RunningCheck>();
   #state: MemberState;
-  #coming: MemberState | undefined;
-  #code: CheckCode | undefined;
+  #pendingState: MemberState | undefined;
+  #checksModule: ChecksModule | undefined;
   #loading: Promise<void> | undefined;
   #lastDeclaration: Promise<unknown> = Promise.resolve();
   #timer: { readonly atMs: number; cancel(): void } | undefined;
@@ -106,17 +106,17 @@ export class MemberDriver {
     return this.#state;
   }
 
-  /** Applies a change at once. @throws {RefusedChange} */
+  /** Applies a change at once. @throws {RejectedChangeError} */
   apply(change: MemberChange): AcceptedChange {
     const before = this.#state;
-    const accepted = tried(before, change);
+    const accepted = applyOrThrow(before, change);
     this.#state = accepted.state;
     for (const { topic, level, text } of accepted.notes) this.#logs[topic]?.(level, text);
     if (accepted.state.document !== before.document) {
       this.#warnOfNewChecks(before);
-      this.#runChecks();
+      this.#reconcileChecks();
     }
-    this.#plan();
+    this.#scheduleTimer();
     this.#ports.onChange(change, before);
     return accepted;
   }
@@ -125,20 +125,20 @@ export class MemberDriver {
    * Applies a configuration when its new checks have run once, so that it disturbs no healthy instance.
    * Until then the state is as before. Configurations apply one after the other.
    *
-   * @throws {RefusedChange}
+   * @throws {RejectedChangeError}
    */
   declare(change: DeclaringChange): Promise<AcceptedChange> {
     const declared = this.#lastDeclaration.then(async () => {
-      const { state } = tried(this.#state, change);
+      const { state } = applyOrThrow(this.#state, change);
       if (state.instances.length + state.memberChecks.length > 0) await this.#loadChecks();
       try {
-        this.#coming = state;
-        this.#runChecks();
+        this.#pendingState = state;
+        this.#reconcileChecks();
         await this.#awaitNewChecks(this.#state, state, FIRST_RESULT_WAIT_MS);
         return this.apply({ ...change, firstResults: this.#lastResults() });
       } finally {
-        this.#coming = undefined;
-        this.#runChecks();
+        this.#pendingState = undefined;
+        this.#reconcileChecks();
       }
     });
     this.#lastDeclaration = declared.catch(() => undefined);
@@ -148,7 +148,7 @@ export class MemberDriver {
   /**
    * Applies a change at once, in the order of the calls. Only the answer waits for its new checks.
    *
-   * @throws {RefusedChange}
+   * @throws {RejectedChangeError}
    */
   async register(change: RegisteringChange): Promise<AcceptedChange> {
     await this.#loadChecks();
@@ -164,7 +164,7 @@ export class MemberDriver {
     const failing = checksOf(this.#state).filter(
       ({ definition, state }) => definition.kind === "script" && state !== "passing",
     );
-    await allWithin(
+    await waitAllWithTimeout(
       failing.flatMap(({ key }) => this.#running.get(key)?.startOver() ?? []),
       waitMs,
     );
@@ -173,14 +173,14 @@ export class MemberDriver {
   /** Stops all checks, and kills scripts that are running. */
   close(): void {
     this.#isClosed = true;
-    this.#runChecks();
-    this.#plan();
+    this.#reconcileChecks();
+    this.#scheduleTimer();
   }
 
   /** All callers wait for one promise, and so go on in their order. */
   #loadChecks(): Promise<void> {
     return (this.#loading ??= Promise.resolve(this.#ports.loadChecks()).then(
-      (code) => void (this.#code = code),
+      (code) => void (this.#checksModule = code),
       (error: unknown) => {
         this.#loading = undefined;
         throw error;
@@ -191,7 +191,7 @@ export class MemberDriver {
   #awaitNewChecks(before: MemberState, after: MemberState, waitMs: number): Promise<void> {
     const known = new Set(checksOf(before).map(({ key }) => key));
     const added = checksOf(after).filter(({ key }) => !known.has(key));
-    return allWithin(
+    return waitAllWithTimeout(
       added.flatMap(({ key }) => this.#running.get(key)?.firstResult ?? []),
       waitMs,
     );
@@ -204,8 +204,8 @@ export class MemberDriver {
   }
 
   /** Starts and stops checks, so that those of the states run. */
-  #runChecks(): void {
-    const states = this.#isClosed ? [] : [this.#state, this.#coming ?? []].flat();
+  #reconcileChecks(): void {
+    const states = this.#isClosed ? [] : [this.#state, this.#pendingState ?? []].flat();
     const wanted = new Map(
       states.flatMap(checksOf).map(({ key, definition }) => [key, definition]),
     );
@@ -215,8 +215,9 @@ export class MemberDriver {
       this.#running.delete(key);
     }
     for (const [key, definition] of wanted) {
-      if (definition.kind === "ttl" || this.#running.has(key) || this.#code === undefined) continue;
-      const check = new this.#code.RunningCheck(definition, {
+      if (definition.kind === "ttl" || this.#running.has(key) || this.#checksModule === undefined)
+        continue;
+      const check = new this.#checksModule.RunningCheck(definition, {
         environment: this.#ports.environment,
         onResult: (result) => {
           const { state } = this.apply({ kind: "result", key, ...result });
@@ -233,13 +234,13 @@ export class MemberDriver {
     const owners = instances.map(({ definition: { fields }, checks }) => ({ fields, checks }));
     for (const { fields, checks } of [...owners, { fields: undefined, checks: memberChecks }]) {
       const added = checks.filter(({ key }) => !known.has(key)).map(({ definition }) => definition);
-      for (const text of this.#code?.definitionWarnings({ fields, checks: added }) ?? [])
+      for (const text of this.#checksModule?.definitionWarnings({ fields, checks: added }) ?? [])
         this.#logs.services?.("WARN", text);
     }
   }
 
   /** A timer that is early is harmless, so most changes leave it as it is. */
-  #plan(): void {
+  #scheduleTimer(): void {
     const present = now();
     const waitMs = this.#isClosed ? Infinity : waitMsOf(this.#state, present);
     const atMs = present.monotonicMs + waitMs;
@@ -256,7 +257,10 @@ export class MemberDriver {
 }
 
 /** Resolves when all have, or when the time is over. */
-async function allWithin(promises: readonly Promise<void>[], waitMs: number): Promise<void> {
+async function waitAllWithTimeout(
+  promises: readonly Promise<void>[],
+  waitMs: number,
+): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   await Promise.race([
     Promise.all(promises),

@@ -1,4 +1,4 @@
-/** Keeps the files of `saved-files.ts` current, and knows what is wrong with them. */
+/** Keeps the files of `state-files.ts` current, and knows what is wrong with them. */
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
@@ -12,11 +12,11 @@ import {
   tagsWhere,
 } from "@x/services/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
-import { drainFileText } from "../../state/drain-file.ts";
-import { KeptFile } from "../../state/kept-file.ts";
-import { tagsText } from "../../state/tags-file.ts";
-import { ASIDE_ENDING, fileFaultStats } from "../file-faults.ts";
-import type { SavedFiles } from "./saved-files.ts";
+import { formatDrainFile } from "../../state/drain-file.ts";
+import { StateFileWriter } from "../../state/state-file-writer.ts";
+import { formatTagsFile } from "../../state/tags-file.ts";
+import { QUARANTINE_SUFFIX, stateFileErrorStats } from "../state-file-errors.ts";
+import type { StateFiles } from "./state-files.ts";
 
 /** Whether a restart finds the present state. */
 export interface Stored {
@@ -30,21 +30,21 @@ export interface Stored {
 
 /** The files of one agent. It writes nothing before the first `save`. */
 export class ServiceStore {
-  readonly #found: SavedFiles;
+  readonly #found: StateFiles;
   readonly #log: WriteLine;
-  readonly #tags: KeptFile | undefined;
-  readonly #drains: KeptFile | undefined;
-  readonly #instances: KeptFile | undefined;
+  readonly #tags: StateFileWriter | undefined;
+  readonly #drains: StateFileWriter | undefined;
+  readonly #instances: StateFileWriter | undefined;
 
-  constructor(found: SavedFiles, state: () => MemberState, log: WriteLine) {
+  constructor(found: StateFiles, state: () => MemberState, log: WriteLine) {
     this.#found = found;
     this.#log = log;
     const kept = (
       path: string | undefined,
       written: string | undefined,
       content: () => string | undefined,
-      empty = tagsText({}),
-    ): KeptFile | undefined => {
+      empty = formatTagsFile({}),
+    ): StateFileWriter | undefined => {
       const onFault = (fault: string | undefined): void => {
         if (fault === undefined) return log("INFO", `${path} is writable again`);
         const result =
@@ -53,12 +53,14 @@ export class ServiceStore {
       };
       return path === undefined
         ? undefined
-        : new KeptFile({ path, written, content, empty, onFault });
+        : new StateFileWriter({ path, written, content, empty, onFault });
     };
     const { tagsPath, drainFile } = found;
-    this.#tags = kept(tagsPath, tagsText(found.fileTags), () => tagsText(keptTags(state())));
-    this.#drains = kept(found.drainPath, drainFileText(drainFile), () =>
-      drainFileText({
+    this.#tags = kept(tagsPath, formatTagsFile(found.fileTags), () =>
+      formatTagsFile(keptTags(state())),
+    );
+    this.#drains = kept(found.drainPath, formatDrainFile(drainFile), () =>
+      formatDrainFile({
         drains: tagsWhere(keptTags(state()), isDrainTag),
         tagsPath: tagsPath ?? drainFile.tagsPath,
         isCopy: this.#tags !== undefined && this.#tags.fault === undefined,
@@ -73,7 +75,7 @@ export class ServiceStore {
   }
 
   /** Whether a restart finds the drains that are tags, as far as it is known now. */
-  get keepsTags(): boolean {
+  get persistsTags(): boolean {
     const { hasFiles, tagsFault } = this.#stored;
     return hasFiles && tagsFault === undefined;
   }
@@ -81,9 +83,11 @@ export class ServiceStore {
   /** For the statistics, in which the doctor finds them. */
   get faults(): Tags {
     const files = [this.#tags ?? [], this.#drains ?? [], this.#instances ?? []].flat();
-    return fileFaultStats({
+    return stateFileErrorStats({
       unwritten: files.flatMap(({ path, fault }) => (fault === undefined ? [] : { path, fault })),
-      setAside: files.map(({ path }) => path + ASIDE_ENDING).filter((path) => existsSync(path)),
+      setAside: files
+        .map(({ path }) => path + QUARANTINE_SUFFIX)
+        .filter((path) => existsSync(path)),
     });
   }
 
@@ -93,7 +97,7 @@ export class ServiceStore {
    */
   async setAside({ hasSkipped }: { readonly hasSkipped: boolean }): Promise<void> {
     const move = async (path: string, what: string, act: typeof rename): Promise<void> => {
-      const aside = path + ASIDE_ENDING;
+      const aside = path + QUARANTINE_SUFFIX;
       const result = await act(path, aside).then(
         () => `The original is saved as ${aside}`,
         (error: unknown) => `The original cannot be saved as ${aside}: ${errnoText(error)}`,
@@ -115,7 +119,7 @@ export class ServiceStore {
    * @throws the reference's text. The file still has the old tags then.
    */
   async writeTagsAhead(state: MemberState): Promise<void> {
-    await this.#tags?.writeAhead(tagsText(keptTags(state))).catch((error: unknown) => {
+    await this.#tags?.writeAhead(formatTagsFile(keptTags(state))).catch((error: unknown) => {
       const text = `Failed to write tags file: open ${this.#found.tagsPath}: ${errnoText(error)}`;
       throw new Error(text, { cause: error });
     });
@@ -138,7 +142,7 @@ export class ServiceStore {
   }
 
   get #stored(): Stored {
-    const faultOf = (file: KeptFile | undefined): string | undefined =>
+    const faultOf = (file: StateFileWriter | undefined): string | undefined =>
       file?.fault && `the agent cannot write ${file.path}: ${file.fault}`;
     return {
       hasFiles: this.#found.keeps !== "nothing",

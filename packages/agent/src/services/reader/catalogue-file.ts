@@ -18,7 +18,7 @@ import { membersJson } from "../../formats/json.ts";
 const VERSION = 1;
 const NEW_FILE_MODE = 0o600;
 /** The least time between two writes. A long file waits longer: a millisecond for so many bytes. */
-const PAUSE_MS = 3_000;
+const MIN_WRITE_INTERVAL_MS = 3_000;
 const BYTES_PER_MS = 200;
 /** The file is also written without a change, so that a step of the system's clock does not age it for long. */
 const REFRESH_MS = 300_000;
@@ -45,7 +45,7 @@ export async function readCatalogueFile(
   try {
     await refuseSpecialFile(path);
     const [head = "", ...lines] = (await readFile(path, "utf8")).trim().split(/\r?\n/);
-    const { version, savedMs, isWhole, node, sha256 } = parsedHead(head);
+    const { version, savedMs, isWhole, node, sha256 } = parseHeader(head);
     if (version !== VERSION) throw new Error(`the file format is not version ${VERSION}`);
     if (sha256 !== hashOf(lines) || typeof savedMs !== "number")
       throw new Error("the file is corrupt");
@@ -81,17 +81,17 @@ export class CatalogueFile {
   readonly #closing = new AbortController();
   readonly #ended: Promise<void>;
   #wake: () => void = () => {};
-  #isDue = false;
-  #fault = "";
+  #isDirty = false;
+  #lastError = "";
 
   constructor(path: string, source: CatalogueSource) {
     this.#path = path;
     this.#source = source;
-    this.#ended = this.#keep();
+    this.#ended = this.#writeLoop();
   }
 
   noteChange(): void {
-    this.#isDue = true;
+    this.#isDirty = true;
     this.#wake();
   }
 
@@ -102,13 +102,13 @@ export class CatalogueFile {
     await this.#ended;
   }
 
-  async #keep(): Promise<void> {
+  async #writeLoop(): Promise<void> {
     const { signal } = this.#closing;
     for (let isLast = false; !isLast;) {
-      if (!this.#isDue && !signal.aborted) await this.#untilChange();
+      if (!this.#isDirty && !signal.aborted) await this.#untilChange();
       isLast = signal.aborted;
       const byteCount = await this.#write();
-      await longDelay(Math.max(PAUSE_MS, byteCount / BYTES_PER_MS), signal);
+      await longDelay(Math.max(MIN_WRITE_INTERVAL_MS, byteCount / BYTES_PER_MS), signal);
     }
   }
 
@@ -122,7 +122,7 @@ export class CatalogueFile {
   /** @returns about how many bytes it has. */
   async #write(): Promise<number> {
     const { parts, isWhole, nodeName, log } = this.#source;
-    this.#isDue = false;
+    this.#isDirty = false;
     const head = { version: VERSION, savedMs: Date.now(), isWhole: isWhole(), node: nodeName };
     const lines: string[] = [];
     for (const part of parts()) {
@@ -130,16 +130,16 @@ export class CatalogueFile {
     }
     const text = [JSON.stringify({ ...head, sha256: hashOf(lines) }), ...lines].join("\n");
     const fault = await replaceFile(this.#path, text, NEW_FILE_MODE).then(() => "", errnoText);
-    if (fault !== "" && fault !== this.#fault) {
+    if (fault !== "" && fault !== this.#lastError) {
       log("WARN", `Failed to write ${this.#path}: ${fault}. The agent keeps retrying`);
     }
-    this.#fault = fault;
-    this.#isDue ||= fault !== "";
+    this.#lastError = fault;
+    this.#isDirty ||= fault !== "";
     return text.length;
   }
 }
 
-function parsedHead(line: string): Readonly<Record<string, unknown>> {
+function parseHeader(line: string): Readonly<Record<string, unknown>> {
   try {
     return Object(JSON.parse(line)) as Readonly<Record<string, unknown>>;
   } catch (error) {

@@ -3,7 +3,7 @@ import type { Memories } from "@x/services/internal";
 import type { AgentKnowledge } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { LoggedChanges } from "./change-log.ts";
-import type { ListVerdict } from "./state-fields.ts";
+import type { ListVerdict } from "./list-state-conversion.ts";
 
 /** What has changed since a cursor. */
 export interface CataloguePage extends Omit<LoggedChanges, "names"> {

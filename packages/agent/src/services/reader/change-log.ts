@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 
 /** How many members that are gone it can still name. A reader that has missed more begins anew. */
-export const GONE_LIMIT = 4_096;
+export const TOMBSTONE_LIMIT = 4_096;
 
 /** The names behind a cursor. */
 export interface LoggedChanges {
@@ -16,15 +16,15 @@ export interface LoggedChanges {
 
 /** Each name once, at the place of its last change. */
 export class ChangeLog {
-  readonly #life = randomUUID();
+  readonly #epoch = randomUUID();
   readonly #exists: (name: string) => boolean;
-  readonly #places = new Map<string, number>();
+  readonly #offsets = new Map<string, number>();
   /** In the order of their places. An entry whose name has a later place is out of date. */
   #entries: { readonly name: string; readonly place: number }[] = [];
   #end = 0;
   /** Names that are gone may be missing up to this place. */
-  #forgottenEnd = 0;
-  #tidyLength = 2 * GONE_LIMIT;
+  #compactedOffset = 0;
+  #compactionThreshold = 2 * TOMBSTONE_LIMIT;
 
   constructor(exists: (name: string) => boolean) {
     this.#exists = exists;
@@ -32,15 +32,16 @@ export class ChangeLog {
 
   /** The cursor of a reader that has everything. */
   get cursor(): string {
-    return `${this.#life} ${this.#end} ${this.#end}`;
+    return `${this.#epoch} ${this.#end} ${this.#end}`;
   }
 
   /** Notes a change of a member, or without `name` one of something else. */
   note(name?: string): void {
     this.#end += 1;
     if (name === undefined) return;
-    this.#places.set(name, this.#end);
-    if (this.#entries.push({ name, place: this.#end }) >= this.#tidyLength) this.#tidy();
+    this.#offsets.set(name, this.#end);
+    if (this.#entries.push({ name, place: this.#end }) >= this.#compactionThreshold)
+      this.#compact();
   }
 
   /** @param takes - called for each name in turn. `false` ends the page before that name. */
@@ -48,16 +49,18 @@ export class ChangeLog {
     // A reader that is still at its first pages knows no member that had gone when it began.
     const [life, place = NaN, began = NaN] = cursor.split(" ");
     const isKnown =
-      life === this.#life && +place <= this.#end && Math.max(+place, +began) >= this.#forgottenEnd;
+      life === this.#epoch &&
+      +place <= this.#end &&
+      Math.max(+place, +began) >= this.#compactedOffset;
     const names: string[] = [];
     for (let at = isKnown ? this.#firstAfter(+place) : 0; at < this.#entries.length; at += 1) {
       const { name = "", place: own = 0 } = this.#entries[at] ?? {};
-      if (this.#places.get(name) !== own) continue;
+      if (this.#offsets.get(name) !== own) continue;
       if (!takes(name)) {
         return {
           isFirst: !isKnown,
           names,
-          cursor: `${this.#life} ${own - 1} ${isKnown ? +began : this.#end}`,
+          cursor: `${this.#epoch} ${own - 1} ${isKnown ? +began : this.#end}`,
           hasMore: true,
         };
       }
@@ -76,20 +79,20 @@ export class ChangeLog {
     return low;
   }
 
-  #tidy(): void {
-    const current = this.#entries.filter(({ name, place }) => this.#places.get(name) === place);
+  #compact(): void {
+    const current = this.#entries.filter(({ name, place }) => this.#offsets.get(name) === place);
     for (const { name, place } of current
       .filter((each) => !this.#exists(each.name))
-      .slice(0, -GONE_LIMIT)) {
-      this.#places.delete(name);
-      this.#forgottenEnd = place;
+      .slice(0, -TOMBSTONE_LIMIT)) {
+      this.#offsets.delete(name);
+      this.#compactedOffset = place;
     }
-    this.#entries = current.filter(({ name }) => this.#places.has(name));
-    this.#tidyLength = 2 * Math.max(GONE_LIMIT, this.#entries.length);
+    this.#entries = current.filter(({ name }) => this.#offsets.has(name));
+    this.#compactionThreshold = 2 * Math.max(TOMBSTONE_LIMIT, this.#entries.length);
   }
 }
 
 /** Whether two cursors come from one process. */
-export function isSameLife(left: string, right: string): boolean {
+export function isSameEpoch(left: string, right: string): boolean {
   return left.split(" ")[0] === right.split(" ")[0];
 }

@@ -12,7 +12,7 @@ import { areCompatible, estimatedRttSeconds } from "@x/vivaldi";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
-import { RpcFollower } from "./rpc-follower.ts";
+import { CatalogueReplicator } from "./catalogue-replicator.ts";
 
 /**
  * Watches the cluster's service catalogue until `close` is called. It resolves when it has the
@@ -40,7 +40,7 @@ export async function followServices(
   checkFollowOptions(options);
   const { waitMs = START_WAIT_MS, makesTries, onWarning } = options;
   let hasTold = true;
-  const follower = new RpcFollower({
+  const replicator = new CatalogueReplicator({
     borrowed: source,
     dial: (signal) => source.connectAgain({ signal }),
     makesTries,
@@ -51,23 +51,23 @@ export async function followServices(
       hasTold = !isAnswering;
     },
   });
-  await follower.remote.tried;
-  if (!follower.hasList) {
-    const { error } = follower.remote;
-    await follower.close();
+  await replicator.remote.attempted;
+  if (!replicator.hasList) {
+    const { error } = replicator.remote;
+    await replicator.close();
     throw error;
   }
-  await follower.reader.whenFetched(waitMs);
-  return followedServices(follower.reader.catalogue, {
-    list: follower.reader,
-    rtts: (members) => rttsThrough(follower, members),
-    close: () => follower.close(),
+  await replicator.reader.whenFetched(waitMs);
+  return followedServices(replicator.reader.catalogue, {
+    list: replicator.reader,
+    rtts: (members) => rttsThrough(replicator, members),
+    close: () => replicator.close(),
   });
 }
 
 /** No time is known while the agent is away. */
 async function rttsThrough(
-  { connection, reader }: RpcFollower,
+  { connection, reader }: CatalogueReplicator,
   members: readonly string[],
 ): Promise<readonly (number | undefined)[]> {
   const { self } = reader.catalogue;

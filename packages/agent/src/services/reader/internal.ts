@@ -4,26 +4,26 @@
  *
  * @packageDocumentation
  */
-export { OwnCatalogue, toRpcMember } from "./own-catalogue.ts";
+export { LocalCatalogue, toRpcMember } from "./local-catalogue.ts";
 export { missingMembersOf } from "./missing-members.ts";
-export { RemoteLink } from "./remote-link.ts";
-export { RpcFollower } from "./rpc-follower.ts";
-export type { WatchedConnection } from "./watched-connection.ts";
+export { ReconnectingClient } from "./reconnecting-client.ts";
+export { CatalogueReplicator } from "./catalogue-replicator.ts";
+export type { ConnectionWatchdog } from "./connection-watchdog.ts";
 export type { AgentLink, ReaderLink } from "../../readiness.ts";
-export type { AskCluster } from "../../rpc/client/check-query.ts";
+export type { AskCluster } from "../../rpc/client/check-output-query.ts";
 export { compileMembersFilter } from "../../rpc/server/requests/members-filter.ts";
 export {
-  type ConfirmAnswer,
-  confirmAnswer,
+  type ConfirmResponse,
+  confirmResponse,
   type ConfirmingReader,
-  type ConfirmQuestion,
-  confirmQuestion,
+  type ConfirmRequest,
+  encodeConfirmRequest,
   emptyServices,
-  readConfirmAnswer,
-} from "../confirm-query.ts";
+  parseConfirmResponse,
+} from "../drain-confirmation-query.ts";
 export { CONFIRM_QUERY, SERVICE_QUERIES } from "../../rpc/commands/service-queries.ts";
 export { completeBackend } from "../../compat/rpc-backend.ts";
 export type { Backend } from "../../rpc/server/requests/backend.ts";
-export { tagDrains } from "../../rpc/client/tag-drains.ts";
-export { fetchInstanceDetails, type InstanceDetails } from "../instance-query.ts";
-export { completing, linkOf, starting } from "./state-fields.ts";
+export { tagDrains } from "../../rpc/client/drain-via-tags.ts";
+export { fetchInstanceDetails, type InstanceDetails } from "../instance-details-query.ts";
+export { completing, linkOf, starting } from "./list-state-conversion.ts";

@@ -3,8 +3,8 @@ import { Catalogue } from "@x/services";
 import { CatalogueReader } from "@x/services/node/internal";
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
-import { OwnCatalogue } from "../../../src/services/reader/own-catalogue.ts";
-import { tellHistory } from "./service-history.ts";
+import { LocalCatalogue } from "../../../src/services/reader/local-catalogue.ts";
+import { runHistory } from "./service-history.ts";
 
 const campaign = new Campaign({
   file: "packages/agent/test/services/histories/service-history.sim.nightly.test.ts",
@@ -14,7 +14,7 @@ const campaign = new Campaign({
 async function tellAll(): Promise<void> {
   for (const batch of campaign.batches) {
     await campaign.runWaiting(batch, async (seed) => {
-      for (const [what, count] of await tellHistory(seed)) campaign.count(what, count);
+      for (const [what, count] of await runHistory(seed)) campaign.count(what, count);
     });
   }
 }
@@ -43,7 +43,7 @@ it("the promises about services hold in random histories", { timeout: 300_000 },
 });
 
 it("they are broken if a restart forgets", { timeout: 300_000 }, async () => {
-  vi.spyOn(OwnCatalogue.prototype, "parts").mockImplementation(function* () {});
+  vi.spyOn(LocalCatalogue.prototype, "parts").mockImplementation(function* () {});
 
   await expect(tellAll()).rejects.toThrow(/has an empty list/);
 });

@@ -1,6 +1,6 @@
 import { Campaign } from "@x/simulator";
 import { it } from "vitest";
-import { tellHistory } from "./service-history.ts";
+import { runHistory } from "./service-history.ts";
 
 const campaign = new Campaign({
   file: "packages/agent/test/services/histories/service-history.sim.nightly.test.ts",
@@ -10,6 +10,6 @@ const campaign = new Campaign({
 
 it.each(campaign.batches)(
   "the promises about services hold in a random history ($title)",
-  (batch) => campaign.runWaiting(batch, async (seed) => void (await tellHistory(seed))),
+  (batch) => campaign.runWaiting(batch, async (seed) => void (await runHistory(seed))),
   600_000,
 );

@@ -16,8 +16,8 @@
  */
 import { createTestNetwork } from "@x/serf/testing";
 import { SeededRandom } from "@x/simulator";
-import { type Disk, Machine, RETIRED, type SavedFile } from "./machine.ts";
-import { impair, PERIOD_MS, POOR_NETWORKS } from "./poor-networks.ts";
+import { type Disk, Machine, RETIRED, type SavedFile } from "./simulated-machine.ts";
+import { impair, PERIOD_MS, NETWORK_FAULTS } from "./network-faults.ts";
 import { SkippingClock } from "./skipping-clock.ts";
 
 const NAMES = ["anchor", "web-1", "web-2", "lb-1", "lb-2"];
@@ -34,7 +34,7 @@ const UNSKIPPED_EVERY = 50;
 const DB = { name: "db", id: "db-main", port: 5432 };
 
 /** @returns how often each thing has happened. @throws with the story if a promise is broken. */
-export async function tellHistory(seed: number): Promise<ReadonlyMap<string, number>> {
+export async function runHistory(seed: number): Promise<ReadonlyMap<string, number>> {
   const history = new History(seed);
   try {
     await history.run();
@@ -77,7 +77,7 @@ class History {
     this.#machines = NAMES.map((name) => new Machine(world, name, this.#configOf(name)));
     const networks = new SeededRandom(seed).fork("network");
     if (networks.chance(0.5)) return;
-    const [title, firewall] = networks.pick(Object.entries(POOR_NETWORKS));
+    const [title, firewall] = networks.pick(Object.entries(NETWORK_FAULTS));
     this.#tell("poor network", title);
     impair(this.#network, firewall());
   }

@@ -17,8 +17,8 @@ export interface AgentState {
 
 export async function agentState(agent: ClusterAgent): Promise<AgentState> {
   const [stats, missing] = await Promise.all([
-    unlessAway(agent.stats(), {}),
-    unlessAway(agent.missingMembers(), []),
+    withFallback(agent.stats(), {}),
+    withFallback(agent.missingMembers(), []),
   ]);
   // Read last, since these calls may have found that the agent hangs.
   const { isReady, fault, isAnswering, doubt = "", incomplete = "" } = agent.link;
@@ -30,7 +30,7 @@ export async function agentState(agent: ClusterAgent): Promise<AgentState> {
 }
 
 /** The result of a call, or `fallback` if the agent cannot give it. */
-export function unlessAway<Value>(call: Promise<Value>, fallback: Value): Promise<Value> {
+export function withFallback<Value>(call: Promise<Value>, fallback: Value): Promise<Value> {
   return call.catch((error: unknown) => {
     if (error instanceof RpcError) return fallback;
     throw error;

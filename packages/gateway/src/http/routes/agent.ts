@@ -2,8 +2,8 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
-import { jsonAnswer } from "../exchange.ts";
-import { HttpProblem } from "../problem.ts";
+import { jsonResponse } from "../request-response.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
 
@@ -20,7 +20,7 @@ const infoRoute = route({
   },
   async answer({ agent }) {
     const groups = Object.entries(sortedKeys(await agent.stats()));
-    return jsonAnswer(
+    return jsonResponse(
       Object.fromEntries(groups.map(([name, figures]) => [name, sortedKeys(figures)])),
     );
   },
@@ -59,16 +59,16 @@ const joinRoute = route({
     );
     const failed = outcomes.flatMap((outcome, index) => {
       if (outcome.status === "fulfilled") return [];
-      return [{ address: addresses[index] ?? "", reason: joinFault(outcome.reason) }];
+      return [{ address: addresses[index] ?? "", reason: joinErrorMessage(outcome.reason) }];
     });
-    if (failed.length < addresses.length) return jsonAnswer({ joined, failed });
+    if (failed.length < addresses.length) return jsonResponse({ joined, failed });
     const list = failed.map(({ address, reason }) => `${address}: ${reason}`).join("; ");
     throw new HttpProblem(502, `No address could be joined. ${list}`, { fields: { failed } });
   },
 });
 
 /** The reference writes a list of several lines even for a single failure. */
-function joinFault(error: unknown): string {
+function joinErrorMessage(error: unknown): string {
   if (!(error instanceof RpcError) || error.code !== "remote") throw error;
   return error.message
     .replace(/^\d+ errors? occurred:\s*/, "")

@@ -2,7 +2,7 @@
 import type { Diagnosis } from "@x/agent/doctor";
 import * as z from "zod";
 import type { ClusterAgent } from "../../agent/cluster-agent.ts";
-import { jsonAnswer } from "../exchange.ts";
+import { jsonResponse } from "../request-response.ts";
 import { type Route, route } from "../route.ts";
 
 const findingSchema = z.object({
@@ -33,18 +33,18 @@ const diagnosisSchema = z.object({
 });
 
 /** How long a diagnosis is used again after its examination has ended, in milliseconds. */
-const FRESH_MS = 5_000;
+const CACHE_TTL_MS = 5_000;
 
-const fresh = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
+const cache = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
 
 /** An examination sends queries to every member, so clients share it. One that fails is not kept. */
-function freshDiagnosis(agent: ClusterAgent): Promise<Diagnosis> {
-  const known = fresh.get(agent);
+function cachedDiagnosis(agent: ClusterAgent): Promise<Diagnosis> {
+  const known = cache.get(agent);
   if (known !== undefined) return known;
   const examination = agent.diagnose();
-  const forget = (): void => void fresh.delete(agent);
-  examination.then(() => setTimeout(forget, FRESH_MS).unref(), forget);
-  fresh.set(agent, examination);
+  const forget = (): void => void cache.delete(agent);
+  examination.then(() => setTimeout(forget, CACHE_TTL_MS).unref(), forget);
+  cache.set(agent, examination);
   return examination;
 }
 
@@ -61,8 +61,8 @@ export const doctorRoutes: readonly Route[] = [
       },
     },
     async answer({ agent }) {
-      const { memberCount, services = [], findings, unchecked = [] } = await freshDiagnosis(agent);
-      return jsonAnswer({ members: memberCount, services, findings, unchecked });
+      const { memberCount, services = [], findings, unchecked = [] } = await cachedDiagnosis(agent);
+      return jsonResponse({ members: memberCount, services, findings, unchecked });
     },
   }),
 ];

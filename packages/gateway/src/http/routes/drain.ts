@@ -3,7 +3,7 @@ import { DurationError, parseDuration } from "@x/agent/formats";
 import { ServiceError } from "@x/agent/services";
 import { isInstanceName } from "@x/services/internal";
 import * as z from "zod";
-import { HttpProblem } from "../problem.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 
 const targetSchema = z.strictObject({
@@ -46,7 +46,7 @@ const drainRoute = route({
   replies,
   async answer({ agent, query, body }) {
     const { for: duration, ...drain } = oneOf(query, body);
-    const forMs = duration === undefined ? undefined : lastingMs(duration);
+    const forMs = duration === undefined ? undefined : drainDurationMs(duration);
     await agent.services.drain({ ...drain, forMs, account: "HTTP API" }).catch(refuse);
     return { status: 204 };
   },
@@ -73,7 +73,7 @@ function oneOf<Fields extends object>(query: Fields, body: Fields): Fields {
   throw new HttpProblem(400, `Specify '${twice}' in the query or in the body, not in both`);
 }
 
-function lastingMs(text: string): number {
+function drainDurationMs(text: string): number {
   try {
     const { ms } = parseDuration(text);
     if (ms >= 1) return ms;

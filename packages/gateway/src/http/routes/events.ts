@@ -8,7 +8,7 @@ import {
 import { RpcError } from "@x/agent/rpc-client";
 import * as z from "zod";
 import type { RecordFilter } from "../../records/record-feed.ts";
-import { HttpProblem } from "../problem.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { hasOnePayload, ONE_PAYLOAD, payloadBytes, payloadShape } from "../schemas.ts";
 

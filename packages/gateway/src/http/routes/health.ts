@@ -1,11 +1,11 @@
 /** Routes that say whether the gateway works, and what its list is worth. */
 import * as z from "zod";
 import { LocalAgent } from "../../agent/local-agent.ts";
-import { jsonAnswer, textAnswer } from "../exchange.ts";
-import { HttpProblem } from "../problem.ts";
-import { publicFault } from "../reader-view.ts";
+import { jsonResponse, textResponse } from "../request-response.ts";
+import { HttpProblem } from "../problem-details.ts";
+import { publicNotReadyReason } from "../redacted-agent.ts";
 import { type Route, route } from "../route.ts";
-import { agentState, unlessAway } from "./agent-state.ts";
+import { agentState, withFallback } from "./agent-state.ts";
 
 const statusSchema = z.object({
   name: z.string().describe("The local member's name; empty if the agent was never reached"),
@@ -44,9 +44,9 @@ const statusRoute = route({
     },
   },
   async answer({ agent, rights }) {
-    const list = await unlessAway(agent.serviceList(), undefined);
+    const list = await withFallback(agent.serviceList(), undefined);
     const { link, stats, missing } = await agentState(agent);
-    return jsonAnswer({
+    return jsonResponse({
       name: stats["agent"]?.["name"] ?? "",
       agent: {
         answers: link.isAnswering,
@@ -69,7 +69,7 @@ const healthRoute = route({
   needs: "nothing",
   summary: "Liveness probe",
   replies: { 200: { description: "The process is running", type: "text/plain" } },
-  answer: () => Promise.resolve(textAnswer("ok\n")),
+  answer: () => Promise.resolve(textResponse("ok\n")),
 });
 
 const readyRoute = route({
@@ -85,8 +85,8 @@ const readyRoute = route({
     503: { description: "The agent is not responding, or is still waiting to join its cluster" },
   },
   async answer({ agent: { link } }) {
-    if (!link.isReady) throw new HttpProblem(503, `Not ready: ${publicFault(link)}`);
-    return textAnswer("ready\n");
+    if (!link.isReady) throw new HttpProblem(503, `Not ready: ${publicNotReadyReason(link)}`);
+    return textResponse("ready\n");
   },
 });
 

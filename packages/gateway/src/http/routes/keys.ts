@@ -3,9 +3,9 @@ import { sortedKeys } from "@x/agent/formats/internal";
 import type { RpcKeyOutcome } from "@x/agent/rpc-client";
 import * as z from "zod";
 import type { ClusterAgent, KeyAction } from "../../agent/cluster-agent.ts";
-import { silentMembers } from "../../agent/silent-members.ts";
-import { type Answer, jsonAnswer } from "../exchange.ts";
-import { HttpProblem } from "../problem.ts";
+import { findUnresponsiveMembers } from "../../agent/unresponsive-members.ts";
+import { type HttpResponse, jsonResponse } from "../request-response.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
 
@@ -33,7 +33,7 @@ async function namedMessages(
 ): Promise<Readonly<Record<string, string>>> {
   const troubledCount = memberCount - responseCount + errorCount;
   if (Object.keys(messages).length >= troubledCount) return messages;
-  const silent = (await silentMembers(agent)).map((name) => [name, "No answer in time"]);
+  const silent = (await findUnresponsiveMembers(agent)).map((name) => [name, "No answer in time"]);
   return { ...Object.fromEntries(silent), ...messages };
 }
 
@@ -41,11 +41,11 @@ async function namedMessages(
  * @returns 207 if only some members succeeded.
  * @throws {HttpProblem} 502 if none did.
  */
-async function outcomeAnswer(
+async function outcomeResponse(
   agent: ClusterAgent,
   outcome: RpcKeyOutcome,
   more: Record<string, unknown> = {},
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const { error, memberCount, responseCount, errorCount } = outcome;
   const fields = {
     ...more,
@@ -54,8 +54,8 @@ async function outcomeAnswer(
     errors: errorCount,
     messages: sortedKeys(await namedMessages(agent, outcome)),
   };
-  if (error === undefined) return jsonAnswer(fields);
-  if (responseCount > errorCount) return jsonAnswer({ ...fields, error }, 207);
+  if (error === undefined) return jsonResponse(fields);
+  if (responseCount > errorCount) return jsonResponse({ ...fields, error }, 207);
   const reasons = [...new Set(Object.values(fields.messages))].join("; ");
   throw new HttpProblem(502, reasons === "" ? error : `${error}: ${reasons}`, {
     fields: { messages: fields.messages },
@@ -76,7 +76,7 @@ const listRoute = route({
   },
   async answer({ agent }) {
     const outcome = await agent.listKeys();
-    return outcomeAnswer(agent, outcome, { keys: sortedKeys(outcome.keys) });
+    return outcomeResponse(agent, outcome, { keys: sortedKeys(outcome.keys) });
   },
 });
 
@@ -89,7 +89,7 @@ function changeRoute(action: KeyAction, summary: string): Route {
     body: z.strictObject({ key: z.base64().min(1).describe("Base64 of 16, 24 or 32 bytes") }),
     replies: REPLIES,
     answer: async ({ agent, body }) =>
-      outcomeAnswer(agent, await agent.changeKey(action, body.key)),
+      outcomeResponse(agent, await agent.changeKey(action, body.key)),
   });
 }
 

@@ -5,10 +5,10 @@ import { estimatedRttSeconds } from "@x/vivaldi";
 import * as z from "zod";
 import type { ClusterMember, ClusterAgent } from "../../agent/cluster-agent.ts";
 import { filterMembers } from "../../agent/member-filter.ts";
-import { type Answer, jsonHeaders, jsonAnswer } from "../exchange.ts";
-import { HttpProblem } from "../problem.ts";
+import { type HttpResponse, jsonHeaders, jsonResponse } from "../request-response.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
-import { memberSchema, tagText } from "../schemas.ts";
+import { memberSchema, tagSchema } from "../schemas.ts";
 
 /** How many coordinates are requested at the same time. */
 const COORDINATE_CALLS = 256;
@@ -26,7 +26,7 @@ const membersRoute = route({
   query: z.strictObject({
     name: expression,
     status: expression,
-    tag: z.array(tagText).default([]).describe("KEY=RE; may be repeated"),
+    tag: z.array(tagSchema).default([]).describe("KEY=RE; may be repeated"),
   }),
   replies: {
     200: {
@@ -39,7 +39,7 @@ const membersRoute = route({
     const all = await agent.members();
     await takeTurn();
     const members = filterMembers(all, filter);
-    return jsonAnswer({ members: members.length === 0 ? null : members.map(memberJson) });
+    return jsonResponse({ members: members.length === 0 ? null : members.map(memberJson) });
   },
 });
 
@@ -60,20 +60,20 @@ const memberRoute = route({
         `There is no member ${JSON.stringify(name)}: GET /v1/members lists them`,
       );
     }
-    return { status: 200, headers: jsonHeaders, body: memberText(member) };
+    return { status: 200, headers: jsonHeaders, body: cachedMemberJson(member) };
   },
 });
 
-const memberTexts = new WeakMap<ClusterMember, string>();
+const memberJsonCache = new WeakMap<ClusterMember, string>();
 
 /**
  * The text of a member is stored with the object, which never changes: a new state is a new object.
  */
-function memberText(member: ClusterMember): string {
-  const known = memberTexts.get(member);
+function cachedMemberJson(member: ClusterMember): string {
+  const known = memberJsonCache.get(member);
   if (known !== undefined) return known;
   const text = `${jsonText(memberJson(member))}\n`;
-  memberTexts.set(member, text);
+  memberJsonCache.set(member, text);
   return text;
 }
 
@@ -109,7 +109,7 @@ const rttRoute = route({
     if (source === undefined || target === undefined) {
       throw new HttpProblem(404, `There is no coordinate for member ${JSON.stringify(missing)}`);
     }
-    return jsonAnswer({ seconds: estimatedRttSeconds(source, target) });
+    return jsonResponse({ seconds: estimatedRttSeconds(source, target) });
   },
 });
 
@@ -136,7 +136,7 @@ const coordinatesRoute = route({
     const answer =
       collecting.get(agent) ??
       allCoordinates(agent)
-        .then((coordinates) => jsonAnswer({ coordinates }))
+        .then((coordinates) => jsonResponse({ coordinates }))
         .finally(() => collecting.delete(agent));
     collecting.set(agent, answer);
     return answer;
@@ -144,7 +144,7 @@ const coordinatesRoute = route({
 });
 
 /** Over RPC this takes a call for each member, so clients that ask meanwhile share the answer. */
-const collecting = new WeakMap<ClusterAgent, Promise<Answer>>();
+const collecting = new WeakMap<ClusterAgent, Promise<HttpResponse>>();
 
 async function allCoordinates(agent: ClusterAgent): Promise<readonly unknown[]> {
   const names = (await agent.members()).map(({ name }) => name);

@@ -1,13 +1,13 @@
 /** Routes for Prometheus. */
 import { readPort } from "@x/services/internal";
 import * as z from "zod";
-import { currentList, readyList, requireKnown } from "../../agent/service-list.ts";
-import { metricsText, METRICS_TYPE } from "../../metrics/metrics-text.ts";
+import { currentList, readyList, requireKnown } from "../../agent/list-state-policy.ts";
+import { formatMetrics, METRICS_TYPE } from "../../metrics/prometheus-exposition.ts";
 import { NODE_EXPORTER_PORT, prometheusTargets } from "../../metrics/prometheus-targets.ts";
-import { jsonAnswer, textAnswer } from "../exchange.ts";
+import { jsonResponse, textResponse } from "../request-response.ts";
 import { type Route, route } from "../route.ts";
-import { tagText, texts } from "../schemas.ts";
-import { agentState, unlessAway } from "./agent-state.ts";
+import { tagSchema, texts } from "../schemas.ts";
+import { agentState, withFallback } from "./agent-state.ts";
 
 const portText = z.string().transform((text, context) => {
   const port = readPort(text);
@@ -33,7 +33,7 @@ const targetsRoute = route({
         `Port of the exporter. Without port-tag, it defaults to the service's port, or else ${NODE_EXPORTER_PORT}`,
       ),
     "port-tag": z.string().default("").describe("Tag that contains the port"),
-    tag: z.array(tagText).default([]).describe("KEY=RE; may be repeated"),
+    tag: z.array(tagSchema).default([]).describe("KEY=RE; may be repeated"),
   }),
   replies: {
     200: {
@@ -48,7 +48,7 @@ const targetsRoute = route({
     await takeTurn();
     const targets = prometheusTargets(list.catalogue, choice);
     if (targets.length === 0) requireKnown(list, agent);
-    return jsonAnswer(targets);
+    return jsonResponse(targets);
   },
 });
 
@@ -59,12 +59,12 @@ const metricsRoute = route({
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent, takeTurn, certificateEndMs }) {
-    const catalogue = (await unlessAway(currentList(agent), undefined))?.catalogue;
+    const catalogue = (await withFallback(currentList(agent), undefined))?.catalogue;
     const { link, stats, missing } = await agentState(agent);
     await takeTurn();
     const snapshot = agent.metrics();
-    const text = metricsText({ link, stats, catalogue, missingCount: missing.length, snapshot });
-    return textAnswer(text + certificateGauge(certificateEndMs), METRICS_TYPE);
+    const text = formatMetrics({ link, stats, catalogue, missingCount: missing.length, snapshot });
+    return textResponse(text + certificateGauge(certificateEndMs), METRICS_TYPE);
   },
 });
 

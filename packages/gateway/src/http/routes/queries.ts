@@ -3,17 +3,17 @@ import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
 import type { ClusterQuery } from "../../agent/cluster-agent.ts";
 import { QueryRecords, type QueryTally } from "../../agent/query-records.ts";
-import { type Answer, jsonAnswer } from "../exchange.ts";
+import { type HttpResponse, jsonResponse } from "../request-response.ts";
 import { type Route, route } from "../route.ts";
 import {
-  durationText,
+  durationSchema,
   hasOnePayload,
   ONE_PAYLOAD,
   payloadBytes,
   payloadShape,
   texts,
 } from "../schemas.ts";
-import type { HeldSource } from "../stream-slots.ts";
+import type { HeldSource } from "../stream-limiter.ts";
 
 const querySchema = z
   .strictObject({
@@ -21,7 +21,7 @@ const querySchema = z
     ...payloadShape,
     nodes: z.array(z.string()).default([]).describe("Query only these members"),
     tags: texts.default({}).describe("Query only members whose tags match these RE2 expressions"),
-    timeout: durationText
+    timeout: durationSchema
       .optional()
       .describe("A duration such as 5s; the default depends on the cluster size"),
     ack: z.boolean().default(true).describe("Request an acknowledgement from each member"),
@@ -51,10 +51,10 @@ function tallyJson({ acks, responses }: QueryTally): unknown {
   };
 }
 
-async function collect({ source, release }: HeldSource<QueryRecords>): Promise<Answer> {
+async function collect({ source, release }: HeldSource<QueryRecords>): Promise<HttpResponse> {
   try {
     while ((await source.next()) !== undefined);
-    return jsonAnswer(tallyJson(source.tally));
+    return jsonResponse(tallyJson(source.tally));
   } finally {
     release();
   }
@@ -65,7 +65,7 @@ function wantsOneObject(accept: string): boolean {
   return /\bapplication\/json\b/i.test(accept) && !/event-stream|ndjson/i.test(accept);
 }
 
-const askRoute = route({
+const queryRoute = route({
   method: "post",
   path: "/v1/queries",
   needs: "change",
@@ -96,4 +96,4 @@ const askRoute = route({
   },
 });
 
-export const queryRoutes: readonly Route[] = [askRoute];
+export const queryRoutes: readonly Route[] = [queryRoute];

@@ -7,14 +7,14 @@ import {
   serviceJson,
 } from "@x/serf/services";
 import * as z from "zod";
-import { instanceDetails } from "../../agent/instance-details.ts";
-import { asServed } from "../../agent/served-instances.ts";
-import { currentList, readyList, requireKnown } from "../../agent/service-list.ts";
-import { jsonAnswer, jsonHeaders } from "../exchange.ts";
-import { HttpProblem } from "../problem.ts";
+import { instanceDetails } from "../../agent/instance-details-cache.ts";
+import { asServed } from "../../agent/last-resort-view.ts";
+import { currentList, readyList, requireKnown } from "../../agent/list-state-policy.ts";
+import { jsonResponse, jsonHeaders } from "../request-response.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
-import { servicesText } from "./services-text.ts";
+import { serialiseServices } from "./services-json-cache.ts";
 
 const time = z.string().optional();
 
@@ -75,7 +75,7 @@ const servicesRoute = route({
   async answer({ agent }) {
     const list = await currentList(agent);
     if (list.catalogue.services().length === 0) requireKnown(list, agent);
-    const body = await servicesText(list.catalogue.services());
+    const body = await serialiseServices(list.catalogue.services());
     return { status: 200, headers: jsonHeaders, body };
   },
 });
@@ -108,13 +108,13 @@ const serviceRoute = route({
     }
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
     await takeTurn();
-    if (!query.usable) return jsonAnswer(serviceJson(service, details));
+    if (!query.usable) return jsonResponse(serviceJson(service, details));
     // To an agent that is cut off, the instances that were usable still count as usable.
     const { lastResort, serving, instances: all } = service;
     const areUsable = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
     const instances = areUsable ? serving.map(asServed) : [];
     const usable = { ...service, instances, serving: instances, usableCount: instances.length };
-    return jsonAnswer({ ...serviceJson(usable), total: all.length });
+    return jsonResponse({ ...serviceJson(usable), total: all.length });
   },
 });
 

@@ -5,9 +5,9 @@
  * everybody else. Here the oldest stranger gives way, and the read token cannot have them all.
  */
 import type { Socket } from "node:net";
-import { type HttpClient, isLimited, type Role } from "../exchange.ts";
+import { type HttpClient, isLimited, type Role } from "../request-response.ts";
 import { type HttpLimits, readersShare } from "../http-limits.ts";
-import { type KeptBody, UnsentBodies } from "./unsent-bodies.ts";
+import { type RetainedBody, ResponseMemoryBudget } from "./response-memory-budget.ts";
 
 type ConnectionLimits = Pick<
   HttpLimits,
@@ -17,7 +17,7 @@ type ConnectionLimits = Pick<
 /** What the connections of one server have in common. */
 interface Shared {
   readonly hasRoomForReader: () => boolean;
-  readonly unsentOf: (role: Role | undefined) => UnsentBodies;
+  readonly unsentOf: (role: Role | undefined) => ResponseMemoryBudget;
 }
 
 /** One connection. It handles its requests one after the other. */
@@ -82,8 +82,8 @@ export class Connection implements HttpClient {
   }
 
   /** Counts a long body until it is released. The connection is closed if the body has to give way. */
-  keep(body: Uint8Array): KeptBody {
-    return this.#shared.unsentOf(this.#role).keep(body, () => this.destroy());
+  retainBody(body: Uint8Array): RetainedBody {
+    return this.#shared.unsentOf(this.#role).retain(body, () => this.destroy());
   }
 
   /** Closes the connection after this time. @returns a function that keeps it open after all. */
@@ -112,7 +112,7 @@ export class Connections implements Iterable<Connection> {
   /** By the addresses of both ends: a TLS socket has them in common with the socket below it. */
   readonly #open = new Map<string, Connection>();
   /** Each role has its own, so that the read token cannot push out the answers of the full token. */
-  readonly #unsent = new Map<Role | undefined, UnsentBodies>();
+  readonly #unsent = new Map<Role | undefined, ResponseMemoryBudget>();
 
   constructor(limits: ConnectionLimits) {
     this.#limits = limits;
@@ -154,8 +154,8 @@ export class Connections implements Iterable<Connection> {
     return [...this].filter(({ role }) => isLimited(role)).length < limit;
   }
 
-  #unsentOf(role: Role | undefined): UnsentBodies {
-    const unsent = this.#unsent.get(role) ?? new UnsentBodies(this.#limits.unreadBytes);
+  #unsentOf(role: Role | undefined): ResponseMemoryBudget {
+    const unsent = this.#unsent.get(role) ?? new ResponseMemoryBudget(this.#limits.unreadBytes);
     this.#unsent.set(role, unsent);
     return unsent;
   }

@@ -7,16 +7,16 @@
 import { jsonText } from "@x/agent/formats";
 import type { RecordSource } from "../../records/record-feed.ts";
 import {
-  type Answer,
-  headerText,
+  type HttpResponse,
+  headerValue,
   type HttpRequest,
   jsonHeaders,
-  textAnswer,
-  problemAnswer,
-} from "../exchange.ts";
-import { type Admission, HttpGate, type HttpGateOptions } from "../http-gate.ts";
+  textResponse,
+  problemResponse,
+} from "../request-response.ts";
+import { type Admission, HttpGate, type HttpGateOptions } from "../admission-control.ts";
 import { openApiDocument } from "./openapi.ts";
-import { plainPage } from "./plain-page.ts";
+import { fallbackPage } from "./fallback-page.ts";
 import { streamFormat, streamHeaders } from "../record-stream.ts";
 import { readBody, readInput, readLastEventId } from "../request-input.ts";
 import {
@@ -26,7 +26,7 @@ import {
   type RequestTarget,
   RouteTable,
   wrongMethod,
-} from "../request-target.ts";
+} from "../router.ts";
 import type { Route } from "../route.ts";
 import { agentRoutes } from "../routes/agent.ts";
 import { doctorRoutes } from "../routes/doctor.ts";
@@ -38,7 +38,7 @@ import { metricsRoutes } from "../routes/metrics.ts";
 import { queryRoutes } from "../routes/queries.ts";
 import { drainRoutes } from "../routes/drain.ts";
 import { serviceRoutes } from "../routes/services.ts";
-import { opensPage } from "../site-rules.ts";
+import { isNavigation } from "../origin-policy.ts";
 import { bundledUiFiles } from "./ui-files.ts";
 
 /** All routes, in the order of the OpenAPI document. */
@@ -56,7 +56,7 @@ export const apiRoutes: readonly Route[] = [
 ];
 
 /** The paths that lead to the dashboard. A link to them may be followed from anywhere. */
-const ENTRANCES: ReadonlySet<string> = new Set(["/", "/ui", "/ui/", "/ui/index.html"]);
+const DASHBOARD_PATHS: ReadonlySet<string> = new Set(["/", "/ui", "/ui/", "/ui/index.html"]);
 
 /** The load balancers of AWS and Google ask for `/`, and count a redirect as a failure. */
 const CLOUD_HEALTH_CHECK = /^(?:ELB-HealthChecker|GoogleHC)\//;
@@ -74,35 +74,35 @@ export class HttpApp {
   }
 
   /** Never rejects: errors become answers. */
-  async answer(request: HttpRequest): Promise<Answer> {
+  async answer(request: HttpRequest): Promise<HttpResponse> {
     try {
       const { method, headers } = request;
       const target = parseTarget(request.target);
       const { sites, tokens } = this.gate;
-      sites.checkHost(target.host ?? headerText(headers, "host") ?? "");
-      const isLink = ENTRANCES.has(target.path) && opensPage(method, headers);
-      if (!isLink) sites.checkCause(headers);
+      sites.checkHost(target.host ?? headerValue(headers, "host") ?? "");
+      const isLink = DASHBOARD_PATHS.has(target.path) && isNavigation(method, headers);
+      if (!isLink) sites.checkOrigin(headers);
       // Without a token, whoever can connect is no stranger.
-      if (tokens.roleOfAll !== undefined) request.client.takeRole(tokens.roleOfAll);
+      if (tokens.anonymousRole !== undefined) request.client.takeRole(tokens.anonymousRole);
       const isPage = /^(?:\*|\/|\/openapi\.json|\/ui(?:\/.*)?)$/.test(target.path);
       return await (isPage ? this.#page(request, target.path) : this.#call(request, target));
     } catch (error) {
-      return problemAnswer(this.gate.problemOf(error));
+      return problemResponse(this.gate.problemOf(error));
     }
   }
 
-  async #call(request: HttpRequest, { path, search }: RequestTarget): Promise<Answer> {
+  async #call(request: HttpRequest, { path, search }: RequestTarget): Promise<HttpResponse> {
     const { gate } = this;
     const { headers, client, certificateEndMs } = request;
     const { route, params } = this.#routes.find(request.method, path);
     const isOpen = route.needs === "nothing";
     const { role, rights, agent } = isOpen ? gate.admission("reader") : await this.#admit(request);
-    gate.tokens.checkRight(role, route.needs);
+    gate.tokens.checkPermission(role, route.needs);
     const bodyText =
       route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
     // Health requests are cheap, and must not wait behind costly ones.
     if (!isOpen) await gate.takeTurn();
-    const lastEventId = readLastEventId(headerText(headers, "last-event-id"));
+    const lastEventId = readLastEventId(headerValue(headers, "last-event-id"));
     return route.answer({
       // Load balancers add parameters of their own to health requests, to get past caches.
       ...readInput(route, isOpen ? "" : search, bodyText),
@@ -110,7 +110,7 @@ export class HttpApp {
       certificateEndMs,
       params,
       rights,
-      accept: headerText(headers, "accept") ?? "",
+      accept: headerValue(headers, "accept") ?? "",
       lastEventId,
       takeTurn: () => gate.takeTurnAlone(),
       hold: (open) => gate.hold(client, open),
@@ -119,15 +119,15 @@ export class HttpApp {
   }
 
   #admit({ headers, client }: HttpRequest): Promise<Admission> {
-    return this.gate.admit(client, headerText(headers, "authorization"));
+    return this.gate.admit(client, headerValue(headers, "authorization"));
   }
 
   async #stream(
     { method, headers, client }: HttpRequest,
     open: () => RecordSource | Promise<RecordSource>,
     lastEventId: number | undefined,
-  ): Promise<Answer> {
-    const format = streamFormat(headerText(headers, "accept") ?? "");
+  ): Promise<HttpResponse> {
+    const format = streamFormat(headerValue(headers, "accept") ?? "");
     // A HEAD request does not read the stream, so the stream would never end.
     if (method === "HEAD") return { status: 200, headers: streamHeaders(format, undefined) };
     const held = await this.gate.hold(client, open);
@@ -136,16 +136,16 @@ export class HttpApp {
   }
 
   /** Everything that is no route. Links are relative, since a proxy may add to the path. */
-  async #page(request: HttpRequest, path: string): Promise<Answer> {
+  async #page(request: HttpRequest, path: string): Promise<HttpResponse> {
     const { method, headers } = request;
     const isRoot = path === "/" || path === "*";
     const isHealthCheck =
-      method === "OPTIONS" || CLOUD_HEALTH_CHECK.test(headerText(headers, "user-agent") ?? "");
-    if (isRoot && isHealthCheck) return textAnswer("ok\n");
+      method === "OPTIONS" || CLOUD_HEALTH_CHECK.test(headerValue(headers, "user-agent") ?? "");
+    if (isRoot && isHealthCheck) return textResponse("ok\n");
     if (method !== "GET" && method !== "HEAD") throw wrongMethod(method, path, ["GET", "HEAD"]);
     if (isRoot || path === "/ui") return { status: 302, headers: { location: "ui/" } };
     if (path === "/openapi.json") {
-      const needsToken = this.gate.tokens.roleOfAll === undefined;
+      const needsToken = this.gate.tokens.anonymousRole === undefined;
       if (this.#document?.needsToken !== needsToken) {
         const body = Buffer.from(`${jsonText(openApiDocument(apiRoutes, { needsToken }))}\n`);
         this.#document = { needsToken, body };
@@ -160,6 +160,6 @@ export class HttpApp {
     const { agent } = await this.#admit(request);
     const members = await agent.members().catch(() => []);
     await this.gate.takeTurnAlone();
-    return plainPage(members, agent.link.fault, apiRoutes);
+    return fallbackPage(members, agent.link.fault, apiRoutes);
   }
 }

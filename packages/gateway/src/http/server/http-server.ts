@@ -7,15 +7,15 @@ import type { Server as TlsServer } from "node:tls";
 import { completeAgent, type GatewayAgent } from "../../compat/gateway-agent.ts";
 import type { ListenAddress } from "../../listen-address.ts";
 import { Connections } from "./connections.ts";
-import type { Answer, HttpRequest } from "../exchange.ts";
+import type { HttpResponse, HttpRequest } from "../request-response.ts";
 import { HttpApp } from "./http-app.ts";
-import type { AccessRules, HttpGate, HttpGateOptions } from "../http-gate.ts";
+import type { AccessRules, HttpGate, HttpGateOptions } from "../admission-control.ts";
 import type { HttpLimits } from "../http-limits.ts";
 import { checkCertificateDates, type HttpSecrets, type TlsIdentity } from "../http-secrets.ts";
-import { HttpProblem } from "../problem.ts";
-import { LINGER_MS, rawProblem, sendAnswer } from "./send-answer.ts";
-import { ServedCertificate } from "./served-certificate.ts";
-import { SET_TOKEN, type Tokens } from "../token-rules.ts";
+import { HttpProblem } from "../problem-details.ts";
+import { LINGER_MS, rawProblem, sendResponse } from "./send-response.ts";
+import { CertificateReloader } from "./certificate-reloader.ts";
+import { SET_TOKEN_HINT, type Tokens } from "../token-auth.ts";
 
 /** The options of a server for any API. */
 export interface ServerOptions extends HttpGateOptions, HttpSecrets {
@@ -32,7 +32,7 @@ export interface HttpServerOptions extends Omit<ServerOptions, "agent"> {
 export interface ServedApp {
   readonly gate: HttpGate;
   /** Never rejects: errors become answers. */
-  answer(request: HttpRequest): Promise<Answer>;
+  answer(request: HttpRequest): Promise<HttpResponse>;
 }
 
 /** A running server. */
@@ -59,7 +59,7 @@ export function checkHttpAccess(
 ): void {
   const { listen, token, readToken = "", servicesToken = "" } = settings;
   if (servicesToken !== "" && token === "") {
-    throw new RangeError(`the services token requires an RPC token. ${SET_TOKEN}`);
+    throw new RangeError(`the services token requires an RPC token. ${SET_TOKEN_HINT}`);
   }
   if (servicesToken !== "" && [token, readToken].includes(servicesToken)) {
     throw new RangeError("the services token must differ from the RPC token and the read token");
@@ -67,7 +67,7 @@ export function checkHttpAccess(
   if (token === "" && readToken === "" && !listen.isLoopback) {
     throw new RangeError(
       `${listen.text} can be reached from other machines, and there is no token: anybody who finds it ` +
-        `could control the cluster. ${SET_TOKEN}, or listen on 127.0.0.1`,
+        `could control the cluster. ${SET_TOKEN_HINT}, or listen on 127.0.0.1`,
     );
   }
   if (token !== "" && token === readToken) {
@@ -103,10 +103,10 @@ export async function serveHttp(
   const listener: Listener = tlsServer ?? server;
   listener.on("connection", (socket) => connections.of(socket));
   await once(listener.listen(listen.port, listen.host), "listening");
-  listener.on("error", (error) => gate.log.fault(error.message));
+  listener.on("error", (error) => gate.log.logError(error.message));
   const certificate =
     tls &&
-    new ServedCertificate(tls, {
+    new CertificateReloader(tls, {
       intervalMs: gate.limits.renewalMs,
       onChange: ({ cert, key }) => tlsServer?.setSecureContext({ cert, key }),
       warn: (text) => gate.log.warn(text),
@@ -115,7 +115,7 @@ export async function serveHttp(
   if (isRpcPrivate && token === "" && readToken === "") {
     gate.log.warn(
       `${listen.text} has no token: every local user can control the agent over HTTP, ` +
-        `even though RPC is restricted. Keyring requests are rejected. ${SET_TOKEN}`,
+        `even though RPC is restricted. Keyring requests are rejected. ${SET_TOKEN_HINT}`,
     );
   }
   const { address, port } = listener.address() as AddressInfo;
@@ -195,7 +195,7 @@ function serve(
   server: Server,
   app: ServedApp,
   connections: Connections,
-  certificate: ServedCertificate | undefined,
+  certificate: CertificateReloader | undefined,
 ): void {
   const { limits, log } = app.gate;
   const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
@@ -208,9 +208,9 @@ function serve(
         // A variable here would keep a long answer until the client has read it.
         await app
           .answer({ method, target, headers, body, client, certificateEndMs })
-          .then((answer) => sendAnswer(answer, response, client, limits));
+          .then((answer) => sendResponse(answer, response, client, limits));
       } catch (error) {
-        if (!request.socket.destroyed) log.fault(error);
+        if (!request.socket.destroyed) log.logError(error);
         client.destroy();
       }
     });
@@ -267,13 +267,13 @@ function connectionProblem(
 }
 
 /** How long running answers may take after `close`, in milliseconds. */
-const CLOSING_MS = 500;
+const CLOSE_GRACE_MS = 500;
 
 function closeListener(listener: Listener, connections: Connections): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
       for (const connection of connections) connection.destroy();
-    }, CLOSING_MS);
+    }, CLOSE_GRACE_MS);
     listener.close(() => {
       clearTimeout(timer);
       resolve();

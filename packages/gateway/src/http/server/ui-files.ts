@@ -1,7 +1,7 @@
 /** The files of the dashboard, which the bundled program contains. */
 import { extname } from "node:path";
 import { bundledUi } from "./bundled-ui.ts";
-import type { Answer } from "../exchange.ts";
+import type { HttpResponse } from "../request-response.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
   ".css": "text/css; charset=utf-8",
@@ -39,7 +39,7 @@ export const uiPolicy: string = [
  */
 export function bundledUiFiles(
   texts: Readonly<Record<string, string>> = bundledUi,
-): ReadonlyMap<string, Answer> | undefined {
+): ReadonlyMap<string, HttpResponse> | undefined {
   if (texts["index.html"] === undefined) return undefined;
   const files = new Map(
     Object.entries(texts).map(([path, text]) => [path, fileAnswer(path, text)]),
@@ -47,7 +47,7 @@ export function bundledUiFiles(
   return files.set("", fileAnswer("index.html", texts["index.html"]));
 }
 
-function fileAnswer(path: string, text: string): Answer {
+function fileAnswer(path: string, text: string): HttpResponse {
   const headers = {
     "content-type": TYPES[extname(path)] ?? "application/octet-stream",
     "content-security-policy": uiPolicy,

@@ -48,7 +48,7 @@ export {
 export {
   /** @deprecated Use the option `retryJoin` of `startSerf`. */
   searchingSerf,
-} from "../../node/searching-serf.ts";
+} from "../../node/retry-join.ts";
 export type {
   /** @deprecated Use the option `snapshotPath` of `startSerf`. */
   SnapshotClock,

@@ -16,11 +16,11 @@ export {
 export {
   /** @deprecated Use `followServices`. */
   MemberNewsFeed,
-} from "../../node/services/member-news.ts";
+} from "../../node/services/member-update-feed.ts";
 export {
   /** @deprecated Use `followServices`. */
   checkFollowOptions,
-} from "../../node/services/follow-member.ts";
+} from "../../node/services/follow-services.ts";
 export {
   /** @deprecated Import it from `@x/services/node`. */
   documentHash,

@@ -95,7 +95,8 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
 };
 
 /** Keys of an agent's or of Consul's instances that say who gets traffic, and where. */
-const REFUSED = /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;
+const UNSUPPORTED_KEYS =
+  /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;
 
 /**
  * Any other unknown option gets a warning, since programs pass one object to several calls.
@@ -114,7 +115,7 @@ export function checkAnnounceOptions(options: AnnounceServiceOptions): void {
   const unknown = entries.flatMap(([name]) => (Object.hasOwn(KINDS, name) ? [] : name));
   if (unknown.length === 0) return;
   const advice = `Supported options: ${Object.keys(KINDS).join(", ")}`;
-  const refused = unknown.filter((name) => REFUSED.test(name));
+  const refused = unknown.filter((name) => UNSUPPORTED_KEYS.test(name));
   if (refused.length > 0) {
     throw new TypeError(`announceService does not support ${refused.join(", ")}. ${advice}`);
   }

@@ -1,20 +1,20 @@
 /**
  * Announces the services of a program, and stops them without losing a request.
  *
- * Read next: `own-services.ts`.
+ * Read next: `program-services.ts`.
  */
 import type { CheckState, InstanceEntry } from "@x/services/internal";
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
-import { type HasMember, memberOf } from "../member-argument.ts";
+import { type HasMember, unwrapMember } from "../unwrap-member.ts";
 import type { StartedSerf } from "../running-serf.ts";
 import {
   type AnnounceServiceOptions,
   checkAnnounceOptions,
   stateKind,
 } from "./announce-options.ts";
-import { FunctionCheck } from "./function-check.ts";
-import { delay, OwnServer } from "./own-server.ts";
-import { OwnServices } from "./own-services.ts";
+import { FunctionHealthCheck } from "./function-health-check.ts";
+import { delay, GracefulServer } from "./graceful-server.ts";
+import { ProgramServices } from "./program-services.ts";
 
 const DEFAULT_CHECK_INTERVAL_MS = 1_000;
 const DEFAULT_CHECK_TIMEOUT_MS = 1_000;
@@ -22,13 +22,13 @@ const DEFAULT_DRAIN_MS = 1_500;
 const DEFAULT_FINISH_MS = 10_000;
 
 /** The stops of one member's services. */
-interface Ending {
+interface ShutdownState {
   /** Those that still drain, or finish their requests. */
   readonly finishing: Set<Promise<void>>;
   closed?: Promise<void>;
 }
 
-const endings = new WeakMap<StartedSerf, Ending>();
+const shutdownStates = new WeakMap<StartedSerf, ShutdownState>();
 
 /**
  * Announces an instance of a service, after the first run of its `check`. A member may have several.
@@ -48,17 +48,17 @@ export async function announceService(
   member: StartedSerf | HasMember<StartedSerf>,
   options: AnnounceServiceOptions,
 ): Promise<() => Promise<void>> {
-  const serf = memberOf("announceService", member);
+  const serf = unwrapMember("announceService", member);
   checkAnnounceOptions(options);
   const { name, id, address, tags, meta, weight, state } = options;
   const { drainMs = DEFAULT_DRAIN_MS, finishMs = DEFAULT_FINISH_MS } = options;
-  const server = options.server && new OwnServer(options.server);
+  const server = options.server && new GracefulServer(options.server);
   if (server !== undefined) await server.listening(serf.clock);
   const port = options.port ?? server?.port;
   const check = checkOf(serf, options);
   const first = { state, check: check && (await check.runOnce()) };
 
-  const services = OwnServices.of(serf);
+  const services = ProgramServices.of(serf);
   // The core takes `undefined` for a key that is left out.
   const entry = { name, id, address, port, tags, meta, weight } as InstanceEntry;
   const added = services.add(entry, first);
@@ -94,26 +94,29 @@ export function setServiceState(
   id: string,
   state: CheckState,
 ): void {
-  const serf = memberOf("setServiceState", member);
+  const serf = unwrapMember("setServiceState", member);
   checkArgument("id", id, argumentKinds.text);
   checkArgument("state", state, stateKind);
-  OwnServices.of(serf).report(id, "state", state);
+  ProgramServices.of(serf).report(id, "state", state);
 }
 
-function checkOf(serf: StartedSerf, options: AnnounceServiceOptions): FunctionCheck | undefined {
+function checkOf(
+  serf: StartedSerf,
+  options: AnnounceServiceOptions,
+): FunctionHealthCheck | undefined {
   const {
     check: run,
     checkIntervalMs: intervalMs = DEFAULT_CHECK_INTERVAL_MS,
     checkTimeoutMs: timeoutMs = DEFAULT_CHECK_TIMEOUT_MS,
   } = options;
   const service = options.id ?? options.name;
-  return run && new FunctionCheck({ service, run, intervalMs, timeoutMs }, serf.clock);
+  return run && new FunctionHealthCheck({ service, run, intervalMs, timeoutMs }, serf.clock);
 }
 
 /** The requests of every server may still need the member. */
 async function closeAfter(serf: StartedSerf, finished: Promise<void>): Promise<void> {
-  const ending: Ending = endings.get(serf) ?? { finishing: new Set() };
-  endings.set(serf, ending);
+  const ending: ShutdownState = shutdownStates.get(serf) ?? { finishing: new Set() };
+  shutdownStates.set(serf, ending);
   ending.finishing.add(finished);
   try {
     await finished;

@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { followServices } from "./follow-member.ts";
+export { followServices } from "./follow-services.ts";
 export {
   type ServiceCallOptions,
   type ServiceClient,

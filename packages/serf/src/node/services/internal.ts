@@ -5,6 +5,6 @@
  * @packageDocumentation
  */
 export { TagAnnouncer } from "./tag-announcer.ts";
-export { checkFollowOptions } from "./follow-member.ts";
+export { checkFollowOptions } from "./follow-services.ts";
 export { agentLists, type ServiceList, STOP_REASON } from "./service-list.ts";
-export { documentsThrough, MemberNewsFeed } from "./member-news.ts";
+export { documentSourceOf, MemberNewsFeed } from "./member-update-feed.ts";

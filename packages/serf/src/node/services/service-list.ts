@@ -1,6 +1,6 @@
 /**
  * A member has one document, and so one list of instances. The member of an agent has the agent's list,
- * which a program's instances join. Any other member gets a list of its own: `lone-list.ts`.
+ * which a program's instances join. Any other member gets a list of its own: `standalone-service-list.ts`.
  */
 import {
   type AcceptedChange,

@@ -7,7 +7,7 @@ import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";
 
 /** Each announcement reaches every member, and a new document costs each reader a fetch. */
-const PER_SECOND = 20;
+const ANNOUNCEMENTS_PER_SECOND = 20;
 
 /** What an announcer needs. @internal */
 export interface AnnouncerPorts {
@@ -25,8 +25,8 @@ export class TagAnnouncer {
   readonly #clock: Clock;
   readonly #state: () => MemberState;
   readonly #onFailure: (error: Error) => void;
-  readonly #pace = new TokenBucket(PER_SECOND);
-  readonly #waits: (() => void)[] = [];
+  readonly #rateLimit = new TokenBucket(ANNOUNCEMENTS_PER_SECOND);
+  readonly #waiters: (() => void)[] = [];
   /** The tags of the state that was announced last, and what the member has made of them. */
   #announced: Tags;
   #memberTags: Tags;
@@ -48,7 +48,7 @@ export class TagAnnouncer {
    *
    * @returns these tags with the same changes; `undefined` if there is none.
    */
-  withForeignChanges(tags: Tags): Tags | undefined {
+  withExternalChanges(tags: Tags): Tags | undefined {
     const [known, present] = [this.#memberTags, this.#serf.localMember.tags];
     if (isDeepStrictEqual(known, present)) return undefined;
     this.#memberTags = present;
@@ -62,15 +62,16 @@ export class TagAnnouncer {
   announceSoon(): void {
     if (this.#timer !== undefined) return;
     if (this.#state().tags !== this.#announced) {
-      if (!this.#pace.take(this.#clock.nowMs())) return this.#waitForTurn();
+      if (!this.#rateLimit.take(this.#clock.nowMs())) return this.#scheduleAnnouncement();
       this.announce().catch(this.#onFailure);
     }
-    this.#endWaits();
+    this.#resolveWaiters();
   }
 
   /** Resolves when the member has the tags of a change that waits for its turn. */
-  async shown(): Promise<void> {
-    if (this.#timer !== undefined) await new Promise<void>((resolve) => this.#waits.push(resolve));
+  async whenApplied(): Promise<void> {
+    if (this.#timer !== undefined)
+      await new Promise<void>((resolve) => this.#waiters.push(resolve));
   }
 
   /**
@@ -92,17 +93,17 @@ export class TagAnnouncer {
 
   close(): void {
     this.#timer?.cancel();
-    this.#endWaits();
+    this.#resolveWaiters();
   }
 
-  #waitForTurn(): void {
+  #scheduleAnnouncement(): void {
     this.#timer = this.#clock.startTimer(() => {
       this.#timer = undefined;
       this.announceSoon();
-    }, 1_000 / PER_SECOND);
+    }, 1_000 / ANNOUNCEMENTS_PER_SECOND);
   }
 
-  #endWaits(): void {
-    for (const resolve of this.#waits.splice(0)) resolve();
+  #resolveWaiters(): void {
+    for (const resolve of this.#waiters.splice(0)) resolve();
   }
 }

@@ -1,7 +1,7 @@
 /**
  * A member in a worker thread, which keeps answering while its program is blocked.
  *
- * Read `start-serf-thread.ts`, `thread-serf.ts` (the program's side), `thread-main.ts` (the thread's).
+ * Read `start-serf-thread.ts`, `thread-serf-proxy.ts` (the program's side), `thread-main.ts` (the thread's).
  *
  * @packageDocumentation
  */

@@ -1,17 +1,22 @@
 /** Starts a member in a worker thread with one call. */
 import { threadCode } from "#thread-code";
-import { MemberThread, refuseInThread, runInThread, type ThreadOptions } from "@x/swim/internal";
+import {
+  MemberThread,
+  rejectMainThreadOptions,
+  runInThread,
+  type ThreadOptions,
+} from "@x/swim/internal";
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { Base64Error } from "../../keys/base64.ts";
-import { EventReaders } from "../event-readers.ts";
+import { EventSubscribers } from "../event-subscribers.ts";
 import { KeyringFileError } from "../keyring-file.ts";
 import type { SerfOverflow } from "../lost-events.ts";
-import { makePrintable } from "../printable-event.ts";
+import { attachToJson } from "../event-to-json.ts";
 import type { LocalSerf } from "../running-serf.ts";
 import { checkStartOptions, type StartSerfOptions } from "../start-options.ts";
-import { ThreadSerf } from "./thread-serf.ts";
-import type { SentEvent } from "./thread-values.ts";
+import { ThreadSerfProxy } from "./thread-serf-proxy.ts";
+import type { SerialisedEvent } from "./thread-messages.ts";
 
 /**
  * The options of `startSerf`, except callbacks whose results the member needs synchronously. The
@@ -35,24 +40,24 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
   checkStartOptions(all);
   const { transport, vetoMembers, reapTimeoutFor, swim } = all as StartSerfOptions;
   const { disableStreamPingsFor } = swim ?? {};
-  refuseInThread({ transport, vetoMembers, reapTimeoutFor, disableStreamPingsFor });
+  rejectMainThreadOptions({ transport, vetoMembers, reapTimeoutFor, disableStreamPingsFor });
   const { keyring, onEvent, ...options } = all;
-  const events = new EventReaders(all);
+  const events = new EventSubscribers(all);
   const thread = new MemberThread({
     code: threadCode,
     blockedLimitMs,
     errorClasses: { SerfError, KeyringFileError, Base64Error },
     closedError: () => new SerfError("not-alive", "this member is shut down: start a new member"),
   });
-  const serf = new ThreadSerf(thread, events.buffer);
+  const serf = new ThreadSerfProxy(thread, events.buffer);
   const runOptions = {
     ...options,
     keyringKeys: keyring?.keys,
-    onEvent(sent: SentEvent | SerfOverflow): void {
+    onEvent(sent: SerialisedEvent | SerfOverflow): void {
       if (sent.kind === "overflow") return events.push(sent);
       const event = serf.eventOf(sent);
       if (event === undefined) return;
-      makePrintable(event);
+      attachToJson(event);
       events.push(event);
       onEvent?.(event);
     },
@@ -65,6 +70,6 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
     onEnd: (error) => void serf.handleEnd(error),
   });
   serf.readAll();
-  events.endStart();
+  events.finishStartup();
   return serf;
 }

@@ -1,24 +1,24 @@
 /** The code of the thread that `startSerfThread` starts. The build turns it into `#thread-code`. */
 import { Keyring } from "@x/swim";
-import { loggerOf, type LogWriter, serveProgram, systemClock } from "@x/swim/internal";
+import { loggerOf, type LogWriter, serveParentThread, systemClock } from "@x/swim/internal";
 import type { Payload } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
-import { DeadlineMap } from "../../queries/deadline-map.ts";
+import { ExpiringMap } from "../../queries/expiring-map.ts";
 import type { QueryEvent, SerfEvent } from "../../serf-event.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, LocalSerf } from "../running-serf.ts";
 import type { SerfOverflow } from "../lost-events.ts";
 import type { StartSerfOptions } from "../start-options.ts";
-import { startSerfTelling } from "../start-serf.ts";
+import { startSerfWithOverflowListener } from "../start-serf.ts";
 import {
-  type BegunQuery,
+  type StartedQuery,
   type MemberList,
   type QueryProgress,
-  type SentEvent,
-} from "./thread-values.ts";
+  type SerialisedEvent,
+} from "./thread-messages.ts";
 
 interface RunOptions extends Omit<StartSerfOptions, "onEvent"> {
   readonly keyringKeys: readonly Uint8Array[] | undefined;
-  readonly onEvent: (event: SentEvent | SerfOverflow) => void;
+  readonly onEvent: (event: SerialisedEvent | SerfOverflow) => void;
   readonly onLogLine: LogWriter | undefined;
   readonly onStarted: () => void;
 }
@@ -26,11 +26,11 @@ interface RunOptions extends Omit<StartSerfOptions, "onEvent"> {
 /** How many received queries the program can still answer. The oldest is forgotten first. */
 const RECEIVED_QUERY_LIMIT = 16_384;
 
-class Root {
-  readonly #received = new DeadlineMap<number, QueryEvent["respond"]>({
+class WorkerApi {
+  readonly #incomingQueries = new ExpiringMap<number, QueryEvent["respond"]>({
     count: RECEIVED_QUERY_LIMIT,
   });
-  readonly #asked = new Map<number, RunningQuery>();
+  readonly #outgoingQueries = new Map<number, RunningQuery>();
   #lastKey = 0;
   /** The program calls nothing else before `run` has set it. */
   declare member: LocalSerf;
@@ -42,12 +42,12 @@ class Root {
     onStarted,
     ...options
   }: RunOptions): Promise<void> {
-    this.member = await startSerfTelling(
+    this.member = await startSerfWithOverflowListener(
       {
         ...options,
         ...(keys && { keyring: Keyring.create(keys, keys[0]) }),
         ...(onLogLine && { log: loggerOf(onLogLine) }),
-        onEvent: (event) => onEvent(this.#sent(event)),
+        onEvent: (event) => onEvent(this.#serialiseEvent(event)),
       },
       onEvent,
     );
@@ -75,16 +75,16 @@ class Root {
   }
 
   respond(key: number, payload: Payload): void {
-    const respond = this.#received.find(key, this.nowMs());
+    const respond = this.#incomingQueries.find(key, this.nowMs());
     if (respond === undefined)
       throw new SerfError("past-deadline", "response is past the deadline");
     respond(payload);
   }
 
-  beginQuery(name: string, payload: Payload | undefined, options: QueryOptions): BegunQuery {
+  beginQuery(name: string, payload: Payload | undefined, options: QueryOptions): StartedQuery {
     const query = this.member.query(name, payload, options);
     const key = (this.#lastKey += 1);
-    this.#asked.set(key, query);
+    this.#outgoingQueries.set(key, query);
     const leftMs = query.deadlineMs - this.member.clock.nowMs();
     return { key, id: query.id, leftMs, progress: progressOf(query) };
   }
@@ -93,29 +93,29 @@ class Root {
     key: number,
     options: { onAnswer(answer: QueryAnswer): void },
   ): Promise<QueryProgress | undefined> {
-    for await (const answer of this.#asked.get(key) ?? []) options.onAnswer(answer);
+    for await (const answer of this.#outgoingQueries.get(key) ?? []) options.onAnswer(answer);
     return this.progress(key);
   }
 
   progress(key: number): QueryProgress | undefined {
-    const query = this.#asked.get(key);
+    const query = this.#outgoingQueries.get(key);
     return query && progressOf(query);
   }
 
   closeQuery(key: number): void {
-    this.#asked.get(key)?.close();
+    this.#outgoingQueries.get(key)?.close();
   }
 
   forgetQuery(key: number): void {
-    this.#asked.delete(key);
+    this.#outgoingQueries.delete(key);
   }
 
-  #sent(event: SerfEvent): SentEvent {
+  #serialiseEvent(event: SerfEvent): SerialisedEvent {
     if (event.kind !== "query") return event;
     const { respond, ...query } = event;
     const sentMs = this.nowMs();
     const key = (this.#lastKey += 1);
-    this.#received.add(key, respond, sentMs + query.timeoutMs, sentMs);
+    this.#incomingQueries.add(key, respond, sentMs + query.timeoutMs, sentMs);
     return { ...query, key, sentMs };
   }
 }
@@ -124,4 +124,4 @@ function progressOf(query: RunningQuery): QueryProgress {
   return { lamportTime: query.lamportTime, expected: query.expected, missing: query.missing() };
 }
 
-serveProgram(new Root());
+serveParentThread(new WorkerApi());

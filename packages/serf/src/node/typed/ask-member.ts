@@ -3,10 +3,10 @@ import { shownValue } from "@x/swim/core/internal";
 import { messageOf } from "@x/swim/internal";
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
-import { refuseNode } from "../member-argument.ts";
+import { rejectNodeArgument } from "../unwrap-member.ts";
 import type { Cancellable, LocalSerf } from "../running-serf.ts";
-import { type AnswerFailure, readFailure } from "./answer-failure.ts";
-import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
+import { type ErrorResponse, decodeErrorResponse } from "./error-response.ts";
+import { decodeValue, encodeValue, type Parse } from "./payload-codec.ts";
 
 /** The part of the member interface needed to query a single peer. */
 export type AskingSerf = Pick<LocalSerf, "query" | "member" | "isReady" | "state">;
@@ -37,7 +37,7 @@ export async function askMember<Answer>(
   options: AskMemberOptions,
 ): Promise<Answer> {
   const { name, member } = call;
-  refuseNode(serf);
+  rejectNodeArgument(serf);
   checkArgument("member", member, text);
   checkOptions("askMember", options, { timeoutMs: number, signal });
   const payload = encodeValue(call.question);
@@ -80,9 +80,9 @@ function absenceOf(serf: AskingSerf, name: string): SerfError | undefined {
 }
 
 function valueOf<Answer>(payload: Uint8Array, { name, member, parse }: MemberCall<Answer>): Answer {
-  let failure: AnswerFailure | undefined;
+  let failure: ErrorResponse | undefined;
   try {
-    failure = readFailure(payload);
+    failure = decodeErrorResponse(payload);
     if (failure === undefined) return decodeValue(payload, parse);
   } catch (cause) {
     const message = `invalid response from ${shownValue(member)} to ${shownValue(name)}: ${messageOf(cause)}`;

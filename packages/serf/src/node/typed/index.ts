@@ -1,14 +1,14 @@
 /**
  * Events and queries whose payloads are plain values. Declare a name and a type once, then send,
- * receive and answer. Read `typed-event.ts`, `typed-query.ts`, then `payload-value.ts`.
+ * receive and answer. Read `typed-event.ts`, `typed-query.ts`, then `payload-codec.ts`.
  *
  * @packageDocumentation
  */
 export { SerfError } from "../../errors.ts";
 export type { AskingSerf, AskMemberOptions } from "./ask-member.ts";
-export type { Parse } from "./payload-value.ts";
-export type { PayloadProblem, ProblemOptions } from "./problems.ts";
-export type { ReceiveOptions } from "./received-values.ts";
+export type { Parse } from "./payload-codec.ts";
+export type { PayloadProblem, ProblemOptions } from "./payload-problems.ts";
+export type { ReceiveOptions } from "./typed-subscription.ts";
 export { defineEvent, type ReceivedEvent, type TypedEvent } from "./typed-event.ts";
 export {
   type DefinedQuery,

@@ -1,11 +1,11 @@
 /** A user event whose payload is a value. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import type { UserEvent } from "../../serf-event.ts";
-import { refuseNode } from "../member-argument.ts";
+import { rejectNodeArgument } from "../unwrap-member.ts";
 import type { RunningSerf } from "../running-serf.ts";
-import { encodeValue, type Parse } from "./payload-value.ts";
-import { problemWarner } from "./problems.ts";
-import { receivedValues, type ReceiveOptions } from "./received-values.ts";
+import { encodeValue, type Parse } from "./payload-codec.ts";
+import { problemWarner } from "./payload-problems.ts";
+import { subscribeTyped, type ReceiveOptions } from "./typed-subscription.ts";
 
 /** A decoded value and the event that carried it. */
 export interface ReceivedEvent<Value> {
@@ -48,9 +48,9 @@ export function defineEvent<Value>(
   return {
     name,
     send(serf, value, sending) {
-      refuseNode(serf);
+      rejectNodeArgument(serf);
       serf.userEvent(name, encodeValue(value), sending);
     },
-    receive: (serf, reading = {}) => receivedValues<UserEvent, Value>(serf, declared, reading),
+    receive: (serf, reading = {}) => subscribeTyped<UserEvent, Value>(serf, declared, reading),
   };
 }

@@ -1,14 +1,14 @@
 /** A query whose question and answers are values. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
-import { REFUSAL, SerfError } from "../../errors.ts";
+import { RESPOND_ERROR_MESSAGES, SerfError } from "../../errors.ts";
 import type { QueryEvent } from "../../serf-event.ts";
-import { refuseNode } from "../member-argument.ts";
+import { rejectNodeArgument } from "../unwrap-member.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, RunningSerf } from "../running-serf.ts";
-import { encodeFailure, readFailure } from "./answer-failure.ts";
+import { encodeErrorResponse, decodeErrorResponse } from "./error-response.ts";
 import { type AskingSerf, askMember, type AskMemberOptions } from "./ask-member.ts";
-import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
-import { problemOf, problemWarner, type ProblemOptions } from "./problems.ts";
-import { receivedValues, type ReceiveOptions } from "./received-values.ts";
+import { decodeValue, encodeValue, type Parse } from "./payload-codec.ts";
+import { problemOf, problemWarner, type ProblemOptions } from "./payload-problems.ts";
+import { subscribeTyped, type ReceiveOptions } from "./typed-subscription.ts";
 
 /** The answer of one member. */
 export interface TypedAnswer<Answer> {
@@ -61,7 +61,7 @@ export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Ans
 }
 
 /** How many calls of one `respond` may run at the same time. Further queries get no answer. */
-const RUNNING_ANSWER_LIMIT = 1_024;
+const CONCURRENT_HANDLER_LIMIT = 1_024;
 
 /**
  * Declares a query.
@@ -87,7 +87,7 @@ export function defineQuery<Question, Answer>(
     name,
     parse: parseQuestion,
     warn,
-    onSkipped: tellAsker,
+    onSkipped: respondWithError,
   } as const;
 
   /** @param failed - gets the members that have sent a failure in place of an answer. */
@@ -101,7 +101,7 @@ export function defineQuery<Question, Answer>(
       const { from } = answer;
       let value: Answer;
       try {
-        const failure = readFailure(answer.payload);
+        const failure = decodeErrorResponse(answer.payload);
         if (failure !== undefined) {
           failed.add(from);
           onProblem(problemOf("unanswered", { name, from }, failure.error));
@@ -119,7 +119,7 @@ export function defineQuery<Question, Answer>(
   return {
     name,
     ask(serf, question, { onProblem = warn, ...asking } = {}) {
-      refuseNode(serf);
+      rejectNodeArgument(serf);
       const query = serf.query(name, encodeValue(question), { ...asking, wantsFailures: true });
       const failed = new Set<string>();
       return {
@@ -135,25 +135,25 @@ export function defineQuery<Question, Answer>(
       askMember(serf, { name, member, question, parse }, asking),
     async answer(serf, respond, reading = {}) {
       checkArgument("respond", respond, callback);
-      const queries = receivedValues<QueryEvent, Question>(serf, declared, reading);
+      const queries = subscribeTyped<QueryEvent, Question>(serf, declared, reading);
       const { onProblem = warn } = reading;
       let runningCount = 0;
       const answerOne = async (question: Question, event: QueryEvent): Promise<void> => {
         runningCount += 1;
         let answer: Uint8Array | undefined;
         try {
-          if (runningCount > RUNNING_ANSWER_LIMIT) {
-            throw new RangeError(`${RUNNING_ANSWER_LIMIT} queries are already being handled`);
+          if (runningCount > CONCURRENT_HANDLER_LIMIT) {
+            throw new RangeError(`${CONCURRENT_HANDLER_LIMIT} queries are already being handled`);
           }
           answer = encodeValue(await respond(question, event));
           event.respond(answer);
         } catch (cause) {
           const problem = problemOf("unanswered", { name, from: event.sourceNode }, cause);
           // The reference's words call every query a key query. Only its clients need them.
-          const message = problem.message.replace(`${REFUSAL} `, "");
-          if (answer === undefined) tellAsker(event, cause);
+          const message = problem.message.replace(`${RESPOND_ERROR_MESSAGES} `, "");
+          if (answer === undefined) respondWithError(event, cause);
           else if (cause instanceof SerfError && cause.code === "response-too-large") {
-            tellAsker(
+            respondWithError(
               event,
               `${message}. The response is ${answer.length} bytes: reduce its size`,
               {
@@ -172,10 +172,10 @@ export function defineQuery<Question, Answer>(
 }
 
 /** Those who gossip a query expect no answer from a member that has none. */
-function tellAsker(event: QueryEvent, thrown: unknown, kind = { isTooLarge: false }): void {
+function respondWithError(event: QueryEvent, thrown: unknown, kind = { isTooLarge: false }): void {
   if (event.isDirect !== true) return;
   try {
-    event.respond(encodeFailure(thrown, kind));
+    event.respond(encodeErrorResponse(thrown, kind));
   } catch (error) {
     // The asker has given up, or this member is closed. The problem itself is reported all the same.
     if (!(error instanceof SerfError)) throw error;

@@ -4,14 +4,14 @@ import type { RecoveredState, Serf } from "@x/serf";
 import { Keyring } from "@x/swim";
 import { describe, expect, it } from "vitest";
 import { member, memberEvent, userEvent } from "../../support/members.ts";
-import { clocksNeverGoBack } from "./clocks-never-go-back.ts";
+import { monotonicClocks } from "./monotonic-clocks.ts";
 import { CoalescersLoseNothing } from "./coalescers-lose-nothing.ts";
 import { DeliveredOnce } from "./delivered-once.ts";
 import { LeftIsNotFailed } from "./left-is-not-failed.ts";
 import { keyRingDifferences } from "./key-rings-agree.ts";
 import { limitsHold } from "./limits-hold.ts";
-import { snapshotDifferences } from "./snapshot-replays-to-the-same.ts";
-import { timersAreKept } from "./timers-are-kept.ts";
+import { snapshotDifferences } from "./snapshot-round-trip.ts";
+import { noLostTimers } from "./no-lost-timers.ts";
 
 /** A core that answers what it is told to answer. */
 class LyingCore {
@@ -70,7 +70,7 @@ describe("checkers", () => {
   });
 
   it.each(["member", "event", "query"] as const)("see the %s clock go back", (clock) => {
-    const checker = clocksNeverGoBack();
+    const checker = monotonicClocks();
     const core = new LyingCore();
     expect(show(checker, core)).toBeUndefined();
     core.lamportTimes = { ...core.lamportTimes, [clock]: 4n };
@@ -114,14 +114,14 @@ describe("checkers", () => {
 
     expect(
       show(
-        timersAreKept(() => false),
+        noLostTimers(() => false),
         core,
       ),
     ).toMatch("wants to be woken");
     core.state = "shutdown";
     expect(
       show(
-        timersAreKept(() => false),
+        noLostTimers(() => false),
         core,
       ),
     ).toBeUndefined();

@@ -2,7 +2,7 @@
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
 import { PrunedMembers } from "../../../src/members/pruned-members.ts";
-import { tellMemberHistory } from "./member-history.ts";
+import { runMemberHistory } from "./member-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/membership/member-history.sim.nightly.test.ts",
@@ -15,7 +15,7 @@ afterEach(() => vi.restoreAllMocks());
 it("the promise about members holds in random histories", { timeout: 300_000 }, () => {
   for (const batch of campaign.batches) {
     campaign.run(batch, (seed) => {
-      for (const [what, count] of tellMemberHistory(seed)) campaign.count(what, count);
+      for (const [what, count] of runMemberHistory(seed)) campaign.count(what, count);
     });
   }
 
@@ -39,6 +39,6 @@ it("it is broken if a prune leaves no trace", { timeout: 300_000 }, () => {
   vi.spyOn(PrunedMembers.prototype, "add").mockReturnValue();
 
   expect(() => {
-    for (const batch of campaign.batches) campaign.run(batch, tellMemberHistory);
+    for (const batch of campaign.batches) campaign.run(batch, runMemberHistory);
   }).toThrow(/ ends with /);
 });

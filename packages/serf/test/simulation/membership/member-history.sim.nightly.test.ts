@@ -1,6 +1,6 @@
 import { Campaign } from "@x/simulator";
 import { it } from "vitest";
-import { tellMemberHistory } from "./member-history.ts";
+import { runMemberHistory } from "./member-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/membership/member-history.sim.nightly.test.ts",
@@ -10,6 +10,6 @@ const campaign = new Campaign({
 
 it.each(campaign.batches)(
   "the promise about members holds in a random history ($title)",
-  (batch) => campaign.run(batch, tellMemberHistory),
+  (batch) => campaign.run(batch, runMemberHistory),
   600_000,
 );

@@ -1,16 +1,21 @@
 /**
  * A whole history of membership, drawn at random. Members start, change their tags, leave, crash, restart and move,
  * and are forced to leave or pruned. Meanwhile others are paused, suspended or cut off, or get no datagrams. In a
- * third of the histories some members behave as HashiCorp's. `member-promise.ts` judges it.
+ * third of the histories some members behave as HashiCorp's. `membership-guarantees.ts` judges it.
  */
 import { resolveSerfOptions, Serf, type SerfEvent, type SerfReport } from "@x/serf";
 import { SeededRandom, Simulation } from "@x/simulator";
 import type { Endpoint, SwimReport } from "@x/swim";
 import { MemorySnapshot } from "../../support/memory-snapshot.ts";
-import { Life, MemberPromise, recordOf, RECOVERY_MS } from "./member-promise.ts";
-import { ReferenceMember } from "./reference-member.ts";
+import {
+  Life,
+  MembershipGuaranteeChecker,
+  recordOf,
+  RECOVERY_MS,
+} from "./membership-guarantees.ts";
+import { HashiCorpMemberModel } from "./hashicorp-member-model.ts";
 
-type Core = Serf | ReferenceMember;
+type Core = Serf | HashiCorpMemberModel;
 
 const ACTIONS = ["stop", "stop", "force", "away", "away", "away", "tags", "start"];
 const ACTION_COUNT = 8;
@@ -34,7 +39,7 @@ interface Host {
 }
 
 /** @returns what has happened, by kind. @throws {Error} if the promise is broken. */
-export function tellMemberHistory(seed: number): ReadonlyMap<string, number> {
+export function runMemberHistory(seed: number): ReadonlyMap<string, number> {
   const history = new MemberHistory(seed);
   history.run();
   const { counts, problems } = history.judge;
@@ -43,7 +48,7 @@ export function tellMemberHistory(seed: number): ReadonlyMap<string, number> {
 }
 
 class MemberHistory {
-  readonly judge: MemberPromise;
+  readonly judge: MembershipGuaranteeChecker;
   readonly lines: string[] = [];
   readonly #random: SeededRandom;
   readonly #simulation: Simulation<Core, SerfEvent, SerfReport | SwimReport>;
@@ -59,7 +64,7 @@ class MemberHistory {
     const lossRatio = random.pick([0, 0, 0.03]);
     const referenceShare = random.pick([0, 0, 0.4]);
     this.lines.push(`latency up to ${maxMs} ms, loss ${lossRatio}`);
-    this.judge = new MemberPromise(referenceShare > 0);
+    this.judge = new MembershipGuaranteeChecker(referenceShare > 0);
     this.#simulation = new Simulation<Core, SerfEvent, SerfReport | SwimReport>({
       seed,
       network: { latency: { kind: "uniform", minMs: maxMs / 2, maxMs }, lossRatio },
@@ -160,7 +165,7 @@ class MemberHistory {
     const random = chance.toFunction();
     const environment = { random, fillRandom: (bytes: Uint8Array) => chance.fill(bytes) };
     const advertiseEndpoint = this.#endpoint(machine);
-    if (!isOurs) return new ReferenceMember(name, advertiseEndpoint, tags, environment);
+    if (!isOurs) return new HashiCorpMemberModel(name, advertiseEndpoint, tags, environment);
     const options = resolveSerfOptions({ name, tags, swim: { advertiseEndpoint } });
     const files = { recovered: snapshot.recover(), snapshot: snapshot.open() };
     return new Serf(options, { ...environment, ...files });

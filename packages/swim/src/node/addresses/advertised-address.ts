@@ -12,7 +12,7 @@ import { unmappedAddress, withoutZone } from "../../address.ts";
 import { SwimError } from "../../errors.ts";
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { parseBindAddress } from "./bind-address.ts";
-import { configuredAddresses } from "./idle-addresses.ts";
+import { configuredAddresses } from "./configured-addresses.ts";
 import {
   choosePrivateAddress,
   choosePublicAddress,

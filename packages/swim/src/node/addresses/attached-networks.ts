@@ -4,7 +4,7 @@ import { networkInterfaces } from "node:os";
 import { isLoopback, withoutZone } from "../../address.ts";
 
 /** Interfaces may change, but reading them for each packet would cost more than the answer. */
-const READING_MS = 1_000;
+const CACHE_TTL_MS = 1_000;
 
 /** Tells a server whether a sender is near. It reads the interfaces again from time to time. */
 export class AttachedNetworks {
@@ -21,7 +21,7 @@ export class AttachedNetworks {
   /** Whether an IP address is this machine, or on one of its networks. */
   has(address: string): boolean {
     if (isLoopback(address)) return true;
-    if (performance.now() - this.#readMs > READING_MS) this.#read();
+    if (performance.now() - this.#readMs > CACHE_TTL_MS) this.#read();
     return this.#networks.check(withoutZone(address), address.includes(":") ? "ipv6" : "ipv4");
   }
 

@@ -100,9 +100,9 @@ export function machineAddresses(): InterfaceAddress[] {
 export function defaultInterfaceName(): string | undefined {
   try {
     return SYSTEMS_WITH_ROUTE_COMMAND.has(process.platform)
-      ? routeCommandInterface(askRouteCommand())
-      : (defaultRouteInterface(readTable("route")) ??
-          defaultIpv6RouteInterface(readTable("ipv6_route")));
+      ? routeCommandInterface(runRouteCommand())
+      : (defaultRouteInterface(readProcNetFile("route")) ??
+          defaultIpv6RouteInterface(readProcNetFile("ipv6_route")));
   } catch {
     // Without an answer no interface is preferred.
     return undefined;
@@ -117,7 +117,7 @@ const SYSTEMS_WITH_ROUTE_COMMAND: ReadonlySet<string> = new Set([
 ]);
 const ROUTE_COMMAND_TIMEOUT_MS = 2_000;
 
-function askRouteCommand(): string {
+function runRouteCommand(): string {
   // Loaded only on systems that need it.
   const { execFileSync } = process.getBuiltinModule("node:child_process");
   return execFileSync("/sbin/route", ["-n", "get", "default"], {
@@ -151,7 +151,9 @@ export function defaultIpv6RouteInterface(routeTable: string): string | undefine
 const TEMPORARY_FLAG = 0x01;
 
 /** @param table - the text of `/proc/net/if_inet6`: address, index, prefix length, scope, flags, interface. */
-export function temporaryAddresses(table: string = readTable("if_inet6")): ReadonlySet<string> {
+export function temporaryAddresses(
+  table: string = readProcNetFile("if_inet6"),
+): ReadonlySet<string> {
   const rows = [...table.matchAll(/^([\da-f]{32})(?: \S+){3} ([\da-f]+) /gm)];
   return new Set(
     rows
@@ -161,7 +163,7 @@ export function temporaryAddresses(table: string = readTable("if_inet6")): Reado
 }
 
 /** A table of Linux about the network; empty on other systems, or without IPv6. */
-function readTable(name: string): string {
+function readProcNetFile(name: string): string {
   try {
     return readFileSync(`/proc/net/${name}`, "utf8");
   } catch {

@@ -5,7 +5,7 @@
  * up memory. Events that do not fit are dropped, and the reader gets an `overflow` item in their place with
  * their number. The order is kept.
  */
-import { AwaitedQueue, BoundedQueue, type QueueLimits } from "../../core/bounded-queue.ts";
+import { AsyncQueue, BoundedQueue, type QueueLimits } from "../../core/bounded-queue.ts";
 
 /** A marker delivered in place of dropped events. */
 export interface Overflow {
@@ -55,11 +55,11 @@ const DEFAULT_BYTES_LIMIT = 16 * 1_048_576;
 export class EventBuffer<Event> {
   readonly #bufferLimit: number;
   readonly #bytesLimit: number;
-  readonly #readers = new Set<Reader<Event>>();
+  readonly #readers = new Set<Subscription<Event>>();
   readonly #sizeOf: EventBufferOptions<Event>["sizeOf"];
   readonly #onDrop: EventBufferOptions<Event>["onDrop"];
   /** Events from before anybody could subscribe. */
-  #kept: BoundedQueue<Event> | undefined;
+  #earlyEvents: BoundedQueue<Event> | undefined;
   #hasHadReader = false;
   #isClosed = false;
 
@@ -90,8 +90,8 @@ export class EventBuffer<Event> {
    */
   keep(event: Event): void {
     if (this.#hasHadReader) return;
-    this.#kept ??= new BoundedQueue({ count: this.#bufferLimit, bytes: this.#bytesLimit });
-    this.#kept.offer(event, this.#sizeOf?.(event));
+    this.#earlyEvents ??= new BoundedQueue({ count: this.#bufferLimit, bytes: this.#bytesLimit });
+    this.#earlyEvents.offer(event, this.#sizeOf?.(event));
   }
 
   /**
@@ -105,8 +105,11 @@ export class EventBuffer<Event> {
   subscribe(options: SubscribeOptions = {}): AsyncIterableIterator<Event | Overflow> {
     const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
     const limits = { count, bytes: this.#bytesLimit };
-    const reader = new Reader<Event>(limits, options.signal, () => this.#readers.delete(reader));
-    if (options.signal?.aborted !== true && options.isBystander !== true) this.#giveKept(reader);
+    const reader = new Subscription<Event>(limits, options.signal, () =>
+      this.#readers.delete(reader),
+    );
+    if (options.signal?.aborted !== true && options.isBystander !== true)
+      this.#replayEarlyEvents(reader);
     if (this.#isClosed) reader.end();
     else if (options.signal?.aborted !== true) this.#readers.add(reader);
     return reader;
@@ -119,13 +122,13 @@ export class EventBuffer<Event> {
     this.#readers.clear();
   }
 
-  #giveKept(reader: Reader<Event>): void {
+  #replayEarlyEvents(reader: Subscription<Event>): void {
     this.#hasHadReader = true;
-    if (this.#kept === undefined) return;
-    const { droppedCount } = this.#kept;
-    for (const event of this.#kept.peek()) reader.push(event, this.#sizeOf?.(event) ?? 0);
+    if (this.#earlyEvents === undefined) return;
+    const { droppedCount } = this.#earlyEvents;
+    for (const event of this.#earlyEvents.peek()) reader.push(event, this.#sizeOf?.(event) ?? 0);
     if (droppedCount > 0) reader.noteDropped(droppedCount);
-    queueMicrotask(() => (this.#kept = undefined));
+    queueMicrotask(() => (this.#earlyEvents = undefined));
   }
 }
 
@@ -137,17 +140,17 @@ function checkedLimit(limit: number): number {
 }
 
 /** The queue of one reader. */
-class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
-  readonly #queue: AwaitedQueue<Event | Overflow>;
+class Subscription<Event> implements AsyncIterableIterator<Event | Overflow> {
+  readonly #queue: AsyncQueue<Event | Overflow>;
   readonly #signal: AbortSignal | undefined;
-  readonly #leave: () => void;
+  readonly #unsubscribe: () => void;
   /** The last overflow. It counts further events as long as it is the newest item that waits. */
   #overflow = { kind: "overflow" as const, droppedCount: 0 };
 
-  constructor(limits: QueueLimits, signal: AbortSignal | undefined, leave: () => void) {
-    this.#queue = new AwaitedQueue(limits);
+  constructor(limits: QueueLimits, signal: AbortSignal | undefined, unsubscribe: () => void) {
+    this.#queue = new AsyncQueue(limits);
     this.#signal = signal;
-    this.#leave = leave;
+    this.#unsubscribe = unsubscribe;
     if (signal?.aborted !== true) signal?.addEventListener("abort", this.#abort, { once: true });
   }
 
@@ -180,7 +183,7 @@ class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
   return(): Promise<IteratorResult<Event | Overflow>> {
     this.#queue.waiting.clear();
     this.end();
-    this.#leave();
+    this.#unsubscribe();
     return Promise.resolve({ done: true, value: undefined });
   }
 

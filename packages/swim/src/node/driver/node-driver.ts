@@ -8,14 +8,14 @@
  * Read next: `transport.ts` (below it), `start-swim.ts` (above it).
  */
 import type { Directive } from "../../core/directive.ts";
-import type { TrafficQuantity } from "../../core/measure.ts";
+import type { TrafficQuantity } from "../../core/metrics.ts";
 import { InvariantError } from "../../errors.ts";
 import type { Endpoint, ProtocolCore } from "../../core/protocol-core.ts";
 import { systemClock, systemTimeOf, type Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
-import { coreFault } from "./core-fault.ts";
-import { LoopDelayMeter, type LoopDelay } from "./loop-delay.ts";
-import { PauseMeter } from "./pause-meter.ts";
+import { markCoreError } from "./core-error.ts";
+import { LoopDelayMeter, type LoopDelay } from "./event-loop-delay.ts";
+import { PauseDetector } from "./pause-detector.ts";
 import type { Transport, TransportHandler, TransportReport } from "../transport/transport.ts";
 
 /**
@@ -28,7 +28,7 @@ export interface DriverListener<Event, Report> {
   onEvent?(event: Event): void;
   onReport?(report: Report): void;
   onTransportReport?(report: TransportReport): void;
-  /** Numbers for metrics; see `core/measure.ts`. */
+  /** Numbers for metrics; see `core/metrics.ts`. */
   onMeasure?(quantity: TrafficQuantity, value: number): void;
 }
 
@@ -38,7 +38,7 @@ type Notice<Event, Report> =
   | { readonly kind: "transport"; readonly report: TransportReport };
 
 /** The longest time of a Node timer. A longer one would fire at once. */
-const LONGEST_TIMER_MS = 0x7fff_ffff;
+const MAX_TIMER_MS = 0x7fff_ffff;
 
 /** If the next deadline is at most this much later than the timer, the timer is not moved. */
 const NEGLIGIBLE_WAIT_MS = 100;
@@ -60,7 +60,7 @@ const STALL_MS = 10;
 export class NodeDriver<Event, Report> implements AsyncDisposable {
   /** The time that the core gets: real, or that of a simulated transport. */
   readonly clock: Clock;
-  readonly pauses: PauseMeter;
+  readonly pauses: PauseDetector;
   readonly #core: ProtocolCore<Event, Report>;
   readonly #transport: Transport;
   readonly #listener: DriverListener<Event, Report>;
@@ -88,11 +88,11 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     this.clock = transport.simulation?.clock ?? systemClock;
     this.#lastNowMs = this.clock.nowMs();
     this.#core = core;
-    this.pauses = new PauseMeter(core, this.clock);
+    this.pauses = new PauseDetector(core, this.clock);
     this.#transport = transport;
     this.#listener = listener;
-    transport.start(this.#inputs());
-    this.#settle();
+    transport.start(this.#transportHandler());
+    this.#drainDirectives();
   }
 
   /** The address and port of the sockets. */
@@ -106,7 +106,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
 
   /** The event loop delay of this process. */
   get loopDelay(): LoopDelay {
-    return this.#loopDelay.figures;
+    return this.#loopDelay.stats;
   }
 
   /** The current time, as the core gets it. */
@@ -140,11 +140,11 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /** The functions that the transport calls. After `close` they do nothing. */
-  #inputs(): TransportHandler {
+  #transportHandler(): TransportHandler {
     const core = this.#core;
     const input = (timeMs: number, enter: (nowMs: number) => void): void => {
       if (this.#isClosed) return;
-      this.#enterUnasked(this.clock === systemClock ? systemTimeOf(timeMs) : timeMs, enter);
+      this.#enterFromEventLoop(this.clock === systemClock ? systemTimeOf(timeMs) : timeMs, enter);
     };
     return {
       handleDatagram: (datagram, receivedAtMs) => {
@@ -164,11 +164,11 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /** For input and time, where no caller can catch an error. */
-  #enterUnasked(timeMs: number, enter: (nowMs: number) => void): void {
+  #enterFromEventLoop(timeMs: number, enter: (nowMs: number) => void): void {
     try {
       this.#enter(timeMs, enter);
     } catch (error) {
-      throw coreFault(error);
+      throw markCoreError(error);
     }
   }
 
@@ -178,7 +178,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       return enter(this.#advance(timeMs));
     } finally {
       this.#callDepth -= 1;
-      this.#settle();
+      this.#drainDirectives();
     }
   }
 
@@ -190,7 +190,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /** Carries out all directives, also those that listeners cause by calling the core. */
-  #settle(): void {
+  #drainDirectives(): void {
     if (this.#callDepth > 0 || this.#isPerforming) return;
     this.#isPerforming = true;
     try {
@@ -273,8 +273,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       this.#immediate = setImmediate(() => this.#fire());
       return;
     }
-    if (waitMs > LONGEST_TIMER_MS) this.#timerDueMs = dueMs - waitMs + LONGEST_TIMER_MS;
-    this.#timer = setTimeout(() => this.#fire(), Math.min(Math.ceil(waitMs), LONGEST_TIMER_MS));
+    if (waitMs > MAX_TIMER_MS) this.#timerDueMs = dueMs - waitMs + MAX_TIMER_MS;
+    this.#timer = setTimeout(() => this.#fire(), Math.min(Math.ceil(waitMs), MAX_TIMER_MS));
   }
 
   #disarm(): void {
@@ -302,6 +302,6 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     this.#disarm();
     this.pauses.noteOnTime(nowMs);
     if (this.#core.nextDeadlineMs() > nowMs) this.#arm();
-    else this.#enterUnasked(nowMs, (now) => this.#core.handleTimeout(now));
+    else this.#enterFromEventLoop(nowMs, (now) => this.#core.handleTimeout(now));
   }
 }

@@ -7,9 +7,9 @@
 
 // Driving a core.
 export { systemClock } from "../runtime/clock.ts";
-export { isCoreFault } from "../driver/core-fault.ts";
+export { isCoreError } from "../driver/core-error.ts";
 export { PauseRecovery } from "../driver/pause-recovery.ts";
-export { errorCode, isError, messageOf } from "../runtime/thrown.ts";
+export { errorCode, isError, messageOf } from "../runtime/error-inspection.ts";
 
 // Logging.
 export { logOptionAliases, MemberLog, transportReportText } from "../member-log.ts";
@@ -22,18 +22,18 @@ export {
 } from "../runtime/logger.ts";
 
 // Finding a cluster.
-export { groupedTargets, type ListedJoin } from "../joining/listed-join.ts";
+export { groupedTargets, type SeedListInfo } from "../joining/seed-groups.ts";
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
-export { ClusterWait } from "../joining/cluster-wait.ts";
-export { configuredAddresses } from "../addresses/idle-addresses.ts";
-export { repeatJoin, type AttemptStep } from "../joining/join-attempts.ts";
+export { ReadinessGate } from "../joining/readiness-gate.ts";
+export { configuredAddresses } from "../addresses/configured-addresses.ts";
+export { joinWithBackoff, type AttemptStep } from "../joining/join-backoff.ts";
 export { joinResolver } from "../lookup/join-resolver.ts";
 export {
-  type FirstAttempts,
-  JoinSearch,
-  type JoinList,
+  type InitialJoinAttempts,
+  SeedPoller,
+  type SeedList,
   type SearchingMember,
-} from "../joining/join-search.ts";
+} from "../joining/seed-poller.ts";
 export {
   checkRetryJoin,
   hasRetryJoin,
@@ -42,7 +42,7 @@ export {
 } from "../joining/retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
 export { ipv4First, lookupHost, malformedIpv4Advice } from "../lookup/host-lookup.ts";
-export { readResolverFile, searchedNames } from "../lookup/resolver-file.ts";
+export { readResolverFile, searchedNames } from "../lookup/resolv-conf.ts";
 export { lookupSrv } from "../lookup/srv-lookup.ts";
 
 // Servers that answer only senders nearby.
@@ -50,8 +50,12 @@ export { AttachedNetworks } from "../addresses/attached-networks.ts";
 
 // Running another kind of member in a thread.
 export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";
-export { serveProgram } from "../thread/serve-program.ts";
-export { refuseInThread, runInThread, warnOfFailedThread } from "../thread/thread-run.ts";
+export { serveParentThread } from "../thread/serve-parent-thread.ts";
+export {
+  rejectMainThreadOptions,
+  runInThread,
+  warnOfFailedThread,
+} from "../thread/run-in-thread.ts";
 
 // Addresses, timers and ciphers of a driver.
 export { isMalformedIpv4 } from "../../address.ts";

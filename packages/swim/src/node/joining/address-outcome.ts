@@ -23,7 +23,7 @@ export type AddressOutcomeKind =
   /** Any other failure. See `message` for the reason. */
   | "failed";
 
-const KEY_FAULTS: ReadonlySet<WireErrorCode | undefined> = new Set([
+const KEY_ERROR_CODES: ReadonlySet<WireErrorCode | undefined> = new Set([
   "undecryptable",
   "bad-padding",
   "not-encrypted",
@@ -76,5 +76,5 @@ function kindOf({ code, wireCode }: JoinFailure): AddressOutcomeKind {
   if (code === "timed-out" || code === "unreachable") return "unanswered";
   // Closing a connection with unread bytes resets it.
   if (code === "closed" || code === "reset") return "other-label";
-  return KEY_FAULTS.has(wireCode) ? "wrong-key" : "failed";
+  return KEY_ERROR_CODES.has(wireCode) ? "wrong-key" : "failed";
 }

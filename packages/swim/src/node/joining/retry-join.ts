@@ -1,25 +1,25 @@
 /**
  * The option `retryJoin` of a program's member: joins in the background, and then keeps looking for others.
  *
- * Read next: `joining/join-search.ts`, which the agent uses too.
+ * Read next: `joining/seed-poller.ts`, which the agent uses too.
  */
 import { isIPv6 } from "node:net";
 import { endpointText } from "../../address.ts";
-import { parseJoinAddress } from "../../calls/address-syntax.ts";
-import { argumentKinds, checkArgument, type ArgumentKind } from "../../core/arguments.ts";
+import { parseJoinAddress } from "../../calls/parse-join-address.ts";
+import { argumentKinds, checkArgument, type ArgumentKind } from "../../core/argument-validation.ts";
 import { systemClock } from "../runtime/clock.ts";
 import { joinResolver } from "../lookup/join-resolver.ts";
 import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
-import type { ClusterWait } from "./cluster-wait.ts";
+import type { ReadinessGate } from "./readiness-gate.ts";
 import {
-  type FirstAttempts,
-  type JoinList,
-  JoinSearch,
+  type InitialJoinAttempts,
+  type SeedList,
+  SeedPoller,
   type SearchingMember,
-} from "./join-search.ts";
+} from "./seed-poller.ts";
 import { longDelay } from "../runtime/long-timer.ts";
 import { lookupSrv, type SrvLookupOptions } from "../lookup/srv-lookup.ts";
-import { messageOf } from "../runtime/thrown.ts";
+import { messageOf } from "../runtime/error-inspection.ts";
 import type { Transport } from "../transport/transport.ts";
 
 /**
@@ -108,19 +108,19 @@ export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
 
 /** The options of a start that the search uses. */
 export interface RetryJoinSetup extends RetryJoinOptions, SrvLookupOptions {
-  readonly wait: Pick<ClusterWait, "noteSeeds">;
+  readonly wait: Pick<ReadinessGate, "noteSeeds">;
 }
 
 /** Makes its first attempts with `join`. The caller stops it when the member leaves or closes. */
 export function startRetryJoin(
   member: Omit<SearchingMember, "resolve">,
-  join: FirstAttempts["join"],
+  join: InitialJoinAttempts["join"],
   transport: Transport,
   options: RetryJoinSetup,
-): JoinSearch {
+): SeedPoller {
   const { clock, random } = transport.simulation ?? { clock: systemClock, random: Math.random };
-  const readList = (signal: AbortSignal): Promise<JoinList> => currentList(options, signal);
-  return new JoinSearch({
+  const readList = (signal: AbortSignal): Promise<SeedList> => currentList(options, signal);
+  return new SeedPoller({
     member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
     attempts: { readList, join, maxAttempts: 0 },
     readList,
@@ -135,7 +135,7 @@ export function startRetryJoin(
   });
 }
 
-async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promise<JoinList> {
+async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promise<SeedList> {
   const { retryJoin = [] } = options;
   const unresolved: AddressOutcome[] = [];
   const failed =

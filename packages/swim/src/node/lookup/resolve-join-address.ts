@@ -5,14 +5,14 @@
  */
 import { isIP } from "node:net";
 import { endpointText, isMalformedIpv4 } from "../../address.ts";
-import { parseJoinAddress, type JoinAddress } from "../../calls/address-syntax.ts";
+import { parseJoinAddress, type JoinAddress } from "../../calls/parse-join-address.ts";
 import { SwimError } from "../../errors.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
-import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolver-file.ts";
-import { queryAddresses } from "./server-query.ts";
-import { errorCode, isError } from "../runtime/thrown.ts";
+import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolv-conf.ts";
+import { queryAddresses } from "./dns-query.ts";
+import { errorCode, isError } from "../runtime/error-inspection.ts";
 
 /** @internal */
 export interface ResolveOptions {
@@ -72,7 +72,7 @@ async function resolveHost(
   if (host.includes(".")) {
     try {
       server = await readFirstNameServer(options.dnsConfigPath ?? DEFAULT_DNS_CONFIG_PATH);
-      const addresses = await askServer(server, host, options);
+      const addresses = await queryNameServer(server, host, options);
       if (addresses.length > 0) return addresses;
     } catch (error) {
       options.signal?.throwIfAborted();
@@ -96,7 +96,7 @@ async function resolveHost(
   });
 }
 
-async function askServer(
+async function queryNameServer(
   server: Endpoint | undefined,
   hostName: string,
   options: ResolveOptions,

@@ -6,8 +6,8 @@
  *
  * Source: resolv.conf(5); RFC 2782.
  */
-import { readResolverFile, searchedNames } from "./resolver-file.ts";
-import { errorCode } from "../runtime/thrown.ts";
+import { readResolverFile, searchedNames } from "./resolv-conf.ts";
+import { errorCode } from "../runtime/error-inspection.ts";
 
 /** The host and port that one record names. */
 export interface SrvTarget {
@@ -24,7 +24,7 @@ export interface SrvLookupOptions {
 const TIMEOUT_MS = 2_000;
 const TRIES = 2;
 /** After these answers the next name of the search list is tried. */
-const NOT_THIS_NAME: ReadonlySet<string> = new Set([
+const CONTINUE_SEARCH_CODES: ReadonlySet<string> = new Set([
   "ENOTFOUND",
   "ENODATA",
   "ESERVFAIL",
@@ -50,7 +50,7 @@ export async function lookupSrv(
       // The target "." says that the service is not offered. Node gives it as an empty name.
       return (await resolver.resolveSrv(candidate)).filter((record) => record.name !== "");
     } catch (error) {
-      if (!NOT_THIS_NAME.has(errorCode(error))) throw error;
+      if (!CONTINUE_SEARCH_CODES.has(errorCode(error))) throw error;
       failure = error;
     }
   }

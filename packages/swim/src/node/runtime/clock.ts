@@ -2,7 +2,7 @@
 import { uptime } from "node:os";
 import { performance } from "node:perf_hooks";
 import { startLongTimer, type LongTimer } from "./long-timer.ts";
-import { SleepMeter } from "./sleep-meter.ts";
+import { SuspendMeter } from "./suspend-meter.ts";
 
 /** A time source with its timers. */
 export interface Clock {
@@ -12,7 +12,7 @@ export interface Clock {
   startTimer(callback: () => void, delayMs: number): LongTimer;
 }
 
-const sleeps = new SleepMeter({
+const suspendMeter = new SuspendMeter({
   monotonicMs: () => performance.now(),
   dateMs: () => Date.now(),
   uptimeMs,
@@ -22,14 +22,14 @@ const sleeps = new SleepMeter({
 export const systemClock: Clock = {
   nowMs() {
     const monotonicMs = performance.now();
-    return monotonicMs + sleeps.sleptMs(monotonicMs);
+    return monotonicMs + suspendMeter.suspendedMs(monotonicMs);
   },
   startTimer: (callback, delayMs) => startLongTimer(callback, delayMs),
 };
 
 /** The time of `systemClock` for a recent value of `performance.now()`, as a transport gives it. */
 export function systemTimeOf(performanceMs: number): number {
-  return performanceMs + sleeps.sleptMs(performance.now());
+  return performanceMs + suspendMeter.suspendedMs(performance.now());
 }
 
 function uptimeMs(): number {

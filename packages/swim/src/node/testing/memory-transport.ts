@@ -5,11 +5,11 @@ import type { LongTimer } from "../runtime/long-timer.ts";
 import type { Transport, TransportHandler, TransportSimulation } from "../transport/transport.ts";
 
 /** What a transport needs of its network. Hosts are named by their addresses. */
-export interface Wires extends TransportSimulation {
+export interface NetworkFabric extends TransportSimulation {
   readonly latencyMs: number;
   /** The open transport at this endpoint. */
   find(endpoint: Endpoint): MemoryTransport | undefined;
-  isCut(source: string, target: string): boolean;
+  isPartitioned(source: string, target: string): boolean;
   /** Decides by chance about one datagram. */
   losesDatagram(): boolean;
 }
@@ -40,7 +40,7 @@ interface Backlog {
 export class MemoryTransport implements Transport {
   readonly localEndpoint: Endpoint;
   readonly simulation: TransportSimulation;
-  readonly #wires: Wires;
+  readonly #fabric: NetworkFabric;
   readonly #ends = new Map<StreamId, StreamEnd>();
   #handler: TransportHandler | undefined;
   #lastAcceptedId = 0;
@@ -48,14 +48,14 @@ export class MemoryTransport implements Transport {
   /** Only during a pause. */
   #backlog: Backlog | undefined;
 
-  constructor(wires: Wires, localEndpoint: Endpoint) {
+  constructor(fabric: NetworkFabric, localEndpoint: Endpoint) {
     this.localEndpoint = localEndpoint;
-    this.#wires = wires;
+    this.#fabric = fabric;
     const clock: Clock = {
-      nowMs: () => wires.clock.nowMs(),
+      nowMs: () => fabric.clock.nowMs(),
       startTimer: (callback, delayMs) => this.#startTimer(callback, delayMs),
     };
-    this.simulation = { clock, random: wires.random, resolve: (text) => wires.resolve(text) };
+    this.simulation = { clock, random: fabric.random, resolve: (text) => fabric.resolve(text) };
   }
 
   get isOpen(): boolean {
@@ -67,10 +67,10 @@ export class MemoryTransport implements Transport {
   }
 
   sendDatagram(target: Endpoint, bytes: Uint8Array): void {
-    if (!this.isOpen || this.#wires.losesDatagram()) return;
+    if (!this.isOpen || this.#fabric.losesDatagram()) return;
     const datagram = { bytes: Uint8Array.from(bytes), source: this.localEndpoint };
-    this.#later(() => {
-      const receiver = this.#isCutFrom(target) ? undefined : this.#wires.find(target);
+    this.#afterLatency(() => {
+      const receiver = this.#isPartitionedFrom(target) ? undefined : this.#fabric.find(target);
       if (receiver === undefined) return;
       if ((receiver.#backlog?.inputs.length ?? 0) >= WAITING_DATAGRAM_LIMIT) return;
       receiver.#input((handler, nowMs) => handler.handleDatagram(datagram, nowMs));
@@ -81,13 +81,13 @@ export class MemoryTransport implements Transport {
     if (!this.isOpen) return;
     const end: StreamEnd = { transport: this, streamId };
     this.#ends.set(streamId, end);
-    this.#later(() => {
+    this.#afterLatency(() => {
       if (this.#ends.get(streamId) !== end) return;
-      const acceptor = this.#wires.find(target);
-      if (this.#isCutFrom(target)) {
+      const acceptor = this.#fabric.find(target);
+      if (this.#isPartitionedFrom(target)) {
         const fail = (): void =>
           this.#receive(end, { kind: "failed", streamId, failure: TIMED_OUT });
-        this.#wires.clock.startTimer(fail, timeoutMs - this.#wires.latencyMs);
+        this.#fabric.clock.startTimer(fail, timeoutMs - this.#fabric.latencyMs);
       } else if (acceptor === undefined) {
         this.#send(end, { kind: "failed", streamId, failure: REFUSED });
       } else {
@@ -133,7 +133,7 @@ export class MemoryTransport implements Transport {
   resume(): void {
     const { inputs = [], timers = [] } = this.#backlog ?? {};
     this.#backlog = undefined;
-    for (const run of [...inputs, ...timers]) this.#wires.clock.startTimer(run, 0);
+    for (const run of [...inputs, ...timers]) this.#fabric.clock.startTimer(run, 0);
   }
 
   #startTimer(callback: () => void, delayMs: number): LongTimer {
@@ -142,7 +142,7 @@ export class MemoryTransport implements Transport {
       if (this.#backlog !== undefined) this.#backlog.timers.push(run);
       else if (this.#state !== "crashed" && !isCancelled) callback();
     };
-    const timer = this.#wires.clock.startTimer(run, delayMs);
+    const timer = this.#fabric.clock.startTimer(run, delayMs);
     return {
       cancel() {
         isCancelled = true;
@@ -153,7 +153,7 @@ export class MemoryTransport implements Transport {
 
   #input(give: (handler: TransportHandler, nowMs: number) => void): void {
     if (this.#backlog !== undefined) this.#backlog.inputs.push(() => this.#input(give));
-    else if (this.#handler !== undefined) give(this.#handler, this.#wires.clock.nowMs());
+    else if (this.#handler !== undefined) give(this.#handler, this.#fabric.clock.nowMs());
   }
 
   #end(state: "closed" | "crashed"): void {
@@ -181,8 +181,8 @@ export class MemoryTransport implements Transport {
   }
 
   #send(end: StreamEnd, event: StreamEvent): void {
-    this.#later(() => {
-      end.isBroken ||= this.#isCutFrom(end.transport.localEndpoint);
+    this.#afterLatency(() => {
+      end.isBroken ||= this.#isPartitionedFrom(end.transport.localEndpoint);
       if (!end.isBroken) end.transport.#receive(end, event);
     });
   }
@@ -193,12 +193,12 @@ export class MemoryTransport implements Transport {
     this.#input((handler, nowMs) => handler.handleStream(event, nowMs));
   }
 
-  #isCutFrom(target: Endpoint): boolean {
-    return this.#wires.isCut(this.localEndpoint.address, target.address);
+  #isPartitionedFrom(target: Endpoint): boolean {
+    return this.#fabric.isPartitioned(this.localEndpoint.address, target.address);
   }
 
-  #later(arrive: () => void): void {
-    const { clock, latencyMs } = this.#wires;
+  #afterLatency(arrive: () => void): void {
+    const { clock, latencyMs } = this.#fabric;
     clock.startTimer(arrive, latencyMs);
   }
 }

@@ -6,13 +6,18 @@
  * Read next: `memory-transport.ts`, `virtual-clock.ts`.
  */
 import { types } from "node:util";
-import { parseJoinAddress } from "../../calls/address-syntax.ts";
-import { argumentKinds, checkArgument, checkOptions, shownValue } from "../../core/arguments.ts";
+import { parseJoinAddress } from "../../calls/parse-join-address.ts";
+import {
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  shownValue,
+} from "../../core/argument-validation.ts";
 import { SwimError } from "../../errors.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { Transport } from "../transport/transport.ts";
-import { MemoryTransport, type Wires } from "./memory-transport.ts";
+import { MemoryTransport, type NetworkFabric } from "./memory-transport.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 /** How a test network behaves. */
@@ -62,7 +67,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     host: { name: string; transport: Transport },
   ) => Promise<Member>;
   readonly #clock = new VirtualClock();
-  readonly #wires: Wires;
+  readonly #fabric: NetworkFabric;
   readonly #hosts = new Map<string, Host<Member>>();
   readonly #hostsByAddress = new Map<string, Host<Member>>();
   /** The side of a partition for each address. Those without one are together. */
@@ -80,7 +85,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     const random = seededRandom(seed);
     this.#start = start;
     this.lossRatio = lossRatio;
-    this.#wires = {
+    this.#fabric = {
       clock: this.#clock,
       random,
       latencyMs: checkedTime("latencyMs", latencyMs),
@@ -89,7 +94,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
         const transport = this.#hostsByAddress.get(address)?.transport;
         return port === PORT && transport?.isOpen === true ? transport : undefined;
       },
-      isCut: (source, target) => this.#sides.get(source) !== this.#sides.get(target),
+      isPartitioned: (source, target) => this.#sides.get(source) !== this.#sides.get(target),
       losesDatagram: () => this.#lossRatio > 0 && random() < this.#lossRatio,
     };
   }
@@ -122,8 +127,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     if (old?.transport.isOpen === true) {
       throw new RangeError(`${shownValue(name)} is running: crash or close it first`);
     }
-    const address = old?.address ?? addressNumber(this.#hosts.size + 1);
-    const host = { address, transport: new MemoryTransport(this.#wires, { address, port: PORT }) };
+    const address = old?.address ?? nthHostAddress(this.#hosts.size + 1);
+    const host = { address, transport: new MemoryTransport(this.#fabric, { address, port: PORT }) };
     this.#hosts.set(name, host);
     this.#hostsByAddress.set(address, host);
     return host.transport;
@@ -190,7 +195,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     let isSettled = false;
     const settle = (): void => void (isSettled = true);
     if (typeof goal !== "function") void goal.then(settle, settle);
-    const isReached = (): boolean => (typeof goal === "function" ? answerOf(goal) : isSettled);
+    const isReached = (): boolean =>
+      typeof goal === "function" ? evaluateCondition(goal) : isSettled;
     if (await this.#clock.runUntil(endMs, isReached)) {
       return typeof goal === "function" ? undefined : goal;
     }
@@ -263,7 +269,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
 }
 
 /** Source: RFC 2544, which reserves 198.18.0.0/15 for tests. */
-function addressNumber(number: number): string {
+function nthHostAddress(number: number): string {
   return `198.18.${number >> 8}.${number & 0xff}`;
 }
 
@@ -285,7 +291,7 @@ function seededRandom(seed: number): () => number {
 }
 
 /** @throws {TypeError} for an async condition: its promise would count as true, and the test would pass. */
-function answerOf(condition: () => boolean): boolean {
+function evaluateCondition(condition: () => boolean): boolean {
   const answer: unknown = condition();
   if (!types.isPromise(answer)) return Boolean(answer);
   throw new TypeError(

@@ -1,7 +1,7 @@
 /**
  * A member in a worker thread, which keeps answering while its program is blocked.
  *
- * Read `thread-swim.ts`, then `member-thread.ts` and `serve-program.ts`.
+ * Read `thread-swim.ts`, then `member-thread.ts` and `serve-parent-thread.ts`.
  *
  * @packageDocumentation
  */

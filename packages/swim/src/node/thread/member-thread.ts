@@ -3,10 +3,10 @@
  *
  * The thread's code comes as one text, so it needs no file, and no bundler has to know of it.
  *
- * Read next: `thread-messages.ts`, `serve-program.ts`.
+ * Read next: `thread-messages.ts`, `serve-parent-thread.ts`.
  */
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { argumentKinds, shownValue } from "../../core/arguments.ts";
+import { argumentKinds, shownValue } from "../../core/argument-validation.ts";
 import { InvariantError, SwimError } from "../../errors.ts";
 import { KeyringError } from "../../keyring.ts";
 import { PendingCalls } from "../driver/pending-calls.ts";
@@ -14,13 +14,13 @@ import {
   Backlog,
   CallState,
   Cell,
-  errorOf,
+  deserializeError,
   resultOf,
-  type Call,
+  type ParentMessage,
   type ErrorClass,
-  type Notice,
+  type WorkerMessage,
   type Result,
-  type StandIn,
+  type OptionProxy,
   type ThreadData,
 } from "./thread-messages.ts";
 
@@ -53,16 +53,16 @@ interface Callbacks {
 }
 
 /** A function among the options whose result the thread needs. Its signal aborts when the thread ends. */
-type Question = (signal: AbortSignal) => unknown;
+type RemoteFunction = (signal: AbortSignal) => unknown;
 
 const ERROR_CLASSES = { TypeError, RangeError, SwimError, KeyringError, InvariantError };
 const SHORTEST_BLOCKED_LIMIT_MS = 100;
 const LONGEST_BLOCKED_LIMIT_MS = 86_400_000;
 /** How often the program shows that it runs, within `blockedLimitMs`. */
-const BEATS_PER_LIMIT = 8;
+const HEARTBEATS_PER_LIMIT = 8;
 /** A thread that does not answer within so many waits has died, for example for lack of memory. */
-const ANSWER_WAIT_LIMIT = 30;
-const ANSWER_WAIT_MS = 1_000;
+const RESPONSE_WAIT_LIMIT = 30;
+const RESPONSE_WAIT_MS = 1_000;
 
 /** Starts the thread of a member, and carries calls to it and their results back. */
 export class MemberThread {
@@ -94,14 +94,17 @@ export class MemberThread {
       workerData,
       transferList: [results],
     });
-    this.#worker.on("message", (notice: Notice) => this.#receive(notice));
+    this.#worker.on("message", (notice: WorkerMessage) => this.#receive(notice));
     this.#worker.on("error", (error) => void this.#end(error));
     this.#worker.on(
       "exit",
       (status) => void this.#end(new Error(`the thread exited with code ${status}`)),
     );
     if (blockedLimitMs === 0) return;
-    this.#heartbeat = setInterval(() => this.#beat(), blockedLimitMs / BEATS_PER_LIMIT);
+    this.#heartbeat = setInterval(
+      () => this.#sendHeartbeat(),
+      blockedLimitMs / HEARTBEATS_PER_LIMIT,
+    );
   }
 
   get isEnded(): boolean {
@@ -115,9 +118,10 @@ export class MemberThread {
     Atomics.compareExchange(cells, Cell.call, CallState.done, CallState.running);
     this.#post({ kind: "now", name, words });
     // Waits are counted and not timed, since this whole process may be stopped for a while.
-    for (let count = 0; count < ANSWER_WAIT_LIMIT; count += 1) {
-      this.#beat();
-      if (Atomics.wait(cells, Cell.call, CallState.running, ANSWER_WAIT_MS) === "not-equal") break;
+    for (let count = 0; count < RESPONSE_WAIT_LIMIT; count += 1) {
+      this.#sendHeartbeat();
+      if (Atomics.wait(cells, Cell.call, CallState.running, RESPONSE_WAIT_MS) === "not-equal")
+        break;
     }
     const result = receiveMessageOnPort(this.#results.port1)?.message as Result | undefined;
     if (result !== undefined) return this.#valueOf(result);
@@ -177,21 +181,21 @@ export class MemberThread {
     return this.#ending;
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     Atomics.add(this.#cells, Cell.beat, 1);
     Atomics.notify(this.#cells, Cell.beat);
   }
 
-  #post(call: Call): void {
+  #post(call: ParentMessage): void {
     try {
       this.#worker.postMessage(call);
     } catch (error) {
       if (!("words" in call) || (error as Error).name !== "DataCloneError") throw error;
-      this.#worker.postMessage({ ...call, words: call.words.map(copyable) });
+      this.#worker.postMessage({ ...call, words: call.words.map(toCloneable) });
     }
   }
 
-  #receive(notice: Notice): void {
+  #receive(notice: WorkerMessage): void {
     if (notice.kind === "warning") return process.emitWarning(notice.message, notice.options);
     const call = this.#running.get(notice.id);
     if (call === undefined) return;
@@ -200,7 +204,10 @@ export class MemberThread {
       return call.settled(notice.result);
     }
     if (notice.kind === "question") {
-      return void this.#answer(notice.questionId, call.options[notice.option] as Question);
+      return void this.#runRemoteFunction(
+        notice.questionId,
+        call.options[notice.option] as RemoteFunction,
+      );
     }
     const backlog = call.backlogs.get(notice.option) as Int32Array;
     if (notice.kind === "dropped") {
@@ -210,14 +217,16 @@ export class MemberThread {
     (call.options[notice.option] as (...words: readonly unknown[]) => void)(...notice.words);
   }
 
-  async #answer(questionId: number, question: Question): Promise<void> {
-    const result = await resultOf(async () => structuredClone(await question(this.#ended.signal)));
+  async #runRemoteFunction(questionId: number, remoteFunction: RemoteFunction): Promise<void> {
+    const result = await resultOf(async () =>
+      structuredClone(await remoteFunction(this.#ended.signal)),
+    );
     this.#post({ kind: "answer", questionId, result });
   }
 
   #valueOf<Value>(result: Result): Value {
     if ("value" in result) return result.value as Value;
-    throw errorOf(result.error, { ...ERROR_CLASSES, ...this.#parts.errorClasses });
+    throw deserializeError(result.error, { ...ERROR_CLASSES, ...this.#parts.errorClasses });
   }
 }
 
@@ -237,9 +246,9 @@ function sharedCells(): Int32Array {
 function splitOptions(options: object): {
   plain: unknown;
   signal: AbortSignal | undefined;
-  standIns: StandIn[];
+  standIns: OptionProxy[];
 } {
-  const standIns: StandIn[] = [];
+  const standIns: OptionProxy[] = [];
   if (!argumentKinds.record.accepts(options))
     return { plain: options, signal: undefined, standIns };
   const plain: Record<string, unknown> = {};
@@ -261,7 +270,7 @@ function splitOptions(options: object): {
  * Replaces what cannot be copied to a thread by an empty object. The member then ignores it as an
  * unknown option, or refuses it by name.
  */
-function copyable(word: unknown): unknown {
+function toCloneable(argument: unknown): unknown {
   const copy = (value: unknown): unknown => {
     try {
       return structuredClone(value);
@@ -269,9 +278,10 @@ function copyable(word: unknown): unknown {
       return {};
     }
   };
-  const isPlain = argumentKinds.record.accepts(word) && !(Symbol.iterator in (word as object));
-  if (!isPlain) return copy(word);
+  const isPlain =
+    argumentKinds.record.accepts(argument) && !(Symbol.iterator in (argument as object));
+  if (!isPlain) return copy(argument);
   return Object.fromEntries(
-    Object.entries(word as object).map(([key, value]) => [key, copy(value)]),
+    Object.entries(argument as object).map(([key, value]) => [key, copy(value)]),
   );
 }

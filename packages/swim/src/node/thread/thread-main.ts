@@ -5,7 +5,7 @@ import type { Overflow } from "../driver/event-buffer.ts";
 import type { RunningSwim } from "../running-swim.ts";
 import { loggerOf, type LogWriter } from "../runtime/logger.ts";
 import { startSwim, type StartSwimOptions } from "../start-swim.ts";
-import { serveProgram } from "./serve-program.ts";
+import { serveParentThread } from "./serve-parent-thread.ts";
 
 interface RunOptions extends StartSwimOptions {
   readonly keyringKeys: readonly Uint8Array[] | undefined;
@@ -38,4 +38,4 @@ const root = {
   hasKeyring: (): boolean => root.member?.keyring !== undefined,
 };
 
-serveProgram(root);
+serveParentThread(root);

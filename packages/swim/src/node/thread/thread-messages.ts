@@ -5,7 +5,7 @@
  * later as a notice. The thread never blocks for the program: it calls back with notices.
  */
 import type { MessagePort } from "node:worker_threads";
-import { isError } from "../runtime/thrown.ts";
+import { isError } from "../runtime/error-inspection.ts";
 
 /** What a thread gets when it starts. */
 export interface ThreadData {
@@ -30,14 +30,14 @@ export const CallState = { done: 0, running: 1, threadEnded: 2 } as const;
 export const Backlog = { bytes: 0, droppedCount: 1 } as const;
 
 /** A function or signal among the options, which cannot be copied. */
-export type StandIn =
+export type OptionProxy =
   | { readonly kind: "callback"; readonly option: string; readonly backlog: Int32Array }
   /** A function whose name does not begin with `on`. In the thread it returns a promise of its result. */
   | { readonly kind: "question"; readonly option: string }
   | { readonly kind: "signal"; readonly option: string };
 
 /** From the program to the thread. */
-export type Call =
+export type ParentMessage =
   | { readonly kind: "now"; readonly name: string; readonly words: readonly unknown[] }
   | {
       readonly kind: "later";
@@ -45,7 +45,7 @@ export type Call =
       readonly name: string;
       /** The last one is an object of options, without its stand-ins. */
       readonly words: readonly unknown[];
-      readonly standIns: readonly StandIn[];
+      readonly standIns: readonly OptionProxy[];
     }
   | { readonly kind: "abort"; readonly id: number }
   | { readonly kind: "answer"; readonly questionId: number; readonly result: Result };
@@ -62,7 +62,7 @@ export interface ErrorData {
 export type Result = { readonly value: unknown } | { readonly error: ErrorData };
 
 /** From the thread to the program. */
-export type Notice =
+export type WorkerMessage =
   | { readonly kind: "result"; readonly id: number; readonly result: Result }
   | {
       readonly kind: "callback";
@@ -85,16 +85,22 @@ export type Notice =
 export type ErrorClass = { readonly name: string; readonly prototype: Error };
 
 /** Makes an error ready to be copied. */
-export function errorData(error: unknown): ErrorData {
+export function serializeError(error: unknown): ErrorData {
   if (!isError(error)) return { name: "Error", message: String(error), fields: {} };
   const { name, message, cause } = error;
   const fields = Object.fromEntries(Object.entries(error));
-  return { name, message, fields, ...(cause !== undefined && { cause: errorData(cause) }) };
+  return { name, message, fields, ...(cause !== undefined && { cause: serializeError(cause) }) };
 }
 
 /** The error again, of the class with its name. Bundlers rename classes, so the table has the names. */
-export function errorOf(data: ErrorData, classes: Readonly<Record<string, ErrorClass>>): Error {
-  const error = new Error(data.message, data.cause && { cause: errorOf(data.cause, classes) });
+export function deserializeError(
+  data: ErrorData,
+  classes: Readonly<Record<string, ErrorClass>>,
+): Error {
+  const error = new Error(
+    data.message,
+    data.cause && { cause: deserializeError(data.cause, classes) },
+  );
   const { prototype } = classes[data.name] ?? Error;
   return Object.assign(Object.setPrototypeOf(error, prototype) as Error, data.fields);
 }
@@ -104,6 +110,6 @@ export async function resultOf(run: () => unknown): Promise<Result> {
   try {
     return { value: await run() };
   } catch (error) {
-    return { error: errorData(error) };
+    return { error: serializeError(error) };
   }
 }

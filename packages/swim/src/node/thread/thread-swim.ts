@@ -1,6 +1,6 @@
 /** A member whose calls go to its thread. `RunningSwim` documents them. */
 import { threadCode } from "#thread-code";
-import { argumentKinds, checkArgument } from "../../core/arguments.ts";
+import { argumentKinds, checkArgument } from "../../core/argument-validation.ts";
 import { SwimError } from "../../errors.ts";
 import type { Keyring } from "../../keyring.ts";
 import type { Member } from "../../member.ts";
@@ -10,7 +10,7 @@ import { EventBuffer, type Overflow } from "../driver/event-buffer.ts";
 import type { RunningSwim } from "../running-swim.ts";
 import type { StartSwimOptions } from "../start-swim.ts";
 import { MemberThread, type ThreadOptions } from "./member-thread.ts";
-import { refuseInThread, runInThread, warnOfFailedThread } from "./thread-run.ts";
+import { rejectMainThreadOptions, runInThread, warnOfFailedThread } from "./run-in-thread.ts";
 
 /** The options of `startSwim`, except callbacks whose results the member needs synchronously. */
 export interface StartSwimThreadOptions
@@ -47,7 +47,7 @@ const FINAL_VALUES = [
 export async function startSwimThread(given: StartSwimThreadOptions = {}): Promise<ThreadSwim> {
   checkArgument("options of startSwimThread", given, argumentKinds.record);
   const { transport, delegate, disableStreamPingsFor } = given as StartSwimOptions;
-  refuseInThread({ transport, delegate, disableStreamPingsFor });
+  rejectMainThreadOptions({ transport, delegate, disableStreamPingsFor });
   const { blockedLimitMs = 0, keyring, ...options } = given;
   const { eventBufferLimit: bufferLimit } = options;
   const events = new EventBuffer<SwimEvent | Overflow>(

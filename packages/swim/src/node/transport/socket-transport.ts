@@ -9,12 +9,12 @@
 import { isIP } from "node:net";
 import { unmappedAddress, withZone } from "../../address.ts";
 import type { Endpoint, StreamId } from "../../core/protocol-core.ts";
-import { bindSamePort } from "./same-port.ts";
+import { bindSamePort } from "./bind-same-port.ts";
 import { TcpListener } from "./tcp-listener.ts";
 import { TcpStreams, type TcpStreamLimits } from "./tcp-streams.ts";
 import type { Transport, TransportHandler } from "./transport.ts";
 import { UdpSocket } from "./udp-socket.ts";
-import { errorCode } from "../runtime/thrown.ts";
+import { errorCode } from "../runtime/error-inspection.ts";
 
 /** Where a `SocketTransport` listens, and its limits. */
 export interface SocketTransportOptions {

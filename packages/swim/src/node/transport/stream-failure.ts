@@ -6,10 +6,10 @@
  */
 import { endpointText } from "../../address.ts";
 import type { Endpoint, StreamFailure } from "../../core/protocol-core.ts";
-import { errorCode } from "../runtime/thrown.ts";
+import { errorCode } from "../runtime/error-inspection.ts";
 
 /** For each error code of the system: our code, and the usual message. */
-const KNOWN: Readonly<Record<string, readonly [StreamFailure["code"], string]>> = {
+const FAILURE_BY_ERROR_CODE: Readonly<Record<string, readonly [StreamFailure["code"], string]>> = {
   ECONNREFUSED: ["refused", "connection refused"],
   ETIMEDOUT: ["timed-out", "connection timed out"],
   EHOSTUNREACH: ["unreachable", "no route to host"],
@@ -30,7 +30,7 @@ export type StreamPhase = "dial" | "read" | "write";
 
 /** @returns the failure an error of a socket means. */
 export function streamFailure(error: Error, phase: StreamPhase, remote: Endpoint): StreamFailure {
-  const [code, words] = KNOWN[errorCode(error)] ?? ["aborted", error.message];
+  const [code, words] = FAILURE_BY_ERROR_CODE[errorCode(error)] ?? ["aborted", error.message];
   const step = phase === "dial" ? "connect: " : `${phase}: `;
   return { code, message: `${phase} tcp ${endpointText(remote)}: ${step}${words}` };
 }

@@ -4,8 +4,8 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { Endpoint } from "../../../src/core/protocol-core.ts";
 import { systemClock } from "../../../src/node/runtime/clock.ts";
 import type { Transport } from "../../../src/node/transport/transport.ts";
-import { record, type Recorded } from "./recorder.ts";
-import { turns } from "./turns.ts";
+import { record, type Recorded } from "./transport-recorder.ts";
+import { turns } from "./event-loop-turns.ts";
 
 export interface TransportCase {
   readonly name: string;

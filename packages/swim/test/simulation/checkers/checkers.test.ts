@@ -3,13 +3,13 @@ import { Outage, VirtualClock, type Checker, type Step } from "@x/simulator";
 import { resolveSwimOptions, type Member, type Swim } from "@x/swim";
 import { describe, expect, it } from "vitest";
 import { GroundTruth } from "../../support/ground-truth.ts";
-import { findsTheCrashed } from "./finds-the-crashed.ts";
-import { incarnationsNeverFall } from "./incarnations-never-fall.ts";
+import { detectionCompleteness } from "./detection-completeness.ts";
+import { monotonicIncarnations } from "./monotonic-incarnations.ts";
 import { limitsHold } from "./limits-hold.ts";
 import { noResurrection } from "./no-resurrection.ts";
-import { onlyTheMemberRaises } from "./only-the-member-raises.ts";
-import { sparesTheLiving } from "./spares-the-living.ts";
-import { timersAreKept } from "./timers-are-kept.ts";
+import { incarnationOwnership } from "./incarnation-ownership.ts";
+import { detectionAccuracy } from "./detection-accuracy.ts";
+import { noLostTimers } from "./no-lost-timers.ts";
 
 const endpoint = { address: "10.0.0.1", port: 7_946 };
 const OPTIONS = resolveSwimOptions({ profile: "local", name: "any", advertiseEndpoint: endpoint });
@@ -63,7 +63,7 @@ function pair(): GroundTruth {
 
 describe("checkers", () => {
   it("find an incarnation that becomes smaller", () => {
-    const checker = incarnationsNeverFall();
+    const checker = monotonicIncarnations();
     const core = new LyingCore().believe("b", 5);
     expect(show(checker, core)).toBeUndefined();
 
@@ -71,7 +71,7 @@ describe("checkers", () => {
   });
 
   it("find an incarnation that the member has not announced", () => {
-    const checker = onlyTheMemberRaises();
+    const checker = incarnationOwnership();
     show(checker, new LyingCore().believe("a", 2), 0, "a");
     const core = new LyingCore().believe("a", 3);
 
@@ -100,13 +100,13 @@ describe("checkers", () => {
   it("find a member that considers itself dead", () => {
     const core = new LyingCore().believe("a", 1, "dead");
 
-    expect(show(sparesTheLiving(pair(), OPTIONS), core)).toMatch("believes itself dead");
+    expect(show(detectionAccuracy(pair(), OPTIONS), core)).toMatch("believes itself dead");
   });
 
   it.each(["dead", "unknown"] as const)("see a living member held %s for too long", (state) => {
     const core = new LyingCore().believe("a", 1);
     if (state === "dead") core.believe("b", 1, state);
-    const checker = sparesTheLiving(pair(), OPTIONS);
+    const checker = detectionAccuracy(pair(), OPTIONS);
 
     expect(show(checker, core, 10_000)).toBeUndefined();
     expect(show(checker, core, HOUR_MS)).toMatch(`holds b ${state}`);
@@ -115,7 +115,7 @@ describe("checkers", () => {
   it("wait as long as members cannot reach each other", () => {
     const truth = pair();
     const core = new LyingCore().believe("a", 1).believe("b", 1, "dead");
-    const checker = sparesTheLiving(truth, OPTIONS);
+    const checker = detectionAccuracy(truth, OPTIONS);
     const outage = truth.suffers(new Outage(new VirtualClock(), () => undefined), 0);
 
     expect(show(checker, core, HOUR_MS)).toBeUndefined();
@@ -128,7 +128,7 @@ describe("checkers", () => {
     const truth = pair();
     truth.stopped("b", 1_000);
     const core = new LyingCore().believe("a", 1).believe("b", 1, state);
-    const checker = findsTheCrashed(truth, OPTIONS);
+    const checker = detectionCompleteness(truth, OPTIONS);
 
     expect(show(checker, core, 10_000)).toBeUndefined();
     expect(show(checker, core, HOUR_MS)).toMatch(`holds b ${state}, gone since 1000 ms`);
@@ -140,7 +140,7 @@ describe("checkers", () => {
 
     expect(
       show(
-        timersAreKept(pair(), OPTIONS, () => 1),
+        noLostTimers(pair(), OPTIONS, () => 1),
         core,
       ),
     ).toMatch("wants to be woken");
@@ -148,7 +148,7 @@ describe("checkers", () => {
 
   it("find a core that sends nothing any more", () => {
     const core = new LyingCore().believe("a", 1).believe("b", 1);
-    const checker = timersAreKept(pair(), OPTIONS, () => 7);
+    const checker = noLostTimers(pair(), OPTIONS, () => 7);
     const wrongs = Array.from({ length: 20 }, (_, index) => show(checker, core, index * 2_000));
 
     expect(wrongs.slice(0, 6)).toEqual(Array.from({ length: 6 }));

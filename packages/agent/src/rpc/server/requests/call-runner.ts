@@ -3,7 +3,7 @@ import { JsonError, readJson } from "@x/serf/node/internal";
 import { ServiceError, type ServiceInput } from "@x/services/internal";
 import { membersJson } from "../../../formats/json.ts";
 import { type CallHost, type CallName, callOf } from "../../commands/calls.ts";
-import type { Access } from "./services-access.ts";
+import type { Access } from "./services-token-access.ts";
 
 /** @returns the body of the response; at once if the handler has its result at once. */
 export function runCall(

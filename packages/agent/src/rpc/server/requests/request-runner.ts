@@ -5,7 +5,7 @@
  */
 import { type Format, zeroValue } from "@x/swim/wire/internal";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
-import { withoutHandlers } from "../../../formats/hidden-commands.ts";
+import { redactHandlerCommands } from "../../../formats/redact-commands.ts";
 import {
   commandCodecs,
   type CommandName,
@@ -15,9 +15,9 @@ import {
 } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import { compileMembersFilter } from "./members-filter.ts";
-import type { MembersBody } from "./members-body.ts";
-import { type Access, isAllowedForServices } from "./services-access.ts";
-import type { StatsBody } from "./stats-body.ts";
+import type { MembersResponseCache } from "./members-response-cache.ts";
+import { type Access, isAllowedForServices } from "./services-token-access.ts";
+import type { StatsResponseCache } from "./stats-response-cache.ts";
 import type { Backend } from "./backend.ts";
 import { runCall } from "./call-runner.ts";
 import { toWireCoordinate, toWireKeys, toWireMember } from "./wire-records.ts";
@@ -39,15 +39,15 @@ export interface RequestOutcome {
 
 export interface RequestPorts {
   readonly backend: Backend;
-  readonly membersBody: MembersBody;
-  readonly statsBody: StatsBody;
+  readonly membersBody: MembersResponseCache;
+  readonly statsBody: StatsResponseCache;
   /** Runs the graceful leave. All clients that ask for it share one. */
   readonly leave: () => Promise<void>;
   /** How many records were dropped so far for slow readers. */
   readonly droppedRecordCount: () => number;
 }
 
-interface Answer {
+interface CommandResult {
   readonly error?: string;
   readonly body?: unknown;
   /** The body, if it is encoded already. */
@@ -61,7 +61,7 @@ export function runRequest(
   access: Access,
 ): RequestOutcome | Promise<RequestOutcome> {
   try {
-    const answer = carryOut(ports, request, access);
+    const answer = execute(ports, request, access);
     if (!(answer instanceof Promise)) return toOutcome(request.command, answer);
     return answer.then(
       (settled) => toOutcome(request.command, settled),
@@ -73,17 +73,17 @@ export function runRequest(
 }
 
 /** @returns the response if the token for services does not allow the request. */
-export function refuseServices(request: Request): RequestOutcome | undefined {
+export function checkServicesToken(request: Request): RequestOutcome | undefined {
   if (isAllowedForServices(request)) return undefined;
   const text = `The services token does not allow '${request.command}'. Use the agent's RPC token`;
   return toFailure(request.command, text);
 }
 
-function carryOut(
+function execute(
   ports: RequestPorts,
   request: AgentRequest,
   access: Access,
-): Answer | Promise<Answer> {
+): CommandResult | Promise<CommandResult> {
   const { backend } = ports;
   switch (request.command) {
     case "members":
@@ -115,17 +115,17 @@ function carryOut(
       return backend.updateTags({ set: Tags, deleted: DeleteTags }).then(() => ({}));
     }
     case "install-key":
-      return backend.keys.install(request.body.Key).then(toKeysAnswer);
+      return backend.keys.install(request.body.Key).then(toKeysResult);
     case "use-key":
-      return backend.keys.use(request.body.Key).then(toKeysAnswer);
+      return backend.keys.use(request.body.Key).then(toKeysResult);
     case "remove-key":
-      return backend.keys.remove(request.body.Key).then(toKeysAnswer);
+      return backend.keys.remove(request.body.Key).then(toKeysResult);
     case "list-keys":
-      return backend.keys.list().then(toKeyListAnswer);
+      return backend.keys.list().then(toKeyListResult);
     case "stats": {
       const stats = withDropCount(backend.stats(), ports.droppedRecordCount());
       return {
-        encoded: ports.statsBody.encoded(access === "full" ? stats : withoutHandlers(stats)),
+        encoded: ports.statsBody.encoded(access === "full" ? stats : redactHandlerCommands(stats)),
       };
     }
     case "get-coordinate":
@@ -137,11 +137,11 @@ function carryOut(
   }
 }
 
-function toKeysAnswer(outcome: KeyOutcome): Answer {
+function toKeysResult(outcome: KeyOutcome): CommandResult {
   return { error: outcome.error ?? "", body: toWireKeys(outcome, { listsKeys: false }) };
 }
 
-function toKeyListAnswer(outcome: KeyOutcome): Answer {
+function toKeyListResult(outcome: KeyOutcome): CommandResult {
   return { error: outcome.error ?? "", body: toWireKeys(outcome, { listsKeys: true }) };
 }
 
@@ -158,7 +158,7 @@ function withDropCount(
   return { ...stats, agent };
 }
 
-function toOutcome(command: CommandName, answer: Answer): RequestOutcome {
+function toOutcome(command: CommandName, answer: CommandResult): RequestOutcome {
   const error = answer.error ?? "";
   if (answer.encoded !== undefined) return { error, body: answer.encoded };
   // The table assigns each command its codec, but the compiler cannot infer the type here.

@@ -2,7 +2,7 @@
 import type { Member } from "@x/serf";
 import type { KeyOutcome } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
-import type { KeysResponse, WireMember } from "../../codec/fields.ts";
+import type { KeysResponse, WireMember } from "../../codec/body-schema.ts";
 import type { ResponseBody } from "../../commands/command.ts";
 
 export function toWireMember(member: Member): WireMember {

@@ -3,7 +3,7 @@ import type { QueryEvent } from "@x/serf";
 import type { LogLevel } from "../../../log/log-level.ts";
 import type { QueryRequest } from "../../commands/command.ts";
 import type { AgentRequest } from "../requests/request-runner.ts";
-import type { Access } from "../requests/services-access.ts";
+import type { Access } from "../requests/services-token-access.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
 
 /** A task for the driver. Each of the first three must be answered once with `reply`. */

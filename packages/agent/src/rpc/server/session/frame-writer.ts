@@ -6,7 +6,7 @@ import type { RpcConnection } from "./rpc-connection.ts";
 /** If this many bytes wait in the socket, no more frames are written. */
 const SOCKET_BYTES_LIMIT = 64 * 1024;
 /** Longer frames are written in pieces, so that progress within a frame is noticed. */
-const PIECE_BYTES = 64 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 const NO_BYTES = new Uint8Array(0);
 
 type FrameSource = Pick<RpcConnection, "takeFrame">;
@@ -48,9 +48,9 @@ export class FrameWriter {
   }
 
   #write(bytes: Uint8Array): void {
-    const isWhole = bytes.length <= PIECE_BYTES;
-    for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-      this.#socket.write(isWhole ? bytes : bytes.subarray(at, at + PIECE_BYTES));
+    const isWhole = bytes.length <= CHUNK_BYTES;
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
+      this.#socket.write(isWhole ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
       // Only a piece that has to wait gets a callback, since Node needs an extra turn for it.
       if (this.#socket.writableLength > 0) this.#socket.write(NO_BYTES, this.#onProgress);
     }

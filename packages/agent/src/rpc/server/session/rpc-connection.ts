@@ -7,7 +7,7 @@
  * `query` directives, and their results come back through `reply`. No more input is read until the
  * driver has taken the directive, so commands that are answered at once are answered in order.
  *
- * Source: RPC specification §3 to §11. Read next: `client-link.ts`, which connects it to a socket.
+ * Source: RPC specification §3 to §11. Read next: `connection-driver.ts`, which connects it to a socket.
  */
 import { WireError } from "@x/swim/wire";
 import type { LogLevel } from "../../../log/log-level.ts";
@@ -17,16 +17,16 @@ import {
   decodeRequest,
   decodeRequestHeader,
   isCommandName,
-  shownCommand,
+  commandNameForLog,
 } from "../../commands/command.ts";
 import type { CommandName, QueryRequest, Request, RequestHeader } from "../../commands/command.ts";
 import { FrameSplitter, requestLimits } from "../../codec/frame-codec.ts";
-import { refuseServices } from "../requests/request-runner.ts";
-import type { Access } from "../requests/services-access.ts";
-import type { AuthGate } from "./auth-gate.ts";
+import { checkServicesToken } from "../requests/request-runner.ts";
+import type { Access } from "../requests/services-token-access.ts";
+import type { Authenticator } from "./authenticator.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
-import { entryLimits, REFUSAL_LIMIT, SessionEntry } from "./session-entry.ts";
+import { preAuthLimits, REFUSAL_LIMIT, SessionHandshake } from "./session-handshake.ts";
 import { ConnectionOutbox } from "../streams/connection-outbox.ts";
 import { ConnectionStreams } from "../streams/connection-streams.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";
@@ -37,7 +37,7 @@ const WRONG_KEY = "Invalid authentication token";
 export interface RpcConnectionOptions {
   /** The client's name in the log: `ip:port`. */
   readonly client: string;
-  readonly auth: AuthGate;
+  readonly auth: Authenticator;
   readonly limits: ConnectionLimits;
   readonly recentLogLines: () => readonly string[];
   readonly nowMs: number;
@@ -46,10 +46,10 @@ export interface RpcConnectionOptions {
 export class RpcConnection {
   readonly #client: string;
   readonly #limits: ConnectionLimits;
-  readonly #splitter = new FrameSplitter(entryLimits);
+  readonly #splitter = new FrameSplitter(preAuthLimits);
   readonly #outbox = new ConnectionOutbox();
   readonly #streams: ConnectionStreams;
-  readonly #entry: SessionEntry;
+  readonly #handshake: SessionHandshake;
   #directives: ConnectionDirective[] = [];
   #header: RequestHeader = { Command: "", Seq: 0n };
   /** The command whose body comes next. `refused`: the next body is skipped. */
@@ -58,7 +58,7 @@ export class RpcConnection {
   #isClosing = false;
   #hasInputEnded = false;
   #inFlightCount = 0;
-  #heldRefusal: { readonly seq: bigint; readonly untilMs: number } | undefined;
+  #delayedAuthFailure: { readonly seq: bigint; readonly untilMs: number } | undefined;
   #messageDeadlineMs = Infinity;
 
   constructor(options: RpcConnectionOptions) {
@@ -70,17 +70,20 @@ export class RpcConnection {
       recentLogLines: options.recentLogLines,
       onDropping: (what) => this.#log("WARN", `Dropping ${what} to ipc.client: ${this.#client}`),
     });
-    this.#entry = new SessionEntry(options.auth, options.nowMs + options.limits.openTimeoutMs);
+    this.#handshake = new SessionHandshake(
+      options.auth,
+      options.nowMs + options.limits.openTimeoutMs,
+    );
   }
 
   /** Whether the handshake, and the authentication if needed, are complete. */
   get isOpen(): boolean {
-    return this.#entry.isOpen;
+    return this.#handshake.isOpen;
   }
 
   /** What the client's key allows; `undefined` until it has sent a correct one. */
   get access(): Access | undefined {
-    return this.#entry.access;
+    return this.#handshake.access;
   }
 
   /** How many records of streams and monitors were dropped because this client read too slowly. */
@@ -93,7 +96,7 @@ export class RpcConnection {
     return (
       !this.#isClosing &&
       !this.#hasInputEnded &&
-      this.#heldRefusal === undefined &&
+      this.#delayedAuthFailure === undefined &&
       this.#inFlightCount < this.#limits.inFlightLimit &&
       this.#outbox.unsentBytes < this.#limits.unsentBytesLimit
     );
@@ -113,7 +116,7 @@ export class RpcConnection {
     this.#splitter.push(segment);
     this.advance(nowMs);
     // After a wrong key, further input from the same segment waits here until the refusal is sent.
-    const isTooMuch = this.#splitter.bufferedBytes > entryLimits.valueBytesLimit;
+    const isTooMuch = this.#splitter.bufferedBytes > preAuthLimits.valueBytesLimit;
     if (isTooMuch && !this.isOpen) this.#close("now");
   }
 
@@ -148,19 +151,19 @@ export class RpcConnection {
         this.#finish();
       }
     }
-    this.#watchMessage(nowMs);
+    this.#updateMessageDeadline(nowMs);
   }
 
   handleTimeout(nowMs: number): void {
     if (this.#isClosing) return;
-    const held = this.#heldRefusal;
+    const held = this.#delayedAuthFailure;
     if (held !== undefined && held.untilMs <= nowMs) {
-      this.#heldRefusal = undefined;
+      this.#delayedAuthFailure = undefined;
       this.#outbox.addReply(held.seq, WRONG_KEY);
       this.#closeIfDone();
       this.advance(nowMs);
     }
-    if (this.#entry.deadlineMs <= nowMs) {
+    if (this.#handshake.deadlineMs <= nowMs) {
       this.#log("WARN", `Closing client without handshake or authentication: ${this.#client}`);
       this.#close("now");
     } else if (this.#messageDeadlineMs <= nowMs) {
@@ -171,8 +174,8 @@ export class RpcConnection {
 
   nextDeadlineMs(): number {
     if (this.#isClosing) return Infinity;
-    const heldUntilMs = this.#heldRefusal?.untilMs ?? Infinity;
-    return Math.min(this.#entry.deadlineMs, this.#messageDeadlineMs, heldUntilMs);
+    const heldUntilMs = this.#delayedAuthFailure?.untilMs ?? Infinity;
+    return Math.min(this.#handshake.deadlineMs, this.#messageDeadlineMs, heldUntilMs);
   }
 
   takeDirectives(): readonly ConnectionDirective[] {
@@ -249,10 +252,10 @@ export class RpcConnection {
     const header = decodeRequestHeader(value, this.#header);
     // An unexpected body, which some clients send after `members`. The reference runs the previous
     // command again. Ignoring the body is the compatible improvement of §11 item 3.
-    if (header.namesNothing && this.#entry.isShaken) return;
+    if (header.namesNothing && this.#handshake.isHandshakeDone) return;
     this.#header = { Command: header.Command, Seq: header.Seq };
     const { Command: name, Seq: seq } = header;
-    if (!this.#entry.isShaken && name !== "handshake") {
+    if (!this.#handshake.isHandshakeDone && name !== "handshake") {
       this.#log("ERR", "Failed to evaluate request: Handshake required");
       this.#outbox.addReply(seq, "Handshake required");
       this.#finish();
@@ -260,7 +263,7 @@ export class RpcConnection {
     }
     this.#directives.push({ kind: "count-command" });
     const isKnown = isCommandName(name);
-    if (this.#entry.access === undefined && name !== "handshake" && name !== "auth") {
+    if (this.#handshake.access === undefined && name !== "handshake" && name !== "auth") {
       this.#refuse(seq);
       if (isKnown && commandCodecs[name].request !== null) this.#bodyOf = "refused";
       return;
@@ -268,7 +271,7 @@ export class RpcConnection {
     if (!isKnown) {
       this.#log(
         "ERR",
-        `Failed to evaluate request: command '${shownCommand(name)}' not recognized`,
+        `Failed to evaluate request: command '${commandNameForLog(name)}' not recognized`,
       );
       this.#outbox.addReply(seq, "Unsupported command");
       this.#finish();
@@ -280,13 +283,13 @@ export class RpcConnection {
 
   #handleRequest(request: Request, nowMs: number): void {
     const seq = this.#header.Seq;
-    const access = this.#entry.access ?? "services";
-    const refusal = access === "full" ? undefined : refuseServices(request);
+    const access = this.#handshake.access ?? "services";
+    const refusal = access === "full" ? undefined : checkServicesToken(request);
     if (refusal !== undefined) return this.#outbox.addReply(seq, refusal.error, refusal.body);
     switch (request.command) {
       case "handshake":
-        this.#outbox.addReply(seq, this.#entry.shake(request.body.Version));
-        this.#welcome();
+        this.#outbox.addReply(seq, this.#handshake.handleHandshake(request.body.Version));
+        this.#raiseFrameLimits();
         return;
       case "auth":
         this.#authenticate(seq, request.body.AuthKey, nowMs);
@@ -307,13 +310,13 @@ export class RpcConnection {
         this.#startQuery(seq, request.body);
         return;
       default:
-        this.#handOver({ kind: "run", seq, request, access });
+        this.#dispatchToDriver({ kind: "run", seq, request, access });
     }
   }
 
   /** Logs the first refused command, and closes the connection after a few more. */
   #refuse(seq: bigint): void {
-    const { isFirst, isLast } = this.#entry.refuseCommand();
+    const { isFirst, isLast } = this.#handshake.refuseCommand();
     this.#outbox.addReply(seq, AUTHENTICATION_REQUIRED);
     if (isFirst) this.#log("WARN", "Client sending commands before auth");
     if (!isLast) return;
@@ -323,31 +326,31 @@ export class RpcConnection {
   }
 
   #authenticate(seq: bigint, authKey: string, nowMs: number): void {
-    const delayMs = this.#entry.authenticate(authKey, nowMs);
+    const delayMs = this.#handshake.authenticate(authKey, nowMs);
     if (delayMs === undefined) {
       this.#outbox.addReply(seq, "");
-      this.#welcome();
-    } else if (delayMs > 0) this.#heldRefusal = { seq, untilMs: nowMs + delayMs };
+      this.#raiseFrameLimits();
+    } else if (delayMs > 0) this.#delayedAuthFailure = { seq, untilMs: nowMs + delayMs };
     else this.#outbox.addReply(seq, WRONG_KEY);
   }
 
   /** After the authentication the client may send large messages. */
-  #welcome(): void {
-    if (this.isOpen) this.#splitter.allow(requestLimits);
+  #raiseFrameLimits(): void {
+    if (this.isOpen) this.#splitter.setLimits(requestLimits);
   }
 
   #respond(seq: bigint, id: bigint, payload: Uint8Array, nowMs: number): void {
     const event = this.#streams.findPendingQuery(id, nowMs);
     if (event === undefined) this.#outbox.addReply(seq, "No pending queries matching ID");
-    else this.#handOver({ kind: "respond", seq, event, payload });
+    else this.#dispatchToDriver({ kind: "respond", seq, event, payload });
   }
 
   #startQuery(seq: bigint, request: QueryRequest): void {
     const stream = this.#streams.prepareQuery(seq);
-    if (stream !== undefined) this.#handOver({ kind: "query", seq, request, stream });
+    if (stream !== undefined) this.#dispatchToDriver({ kind: "query", seq, request, stream });
   }
 
-  #handOver(directive: ConnectionDirective): void {
+  #dispatchToDriver(directive: ConnectionDirective): void {
     this.#directives.push(directive);
     this.#inFlightCount += 1;
     this.#isAwaitingDriver = true;
@@ -365,7 +368,7 @@ export class RpcConnection {
   }
 
   /** An incomplete message has a time limit. A client without one may stay connected. */
-  #watchMessage(nowMs: number): void {
+  #updateMessageDeadline(nowMs: number): void {
     const isMidMessage = this.#splitter.isMidValue || this.#bodyOf !== undefined;
     if (!isMidMessage || !this.wantsInput) this.#messageDeadlineMs = Infinity;
     else if (this.#messageDeadlineMs === Infinity) {
@@ -381,7 +384,7 @@ export class RpcConnection {
   }
 
   #closeIfDone(): void {
-    const isIdle = this.#inFlightCount === 0 && this.#heldRefusal === undefined;
+    const isIdle = this.#inFlightCount === 0 && this.#delayedAuthFailure === undefined;
     if (this.#hasInputEnded && isIdle) this.#close("flushed");
   }
 

@@ -26,7 +26,7 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
   const { mode, path } = address;
   // A named pipe has no file and no mode, and ends with its process.
   if (process.platform === "win32") return listening(listener, () => listener.listen({ path }));
-  const open = (): Promise<void> => listening(listener, () => listenWithin(listener, address));
+  const open = (): Promise<void> => listening(listener, () => listenWithUmask(listener, address));
   try {
     await open();
   } catch (error) {
@@ -41,7 +41,7 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
     if (!lstatSync(path).isSocket()) {
       throw Object.assign(new Error(`${path} exists and is not a socket`), { code });
     }
-    if (await isAnswered(path)) throw error;
+    if (await isSocketInUse(path)) throw error;
     unlinkSync(path);
     await open();
   }
@@ -49,7 +49,7 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
 }
 
 /** `listen tcp 127.0.0.1:7373: bind: address already in use`. @param address - as configured. */
-export function listenFault(address: string, error: unknown): string {
+export function listenError(address: string, error: unknown): string {
   const { code, message, syscall } = error as NodeJS.ErrnoException;
   if (address.startsWith("unix:")) {
     if (code === undefined) return `listen unix: ${message}`;
@@ -67,7 +67,7 @@ export function listenFault(address: string, error: unknown): string {
  * Creates the file without permissions for others, so that nobody can connect before its mode is
  * set.
  */
-function listenWithin(listener: Server, { mode, path }: UnixAddress): void {
+function listenWithUmask(listener: Server, { mode, path }: UnixAddress): void {
   // Loaded only here, since it adds 3 ms to a start.
   if (!process.getBuiltinModule("node:worker_threads").isMainThread) {
     // The mask applies to the whole process, and only the main thread may change it.
@@ -97,7 +97,7 @@ function listening(listener: Server, listen: () => void): Promise<void> {
 }
 
 /** Whether a program accepts connections there. */
-function isAnswered(path: string): Promise<boolean> {
+function isSocketInUse(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path });
     socket.once("connect", () => {

@@ -10,10 +10,10 @@ import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/interna
 import { joinHostPort, unmappedAddress } from "@x/swim/address/internal";
 import { completeBackend, type RpcBackend } from "../../../compat/rpc-backend.ts";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
-import { AuthGate } from "./auth-gate.ts";
-import { ClientLink } from "./client-link.ts";
-import { StatsBody } from "../requests/stats-body.ts";
-import { MembersBody } from "../requests/members-body.ts";
+import { Authenticator } from "./authenticator.ts";
+import { ConnectionDriver } from "./connection-driver.ts";
+import { StatsResponseCache } from "../requests/stats-response-cache.ts";
+import { MembersResponseCache } from "../requests/members-response-cache.ts";
 import { defaultConnectionLimits } from "../streams/connection-limits.ts";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
 import { PublishedEvent } from "../streams/event-stream.ts";
@@ -109,14 +109,14 @@ export class RpcServer implements AsyncDisposable {
   readonly address: { readonly host: string; readonly port: number };
   readonly #listener: Server;
   readonly #backend: Backend;
-  readonly #membersBody: MembersBody;
-  readonly #auth: AuthGate;
+  readonly #membersCache: MembersResponseCache;
+  readonly #auth: Authenticator;
   readonly #limits: ConnectionLimits;
   readonly #connectionLimit: number;
   readonly #writeTimeoutMs: number;
-  readonly #links = new Set<ClientLink>();
+  readonly #drivers = new Set<ConnectionDriver>();
   /** Clients that asked for a leave. They get the answer before the agent stops. */
-  readonly #leavers = new Set<ClientLink>();
+  readonly #leaveRequesters = new Set<ConnectionDriver>();
   readonly #unsubscribes: readonly Unsubscribe[];
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
@@ -130,8 +130,8 @@ export class RpcServer implements AsyncDisposable {
     this.address = addressOf(listener);
     this.#listener = listener;
     this.#backend = completeBackend(options.backend);
-    this.#membersBody = new MembersBody(this.#backend);
-    this.#auth = new AuthGate(options.authKey ?? "", options.servicesToken);
+    this.#membersCache = new MembersResponseCache(this.#backend);
+    this.#auth = new Authenticator(options.authKey ?? "", options.servicesToken);
     this.#limits = { ...defaultConnectionLimits, ...options.limits };
     this.#connectionLimit = options.connectionLimit ?? DEFAULT_CONNECTION_LIMIT;
     this.#writeTimeoutMs = options.writeTimeoutMs ?? DEFAULT_WRITE_TIMEOUT_MS;
@@ -142,25 +142,25 @@ export class RpcServer implements AsyncDisposable {
     const publish = (event: EventOrLoss): void => {
       const published = new PublishedEvent(event, performance.now());
       let droppedCount = 0;
-      for (const link of this.#links) droppedCount += link.publishEvent(published);
+      for (const link of this.#drivers) droppedCount += link.publishEvent(published);
       if (droppedCount > 0) options.onDrop?.(droppedCount);
     };
     this.#unsubscribes = [
       this.#backend.subscribeEvents(publish),
       this.#backend.subscribeLosses(publish),
       this.#backend.subscribeLog((entry) => {
-        for (const link of this.#links) link.publishLog(entry);
+        for (const link of this.#drivers) link.publishLog(entry);
       }),
     ];
   }
 
   get connectionCount(): number {
-    return this.#links.size;
+    return this.#drivers.size;
   }
 
   get counters(): RpcServerCounters {
     let droppedRecordCount = this.#droppedRecordCount;
-    for (const link of this.#links) droppedRecordCount += link.droppedRecordCount;
+    for (const link of this.#drivers) droppedRecordCount += link.droppedRecordCount;
     return {
       acceptedCount: this.#acceptedCount,
       refusedCount: this.#refusedCount,
@@ -179,7 +179,7 @@ export class RpcServer implements AsyncDisposable {
   }
 
   #accept(socket: Socket): void {
-    if (this.#links.size >= this.#connectionLimit && !this.#makeRoom()) {
+    if (this.#drivers.size >= this.#connectionLimit && !this.#makeRoom()) {
       this.#refuse(socket);
       return;
     }
@@ -191,12 +191,12 @@ export class RpcServer implements AsyncDisposable {
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     const ports: RequestPorts = {
       backend: this.#backend,
-      statsBody: new StatsBody(),
-      membersBody: this.#membersBody,
+      statsBody: new StatsResponseCache(),
+      membersBody: this.#membersCache,
       leave: () => this.#leave(link),
       droppedRecordCount: () => this.counters.droppedRecordCount,
     };
-    const link = new ClientLink({
+    const link = new ConnectionDriver({
       socket,
       client,
       auth: this.#auth,
@@ -205,11 +205,11 @@ export class RpcServer implements AsyncDisposable {
       ports,
       now: () => performance.now(),
       onClosed: (closed) => {
-        this.#links.delete(closed);
+        this.#drivers.delete(closed);
         this.#droppedRecordCount += closed.droppedRecordCount;
       },
     });
-    this.#links.add(link);
+    this.#drivers.add(link);
   }
 
   /**
@@ -217,16 +217,16 @@ export class RpcServer implements AsyncDisposable {
    * may those with the token for services lock the operator out: above their share, the newest goes.
    */
   #makeRoom(): boolean {
-    const links = [...this.#links];
+    const links = [...this.#drivers];
     const share = Math.floor(this.#connectionLimit * SERVICES_SHARE);
     const link =
       links.find(({ isOpen }) => !isOpen) ??
       links
-        .filter(({ isForServices }) => isForServices)
+        .filter(({ hasServicesToken: isForServices }) => isForServices)
         .slice(share)
         .at(-1);
     if (link === undefined) return false;
-    this.#links.delete(link);
+    this.#drivers.delete(link);
     link.destroy();
     return true;
   }
@@ -248,8 +248,8 @@ export class RpcServer implements AsyncDisposable {
    * Several clients may ask for the leave. The agent leaves once, answers all of them, and then
    * stops.
    */
-  #leave(link: ClientLink): Promise<void> {
-    this.#leavers.add(link);
+  #leave(link: ConnectionDriver): Promise<void> {
+    this.#leaveRequesters.add(link);
     if (this.#leaving === undefined) {
       this.#leaving = this.#backend.leave();
       void this.#shutdownAfter(this.#leaving);
@@ -266,18 +266,18 @@ export class RpcServer implements AsyncDisposable {
     }
     // Wait until the same promise has also queued the answers.
     await new Promise((resolve) => setImmediate(resolve));
-    await Promise.all([...this.#leavers].map((link) => link.flush(LEAVE_FLUSH_TIMEOUT_MS)));
+    await Promise.all([...this.#leaveRequesters].map((link) => link.flush(LEAVE_FLUSH_TIMEOUT_MS)));
     this.#backend.shutdown();
   }
 
   async #closeAll(): Promise<void> {
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     const closed = new Promise<void>((resolve) => this.#listener.close(() => resolve()));
-    for (const link of this.#links) link.close();
+    for (const link of this.#drivers) link.close();
     const timer = setTimeout(() => {
-      for (const link of this.#links) link.destroy();
+      for (const link of this.#drivers) link.destroy();
     }, CLOSE_TIMEOUT_MS);
-    await Promise.all([closed, ...[...this.#links].map((link) => link.closed)]);
+    await Promise.all([closed, ...[...this.#drivers].map((link) => link.closed)]);
     clearTimeout(timer);
   }
 }

@@ -5,7 +5,7 @@
  */
 import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
 import type { LogLevel } from "../../../log/log-level.ts";
-import { isLogLevel, isShown } from "../../../log/log-level.ts";
+import { isLogLevel, isLevelEnabled } from "../../../log/log-level.ts";
 import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
@@ -16,7 +16,7 @@ export function passesLevel(line: string, least: LogLevel): boolean {
   const close = open < 0 ? -1 : line.indexOf("]", open);
   if (close < 0) return true;
   const level = line.slice(open + 1, close);
-  return !isLogLevel(level) || isShown(level, least);
+  return !isLogLevel(level) || isLevelEnabled(level, least);
 }
 
 export class LogStream implements RecordSource {

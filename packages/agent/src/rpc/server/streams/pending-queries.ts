@@ -7,7 +7,7 @@ import type { QueryEvent } from "@x/serf";
 import { eventBytes } from "@x/serf/internal";
 
 /** A longer query is kept without its names and payload. An answer needs none of them. */
-const KEPT_BYTES_LIMIT = 512;
+const RETAINED_BYTES_LIMIT = 512;
 const NO_CONTENT = { name: "", sourceNode: "", payload: new Uint8Array(0) };
 
 interface PendingQuery {
@@ -32,7 +32,7 @@ export class PendingQueries {
   register(event: QueryEvent, deadlineMs: number, nowMs: number): bigint {
     if (this.#byId.size >= this.#limit) this.#makeRoom(nowMs);
     this.#lastId += 1n;
-    const kept = eventBytes(event) > KEPT_BYTES_LIMIT ? { ...event, ...NO_CONTENT } : event;
+    const kept = eventBytes(event) > RETAINED_BYTES_LIMIT ? { ...event, ...NO_CONTENT } : event;
     this.#byId.set(this.#lastId, { event: kept, deadlineMs });
     return this.#lastId;
   }

@@ -15,7 +15,7 @@ export class QueryStream implements RecordSource {
   readonly seq: bigint;
   readonly #queue: BoundedQueue<QueryAnswer>;
   #isOver = false;
-  #hasToldDone = false;
+  #hasSentDone = false;
 
   constructor(options: { readonly seq: bigint; readonly recordLimit: number }) {
     this.seq = options.seq;
@@ -27,7 +27,7 @@ export class QueryStream implements RecordSource {
   }
 
   get hasEnded(): boolean {
-    return this.#hasToldDone;
+    return this.#hasSentDone;
   }
 
   /** An answer without a name is not sent, since clients of the reference take it for the end. */
@@ -48,8 +48,8 @@ export class QueryStream implements RecordSource {
         Payload: answer.kind === "ack" ? null : answer.payload,
       });
     }
-    if (!this.#isOver || this.#hasToldDone) return undefined;
-    this.#hasToldDone = true;
+    if (!this.#isOver || this.#hasSentDone) return undefined;
+    this.#hasSentDone = true;
     return encodeValue(recordCodecs.answer, { Type: "done", From: "", Payload: null });
   }
 }

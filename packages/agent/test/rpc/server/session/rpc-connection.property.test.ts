@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { PublishedEvent } from "../../../../src/rpc/server/streams/event-stream.ts";
-import { ConnectionBench } from "../../../support/connection-bench.ts";
+import { ConnectionHarness } from "../../../support/connection-harness.ts";
 import { encodedValue } from "../../../support/msgpack-arbitraries.ts";
 import { queryEvent } from "../../../support/scripted-backend.ts";
 
@@ -46,7 +46,7 @@ describe("RpcConnection laws", () => {
     });
     fc.assert(
       fc.property(sessions, ({ authKey, segments }) => {
-        const bench = new ConnectionBench({ authKey, limits }).shake();
+        const bench = new ConnectionHarness({ authKey, limits }).shake();
         let inFlight = 0;
         let isClosed = false;
         for (const [bytes, isAnswered] of segments) {
@@ -91,7 +91,7 @@ describe("RpcConnection laws", () => {
 });
 
 function transcript(segments: readonly Uint8Array[]): unknown[] {
-  const bench = new ConnectionBench().shake();
+  const bench = new ConnectionHarness().shake();
   const said: unknown[] = [];
   for (const bytes of segments) {
     bench.sendBytes(bytes);

@@ -1,18 +1,18 @@
 import { describe, expect, it, vi } from "vitest";
 import { PublishedEvent } from "../../../../src/rpc/server/streams/event-stream.ts";
-import { REFUSAL_LIMIT } from "../../../../src/rpc/server/session/session-entry.ts";
-import { ConnectionBench } from "../../../support/connection-bench.ts";
+import { REFUSAL_LIMIT } from "../../../../src/rpc/server/session/session-handshake.ts";
+import { ConnectionHarness } from "../../../support/connection-harness.ts";
 import { member, queryEvent, userEvent } from "../../../support/scripted-backend.ts";
 
 const close = { kind: "close", when: "flushed" };
 
-function publish(bench: ConnectionBench, event: PublishedEvent["event"]): void {
+function publish(bench: ConnectionHarness, event: PublishedEvent["event"]): void {
   bench.connection.publishEvent(new PublishedEvent(event, bench.nowMs));
 }
 
 describe("RpcConnection before the handshake (RPC specification §4)", () => {
   it("refuses every other command without a body, and closes", () => {
-    const bench = new ConnectionBench();
+    const bench = new ConnectionHarness();
 
     bench.send({ Command: "members", Seq: 5 });
 
@@ -28,7 +28,7 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
   });
 
   it("takes keys in lower case for unknown ones", () => {
-    const bench = new ConnectionBench();
+    const bench = new ConnectionHarness();
 
     bench.send({ command: "handshake", seq: 3 }, { Version: 1 });
 
@@ -36,7 +36,7 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
   });
 
   it("refuses other versions and stays usable", () => {
-    const bench = new ConnectionBench();
+    const bench = new ConnectionHarness();
 
     bench.send({ Command: "handshake", Seq: 1 }, { Version: 2 });
     bench.send({ Command: "handshake", Seq: 2 }, { Version: -1 });
@@ -54,7 +54,7 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
   });
 
   it("disconnects a client without a handshake", () => {
-    const bench = new ConnectionBench({ limits: { openTimeoutMs: 1000 } });
+    const bench = new ConnectionHarness({ limits: { openTimeoutMs: 1000 } });
 
     expect(bench.connection.nextDeadlineMs()).toBe(1000);
     bench.passMs(999);
@@ -64,13 +64,13 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
   });
 
   it("keeps an idle client connected after the handshake", () => {
-    expect(new ConnectionBench().shake().connection.nextDeadlineMs()).toBe(Infinity);
+    expect(new ConnectionHarness().shake().connection.nextDeadlineMs()).toBe(Infinity);
   });
 });
 
 describe("RpcConnection with an authentication key", () => {
   it("refuses commands once, without a body, and consumes the body of the refused one (§11 item 1)", () => {
-    const bench = new ConnectionBench({ authKey: "s3cret" }).shake();
+    const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "get-coordinate", Seq: 1 }, { Node: "x" });
     bench.send({ Command: "get-coordinate", Seq: 2 }, ["x"]);
@@ -92,7 +92,7 @@ describe("RpcConnection with an authentication key", () => {
   });
 
   it("closes after a few refused commands, with two lines in the log and not one for each", () => {
-    const bench = new ConnectionBench({ authKey: "s3cret" }).shake();
+    const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     for (let Seq = 1; Seq <= REFUSAL_LIMIT + 3; Seq += 1) bench.send({ Command: "members", Seq });
 
@@ -113,8 +113,8 @@ describe("RpcConnection with an authentication key", () => {
   it("takes 4 KiB at most from a client that has not shown the key, and more afterwards", () => {
     const large = { Command: "event", Seq: 9 };
     const body = { Name: "x", Payload: new Uint8Array(5_000), Coalesce: false };
-    const stranger = new ConnectionBench({ authKey: "s3cret" }).shake();
-    const operator = new ConnectionBench({ authKey: "s3cret" }).shake();
+    const stranger = new ConnectionHarness({ authKey: "s3cret" }).shake();
+    const operator = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     stranger.send(large, body);
     operator.send({ Command: "auth", Seq: 1 }, { AuthKey: "s3cret" }, large, body);
@@ -125,7 +125,7 @@ describe("RpcConnection with an authentication key", () => {
   });
 
   it("holds no more than that while a wrong key waits for its refusal", () => {
-    const bench = new ConnectionBench({ authKey: "s3cret" }).shake();
+    const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "auth", Seq: 1 }, { AuthKey: "nope" }, new Uint8Array(5_000));
 
@@ -133,7 +133,7 @@ describe("RpcConnection with an authentication key", () => {
   });
 
   it("answers a wrong key only after a while, and a right one at once", () => {
-    const bench = new ConnectionBench({ authKey: "s3cret" }).shake();
+    const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "auth", Seq: 1 }, { AuthKey: "nope" });
     expect(bench.takeValues()).toEqual([]);
@@ -148,7 +148,7 @@ describe("RpcConnection with an authentication key", () => {
   });
 
   it("is not closed to a client by a later wrong key", () => {
-    const bench = new ConnectionBench({ authKey: "s3cret" }).shake();
+    const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "auth", Seq: 1 }, { AuthKey: "s3cret" });
     bench.send({ Command: "auth", Seq: 2 }, { AuthKey: "nope" });
@@ -159,7 +159,7 @@ describe("RpcConnection with an authentication key", () => {
   });
 
   it("closes a client that never authenticates", () => {
-    const bench = new ConnectionBench({ authKey: "s3cret", limits: { openTimeoutMs: 1000 } });
+    const bench = new ConnectionHarness({ authKey: "s3cret", limits: { openTimeoutMs: 1000 } });
     bench.shake();
 
     bench.passMs(1000);
@@ -168,7 +168,7 @@ describe("RpcConnection with an authentication key", () => {
   });
 
   it("takes only the empty key when none is configured, and does not wait", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     const wrong = [{ Command: "auth", Seq: 1 }, { AuthKey: "x" }];
     bench.send(...Array.from({ length: 5000 }, () => wrong).flat());
@@ -183,7 +183,7 @@ describe("RpcConnection with an authentication key", () => {
 
 describe("RpcConnection reading requests", () => {
   it("answers an unknown command with an error, and closes", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "frobnicate\n", Seq: 1 }, { Command: "stop", Seq: 2 }, { Stop: 1 });
 
@@ -199,7 +199,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it.each(["constructor", "__proto__", "toString"])("does not know the command %s", (name) => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: name, Seq: 1 });
 
@@ -207,7 +207,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("hands commands over one by one, in order", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "members", Seq: 1 }, { Command: "stats", Seq: 2 });
 
@@ -223,7 +223,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("answers by number whatever is done first", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "leave", Seq: 1 });
     bench.takeDirectives();
@@ -237,7 +237,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("runs the former command again, or keeps its number, when the header says nothing new", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "stop", Seq: 4 }, { Stop: 1 }, { Seq: 5 }, { Stop: 1 });
     bench.send({ Command: "stop" }, { Stop: 1 });
@@ -250,7 +250,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("ignores a body nobody expected (§11 item 3)", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "members", Seq: 1 }, {});
 
@@ -271,7 +271,7 @@ describe("RpcConnection reading requests", () => {
       "Failed to evaluate request: decode failed: a number does",
     ],
   ])("closes after %s and says why in the log", (_, bytes, text) => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     if (bytes === undefined) bench.send({ Command: "query", Seq: 1 }, { RelayFactor: 256 });
     else bench.sendBytes(Buffer.from(bytes, "hex"));
@@ -286,7 +286,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("closes after a message that does not come to its end", () => {
-    const bench = new ConnectionBench({ limits: { messageTimeoutMs: 1000 } }).shake();
+    const bench = new ConnectionHarness({ limits: { messageTimeoutMs: 1000 } }).shake();
 
     bench.send({ Command: "stop", Seq: 1 });
     expect(bench.connection.nextDeadlineMs()).toBe(1000);
@@ -298,9 +298,9 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("says nothing in the log when the client ends between requests or in a header, and the reference's word in a body", () => {
-    const clean = new ConnectionBench().shake();
-    const torn = new ConnectionBench().shake();
-    const bodiless = new ConnectionBench().shake();
+    const clean = new ConnectionHarness().shake();
+    const torn = new ConnectionHarness().shake();
+    const bodiless = new ConnectionHarness().shake();
 
     clean.connection.handleEnd();
     torn.sendBytes(Uint8Array.of(0x82));
@@ -321,7 +321,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("tells why a connection broke, and closes, once", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.connection.handleFailure("read tcp a->b: read: connection reset by peer");
     bench.connection.handleFailure("again");
@@ -337,7 +337,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("still answers what a client asked before it ended its side", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "list-keys", Seq: 1 });
     expect(bench.takeActions()).toHaveLength(1);
@@ -350,7 +350,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("reads no further than so many commands in flight", () => {
-    const bench = new ConnectionBench({ limits: { inFlightLimit: 2 } }).shake();
+    const bench = new ConnectionHarness({ limits: { inFlightLimit: 2 } }).shake();
 
     bench.send(...[1, 2, 3].map((Seq) => ({ Command: "list-keys", Seq })));
     expect(bench.takeActions()).toHaveLength(1);
@@ -366,7 +366,7 @@ describe("RpcConnection reading requests", () => {
   });
 
   it("reads no further while so many bytes of responses wait to be taken", () => {
-    const bench = new ConnectionBench({ limits: { unsentBytesLimit: 100 } }).shake();
+    const bench = new ConnectionHarness({ limits: { unsentBytesLimit: 100 } }).shake();
     const stops = Array.from({ length: 50 }, () => [{ Command: "stop", Seq: 1 }, { Stop: 1 }]);
 
     bench.send(...stops.flat());
@@ -383,7 +383,7 @@ describe("RpcConnection reading requests", () => {
 
 describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   it("sends the success header before the first record", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "stream", Seq: 51 }, { Type: "user" });
     publish(bench, userEvent("zz", { lamportTime: 10n, payload: Uint8Array.of(0, 255) }));
@@ -402,7 +402,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("refuses bad filters and a number in use, and lets other streams be", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "stream", Seq: 1 }, { Type: "member-join," });
     bench.send({ Command: "stream", Seq: 1 }, { Type: "" });
@@ -420,7 +420,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("gives each stream its turn, and each query record its own ID", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     bench.send({ Command: "stream", Seq: 1 }, { Type: "query" });
     bench.send({ Command: "stream", Seq: 2 }, { Type: "*" });
     bench.takeValues();
@@ -438,7 +438,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("accepts an answer until the query's deadline", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     const event = queryEvent("load", { timeoutMs: 100 });
     bench.send({ Command: "stream", Seq: 1 }, { Type: "query" });
     publish(bench, event);
@@ -463,7 +463,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("queues 512 records, drops further ones, and says so once per burst", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     bench.send({ Command: "stream", Seq: 1 }, { Type: "*" });
     bench.takeValues();
     bench.takeDirectives();
@@ -487,7 +487,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("refuses a stream beyond the limit", () => {
-    const bench = new ConnectionBench({ limits: { streamLimit: 2 } }).shake();
+    const bench = new ConnectionHarness({ limits: { streamLimit: 2 } }).shake();
 
     for (const Seq of [1, 2, 3]) bench.send({ Command: "stream", Seq }, { Type: "*" });
 
@@ -495,7 +495,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("sends the stored lines first, then new ones, and none below the chosen level", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     bench.logRing = ["t [INFO] one", "t [WARN] two", "untagged", "t [ERROR] three"];
 
     bench.send({ Command: "monitor", Seq: 1 }, { LogLevel: "warn" });
@@ -511,7 +511,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("has one monitor at a time", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "monitor", Seq: 1 }, { LogLevel: "loud" });
     bench.send({ Command: "monitor", Seq: 2 }, { LogLevel: "Err" });
@@ -529,7 +529,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
   });
 
   it("drops log lines beyond 512 besides the backlog", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     bench.logRing = Array.from({ length: 512 }, (_, index) => `old ${index}`);
     bench.send({ Command: "monitor", Seq: 1 }, { LogLevel: "info" });
     bench.takeDirectives();
@@ -551,7 +551,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     const spy = vi.spyOn(members, "map");
     const published = new PublishedEvent({ kind: "member-join", members }, 0);
     for (let index = 0; index < 3; index += 1) {
-      const bench = new ConnectionBench().shake();
+      const bench = new ConnectionHarness().shake();
       bench.send({ Command: "stream", Seq: 1 }, { Type: "*" });
       bench.connection.publishEvent(published);
       expect(bench.takeValues()).toHaveLength(3);
@@ -562,7 +562,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
 });
 
 describe("RpcConnection queries (RPC specification §8)", () => {
-  function startQuery(bench: ConnectionBench) {
+  function startQuery(bench: ConnectionHarness) {
     bench.send({ Command: "query", Seq: 9 }, { Name: "load", RequestAck: true });
     const action = bench.takeActions()[0];
     if (action?.kind !== "query") throw new Error("no query was handed over");
@@ -572,7 +572,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
   }
 
   it("sends answers as they come, then done, and never a nameless record", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     const stream = startQuery(bench);
 
     stream.offer({ kind: "ack", from: "foo" });
@@ -594,7 +594,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
   });
 
   it("is not cancelled by stop", () => {
-    const bench = new ConnectionBench().shake();
+    const bench = new ConnectionHarness().shake();
     const stream = startQuery(bench);
 
     bench.send({ Command: "stop", Seq: 10 }, { Stop: 9 });
@@ -604,7 +604,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
   });
 
   it("refuses a query beyond the limit until one ends", () => {
-    const bench = new ConnectionBench({ limits: { queryLimit: 1 } }).shake();
+    const bench = new ConnectionHarness({ limits: { queryLimit: 1 } }).shake();
     const stream = startQuery(bench);
 
     bench.send({ Command: "query", Seq: 11 }, { Name: "load" });

@@ -1,0 +1,24 @@
+/** What to do after a failed start. It follows the reference's text, on the same line. */
+import type { AgentConfig, AgentError } from "@x/agent";
+import { writablePathAdvice } from "./unwritable-file-warnings.ts";
+
+/** @returns a sentence that follows the error and where its value was set; empty if there is none. */
+export function startupErrorAdvice({ cause, field }: AgentError, config: AgentConfig): string {
+  const code = (cause as { readonly code?: unknown } | undefined)?.code;
+  const isSocketFile = field === "rpcAddress" && config.rpcAddress.startsWith("unix:");
+  if (code === "no-private-address") {
+    return ". Specify an address with -bind=ADDRESS. If all members run on this machine, use -bind=127.0.0.1";
+  }
+  if (code === "EACCES" || code === "EROFS") {
+    if (field === "snapshotPath") return writablePathAdvice("file", process.env);
+    if (isSocketFile) return writablePathAdvice("socket", process.env);
+  }
+  if (code === "EADDRINUSE" && isSocketFile) return ". Use a different path for this agent";
+  if (code === "EADDRINUSE" && (field === "bind" || field === "rpcAddress")) {
+    return ". If another agent uses this port, choose different ports, for example -bind=127.0.0.1:7947 -rpc-addr=127.0.0.1:7374";
+  }
+  if (code === "EADDRNOTAVAIL" && (field === "bind" || field === "rpcAddress")) {
+    return ". This machine does not have this address";
+  }
+  return "";
+}

@@ -1,0 +1,68 @@
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { SystemdNotifier } from "../src/systemd-notify.ts";
+
+describe("ServiceNotifier", () => {
+  let folder: string;
+  const said = (): string[] => readFileSync(join(folder, "said"), "utf8").trim().split("\n");
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), "serf-notify-"));
+  });
+  afterEach(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  /** A `systemd-notify` that writes down what it is given. */
+  function standIn(body: string): void {
+    const file = join(folder, "systemd-notify");
+    writeFileSync(file, `#!/bin/sh\n${body}\n`);
+    chmodSync(file, 0o755);
+    vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
+  }
+
+  it("says everything in order, to the socket it was given, and keeps that from others", async () => {
+    standIn(`echo "$NOTIFY_SOCKET $*" >>"${folder}/said"`);
+    const environment: NodeJS.ProcessEnv = { NOTIFY_SOCKET: "/run/notify" };
+    const onFault = vi.fn<(text: string) => void>();
+    const notifier = new SystemdNotifier(environment, onFault);
+
+    void notifier.notify("ready");
+    void notifier.notify("reloading");
+    void notifier.notify("ready");
+    await notifier.notify("stopping");
+
+    expect(said()).toEqual([
+      "/run/notify READY=1",
+      expect.stringMatching(/^\/run\/notify RELOADING=1 MONOTONIC_USEC=\d+$/),
+      "/run/notify READY=1",
+      "/run/notify STOPPING=1",
+    ]);
+    expect(environment).toEqual({});
+    expect(onFault).not.toHaveBeenCalled();
+  });
+
+  it("reports what went wrong, and goes on", async () => {
+    standIn(`[ "$1" = READY=1 ] && exit 3; echo "$1" >>"${folder}/said"`);
+    const onFault = vi.fn<(text: string) => void>();
+    const notifier = new SystemdNotifier({ NOTIFY_SOCKET: "/run/notify" }, onFault);
+
+    await notifier.notify("ready");
+    await notifier.notify("stopping");
+
+    expect(onFault.mock.calls).toEqual([
+      ["Failed to send READY=1 to systemd: systemd-notify exited with 3"],
+    ]);
+    expect(said()).toEqual(["STOPPING=1"]);
+  });
+
+  it("does nothing when no manager asked", async () => {
+    const onFault = vi.fn<(text: string) => void>();
+
+    await new SystemdNotifier({}, onFault).notify("ready");
+
+    expect(onFault).not.toHaveBeenCalled();
+  });
+});

@@ -1,0 +1,16 @@
+import { describe, expect, it } from "vitest";
+import { showTitle, argvRange } from "../../src/standalone-binary/process-title.ts";
+
+describe("wordsRange", () => {
+  it("is found whatever the program is called", () => {
+    const numbers = Array.from({ length: 50 }, (_, index) => String(index + 4));
+
+    expect(argvRange(`42 (a) S b) S ${numbers.join(" ")}`)).toEqual({ start: 48n, byteCount: 1 });
+  });
+});
+
+describe("showTitle", () => {
+  it("does nothing outside Bun", () => {
+    expect(showTitle("serf")).toBeUndefined();
+  });
+});

@@ -1,0 +1,85 @@
+/**
+ * Moves dots apart that would cover each other. Each gets the free cell of a hexagonal grid that is
+ * nearest to its place.
+ *
+ * Earlier dots keep their cells, so a new member does not move others. Members of one data centre
+ * are only a fraction of a millisecond apart; their dots form a disc.
+ */
+
+/** The cells around a cell, nearest first, as columns and rows of a hexagonal grid. */
+const offsets = nearbyCells(60);
+
+export interface Dot {
+  /** In pixels. */
+  readonly x: number;
+  readonly y: number;
+}
+
+/**
+ * @param dots - their places; the oldest dot first, because it may choose first.
+ * @param spacing - distance between the centres of neighbouring cells, in pixels.
+ * @returns the positions at which they are drawn, in the same order.
+ */
+export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly Dot[] {
+  const rowHeight = (spacing * Math.sqrt(3)) / 2;
+  const cellOf = ({ x, y }: Dot): readonly [number, number] => {
+    const row = Math.round(y / rowHeight);
+    return [Math.round(x / spacing - (row & 1) / 2), row];
+  };
+  /** How many dots belong in each cell. */
+  const wanted = new Map<number, number>();
+  for (const dot of dots) {
+    const key = keyOf(...cellOf(dot));
+    wanted.set(key, (wanted.get(key) ?? 0) + 1);
+  }
+  const taken = new Set<number>();
+  /** For each cell, how many of the cells around it are known to be taken. */
+  const searched = new Map<number, number>();
+  return dots.map((dot) => {
+    const [column, row] = cellOf(dot);
+    const start = keyOf(column, row);
+    for (let index = searched.get(start) ?? 0; index < offsets.length; index += 1) {
+      const [dx = 0, rows = 0] = offsets[index] ?? [];
+      const cellRow = row + rows;
+      // `dx` counts half cells, so that the calculation is the same for odd and even rows.
+      const cellColumn = Math.round(column + (row & 1) / 2 + dx / 2 - (cellRow & 1) / 2);
+      const key = keyOf(cellColumn, cellRow);
+      if (taken.has(key)) continue;
+      taken.add(key);
+      searched.set(start, index + 1);
+      // A dot that is alone in its cell stays exactly at its place.
+      if (index === 0 && wanted.get(start) === 1 && !hasNeighbour(wanted, column, row)) return dot;
+      return { x: (cellColumn + (cellRow & 1) / 2) * spacing, y: cellRow * rowHeight };
+    }
+    return dot;
+  });
+}
+
+function hasNeighbour(taken: ReadonlyMap<number, number>, column: number, row: number): boolean {
+  for (let index = 1; index <= 6; index += 1) {
+    const [dx = 0, rows = 0] = offsets[index] ?? [];
+    const cellRow = row + rows;
+    const cellColumn = Math.round(column + (row & 1) / 2 + dx / 2 - (cellRow & 1) / 2);
+    if (taken.has(keyOf(cellColumn, cellRow))) return true;
+  }
+  return false;
+}
+
+function keyOf(column: number, row: number): number {
+  return column * 0x20_0000 + row;
+}
+
+function nearbyCells(reach: number): readonly (readonly [number, number])[] {
+  const cells: [number, number][] = [];
+  for (let rows = -reach; rows <= reach; rows += 1) {
+    for (let halves = -2 * reach; halves <= 2 * reach; halves += 1) {
+      if ((halves & 1) !== (rows & 1)) continue;
+      cells.push([halves, rows]);
+    }
+  }
+  const squared = ([halves, rows]: readonly [number, number]): number =>
+    (halves * halves) / 4 + (rows * rows * 3) / 4;
+  return cells
+    .filter((cell) => squared(cell) <= reach * reach)
+    .toSorted((one, other) => squared(one) - squared(other));
+}

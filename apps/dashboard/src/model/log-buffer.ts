@@ -1,0 +1,44 @@
+/** The last lines of the agent's log. */
+
+export const LOG_LEVELS = ["INFO", "WARN", "ERR"] as const;
+export type LogLevel = (typeof LOG_LEVELS)[number];
+
+export interface LogLine {
+  readonly id: number;
+  readonly level: LogLevel;
+  readonly text: string;
+}
+
+/** How many lines are kept. The oldest are dropped first. */
+export const LOG_LIMIT = 1_000;
+
+export class LogBuffer {
+  readonly #lines: LogLine[] = [];
+  #nextId = 1;
+
+  add(text: string): void {
+    // Only the first brackets are the level. Later ones may come from a member.
+    const [, word] = /^[^[]*\[(\w+)\]/.exec(text) ?? [];
+    const level = word === "ERR" || word === "ERROR" ? "ERR" : word === "WARN" ? "WARN" : "INFO";
+    this.#lines.push({ id: this.#nextId, level, text });
+    this.#nextId += 1;
+    if (this.#lines.length > LOG_LIMIT) this.#lines.shift();
+  }
+
+  /** A copy of the lines, the newest first. */
+  newestFirst(): readonly LogLine[] {
+    return this.#lines.toReversed();
+  }
+}
+
+/** The lines of this level and above that contain the text, in any case. */
+export function linesWith(
+  lines: readonly LogLine[],
+  filter: { readonly level: LogLevel; readonly text: string },
+): readonly LogLine[] {
+  const least = LOG_LEVELS.indexOf(filter.level);
+  const wanted = filter.text.trim().toLowerCase();
+  return lines.filter(({ level, text }) => {
+    return LOG_LEVELS.indexOf(level) >= least && text.toLowerCase().includes(wanted);
+  });
+}

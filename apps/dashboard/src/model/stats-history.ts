@@ -1,0 +1,141 @@
+/**
+ * Statistics over time, since the page was opened in this tab. An agent does not store past values.
+ *
+ * The samples are stored in columns, as the charts need them. `null` stands for a time without data.
+ */
+import type { AgentFigures } from "../source/cluster-source.ts";
+import type { Condition } from "./member-view.ts";
+
+/** How many samples are kept. At the limit, every second one of the older half is dropped. */
+const SAMPLE_LIMIT = 2_000;
+const RATE_WINDOW_MS = 60_000;
+
+export type StatName =
+  | "alive"
+  | "failed"
+  | "health"
+  | "intentQueue"
+  | "eventQueue"
+  | "queryQueue"
+  | "messagesPerMinute";
+
+const NAMES: readonly StatName[] = [
+  "alive",
+  "failed",
+  "health",
+  "intentQueue",
+  "eventQueue",
+  "queryQueue",
+  "messagesPerMinute",
+];
+
+const FROM_AGENT: Partial<Record<StatName, string>> = {
+  health: "health_score",
+  intentQueue: "intent_queue",
+  eventQueue: "event_queue",
+  queryQueue: "query_queue",
+};
+
+interface Sample {
+  /** Seconds since 1970. */
+  readonly second: number;
+  /** Empty where an interruption begins. */
+  readonly figures: Partial<Record<StatName, number>>;
+}
+
+export class StatsHistory {
+  #samples: Sample[] = [];
+  #latest: Sample["figures"] = {};
+  #messageTimes: number[] = [];
+
+  /** Seconds since 1970, in increasing order. */
+  get times(): number[] {
+    return this.#samples.map(({ second }) => second);
+  }
+
+  /** The time of the newest sample. */
+  get lastSecond(): number | undefined {
+    return this.#samples.at(-1)?.second;
+  }
+
+  column(name: StatName): (number | null)[] {
+    return this.#samples.map(({ figures }) => figures[name] ?? null);
+  }
+
+  latest(name: StatName): number | undefined {
+    return this.#latest[name];
+  }
+
+  countMembers(counts: Readonly<Record<Condition, number>>, atMs: number): void {
+    this.#latest.alive = counts.alive + counts.suspect + counts.leaving;
+    this.#latest.failed = counts.failed + counts.missing;
+    this.#sample(atMs);
+  }
+
+  countMessage(atMs: number): void {
+    this.#messageTimes.push(atMs);
+  }
+
+  read(figures: AgentFigures, atMs: number): void {
+    const serf = figures["serf"] ?? {};
+    for (const [name, key] of Object.entries(FROM_AGENT)) {
+      const value = Number(serf[key]);
+      if (serf[key] !== undefined && Number.isFinite(value)) {
+        this.#latest[name as StatName] = value;
+      }
+    }
+    this.#messageTimes = this.#messageTimes.filter((timeMs) => timeMs > atMs - RATE_WINDOW_MS);
+    this.#latest.messagesPerMinute = this.#messageTimes.length;
+    this.#sample(atMs);
+  }
+
+  /** Ends the lines of the charts until there is data again. */
+  interrupt(): void {
+    this.#latest = {};
+    const last = this.#samples.at(-1);
+    if (last === undefined || isInterruption(last)) return;
+    this.#samples.push({ second: last.second + 0.5, figures: {} });
+  }
+
+  /** The samples as text for {@link restore}. */
+  save(): string {
+    return JSON.stringify(this.#samples);
+  }
+
+  /** Continues from samples that an earlier page has saved. Ignores what it cannot read. */
+  restore(text: string): void {
+    let saved: unknown;
+    try {
+      saved = JSON.parse(text);
+    } catch {
+      return;
+    }
+    if (!Array.isArray(saved) || !saved.every(isSample)) return;
+    this.#samples = saved;
+    this.interrupt();
+  }
+
+  /** For each second only the last sample is kept. */
+  #sample(atMs: number): void {
+    const second = Math.floor(atMs / 1_000);
+    const last = this.lastSecond ?? -Infinity;
+    if (second < last) return;
+    if (second === last) this.#samples.pop();
+    this.#samples.push({ second, figures: { ...this.#latest } });
+    if (this.#samples.length <= SAMPLE_LIMIT) return;
+    const half = this.#samples.length / 2;
+    this.#samples = this.#samples.filter(
+      (sample, index) => index >= half || index % 2 === 1 || (index > 0 && isInterruption(sample)),
+    );
+  }
+}
+
+function isInterruption({ figures }: Sample): boolean {
+  return Object.keys(figures).length === 0;
+}
+
+function isSample(value: unknown): value is Sample {
+  const { figures, second } = (value ?? {}) as Partial<Sample>;
+  if (typeof second !== "number" || typeof figures !== "object" || figures === null) return false;
+  return NAMES.every((name) => ["number", "undefined"].includes(typeof figures[name]));
+}

@@ -1,0 +1,55 @@
+/** Describes events in words, for the timeline, for copies and for screen readers. */
+import type { KeyHappening, MemberHappeningKind } from "../source/cluster-source.ts";
+import { countText } from "./format-time.ts";
+import type { TimelineEntry } from "./timeline.ts";
+
+const VERBS: Readonly<Record<MemberHappeningKind, string>> = {
+  "member-join": "joined",
+  "member-leave": "left",
+  "member-failed": "failed",
+  "member-update": "changed tags or address",
+  "member-reap": "removed from the list",
+  "member-suspected": "not responding",
+  "suspicion-refuted": "responding again",
+  "member-partition": "failed together: possible network partition",
+  "member-partition-healed": "recovered together",
+  "instances-changed": "changed instances",
+};
+
+const KEY_STEPS: Readonly<Record<KeyHappening["step"], string>> = {
+  install: "installed",
+  use: "made primary",
+  remove: "removed",
+  refused: "not changed, see the log",
+};
+
+/** The subject of an entry, and what happened to it. */
+export interface EntryText {
+  readonly subject: string;
+  readonly verb: string;
+}
+
+export function entryText(entry: TimelineEntry): EntryText {
+  if (entry.kind === "gap") {
+    if (entry.count === 0) return { subject: "Some events", verb: "may be missing here" };
+    return { subject: countText(entry.count, "event"), verb: "missed" };
+  }
+  if (entry.kind === "key") {
+    const isRotation = entry.steps.join() === "install,use,remove";
+    const steps = entry.steps.map((step) => KEY_STEPS[step]).join("; ");
+    return { subject: "Encryption key", verb: isRotation ? "rotated" : steps };
+  }
+  if (!("names" in entry)) {
+    const times = entry.count > 1 ? ` (${entry.count} times)` : "";
+    return {
+      subject: entry.name,
+      verb: `${entry.kind === "user" ? "event" : "query"}${times}`,
+    };
+  }
+  const [only] = entry.names;
+  const subject =
+    entry.names.length === 1 && only !== undefined ? only : countText(entry.names.length, "member");
+  if (entry.detail === undefined) return { subject, verb: VERBS[entry.kind] };
+  if (entry.kind === "instances-changed") return { subject, verb: entry.detail };
+  return { subject, verb: `${entry.names.length === 1 ? "reports" : "report"} ${entry.detail}` };
+}

@@ -1,0 +1,26 @@
+/**
+ * Decides which suspicions in a log are new.
+ *
+ * An agent repeats the line about a suspicion while it lasts, and also after the member has failed.
+ */
+import type { Happening } from "../cluster-source.ts";
+
+const SAME_MS = 30_000;
+
+export class SuspicionDeduplicator {
+  /** For each member, until when a further line belongs to the same suspicion. */
+  readonly #sameUntilMs = new Map<string, number>();
+
+  /** Must be called for every event, the oldest first. */
+  isNews(happening: Happening): boolean {
+    if (!("names" in happening)) return true;
+    const { atMs, kind, names } = happening;
+    const [name = ""] = names;
+    if (kind === "member-failed") this.#sameUntilMs.set(name, Infinity);
+    if (kind === "member-join") this.#sameUntilMs.delete(name);
+    if (kind !== "member-suspected") return true;
+    const isSame = atMs < (this.#sameUntilMs.get(name) ?? 0);
+    if (this.#sameUntilMs.get(name) !== Infinity) this.#sameUntilMs.set(name, atMs + SAME_MS);
+    return !isSame;
+  }
+}

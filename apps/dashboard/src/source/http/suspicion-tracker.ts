@@ -1,0 +1,40 @@
+/**
+ * Finds out from the agent's log which members do not answer.
+ *
+ * The log has a line when a member is suspected, but not when it has refuted. An agent repeats the
+ * line while the suspicion lasts. So if the line is not repeated, the suspicion is over.
+ */
+import type { MemberHappening, SourceObserver } from "../cluster-source.ts";
+
+const LASTS_MS = 30_000;
+
+export class SuspicionTracker {
+  readonly #observer: SourceObserver;
+  readonly #signal: AbortSignal;
+  readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
+
+  constructor(observer: SourceObserver, signal: AbortSignal) {
+    this.#observer = observer;
+    this.#signal = signal;
+    signal.addEventListener("abort", () => {
+      for (const timer of this.#timers.values()) clearTimeout(timer);
+    });
+  }
+
+  add(happening: MemberHappening): void {
+    if (this.#signal.aborted) return;
+    const [name = ""] = happening.names;
+    const timer = this.#timers.get(name);
+    clearTimeout(timer);
+    // A repetition changes nothing.
+    if (timer === undefined) this.#observer.happened(happening, false);
+    const end = (): void => {
+      this.#timers.delete(name);
+      this.#observer.happened(
+        { kind: "suspicion-refuted", atMs: happening.atMs + LASTS_MS, names: [name] },
+        false,
+      );
+    };
+    this.#timers.set(name, setTimeout(end, LASTS_MS));
+  }
+}

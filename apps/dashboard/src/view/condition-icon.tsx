@@ -1,0 +1,50 @@
+/** Shows a condition as a symbol and a word, because colours alone are not enough for everybody. */
+import type { ComponentChild } from "preact";
+import type { Condition } from "../model/member-view.ts";
+
+export const conditionWords: Readonly<Record<Condition, string>> = {
+  alive: "alive",
+  suspect: "not responding",
+  failed: "failed",
+  missing: "missing",
+  leaving: "leaving",
+  left: "left",
+};
+
+const SHAPES: Readonly<Record<Condition, ComponentChild>> = {
+  alive: <circle cx="8" cy="8" r="4.5" fill="currentColor" />,
+  suspect: <circle cx="8" cy="8" r="4.5" fill="none" stroke="currentColor" stroke-width="2.2" />,
+  failed: <path d="M4 4l8 8M12 4l-8 8" stroke="currentColor" stroke-width="2.4" />,
+  missing: (
+    <circle
+      cx="8"
+      cy="8"
+      r="5"
+      fill="none"
+      stroke="currentColor"
+      stroke-width="2"
+      stroke-dasharray="2.6"
+    />
+  ),
+  leaving: <circle cx="8" cy="8" r="3.5" fill="none" stroke="currentColor" stroke-width="1.5" />,
+  left: <circle cx="8" cy="8" r="2.5" fill="currentColor" />,
+};
+
+/** The same symbol as on the map. */
+export function ConditionIcon({ condition }: { readonly condition: Condition }): ComponentChild {
+  return (
+    <svg class={`sign sign-${condition}`} viewBox="0 0 16 16" aria-hidden="true">
+      {SHAPES[condition]}
+    </svg>
+  );
+}
+
+/** The symbol and the word. */
+export function ConditionText({ condition }: { readonly condition: Condition }): ComponentChild {
+  return (
+    <span class={`condition condition-${condition}`}>
+      <ConditionIcon condition={condition} />
+      {conditionWords[condition]}
+    </span>
+  );
+}

@@ -1,0 +1,56 @@
+/** Keys that work everywhere on the page, except in text fields. */
+import type { RefObject } from "preact";
+import { LIST_ENTRY } from "./drawer.tsx";
+import type { PanelKind, Side } from "./side-panels.ts";
+
+export interface KeyTargets {
+  readonly setSide: (side: Side | undefined) => void;
+  readonly setSearch: (text: string) => void;
+  readonly searchBox: RefObject<HTMLInputElement | null>;
+}
+
+const SIDES: Readonly<Record<string, PanelKind>> = {
+  e: "event",
+  q: "query",
+  k: "keys",
+  d: "doctor",
+  g: "log",
+  "?": "help",
+};
+
+/** @returns a function that stops listening. */
+export function listenToKeys({ setSide, setSearch, searchBox }: KeyTargets): () => void {
+  const handle = (event: KeyboardEvent): void => {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const { target } = event;
+    if (event.key === "Escape") {
+      if (document.querySelector(".drawer") !== null) {
+        // Keys that are pressed before the panel has disappeared must not go to its fields.
+        if (target instanceof HTMLElement) target.blur();
+        return setSide(undefined);
+      }
+      setSearch("");
+      // Leave the search box, so that the other keys work again.
+      searchBox.current?.blur();
+      return;
+    }
+    if (target instanceof HTMLElement && target.matches("input, textarea, select")) return;
+    const key = event.key.toLowerCase();
+    const side = Object.hasOwn(SIDES, key) ? SIDES[key] : undefined;
+    if (side !== undefined) setSide({ kind: side });
+    else if (key === "/") searchBox.current?.focus();
+    else if (key === "m") goToMap();
+    else if (key === "l") document.querySelector<HTMLElement>(LIST_ENTRY)?.focus();
+    else if (key === "p" || key === "h") document.querySelector<HTMLElement>(".pause")?.click();
+    else return;
+    event.preventDefault();
+  };
+  document.addEventListener("keydown", handle);
+  return () => document.removeEventListener("keydown", handle);
+}
+
+function goToMap(): void {
+  const map = document.querySelector<HTMLElement>(".map");
+  if (map === null) document.querySelector<HTMLElement>(".show-map")?.click();
+  else map.focus();
+}

@@ -1,0 +1,133 @@
+/** Two thousand members: the page stays quick, and hostile texts stay texts. */
+import { until } from "@x/test-support";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { PANEL, seriousFindings } from "./support/accessibility.ts";
+import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
+import { crowd, FakeGateway } from "./support/fake-gateway.ts";
+import { takeScreenshot } from "./support/screenshots.ts";
+import { watchFrames } from "./support/frame-timing.ts";
+
+const HOSTILE = [
+  "<img src=x onerror=document.title='taken'>",
+  "right-to-left \u202eevil\u202c mark",
+  "😀".repeat(120),
+  "javascript:alert(1)",
+  "__proto__",
+];
+
+describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => {
+  const members = [
+    ...crowd(1_995),
+    ...HOSTILE.map((name) => ({ name, tags: { [name]: name }, status: "alive" })),
+  ];
+  let server: FakeGateway;
+  let browser: TestBrowser;
+  let page: Page;
+
+  beforeAll(async () => {
+    [server, browser] = await Promise.all([FakeGateway.start(members), TestBrowser.start()]);
+    page = await browser.open(server.url);
+    await headline(page, "All 2,000 members are alive.");
+    // This server keeps no events for later readers.
+    await until("the page follows the events", () => server.hasReader("/v1/events"));
+  });
+
+  afterAll(async () => {
+    await browser?.close();
+    await server?.close();
+  });
+
+  it("goes on drawing while a hundred fail at once, with time to spare", async () => {
+    server.sendEvent("deploy", "v42");
+    await page.getByRole("region", { name: "Timeline" }).getByText("v42").waitFor();
+    const failing = members.filter(({ tags }) => tags["dc"] === "virginia").slice(0, 100);
+    const report = await watchFrames(page, 90, () => server.fail(failing));
+    const { busyShare, framesPerSecond, workMsPerFrame } = report;
+    console.log(
+      `${Math.round(framesPerSecond)} frames a second, ${workMsPerFrame.toFixed(1)} ms of work for each`,
+    );
+
+    await headline(page, /100 of 2,000 members have failed/);
+    await headline(page, "db and web are degraded.");
+    await page.getByRole("heading", { name: "web 1,421/1,496 usable" }).waitFor();
+    expect(busyShare).toBeLessThan(0.9);
+    await page.getByText("Preceding change: deploy event (v42)").waitFor();
+    await takeScreenshot(page, "dashboard-map.png");
+  });
+
+  it("tells that the network may be split", async () => {
+    server.tellPartition(members.filter(({ status }) => status === "failed"));
+    const timeline = page.getByRole("region", { name: "Timeline" });
+    await timeline.getByText("100 members failed together: possible network partition").waitFor();
+  });
+
+  it("fits on a phone, in the dark", async () => {
+    await page.emulateMedia({ colorScheme: "dark" });
+    await page.setViewportSize({ width: 390, height: 844 });
+
+    const width = await page.evaluate("document.documentElement.scrollWidth");
+    expect(width).toBe(390);
+    const names = await page.getByRole("columnheader", { name: "Name" }).boundingBox();
+    expect(names?.width).toBeGreaterThan(110);
+    expect(await seriousFindings(page)).toEqual([]);
+    await page.emulateMedia({ colorScheme: "light" });
+    await page.setViewportSize({ width: 1440, height: 900 });
+  });
+
+  it("shows the problems that the agent finds, in the dark too", async () => {
+    await page.emulateMedia({ colorScheme: "dark" });
+    await page.getByRole("button", { name: "Doctor" }).click();
+    await page.getByRole("dialog").getByText("serf force-leave node-1").waitFor();
+    expect(await seriousFindings(page, PANEL)).toEqual([]);
+    await closePanel(page);
+    await page.emulateMedia({ colorScheme: "light" });
+  });
+
+  it("finds members as fast as somebody types", async () => {
+    await page.keyboard.press("/");
+    await page.keyboard.type("role:db dc:sydney");
+    await page.getByText("100 members found").waitFor();
+    await page.keyboard.press("Escape");
+  });
+
+  it("reaches the last of all rows by keyboard", async () => {
+    await page.keyboard.press("l");
+    await page.keyboard.press("End");
+    await page.locator('[data-row="1999"]:focus').waitFor();
+    await page.keyboard.press("Enter");
+    await page.getByRole("dialog").waitFor();
+    await page.keyboard.press("Escape");
+  });
+
+  it.each(HOSTILE)("shows a member called %j as text", async (name) => {
+    await page.getByRole("searchbox").fill(name.slice(0, 12));
+    await page.getByRole("row").getByRole("button", { name, exact: true }).click();
+    const panel = page.getByRole("dialog");
+    await panel.getByRole("heading", { level: 2 }).filter({ hasText: name }).waitFor();
+    expect(await panel.locator(".tag-whole").textContent()).toBe(`${name}=${name}`);
+    expect(await page.locator("img").count()).toBe(0);
+    await page.keyboard.press("Escape");
+  });
+
+  it("asks for a token, and keeps it for this tab", async () => {
+    const locked = await FakeGateway.start(crowd(3), "secret");
+    const tab = await browser.open(locked.url);
+    await tab.getByLabel("Token").fill("wrong");
+    await tab.keyboard.press("Enter");
+    await tab.getByText("The agent does not accept this token.").waitFor();
+    await tab.getByLabel("Token").fill("secret");
+    await tab.keyboard.press("Enter");
+    await headline(tab, "All 3 members are alive.");
+
+    await tab.reload();
+    await headline(tab, "All 3 members are alive.");
+    await tab.close();
+    await locked.close();
+  });
+
+  it("runs without an error", async () => {
+    expect(await page.title()).toContain("100 failed");
+    expect(browser.faults).toEqual([]);
+  });
+});

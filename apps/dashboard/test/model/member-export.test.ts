@@ -1,0 +1,21 @@
+import { describe, expect, it } from "vitest";
+import { ClusterModel } from "../../src/model/cluster-model.ts";
+import { asCommand } from "../../src/model/member-export.ts";
+import { record } from "../support/member-records.ts";
+
+describe("the command that lists the same members", () => {
+  const model = new ClusterModel();
+  const names = ["web-1", "db.2", "'; reboot; '", "😀"];
+  model.membersListed(
+    names.map((name) => record(name)),
+    0,
+  );
+
+  it("names those that were found, and nothing that a shell could run", () => {
+    expect(asCommand(model.memberList, 9)).toBe("serf members -name='(...reboot...|.|db.2|web-1)'");
+  });
+
+  it("is short for all members", () => {
+    expect(asCommand(model.memberList, 4)).toBe("serf members");
+  });
+});

@@ -1,0 +1,48 @@
+/** The page's data from HashiCorp's agent, through `serf ui`. */
+import { until } from "@x/test-support";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { AgentGroup } from "../../../../tools/interop/src/agent-process.ts";
+import { ourProgram, referenceProgram } from "../../../../tools/interop/src/programs.ts";
+import { RunningProgram } from "../../../../tools/interop/src/running-program.ts";
+import { ClusterModel } from "../../src/model/cluster-model.ts";
+import { HttpSource } from "../../src/source/http/http-source.ts";
+import { fakeSessionStorage } from "../support/fake-session-storage.ts";
+
+const reference = referenceProgram();
+
+describe.skipIf(reference === undefined)("the page beside HashiCorp's agent", () => {
+  const agents = new AgentGroup();
+  afterAll(() => agents.close());
+
+  it("has the past from the log while there is no event yet, and what follows from events", async () => {
+    if (reference === undefined) return;
+    const flags = ["-profile=local"];
+    const own = await agents.start(reference, { node: "own", flags });
+    const other = await agents.start(reference, {
+      node: "other",
+      flags: [...flags, `-join=${own.bind}`],
+    });
+    await own.sees("EventMemberJoin: other");
+    // The page leaves the last five seconds before its first event to the events.
+    const oldMs = Date.now() + 5_000;
+    await other.kill();
+    await own.sees("Received event: member-failed");
+    await until("the joins are history", () => Date.now() > oldMs);
+    const words = ["ui", "-http-addr=127.0.0.1:0", `-rpc-addr=${own.rpc}`];
+    const ui = RunningProgram.serf(ourProgram(), words);
+    own.companions.push(ui);
+    const model = new ClusterModel();
+    const base = new URL(await ui.sees(/(http:\S+)ui\//));
+    onTestFinished(new HttpSource(base, fakeSessionStorage()).watch(model));
+
+    await until("the join is shown", () => model.timeline.of("other")[0]?.kind === "member-join");
+    await own.command(reference, ["event", "deploy", "v2"]);
+    const events = (): readonly unknown[] =>
+      model.timeline.entries.filter(({ kind }) => kind === "user");
+    const isLogged = (): boolean =>
+      model.log.newestFirst().some(({ text }) => text.endsWith("deploy"));
+    await until("the event and its line have arrived", () => events().length > 0 && isLogged());
+
+    expect(events()).toMatchObject([{ name: "deploy", payload: "v2", count: 1 }]);
+  });
+});

@@ -1,0 +1,178 @@
+/**
+ * A gateway in front of a cluster that nobody could start in a test: thousands of members.
+ *
+ * Answers what the page asks for, as `docs/http.md` has it, and tells events when it is told to.
+ */
+import { createServer, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { dashboardFiles } from "../../build.mjs";
+import { servicesJson } from "./member-records.ts";
+
+export interface FakeMember {
+  readonly name: string;
+  readonly tags: Readonly<Record<string, string>>;
+  status: string;
+}
+
+const TYPES: Readonly<Record<string, string>> = {
+  css: "text/css",
+  html: "text/html",
+  js: "text/javascript",
+  svg: "image/svg+xml",
+};
+const FINDING = {
+  problem: "node-1 has failed",
+  evidence: "no answer to a direct ping, nor through three others",
+  fix: "serf force-leave node-1",
+};
+const CENTRES = ["frankfurt", "virginia", "singapore", "sydney", "paulo"];
+
+let page: ReturnType<typeof dashboardFiles> | undefined;
+
+export class FakeGateway {
+  readonly members: readonly FakeMember[];
+  /** While it is away, gateways keep what it said last; older ones keep the members only. */
+  agent: "there" | "away" | "away, its figures too" = "there";
+  readonly #server: Server;
+  readonly #numbers: ReadonlyMap<string, number>;
+  readonly #streams = new Map<ServerResponse, string>();
+  #lastId = 1;
+
+  private constructor(members: readonly FakeMember[], key: string) {
+    this.members = members;
+    this.#numbers = new Map(members.map(({ name }, index) => [name, index]));
+    this.#server = createServer(({ headers, method, url = "" }, response) => {
+      const path = url.replace(/\?.*/, "");
+      if (path.startsWith("/ui/"))
+        return void this.#sendFile(path.slice(4) || "index.html", response);
+      if (key !== "" && headers.authorization !== `Bearer ${key}`) {
+        response.writeHead(401).end(JSON.stringify({ detail: "No token was sent." }));
+        return undefined;
+      }
+      if (path === "/v1/agent" && this.agent === "away, its figures too") {
+        response.writeHead(503).end(JSON.stringify({ detail: "No connection" }));
+        return undefined;
+      }
+      const isStream = method === "GET" && (path === "/v1/events" || path === "/v1/logs");
+      if (isStream) return this.#openStream(path, response);
+      const answer = this.#answer(path);
+      response.writeHead(answer === undefined ? 404 : 200, { "content-type": "application/json" });
+      response.end(JSON.stringify(answer ?? { detail: "not in this test" }));
+    });
+  }
+
+  /** @param key - what clients must present; empty: nothing. */
+  static async start(members: readonly FakeMember[], key = ""): Promise<FakeGateway> {
+    const crowd = new FakeGateway(members, key);
+    await new Promise<void>((resolve) => {
+      crowd.#server.listen(0, "127.0.0.1", resolve);
+    });
+    return crowd;
+  }
+
+  get url(): string {
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/ui/`;
+  }
+
+  /** Somebody has sent an event. */
+  sendEvent(name: string, payload: string): void {
+    this.tell("/v1/events", [{ event: "user", name, ltime: "1", payload }]);
+  }
+
+  /** One event for each, as an agent that gathers nothing would tell them. */
+  fail(members: readonly FakeMember[]): void {
+    for (const member of members) member.status = "failed";
+    this.tell(
+      "/v1/events",
+      members.map((member) => ({ event: "member-failed", members: [this.#listed(member)] })),
+    );
+  }
+
+  /** The agent has noticed that many failed together. */
+  tellPartition(members: readonly FakeMember[]): void {
+    this.tell("/v1/events", [
+      { event: "member-partition", members: members.map((each) => this.#listed(each)) },
+    ]);
+  }
+
+  /** Whether somebody follows this stream. */
+  hasReader(path: string): boolean {
+    return [...this.#streams.values()].includes(path);
+  }
+
+  /** Sends records to those who follow this stream now. Their default time is now. */
+  tell(path: string, records: readonly object[]): void {
+    const time = new Date().toISOString();
+    const lines = records.map((record) => {
+      this.#lastId += 1;
+      return `${JSON.stringify({ id: this.#lastId, time, ...record })}\n`;
+    });
+    for (const [stream, its] of this.#streams) if (its === path) stream.write(lines.join(""));
+  }
+
+  async close(): Promise<void> {
+    this.#server.closeAllConnections();
+    await new Promise((resolve) => this.#server.close(resolve));
+  }
+
+  #openStream(path: string, response: ServerResponse): void {
+    response.writeHead(200, { "content-type": "application/x-ndjson" });
+    response.flushHeaders();
+    this.#streams.set(response, path);
+    response.on("close", () => this.#streams.delete(response));
+  }
+
+  async #sendFile(name: string, response: ServerResponse): Promise<void> {
+    const { files } = await (page ??= dashboardFiles());
+    const type = TYPES[name.replace(/.*\./, "")] ?? "text/plain";
+    const policy = "default-src 'self'; style-src 'self'; script-src 'self'";
+    response.writeHead(200, { "content-type": type, "content-security-policy": policy });
+    response.end(files[name]);
+  }
+
+  #answer(path: string): unknown {
+    if (path === "/v1/members") return { members: this.members.map((each) => this.#listed(each)) };
+    if (path === "/v1/agent") {
+      return {
+        agent: { name: this.members[0]?.name },
+        serf: { encrypted: "false", health_score: "0", event_queue: "0" },
+      };
+    }
+    if (path === "/v1/status") return { agent: { answers: this.agent === "there", fault: "gone" } };
+    if (path === "/v1/services") return { services: servicesJson(this.members) };
+    if (path === "/v1/doctor") return { findings: [FINDING] };
+    if (path !== "/v1/coordinates") return undefined;
+    return { coordinates: this.members.map(({ name }, index) => ({ name, ...placeOf(index) })) };
+  }
+
+  #listed({ name, status, tags }: FakeMember): unknown {
+    const number = this.#numbers.get(name) ?? 0;
+    const addr = `10.0.${number >> 8}.${number & 255}:7946`;
+    return { name, addr, port: 7946, tags, status, protocol: { min: 2, max: 5, version: 5 } };
+  }
+}
+
+/** Members of five data centres. */
+export function crowd(count: number): readonly FakeMember[] {
+  return Array.from({ length: count }, (_, index) => ({
+    name: `node-${index}`,
+    tags: { role: index % 4 === 0 ? "db" : "web", dc: CENTRES[index % CENTRES.length] ?? "" },
+    status: "alive",
+  }));
+}
+
+function placeOf(index: number): object {
+  const angle = ((index % CENTRES.length) / CENTRES.length) * 2 * Math.PI;
+  const jitter = (step: number): number => (((index * step) % 17) - 8) * 4e-5;
+  const vector = [
+    0.08 * Math.cos(angle) + jitter(7),
+    0.05 * Math.sin(angle) + jitter(11),
+    jitter(3),
+    0,
+    0,
+    0,
+    0,
+    0,
+  ];
+  return { vector, error: 0.1, adjustment: 0, height: 0.0002 };
+}

@@ -1,0 +1,119 @@
+/** Handles the page's events, queries and key operations, as an agent does for its clients. */
+import type { KeyOutcome } from "@x/serf";
+import type { KeyChange, KeyResult } from "@x/dashboard/source";
+import { textOf, type LabCluster } from "./lab-cluster.ts";
+import type { Call, WorkerUpdate } from "./worker-messages.ts";
+
+/** @param tell - called with each answer, and once with the result or the error. */
+export function handleCall(
+  lab: LabCluster,
+  id: number,
+  call: Call,
+  tell: (news: WorkerUpdate) => void,
+): void {
+  try {
+    perform(lab, id, call, tell);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    tell({ kind: "refused", id, reason });
+  }
+}
+
+function perform(
+  lab: LabCluster,
+  id: number,
+  call: Call,
+  tell: (news: WorkerUpdate) => void,
+): void {
+  const done = (): void => tell({ kind: "result", id });
+  switch (call.kind) {
+    case "event":
+      lab.call((core, nowMs) => {
+        const payload = new TextEncoder().encode(call.payload);
+        core.userEvent(call.name, payload, { coalesce: call.coalesce }, nowMs);
+      });
+      return done();
+    case "force-leave":
+      return lab.call((core, nowMs) => {
+        core.forceLeave(call.name, { prune: call.prune }, nowMs, done);
+      });
+    case "ask":
+      return ask(lab, id, call, tell);
+    case "list-keys":
+      return lab.call((core, nowMs) =>
+        core.keys.list({}, nowMs, (outcome) =>
+          tell({ kind: "result", id, keys: keyResult(outcome) }),
+        ),
+      );
+    case "change-key":
+      return changeKey(lab, call.change, call.key, (keys) => tell({ kind: "result", id, keys }));
+  }
+}
+
+function ask(
+  lab: LabCluster,
+  id: number,
+  { question }: Extract<Call, { kind: "ask" }>,
+  tell: (news: WorkerUpdate) => void,
+): void {
+  const { name, nodes, payload, tags, timeoutMs } = question;
+  const heard = new Set<string>();
+  lab.call((core, nowMs) => {
+    let expected: readonly string[] = [];
+    const handle = core.query(
+      name,
+      new TextEncoder().encode(payload),
+      {
+        ack: true,
+        ...(nodes.length > 0 && { filterNodes: nodes }),
+        ...(Object.keys(tags).length > 0 && { filterTags: tags }),
+        ...(timeoutMs !== undefined && { timeoutMs }),
+      },
+      {
+        handleAck: (from) => {
+          heard.add(from);
+          tell({ kind: "answer", id, answer: { kind: "ack", from } });
+        },
+        handleResponse: (from, bytes) => {
+          heard.add(from);
+          const answer = { kind: "response", from, payload: textOf(bytes) } as const;
+          tell({ kind: "answer", id, answer });
+        },
+        handleEnd: () => {
+          const missing = expected.filter((member) => !heard.has(member));
+          tell({ kind: "answer", id, answer: { kind: "done", missing } });
+          tell({ kind: "result", id });
+        },
+      },
+      nowMs,
+    );
+    expected = handle.expected;
+  });
+}
+
+function changeKey(
+  lab: LabCluster,
+  change: KeyChange,
+  key: string,
+  told: (result: KeyResult) => void,
+): void {
+  const settled = (outcome: KeyOutcome): void => told(keyResult(outcome));
+  lab.call(({ keys }, nowMs) => {
+    if (change === "install") keys.install(key, {}, nowMs, settled);
+    if (change === "use") keys.use(key, {}, nowMs, settled);
+    if (change === "remove") keys.remove(key, {}, nowMs, settled);
+  });
+}
+
+function keyResult(outcome: KeyOutcome): KeyResult {
+  const { error, errorCount, keys, memberCount, messages, primaryKeys, responseCount } = outcome;
+  return {
+    memberCount,
+    responseCount,
+    errorCount,
+    keys: Object.fromEntries(keys),
+    primaryKeys: Object.fromEntries(primaryKeys),
+    messages: Object.fromEntries(messages),
+    ...(error !== undefined && { error }),
+  };
+}

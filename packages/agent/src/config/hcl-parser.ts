@@ -1,0 +1,191 @@
+/**
+ * Reads the part of HCL 1 that Consul's definitions use: keys with texts, numbers, `true`, `false`,
+ * lists and blocks, and comments. Anything else is refused with its line.
+ *
+ * The maintained parsers for JavaScript are Go programs in WebAssembly, of several megabytes.
+ *
+ * Source: https://github.com/hashicorp/hcl/tree/v1.0.0#syntax
+ */
+import type { JsonValue } from "@x/serf/node/internal";
+
+/** The longest text, in characters. */
+export const HCL_LENGTH_LIMIT = 1_048_576;
+/** How deeply blocks and lists may be nested. */
+export const HCL_DEPTH_LIMIT = 16;
+
+/** The text is not HCL, or uses a part of it that is not read. It quotes no value. */
+export class HclError extends Error {
+  override readonly name = "HclError";
+}
+
+type Block = Record<string, JsonValue>;
+
+const SPACE = /\s+|(?:#|\/\/).*|\/\*[^]*?\*\//y;
+const WORD = /[\p{L}_][\p{L}\p{N}_.-]*/uy;
+/** With a leading zero, a number would be octal. */
+const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?(?![\w.])/iy;
+const BOOLEAN = /(?:true|false)(?![\w.-])/y;
+const PLAIN_TEXT = /[^"\\\n$]+|\$(?!\{)/y;
+/** Consul does not fill it in, and leaves it as it is, with any quotes in it. */
+const PLACEHOLDER = /\$\{[^{}\n]*\}/y;
+const ESCAPE = /\\(?:[abfnrtv"\\]|u[\da-fA-F]{4}|U000[\da-fA-F]{5})/y;
+const ESCAPED: Readonly<Record<string, string>> = {
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+};
+const HEREDOC = /<<-?\w+[ \t]*\n/y;
+
+/**
+ * The keys of a file as JSON would have them. Blocks with the same key become a list, and `a "b" {…}`
+ * is `a { b {…} }`.
+ *
+ * @throws {HclError}
+ */
+export function parseHcl(text: string): Readonly<Block> {
+  if (text.length > HCL_LENGTH_LIMIT) throw new HclError("an HCL file must not exceed 1 MiB");
+  return new HclParser(text.replaceAll(/\r\n?/g, "\n")).file();
+}
+
+class HclParser {
+  readonly #text: string;
+  #offset = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  file(): Block {
+    return this.#block(0, () => this.#next() === undefined);
+  }
+
+  #block(depth: number, hasEnded: () => boolean): Block {
+    const values = new Map<string, JsonValue>();
+    const labelled = new Map<string, Map<string, JsonValue>>();
+    while (!hasEnded()) {
+      const key = this.#key() ?? this.#fail(depth === 0 ? "expected a key" : "expected a key or }");
+      const label = this.#key();
+      const isBlock = label !== undefined || !this.#take("=");
+      if (isBlock && this.#next() !== "{") this.#fail("expected = or { after the key");
+      const start = this.#offset;
+      const value = this.#value(depth);
+      if (label !== undefined && !labelled.has(key)) labelled.set(key, new Map());
+      const target = (label === undefined ? undefined : labelled.get(key)) ?? values;
+      if (!add(target, label ?? key, value) || (values.has(key) && labelled.has(key))) {
+        this.#offset = start;
+        this.#fail(`duplicate key ${JSON.stringify(key.slice(0, 60))}`);
+      }
+      this.#take(",");
+    }
+    for (const [key, blocks] of labelled) values.set(key, Object.fromEntries(blocks));
+    return Object.fromEntries(values);
+  }
+
+  #key(): string | undefined {
+    return this.#take('"') ? this.#quoted() : this.#match(WORD);
+  }
+
+  #value(depth: number): JsonValue {
+    if (depth >= HCL_DEPTH_LIMIT)
+      this.#fail(`blocks and lists are nested more than ${HCL_DEPTH_LIMIT} levels deep`);
+    if (this.#take('"')) return this.#quoted();
+    if (this.#take("{")) return this.#block(depth + 1, () => this.#take("}"));
+    if (this.#take("[")) return this.#list(depth + 1);
+    const opening = this.#match(HEREDOC);
+    if (opening !== undefined) return this.#heredoc(opening);
+    const plain = this.#match(NUMBER) ?? this.#match(BOOLEAN);
+    if (plain !== undefined) return JSON.parse(plain) as JsonValue;
+    return this.#fail(
+      "expected a double-quoted string, a decimal number, true, false, a list or a block",
+    );
+  }
+
+  #list(depth: number): JsonValue {
+    const items: JsonValue[] = [];
+    while (!this.#take("]")) {
+      items.push(this.#value(depth));
+      if (!this.#take(",") && this.#next() !== "]") this.#fail("expected a comma or ]");
+    }
+    return items;
+  }
+
+  /** The rest of a text whose first quote has been read. */
+  #quoted(): string {
+    let text = "";
+    while (this.#text[this.#offset] !== '"') {
+      text += this.#match(PLAIN_TEXT) ?? this.#match(PLACEHOLDER) ?? this.#escaped();
+    }
+    this.#offset += 1;
+    return text;
+  }
+
+  #escaped(): string {
+    const escape = this.#match(ESCAPE)?.slice(1);
+    if (escape === undefined) {
+      if (this.#text[this.#offset] === "\\")
+        this.#fail("unsupported escape sequence: write a backslash as \\\\");
+      this.#fail(
+        this.#text[this.#offset] === "$"
+          ? "${ must be closed by } on the same line, with no nested {"
+          : "unterminated string",
+      );
+    }
+    if (escape.length === 1) return ESCAPED[escape] ?? escape;
+    return String.fromCodePoint(Number.parseInt(escape.slice(1), 16));
+  }
+
+  /** With `<<-`, all lines lose the indentation of the last one, if all have it. */
+  #heredoc(opening: string): string {
+    const anchor = opening.replaceAll(/\W/g, "");
+    const end = new RegExp(`(?<=\\n)([ \\t]*)${anchor}[ \\t]*(?=\\n|$)`, "g");
+    end.lastIndex = this.#offset;
+    const found = end.exec(this.#text);
+    if (found === null)
+      return this.#fail(`unterminated heredoc: expected a line with only ${anchor.slice(0, 60)}`);
+    const text = this.#text.slice(this.#offset, found.index);
+    this.#offset = end.lastIndex;
+    const indent = opening.includes("-") ? (found[1] ?? "") : "";
+    const lines = text.split("\n").slice(0, -1);
+    if (!lines.every((line) => line.startsWith(indent))) return text;
+    return lines.map((line) => `${line.slice(indent.length)}\n`).join("");
+  }
+
+  /** The next character that is no space and no comment. */
+  #next(): string | undefined {
+    while (this.#match(SPACE) !== undefined);
+    if (this.#text.startsWith("/*", this.#offset)) this.#fail("unterminated comment");
+    return this.#text[this.#offset];
+  }
+
+  #take(character: string): boolean {
+    if (this.#next() !== character) return false;
+    this.#offset += 1;
+    return true;
+  }
+
+  #match(pattern: RegExp): string | undefined {
+    pattern.lastIndex = this.#offset;
+    const found = pattern.exec(this.#text)?.[0];
+    this.#offset += found?.length ?? 0;
+    return found;
+  }
+
+  #fail(why: string): never {
+    throw new HclError(`line ${this.#text.slice(0, this.#offset).split("\n").length}: ${why}`);
+  }
+}
+
+/** @returns whether the key is new, or has only blocks. */
+function add(values: Map<string, JsonValue>, key: string, value: JsonValue): boolean {
+  const earlier = values.get(key);
+  if (earlier === undefined) return values.set(key, value).has(key);
+  const list = (Array.isArray(earlier) ? earlier : [earlier]) as JsonValue[];
+  const added = [value].flat() as JsonValue[];
+  if (![...list.slice(-1), ...added].every((item) => typeof item === "object")) return false;
+  for (const item of added) list.push(item);
+  return values.set(key, list).has(key);
+}

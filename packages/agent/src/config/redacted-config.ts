@@ -1,0 +1,68 @@
+/** Writes a configuration in the form of a configuration file, without its secrets. */
+import type { JsonValue } from "@x/serf/node/internal";
+import { exactDuration } from "@x/swim/words/internal";
+import type { CompleteAgentConfig } from "./agent-config.ts";
+import { fieldKeys } from "./config-keys.ts";
+import type { Setting } from "./settings/setting.ts";
+
+/** Configuration values, keyed by their names in configuration files. */
+export type ShownConfig = Readonly<Record<string, JsonValue>>;
+
+/** Stands for a secret that is set. */
+export const REDACTED = "(hidden)";
+/** User and password in a URL, also if they have characters that should be escaped. Source: RFC 3986 §3.2.1. */
+const USER_INFO = /(?<=:\/\/)(?:[^\s/"]*|[^\s/":]*:(?!\d*\/)[^\s"]*)(?=@)/g;
+/** The query of a URL or a path, after its last segment. */
+const QUERY = /(\/[^\s/?"']*\?)[^\s"']+/g;
+/** The keys of a service whose values may be credentials. Capitals make no difference. */
+const SECRET_SERVICE_KEY = /^(?:header|body|token)$/i;
+
+/** Every key, also those that have their default, in alphabetical order. */
+export function shownConfig(config: CompleteAgentConfig): ShownConfig {
+  const shown: Record<string, JsonValue> = {};
+  for (const entry of fieldKeys.toSorted((left, right) => (left.key < right.key ? -1 : 1))) {
+    const value = shownValue(entry, config[entry.field]);
+    const [group = "", inner] = entry.key.split(".");
+    shown[group] = inner === undefined ? value : { ...(shown[group] as object), [inner]: value };
+  }
+  return shown;
+}
+
+/** The default of a setting, for the usage text and the manual; empty if it is empty. */
+export function shownDefault({ kind, usual, shownDefault: words }: Setting): string {
+  if (words !== undefined) return words;
+  if (kind === "duration") return exactDuration(Number(usual));
+  if (kind === "seconds") return exactDuration(Number(usual) * 1_000);
+  return typeof usual === "object" ? "" : String(usual as string | number | boolean);
+}
+
+function shownValue({ isSecret, kind }: Setting, value: unknown): JsonValue {
+  if (isSecret === true) return value === "" ? "" : REDACTED;
+  if (kind === "duration") return exactDuration(Number(value));
+  return mapJsonValues(value, (key, item) => {
+    if (kind === "items" && SECRET_SERVICE_KEY.test(key)) return mapJsonValues(item, redactString);
+    return typeof item === "string" ? redactUrls(item) : item;
+  });
+}
+
+/** A copy as JSON, in which each value has passed through `rewrite`. */
+function mapJsonValues(
+  value: unknown,
+  rewrite: (key: string, item: unknown) => unknown,
+): JsonValue {
+  return JSON.parse(JSON.stringify(value), rewrite) as JsonValue;
+}
+
+function redactString(_key: string, item: unknown): unknown {
+  return typeof item === "string" && item !== "" ? REDACTED : item;
+}
+
+/**
+ * Hides the user, the password and the query of each URL in a text.
+ *
+ * @example
+ * withoutUrlSecrets("curl http://me:pw@db/up?token=1"); // => "curl http://(hidden)@db/up?(hidden)"
+ */
+export function redactUrls(text: string): string {
+  return text.replaceAll(USER_INFO, REDACTED).replaceAll(QUERY, `$1${REDACTED}`);
+}

@@ -1,0 +1,67 @@
+/**
+ * Keys and tokens on a command line.
+ *
+ * Every user of a machine can read the command lines of all processes. So a key can be given as a
+ * file (`@PATH`) or on standard input (`-`), and a typed key is hidden at once.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { isSecretSource, readSecret } from "../formats/input-file.ts";
+
+const SECRET_FLAG = /^--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)$/;
+const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)=)(.+)$/s;
+const MASK = "***";
+
+/** Replaces typed keys and tokens by stars. `@PATH` and `-` stay readable. */
+export function maskSecrets(words: readonly string[]): string[] {
+  return words.map((word, index) => {
+    const pair = SECRET_PAIR.exec(word);
+    if (pair !== null) return isSecretSource(pair[2] ?? "") ? word : `${pair[1]}${MASK}`;
+    return SECRET_FLAG.test(words[index - 1] ?? "") && !isSecretSource(word) ? MASK : word;
+  });
+}
+
+/**
+ * Removes typed keys and tokens from process lists, if the system allows it (not on Windows). They
+ * are visible for some milliseconds, until this is called.
+ */
+export function hideSecrets(): void {
+  const given = process.argv.slice(2);
+  if (maskSecrets(given).every((word, index) => word === given[index])) return;
+  const name = readProcSelf("comm");
+  const words = readProcSelf("cmdline")?.split("\0").slice(0, -1) ?? [
+    process.argv0,
+    ...process.execArgv,
+    ...process.argv.slice(1),
+  ];
+  process.title = maskSecrets(words).join(" ");
+  // Setting the title also changes the short process name, which `pidof` and `killall` use.
+  try {
+    if (name !== undefined) writeFileSync("/proc/self/comm", name.trim());
+  } catch {
+    // The file belongs to root if the program has file capabilities. The secrets are hidden anyway.
+  }
+}
+
+function readProcSelf(file: "cmdline" | "comm"): string | undefined {
+  try {
+    return readFileSync(`/proc/self/${file}`, "utf8");
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * The words of `serf agent`, with `@PATH` or `-` replaced by the key itself.
+ *
+ * @throws as `readSecret`.
+ */
+export async function readEncryptWord(words: readonly string[]): Promise<readonly string[]> {
+  const index = words.findLastIndex((word) => /^--?encrypt(?:=|$)/.test(word));
+  const [flag = "", ...rest] = (words[index] ?? "").split("=");
+  if (index < 0) return words;
+  const isPair = rest.length > 0;
+  const value = isPair ? rest.join("=") : (words[index + 1] ?? "");
+  if (!isSecretSource(value)) return words;
+  const tail = words.slice(index + (isPair ? 1 : 2));
+  return [...words.slice(0, index), `${flag}=${await readSecret(value)}`, ...tail];
+}

@@ -1,0 +1,75 @@
+/** Finds out whether an agent could write one of its files, without writing it. */
+import type { Stats } from "node:fs";
+import { access, stat, statfs } from "node:fs/promises";
+import { dirname } from "node:path";
+
+/** Why a file cannot be written. */
+export interface WriteAccessError {
+  readonly kind: "no-folder" | "no-file" | "denied" | "read-only" | "full";
+  /** The file, or its folder if the file does not exist yet. */
+  readonly place: string;
+  /** In lower case, to follow a colon. */
+  readonly text: string;
+}
+
+/** Another process than this one, which may have other files and rights. */
+export interface WriterProcess {
+  /** @returns the path under which this process sees a path of the other one. */
+  readonly locate: (path: string) => string;
+  readonly mayWrite: (stats: Stats) => boolean;
+}
+
+/** `W_OK` of access(2). */
+const WRITE_ACCESS = 2;
+
+/**
+ * @param writer - absent = this process.
+ * @returns `undefined` if the file can be written or created.
+ * @throws the system's error if that cannot be found out.
+ */
+export async function writeAccessError(
+  path: string,
+  writer?: WriterProcess,
+): Promise<WriteAccessError | undefined> {
+  const locate = writer?.locate ?? ((same: string): string => same);
+  let place = path;
+  try {
+    let stats = await statIfExists(locate(path));
+    if (stats !== undefined && (stats.isDirectory() || stats.isFIFO())) {
+      return { kind: "no-file", place, text: "it is not a file" };
+    }
+    if (stats === undefined) {
+      place = dirname(path);
+      stats = await statIfExists(locate(place));
+      if (stats?.isDirectory() !== true) {
+        return { kind: "no-folder", place, text: `directory ${place} does not exist` };
+      }
+    }
+    await access(locate(place), WRITE_ACCESS);
+    if (writer?.mayWrite(stats) === false) return denied(place);
+    const { bavail, blocks } = await statfs(locate(place));
+    // File systems without a size, such as ramfs, count no blocks.
+    if (bavail > 0 || blocks === 0) return undefined;
+    return { kind: "full", place, text: "no space left on device" };
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "EROFS") return { kind: "read-only", place, text: "read-only file system" };
+    // The rights of this process say nothing about those of another one.
+    if ((code === "EACCES" || code === "EPERM") && writer === undefined) return denied(place);
+    throw error;
+  }
+}
+
+function denied(place: string): WriteAccessError {
+  return { kind: "denied", place, text: "permission denied" };
+}
+
+async function statIfExists(path: string): Promise<Stats | undefined> {
+  try {
+    return await stat(path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" || code === "ENOTDIR") return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,271 @@
+/** Collects the facts about a cluster. It takes a moment in a healthy one, and some seconds otherwise. */
+import { isIP } from "node:net";
+import { networkInterfaces } from "node:os";
+import { serviceJson } from "@x/serf/services";
+import { isLoopback, portNumber, splitAddress } from "@x/swim/address/internal";
+import { readStateFileErrors } from "../../services/state-file-errors.ts";
+import { fetchInstanceDetails } from "../../services/instance-details-query.ts";
+import {
+  type Examination,
+  isLiving,
+  type LocalNetwork,
+  type Path,
+  type PathTests,
+  type ObservedMember,
+} from "../facts/examination.ts";
+import {
+  frequentTcpPeers,
+  loggedJoinAttempts,
+  nameConflictAddresses,
+  readLog,
+} from "../facts/log-parser.ts";
+import { at, formatNameList } from "../facts/quoting.ts";
+import { testConnection, testConnections, type ConnectionTestTarget } from "./connection-test.ts";
+import { readFirewallChains } from "./firewall-chains.ts";
+import { isPrompt, pingAll } from "./reachability-query.ts";
+import { watchHost } from "./host-resources.ts";
+import { fetchPrograms } from "./member-versions.ts";
+import type { DoctorTarget } from "./doctor-target.ts";
+
+/** The paths to at most this many members are tested. */
+const TARGET_LIMIT = 256;
+/** At most so many addresses of no member are contacted. */
+const NON_MEMBER_LIMIT = 32;
+const DOCUMENT_WAIT_MS = 6_000;
+const CLOCKS = ["member_time", "event_time", "query_time"];
+
+/** @throws the error of the agent if it does not answer, or cannot send queries. */
+export async function examine(doctorTarget: DoctorTarget): Promise<Examination> {
+  const first = await examineOnce(doctorTarget);
+  // A member that has come back meanwhile may be well now, or may be about to fail again.
+  const { examination, returned } =
+    first.returned.length === 0 ? first : await examineOnce(doctorTarget);
+  if (returned.length === 0) return examination;
+  const note = `Connectivity to ${formatNameList(returned)}, which stopped or restarted during the tests. Run serf doctor again.`;
+  return { ...examination, unchecked: [...examination.unchecked, note] };
+}
+
+/** @returns the facts, and the members that are left out of them since they have stopped or come back. */
+async function examineOnce(
+  doctorTarget: DoctorTarget,
+): Promise<{ readonly examination: Examination; readonly returned: readonly string[] }> {
+  const readHost = doctorTarget.process && (await watchHost(doctorTarget.process));
+  const [before, figures] = await Promise.all([doctorTarget.members(), doctorTarget.stats()]);
+  const self = before.find(({ name }) => name === figures["agent"]?.["name"]);
+  if (self === undefined) throw new Error("the agent is missing from its own member list");
+  // Read first, since the tests make members connect.
+  const known = new Set(before.map(({ address }) => address));
+  const callers = frequentTcpPeers(readLog(doctorTarget.log())).filter(
+    (address) => !known.has(address),
+  );
+  const isEncrypted = figures["serf"]?.["encrypted"] === "true";
+  const [{ paths, unchecked, sourceAddress, ...tests }, unsavedKeyHolders] = await Promise.all([
+    testNetwork(doctorTarget, self, before),
+    isEncrypted ? findUnsavedKeys(doctorTarget, before) : [],
+  ]);
+
+  const [afterTests, { serf: counts, agent = {} }] = await Promise.all([
+    doctorTarget.members(),
+    doctorTarget.stats(),
+  ]);
+  const readiness = doctorTarget.readiness();
+  const log = readLog(doctorTarget.log());
+  const joinAttempts = readiness?.joinAddresses ?? loggedJoinAttempts(log);
+  const strangers = doctorTarget.isHere
+    ? nonMemberAddresses(afterTests, paths, { joinAttempts, callers, log })
+    : [];
+  const isTroubled =
+    tests.acceptsTcp === false ||
+    paths.some(({ udp, tcp }) => udp !== "works" || tcp !== "answers");
+  const [contacted, restarted, services, own, chains] = await Promise.all([
+    testConnections(strangers),
+    findRestarted(paths),
+    examineServices(doctorTarget),
+    doctorTarget.isHere ? testConnection(self) : undefined,
+    doctorTarget.isHere && isTroubled ? readFirewallChains() : [],
+  ]);
+  // The steps above can take seconds, in which a member may refute its failure.
+  const members = await doctorTarget.members();
+  const now = new Map(members.map((member) => [member.name, member]));
+  const changed = paths.filter(
+    ({ member }) =>
+      restarted.has(member.name) || !isUnchangedSinceTest(member, now.get(member.name)),
+  );
+  const examination: Examination = {
+    ...tests,
+    nowMs: Date.now(),
+    self,
+    members,
+    paths: paths.filter((path) => !changed.includes(path)),
+    isEncrypted,
+    unsavedKeyHolders,
+    lamportTime: Math.max(...CLOCKS.map((clock) => Number(counts?.[clock] ?? 0))),
+    healthScore: Number(counts?.["health_score"] ?? 0),
+    readiness,
+    joinAttempts,
+    answeringAddresses: new Set(contacted.filter(({ tcp }) => tcp === "answers").map(at)),
+    callers,
+    network: own && { interfaces: localAddresses(), tcp: own.tcp, sourceAddress, chains },
+    host: await readHost?.({ self, members }),
+    fileFaults: readStateFileErrors(agent),
+    settings: doctorTarget.process?.config,
+    log,
+    ...services,
+    unchecked,
+  };
+  const returned = changed
+    .map(({ member }) => member.name)
+    .filter((name) => restarted.has(name) || now.get(name)?.status === "alive");
+  return { examination, returned };
+}
+
+/** The part of the facts that takes time. */
+async function testNetwork(
+  doctorTarget: DoctorTarget,
+  self: ObservedMember,
+  members: readonly ObservedMember[],
+): Promise<
+  Omit<PathTests, "paths"> & Pick<Examination, "paths"> & Pick<LocalNetwork, "sourceAddress">
+> {
+  const living = members.filter(isLiving);
+  const names = living.map(({ name }) => name);
+  const heard = pingAll(doctorTarget.ask, names);
+  // If it fails, the test of the paths reports that.
+  heard.catch(() => undefined);
+  const others = [...members.filter((member) => member !== self), ...missingMembers(doctorTarget)];
+  const unchecked: string[] = [];
+  let targets = others;
+  if (others.length > TARGET_LIMIT) {
+    const acks = await heard;
+    const rank = ({ name, status }: ObservedMember): number =>
+      (status === "left" ? 2 : Number(isPrompt(acks, name))) + Math.random();
+    const ranked = others.map((member) => ({ member, rank: rank(member) }));
+    ranked.sort((one, other) => one.rank - other.rank);
+    targets = ranked.slice(0, TARGET_LIMIT).map(({ member }) => member);
+    const restCount = others.length - TARGET_LIMIT;
+    unchecked.push(
+      `Connectivity to ${restCount} members: only ${TARGET_LIMIT} were tested, starting with those that had failed or were slow to acknowledge a query.`,
+    );
+  }
+  // At the address of a former member, a living one would answer.
+  const taken = new Set(living.map(at));
+  const tried = doctorTarget.isHere
+    ? targets.filter((member) => isLiving(member) || !taken.has(at(member)))
+    : [];
+  const contacting = testConnections(tried);
+  const contacts = contacting.then((all) => new Map(all.map(({ name, tcp }) => [name, tcp])));
+  const tests = await doctorTarget.testPaths({ self, members, targets, heard, contacts });
+  const tcp = await contacts;
+  if (!doctorTarget.isHere && others.length > 0) {
+    unchecked.push("TCP connections to other members: run serf doctor on the agent's machine.");
+  } else if ([...tcp.values()].includes("untried")) {
+    unchecked.push("TCP connections to some members: no more sockets could be opened.");
+  }
+  return {
+    ...tests,
+    paths: targets.map((member): Path => ({
+      member,
+      tcp: tcp.get(member.name) ?? "untried",
+      ...tests.paths.get(member.name),
+    })),
+    unchecked: [...tests.unchecked, ...unchecked],
+    // An address of the loopback network says nothing about the way to other machines.
+    sourceAddress: (await contacting)
+      .map((outcome) => outcome.sourceAddress)
+      .find((address) => address !== undefined && !isLoopback(address)),
+  };
+}
+
+/**
+ * A member stays alive during a quick restart. But some tests reach its agent and others do not, which
+ * looks like a firewall.
+ *
+ * @returns the members with a fault whose agent has stopped or started since the tests began.
+ */
+async function findRestarted(paths: readonly Path[]): Promise<ReadonlySet<string>> {
+  const faulty = paths.filter(
+    ({ member, tcp, udp }) =>
+      isLiving(member) && (tcp === "refused" || (tcp === "answers" && udp !== "works")),
+  );
+  const again = await testConnections(
+    faulty.map(({ member, tcp }) => ({ ...member, before: tcp })),
+  );
+  const hasChanged = ({ before, tcp }: (typeof again)[number]): boolean =>
+    tcp === (before === "refused" ? "answers" : "refused");
+  return new Set(again.filter(hasChanged).map(({ name }) => name));
+}
+
+async function findUnsavedKeys(
+  doctorTarget: DoctorTarget,
+  members: readonly ObservedMember[],
+): Promise<string[]> {
+  const names = members.filter(isLiving).map(({ name }) => name);
+  const programs = await fetchPrograms(doctorTarget.ask, names);
+  return names.filter((name) => programs.get(name)?.keys === "unsaved").toSorted();
+}
+
+/** Whether a member was tested as what it is now. That it has failed since only confirms the tests. */
+function isUnchangedSinceTest(tested: ObservedMember, now: ObservedMember | undefined): boolean {
+  if (now === undefined) return tested.status === "missing";
+  const hasFailed = tested.status === "alive" && now.status === "failed";
+  return at(now) === at(tested) && (now.status === tested.status || hasFailed);
+}
+
+function missingMembers(doctorTarget: DoctorTarget): readonly ObservedMember[] {
+  return (doctorTarget.readiness()?.missingMembers ?? []).flatMap(({ name, address }) =>
+    endpointOf(address).map((endpoint) => ({ name, ...endpoint, status: "missing", tags: {} })),
+  );
+}
+
+/** @returns nothing for a text that is not `ip:port`. */
+function endpointOf(text: string): readonly ConnectionTestTarget[] {
+  const { host: address, port: portText } = splitAddress(text);
+  const port = portNumber(portText);
+  return isIP(address) === 0 || port === undefined ? [] : [{ address, port }];
+}
+
+/** Where a join has failed, where a silent member may really be, and where a namesake was. */
+function nonMemberAddresses(
+  members: readonly ObservedMember[],
+  paths: readonly Path[],
+  { joinAttempts, callers, log }: Pick<Examination, "joinAttempts" | "callers" | "log">,
+): readonly ConnectionTestTarget[] {
+  const silent = paths.filter(({ member, udp }) => member.status !== "left" && udp !== "works");
+  const ports = [...new Set(silent.map(({ member }) => member.port))];
+  const known = new Set(members.filter(isLiving).map(at));
+  return [
+    ...nameConflictAddresses(log).flatMap(endpointOf),
+    ...callers.flatMap((address) => ports.map((port) => ({ address, port }))),
+    ...joinAttempts.flatMap(({ kind, address }) =>
+      kind === "refused" || kind === "unanswered" ? endpointOf(address) : [],
+    ),
+  ]
+    .filter((target) => !known.has(at(target)))
+    .slice(0, NON_MEMBER_LIMIT);
+}
+
+/** Asks a catalogue, and then the members whose instances do not pass. */
+async function examineServices(
+  doctorTarget: DoctorTarget,
+): Promise<Pick<Examination, "services" | "missingDocuments" | "incomplete">> {
+  const catalogue = await doctorTarget.followServices({ waitMs: DOCUMENT_WAIT_MS });
+  const [services, missingDocuments] = [catalogue.services(), [...catalogue.missingDocuments()]];
+  const { incomplete } = catalogue;
+  await catalogue.close();
+  const instances = services.flatMap((service) => service.instances);
+  const details = await fetchInstanceDetails(instances, doctorTarget.ask);
+  return {
+    services: services.map((service) => serviceJson(service, details)),
+    missingDocuments,
+    incomplete,
+  };
+}
+
+/** The addresses of this machine's interfaces that work, each with the name of its interface. */
+export function localAddresses(): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(networkInterfaces()).flatMap(([name, entries = []]) =>
+      entries.map(({ address }) => [address, name] as const),
+    ),
+  );
+}

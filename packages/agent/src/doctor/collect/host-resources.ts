@@ -1,0 +1,99 @@
+/**
+ * Reads the files and limits of the agent's process, which the network does not show.
+ *
+ * Source: proc(5), socket(7), arp(7).
+ */
+import { readdir, readFile, readlink } from "node:fs/promises";
+import { resolve } from "node:path";
+import type { CompleteAgentConfig } from "../../config/agent-config.ts";
+import { certificateDates } from "../../formats/certificate-dates.ts";
+import { type WriterProcess, writeAccessError } from "../../config/write-access.ts";
+import type { Examination, Host } from "../facts/examination.ts";
+
+/** The process of an agent. */
+export interface AgentProcess extends Pick<Host, "pid" | "userId" | "isLinux"> {
+  readonly config: CompleteAgentConfig;
+  /** Absent if it is this process. */
+  readonly writer?: WriterProcess;
+}
+
+/** Linux allows at least this many neighbours unless somebody has lowered it. */
+const DEFAULT_NEIGHBOUR_LIMIT = 1_024;
+
+/**
+ * Begins to watch the process, to see what it loses during an examination.
+ *
+ * @returns a function that reads the facts at its end. It never rejects.
+ */
+export async function watchHost(
+  agent: AgentProcess,
+): Promise<(cluster: Pick<Examination, "self" | "members">) => Promise<Host>> {
+  const { isLinux, pid, userId } = agent;
+  // If it cannot be read, the second reading says so.
+  const before = isLinux ? await readUdpDrops(pid).catch(() => undefined) : undefined;
+  return async ({ self, members }) => {
+    const unchecked: string[] = [];
+    const read = <Fact>(what: string, fact: Promise<Fact>): Promise<Fact | undefined> =>
+      fact.catch((error: Error) => void unchecked.push(`${what}: ${error.message}.`));
+    const unwritable = (await read("The agent's files", findUnwritable(agent))) ?? [];
+    const certificate = await read("The certificate", readCertificate(agent));
+    const host = { isLinux, pid, userId, unwritable, certificate, unchecked };
+    if (!isLinux) return host;
+    const drops = (await read("Packets dropped by the kernel", readUdpDrops(pid)))?.get(self.port);
+    const name = `net.${self.address.includes(":") ? "ipv6" : "ipv4"}.neigh.default.gc_thresh3`;
+    const limit = await readSysctl(name);
+    if (limit === undefined && members.length > DEFAULT_NEIGHBOUR_LIMIT) {
+      unchecked.push(`The neighbour (ARP) table size: ${name} cannot be read here.`);
+    }
+    return {
+      ...host,
+      openFiles: await read("The open file limit", readOpenFiles(pid)),
+      droppedCount: drops === undefined ? 0 : drops - (before?.get(self.port) ?? drops),
+      receiveBufferBytes: await readSysctl("net.core.rmem_max"),
+      neighbours: limit === undefined ? undefined : { name, limit },
+    };
+  };
+}
+
+async function findUnwritable({ config, pid, writer }: AgentProcess): Promise<Host["unwritable"]> {
+  const folder = writer === undefined ? "" : await readlink(`/proc/${pid}/cwd`);
+  const paths = [config.snapshotPath, config.tagsFile, config.keyringFile].filter(Boolean);
+  const faults = paths.map(async (given) => {
+    const path = resolve(folder, given);
+    const fault = await writeAccessError(path, writer);
+    return fault === undefined ? [] : [{ ...fault, path }];
+  });
+  return (await Promise.all(faults)).flat();
+}
+
+async function readCertificate({ config, writer }: AgentProcess): Promise<Host["certificate"]> {
+  const { httpAddress, consulAddress, httpCertFile: path } = config;
+  if (!(httpAddress || consulAddress) || !path) return undefined;
+  return { path, ...certificateDates(await readFile(writer?.locate(path) ?? path, "utf8")) };
+}
+
+async function readOpenFiles(pid: number): Promise<Host["openFiles"]> {
+  const soft = /^Max open files\s+(\d+)/m.exec(await readFile(`/proc/${pid}/limits`, "utf8"))?.[1];
+  return { count: (await readdir(`/proc/${pid}/fd`)).length, limit: Number(soft ?? Infinity) };
+}
+
+/** How many datagrams the system has dropped for each UDP port, since its socket was opened. */
+async function readUdpDrops(pid: number): Promise<ReadonlyMap<number, number>> {
+  const drops = new Map<number, number>();
+  const tables = [
+    await readFile(`/proc/${pid}/net/udp`, "utf8"),
+    // A system without IPv6 does not have it.
+    await readFile(`/proc/${pid}/net/udp6`, "utf8").catch(() => ""),
+  ];
+  for (const line of tables.flatMap((table) => table.trim().split("\n").slice(1))) {
+    const fields = line.trim().split(/\s+/);
+    const port = Number.parseInt(fields[1]?.split(":")[1] ?? "", 16);
+    drops.set(port, (drops.get(port) ?? 0) + Number(fields.at(-1)));
+  }
+  return drops;
+}
+
+/** @returns `undefined` where the system does not show it, as in containers. */
+function readSysctl(name: string): Promise<number | undefined> {
+  return readFile(`/proc/sys/${name.replaceAll(".", "/")}`, "utf8").then(Number, () => undefined);
+}

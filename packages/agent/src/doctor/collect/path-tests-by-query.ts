@@ -1,0 +1,116 @@
+/**
+ * Tests the paths to other members with what every agent offers over RPC: gossiped queries, and its
+ * log. `path-tests-by-probe.ts` can tell more, but needs to run inside one of our agents.
+ */
+import { RpcError } from "../../rpc/client/rpc-error.ts";
+import { isLiving, type PathTests, type UdpPath } from "../facts/examination.ts";
+import {
+  failedPings,
+  isSendingForbidden,
+  keyMismatchAddresses,
+  readLog,
+} from "../facts/log-parser.ts";
+import { type Acks, isPrompt, pingAll, type PingOptions } from "./reachability-query.ts";
+import type { PathTestInput, DoctorTarget } from "./doctor-target.ts";
+
+const RELAY_FACTOR = 3;
+/** This many unanswered direct pings within 30 s are not a coincidence, … */
+const LOST_PINGS = 2;
+/**
+ * … and in a small cluster, which pings each member more often, half of all. With the usual
+ * settings an agent sends 30 in this time.
+ */
+const HALF_OF_PINGS = 15;
+
+/**
+ * With this many characters in its filter, less the name of the agent, a query stays just within the
+ * usual limit of 1,024 bytes, also with an IPv6 address.
+ */
+const LARGE_FILTER_CHARACTERS = 860;
+/** If such a query is lost, only this size is assumed to pass. */
+const ASSUMED_PASSING_BYTES = 850;
+/** A large query takes longer to spread: 0.3 to 0.8 s among four members on a busy machine. */
+const LARGE_TIME_FACTOR = 2;
+/** How often in a row a large query must be late, and a small one after it must not. */
+const LARGE_ROUNDS = 3;
+
+type Ping = (options: PingOptions) => Promise<Acks>;
+
+/** @throws the client's error if the agent does not answer. */
+export async function queryPaths(
+  doctorTarget: Pick<DoctorTarget, "ask" | "log">,
+  { self, members, targets, heard }: PathTestInput,
+): Promise<PathTests> {
+  const alive = members.filter(isLiving).map(({ name }) => name);
+  const ping: Ping = (options) => pingAll(doctorTarget.ask, alive, options);
+  // One after the other, since simultaneous queries share packets, which changes their size.
+  const direct = await heard;
+  const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
+  const relayed = alive.every((name) => direct.has(name)) ? direct : await ping({ relayFactor });
+  const prompt = alive.filter((name) => name !== self.name && isPrompt(direct, name));
+  const withoutLarge = await findLargeLosses(prompt, ping, self.name);
+
+  const log = readLog(doctorTarget.log());
+  const [lostPings, otherKeys] = [failedPings(log), keyMismatchAddresses(log)];
+  const leastLost = Math.max(LOST_PINGS, HALF_OF_PINGS / (alive.length - 1));
+  const pathOf = (name: string): UdpPath => {
+    const ack = direct.get(name);
+    if (ack === undefined && !relayed.has(name)) {
+      return { udp: isSendingForbidden(log) ? "outward-lost" : "lost" };
+    }
+    const arePingsLost = (lostPings.get(name) ?? 0) >= leastLost;
+    if (ack === undefined || (!ack.isPrompt && arePingsLost)) {
+      return { udp: "inward-lost", worksWithOthers: true };
+    }
+    if (arePingsLost) return { udp: "outward-lost", worksWithOthers: true };
+    const large = withoutLarge?.has(name) === true && { passingBytes: ASSUMED_PASSING_BYTES };
+    return { udp: "works", delayMs: ack.delayMs, ...large };
+  };
+  const paths = new Map(
+    targets.map((member): [string, UdpPath] => {
+      const path = isLiving(member) ? pathOf(member.name) : {};
+      const hasOtherKey = path.udp !== "works" && otherKeys.has(member.address);
+      return [member.name, hasOtherKey ? { ...path, refusal: "key" } : path];
+    }),
+  );
+  const sizes = withoutLarge === undefined ? "Large packets" : "Packets of more than 1,000 bytes";
+  const unchecked = [
+    `${sizes}, and inbound TCP connections: this agent does not support these tests. Run serf doctor against a current TypeScript agent.`,
+  ];
+  return { paths, unchecked: alive.length > 1 ? unchecked : [] };
+}
+
+/**
+ * Agents accept the query only without a payload, so a filter makes it large: an expression that
+ * matches every value, also for a missing tag. Its characters are random, since packets are
+ * compressed.
+ */
+function largeFilter(agentName: string): Readonly<Record<string, string>> {
+  const length = Math.max(1, LARGE_FILTER_CHARACTERS - Buffer.byteLength(agentName));
+  const bytes = crypto.getRandomValues(new Uint8Array(length));
+  return { _: `[${Buffer.from(bytes).toString("base64").slice(0, length)}]*` };
+}
+
+/** @returns `undefined` if the agent refuses large queries, because of `query_size_limit`. */
+async function findLargeLosses(
+  names: readonly string[],
+  ping: Ping,
+  agentName: string,
+): Promise<ReadonlySet<string> | undefined> {
+  let suspects = names;
+  for (let round = 0; round < LARGE_ROUNDS && suspects.length > 0; round += 1) {
+    let large: Acks;
+    try {
+      const filterTags = largeFilter(agentName);
+      large = await ping({ filterTags, only: suspects, timeFactor: LARGE_TIME_FACTOR });
+    } catch (error) {
+      if (error instanceof RpcError && error.code === "remote") return undefined;
+      throw error;
+    }
+    const late = suspects.filter((name) => !isPrompt(large, name));
+    // If a small query is late too, the member is busy, or its packets are lost whatever their size.
+    const small = late.length === 0 ? large : await ping({ only: late });
+    suspects = late.filter((name) => isPrompt(small, name));
+  }
+  return new Set(suspects);
+}

@@ -1,0 +1,103 @@
+/**
+ * The doctor inside one of our agents. There it sees the agent's own network, files and settings,
+ * wherever the operator is, and can send from the member's socket.
+ */
+import type { RunningSerf } from "@x/serf/node";
+import { followServices } from "@x/serf/services/node";
+import { followedServices } from "@x/services/node/internal";
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { Readiness } from "../readiness.ts";
+import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
+import type { Metrics } from "../telemetry/metrics.ts";
+import { examine } from "./collect/collect-facts.ts";
+import type { Ask } from "./collect/reachability-query.ts";
+import type { DoctorTarget } from "./collect/doctor-target.ts";
+import { probePaths } from "./collect/path-tests-by-probe.ts";
+import { createProber } from "./collect/prober.ts";
+import type { Examination } from "./facts/examination.ts";
+import { diagnosisOf } from "./rules/diagnosis.ts";
+import type { Diagnosis } from "./rules/finding.ts";
+
+const ACCEPTED_METRIC = "serf-agent.memberlist.tcp.accept";
+
+/** What the doctor uses of its agent. */
+export interface ExaminedAgent {
+  readonly serf: RunningSerf;
+  readonly config: CompleteAgentConfig;
+  readonly readiness: Readiness;
+  readonly backend: {
+    stats(): Awaited<ReturnType<DoctorTarget["stats"]>>;
+    /** @internal */
+    readonly catalogue?: LocalCatalogue | undefined;
+    recentLogLines(): readonly string[];
+    log(level: "DEBUG", text: string): void;
+  };
+}
+
+/** Examines one agent. A failure is the caller's error, and does not touch the agent. */
+export class InProcessDoctor {
+  readonly #agent: ExaminedAgent;
+  readonly #metrics: Metrics;
+  #running: Promise<Examination> | undefined;
+
+  constructor(agent: ExaminedAgent, metrics: Metrics) {
+    this.#agent = agent;
+    this.#metrics = metrics;
+  }
+
+  /**
+   * Callers that ask at the same time share one examination.
+   *
+   * @param rpcAddress - where the operator reaches the agent.
+   */
+  async diagnose(rpcAddress?: string): Promise<Diagnosis> {
+    this.#running ??= examine(doctorTargetOf(this.#agent, this.#metrics)).finally(
+      () => (this.#running = undefined),
+    );
+    return diagnosisOf(await this.#running, rpcAddress);
+  }
+}
+
+function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
+  const { backend, config, serf } = agent;
+  const ask: Ask = ({ name, payload, ...options }) => serf.query(name, payload, options);
+  // The log keeps only its last lines, and the tests write many.
+  const earlier = readMarkedLog(backend);
+  const acceptedCount = (): number =>
+    metrics.snapshot().counters.find(({ name }) => name === ACCEPTED_METRIC)?.sum ?? 0;
+  const isLinux = process.platform === "linux";
+  return {
+    isHere: true,
+    process: { isLinux, pid: process.pid, userId: process.geteuid?.() ?? 0, config },
+    ask,
+    members: () => Promise.resolve(serf.members.map((each) => ({ ...each, ...each.endpoint }))),
+    stats: () => Promise.resolve(backend.stats()),
+    async followServices({ waitMs }) {
+      const reader = backend.catalogue?.read();
+      if (reader === undefined) return followServices(serf, { waitMs, makesTries: true });
+      await reader.whenFetched(waitMs);
+      return followedServices(reader.catalogue, {
+        list: reader,
+        rtts: async () => [],
+        close: async () => {},
+      });
+    },
+    readiness: () => agent.readiness,
+    log() {
+      const now = readMarkedLog(backend);
+      const kept = new Set(now);
+      return [...earlier.filter((line) => !kept.has(line)), ...now];
+    },
+    testPaths: (input) =>
+      probePaths(
+        { probe: createProber(serf), ask, packetSizeBytes: config.packetSizeBytes, acceptedCount },
+        input,
+      ),
+  };
+}
+
+/** The age of a line is counted from the last one, so that must be of this moment. */
+function readMarkedLog(backend: ExaminedAgent["backend"]): readonly string[] {
+  backend.log("DEBUG", "The doctor reads the log");
+  return backend.recentLogLines();
+}

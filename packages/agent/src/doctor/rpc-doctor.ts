@@ -1,0 +1,62 @@
+/** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
+import { isLoopback } from "@x/swim/address/internal";
+import { followServices } from "../services/reader/follow-services.ts";
+import type { RpcClient } from "../rpc/client/rpc-client.ts";
+import { findAgentProcess } from "./collect/agent-process.ts";
+import { examine, localAddresses } from "./collect/collect-facts.ts";
+import type { DoctorTarget } from "./collect/doctor-target.ts";
+import { queryPaths } from "./collect/path-tests-by-query.ts";
+import { diagnosisOf } from "./rules/diagnosis.ts";
+import type { Diagnosis } from "./rules/finding.ts";
+
+/** Options of `diagnose`. */
+export interface DiagnoseOptions {
+  /**
+   * The agent's RPC address, which appears in suggested remedies. For a HashiCorp Serf agent, files
+   * and limits are checked only if the address is local.
+   */
+  readonly rpcAddress?: string;
+  readonly signal?: AbortSignal;
+}
+
+const LOG_LINE_LIMIT = 8_192;
+
+/** @throws the client's error if the agent does not answer. */
+export async function diagnoseOverRpc(
+  client: RpcClient,
+  { rpcAddress, signal }: DiagnoseOptions,
+): Promise<Diagnosis> {
+  const cancellable = signal === undefined ? {} : { signal };
+  const agent = rpcAddress === undefined ? undefined : await findAgentProcess(rpcAddress);
+  const { agent: about } = await client.stats(cancellable);
+  const self = (await client.members(cancellable)).find(({ name }) => name === about?.["name"]);
+  const address = self?.address ?? "";
+
+  const monitor = client.monitor("DEBUG", { ...cancellable, bufferLimit: LOG_LINE_LIMIT });
+  const log: string[] = [];
+  const reading = (async () => {
+    for await (const line of monitor) if (log.length < LOG_LINE_LIMIT) log.push(line);
+  })();
+  // If the log ends early, the calls below report the reason.
+  reading.catch(() => undefined);
+  const doctorTarget: DoctorTarget = {
+    isHere: agent !== undefined || isLoopback(address) || localAddresses().has(address),
+    process: agent,
+    ask: (query) => client.query(query, cancellable),
+    members: () => client.members(cancellable),
+    stats: () => client.stats(cancellable),
+    followServices: (options) => followServices(client, options),
+    readiness: () => undefined,
+    log: () => log,
+    testPaths: (input) => queryPaths(doctorTarget, input),
+  };
+  try {
+    await monitor.ready;
+    return diagnosisOf(await examine(doctorTarget), rpcAddress);
+  } finally {
+    monitor.close();
+    // One more call, so that all earlier data of the agent has been read. Otherwise the agent would
+    // log a lost connection.
+    await client.stats(cancellable).catch(() => undefined);
+  }
+}

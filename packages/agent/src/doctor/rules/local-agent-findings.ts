@@ -1,0 +1,213 @@
+/**
+ * Finds the faults of the agent itself that keep it from the whole cluster: its address, its key, and
+ * joins that fail. Each of them also breaks the paths to all members, so it is looked for first.
+ */
+import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
+import { isUnencryptedResponse } from "../facts/log-parser.ts";
+import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
+import { at, quoted, quoteIfNeeded, formatNameList } from "../facts/quoting.ts";
+import type { Finding } from "./finding.ts";
+import { type AgentCommand, installKey, remedy, restartWith } from "./remedies.ts";
+
+/** @returns the one fault that explains every broken path, if there is one. */
+export function findLocalRootCause(
+  examination: Examination,
+  serf: AgentCommand,
+): Finding | undefined {
+  return addressFinding(examination) ?? rejectionFinding(examination, serf);
+}
+
+function addressFinding(examination: Examination): Finding | undefined {
+  const { acceptsTcp, network, paths, self, settings } = examination;
+  const present = paths.filter(({ member }) => member.status !== "left");
+  const isHeard = present.some(
+    ({ udp, refusal }) => (udp !== undefined && udp !== "lost") || refusal !== undefined,
+  );
+  if (network === undefined || isHeard || acceptsTcp === true) return undefined;
+  const { interfaces, sourceAddress, tcp } = network;
+  // Behind a router that translates addresses, only the silence of others shows a fault.
+  const isVanished =
+    !interfaces.has(self.address) &&
+    tcp !== "answers" &&
+    (present.length > 0 || settings?.advertise === "");
+  const isWrong =
+    sourceAddress !== undefined &&
+    sourceAddress !== self.address &&
+    present.some(({ udp, tcp: other }) => udp === "lost" && other === "answers");
+  if (!isVanished && !isWrong) return undefined;
+  const isUsable = (other: string): boolean =>
+    other.includes(":") === self.address.includes(":") && hostLocalNetworkOf(other) === undefined;
+  const address = sourceAddress ?? [...interfaces.keys()].find(isUsable);
+  return {
+    kind: "unreachable-address",
+    member: self.name,
+    problem: `This agent advertises an address that other members cannot reach: ${at(self)}.`,
+    evidence: isVanished
+      ? "No active interface on this machine has that address, and no packets arrive at it."
+      : `No packets arrive at that address. This machine connects to other members from ${sourceAddress}.`,
+    fix:
+      address === undefined
+        ? remedy("ip address", "here: bring up the interface, or restore its address")
+        : remedy(
+            restartWith(...addressFlags(examination, address)),
+            "here; or, if the agent is behind NAT, forward the port for TCP and UDP",
+          ),
+  };
+}
+
+/** The flags with which the examined agent announces another address. */
+export function addressFlags({ self, settings }: Examination, address: string): readonly string[] {
+  const endpoint = at({ address, port: self.port });
+  const isWildcard = /^(?:0\.0\.0\.0|\[::\]|)(?::\d*)?$/.test(settings?.bind ?? "unknown");
+  return [...(isWildcard ? [] : [`-bind=${endpoint}`]), `-advertise=${endpoint}`];
+}
+
+/** Most members that answer refuse this agent. The few others may share its mistake. */
+function rejectionFinding(examination: Examination, serf: AgentCommand): Finding | undefined {
+  const { isEncrypted, joinAttempts, paths, self, settings } = examination;
+  const heardCount = countReachable(examination);
+  const present = paths.filter(({ member }) => member.status !== "left");
+  const refusing = (refusal: "key" | "label", kind: JoinAttempt["kind"]): readonly string[] => {
+    const members = present.filter((path) => path.refusal === refusal);
+    const names = members.map(({ member }) => member.name);
+    if (members.length > heardCount + 1) return names;
+    if (heardCount > 0) return [];
+    // Of two members, the one that has come back with other settings misses the other, or joins.
+    if (members.length === 1) return members[0]?.member.status === "missing" ? names : [];
+    return joinAttempts.filter((attempt) => attempt.kind === kind).map(placeOf);
+  };
+  const [otherKey, otherLabel] = [refusing("key", "wrong-key"), refusing("label", "other-label")];
+  const [member, names] = [self.name, formatNameList(otherKey.length > 0 ? otherKey : otherLabel)];
+  if (otherKey.length > 0 && isEncrypted && isClusterUnencrypted(examination)) {
+    const problem = "This agent has an encryption key, and the cluster has none.";
+    const evidence = `Responses from ${names} are not encrypted.`;
+    const comment =
+      "here, without -encrypt, encrypt_key and keyring_file; or give this key to all other members";
+    return { kind: "other-key", member, problem, evidence, fix: remedy(restartWith(), comment) };
+  }
+  if (otherKey.length > 0) {
+    const problem = isEncrypted
+      ? "This agent does not have the encryption key of the cluster."
+      : "The cluster is encrypted, and this agent has no key.";
+    const evidence = `This agent cannot decrypt the responses from ${names}.`;
+    const command = settings?.keyringFile ? installKey(serf) : restartWith("-encrypt=KEY");
+    const comment = "here. To get the KEY, run 'serf keys -list' on a member of the cluster";
+    return { kind: "other-key", member, problem, evidence, fix: remedy(command, comment) };
+  }
+  if (otherLabel.length === 0) return undefined;
+  const problem = "This agent's label probably does not match the cluster's label.";
+  const evidence = `Connections to ${names} are accepted, then closed without a response.`;
+  const comment =
+    "here, with the label that 'serf config' shows on a cluster member; if the join address is not a Serf agent, correct it";
+  const fix = remedy(restartWith("-label=LABEL"), comment);
+  return { kind: "other-label", member, problem, evidence, fix };
+}
+
+/** In a large cluster the tests leave out members that are well, so those count too. */
+function countReachable({ members, paths, self }: Examination): number {
+  const tested = new Set([self.name, ...paths.map(({ member }) => member.name)]);
+  const untested = members.filter((member) => isLiving(member) && !tested.has(member.name));
+  return untested.length + paths.filter(({ udp }) => udp !== undefined && udp !== "lost").length;
+}
+
+/** Whether all who refuse this agent because of its key have answered without encryption. */
+function isClusterUnencrypted({ joinAttempts, paths }: Examination): boolean {
+  const members = paths.filter(
+    ({ member, refusal }) => refusal === "key" && member.status !== "left",
+  );
+  // The tests of the paths are newer than the joins.
+  if (members.length > 0) return members.every(({ hasNoKey }) => hasNoKey === true);
+  return joinAttempts.every(
+    ({ kind, message }) => kind !== "wrong-key" || isUnencryptedResponse(message),
+  );
+}
+
+const JOIN_FAILURES: readonly (readonly [JoinAttempt["kind"], what: string, first: string])[] = [
+  ["refused", "no agent listens at", "an agent is running there"],
+  ["unanswered", "nothing responds at", "that machine is up and its firewall allows this port"],
+  ["unresolved", "no address was found for", "the name resolves"],
+  ["failed", "the join fails at", "that error is fixed"],
+];
+
+/** The agent was told where to join, and has not. Addresses of known members have their own findings. */
+export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
+  const present = paths.filter(({ member }) => member.status !== "left");
+  const known = new Set(present.map(({ member }) => at(member)));
+  const attempts = joinAttempts.filter(({ address }) => !known.has(address));
+  // A command may hold credentials, and so may what it has printed. Only the evidence shows them.
+  const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
+  const make = (problem: string, evidence: string, to: string[], comment: string): Finding[] => {
+    const fix = remedy(serf("join", [], ...to), `here${comment}`);
+    return [{ kind: "split", member: self.name, problem, evidence, fix, ...secret }];
+  };
+  const left = new Set(paths.filter(({ udp }) => udp === "works").map(({ member }) => at(member)));
+  const back = attempts
+    .filter(({ kind }) => kind === "refused" || kind === "unanswered")
+    .map(placeOf)
+    .filter((address) => answeringAddresses.has(address) && !left.has(address));
+  if (back.length > 0) {
+    return make(
+      `This agent is configured to join ${formatNameList(back)}, but has not joined yet.`,
+      "The last attempt failed, but that address accepts connections now.",
+      back.slice(0, 3),
+      "; if the join times out, large TCP messages are being dropped: correct the MTU",
+    );
+  }
+  if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
+  const notReady = readiness?.isReady === false ? ", so it is not ready" : "";
+  for (const [kind, what, first] of JOIN_FAILURES) {
+    const failed = attempts.filter((each) => each.kind === kind);
+    const [attempt] = failed;
+    if (attempt === undefined) continue;
+    const place = placeOf(attempt);
+    // `serf join` takes no files, commands or SRV names.
+    const isList = isCommand(attempt) || /^(?:file:|_)/.test(place);
+    return make(
+      `This agent cannot join its cluster${notReady}: ${what} ${formatNameList(failed.map(placeOf))}.`,
+      `The last attempt to join ${quoteIfNeeded(attempt.address || attempt.text)} failed with ${quoted(attempt.message)}.`,
+      [isList ? "ADDRESS" : place],
+      isList
+        ? `, with the address of a member; also fix ${quoteIfNeeded(place)}, which the agent re-evaluates on each attempt`
+        : `, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
+    );
+  }
+  if (readiness?.isInDoubt !== true || paths.length > 0) return [];
+  return make(
+    `This agent has not contacted any other member${notReady}.`,
+    `The agent reports ${quoted(readiness.reason)}.`,
+    ["ADDRESS"],
+    ", with the address of a member; if this is the first agent of a new cluster, just wait",
+  );
+}
+
+/** Counting does not get there: at 1,000 events a second it would take 35 years. */
+const IMPLAUSIBLE_LAMPORT_TIME = 2 ** 40;
+
+/** The agent has followed a faulty time. That lasts, and shows on members that came later too. */
+export function clockFindings({ lamportTime, self }: Examination): readonly Finding[] {
+  if (!(lamportTime >= IMPLAUSIBLE_LAMPORT_TIME)) return [];
+  const problem =
+    "A Lamport clock has jumped: older agents and HashiCorp Serf agents may miss events and queries.";
+  const evidence = `The clock is at ${lamportTime}, so a member must have sent an invalid time.`;
+  const comment = "on every member, while all agents are stopped; repair the faulty member first";
+  const fix = remedy("sed -i '/^[a-z-]*clock: /d' SNAPSHOT", comment);
+  return [{ kind: "clock-jump", member: self.name, problem, evidence, fix }];
+}
+
+/** An agent without others may be the first of a new cluster, or a seed that has forgotten its own. */
+export function singleMemberNotes({ paths }: Examination, serf: AgentCommand): readonly string[] {
+  if (paths.some(({ member }) => member.status !== "left")) return [];
+  return [
+    "The network and other members: this agent is alone. If it belongs to a cluster, run " +
+      `'${serf("join", [], "ADDRESS")}' with the address of a member, and add -retry-join for future starts.`,
+  ];
+}
+
+function placeOf(attempt: JoinAttempt): string {
+  return isCommand(attempt) ? "the command in retry_join" : attempt.address || attempt.text;
+}
+
+function isCommand({ address, text }: JoinAttempt): boolean {
+  return address === "" && text.startsWith("exec:");
+}

@@ -1,0 +1,49 @@
+/** The finding about members whose addresses lead to this machine. The tests of their paths have not reached them. */
+import { pointsToLocalMachine } from "@x/serf/internal";
+import { type Examination, isLiving, isStillAlive, type Path } from "../facts/examination.ts";
+import { at } from "../facts/quoting.ts";
+import type { Finding } from "./finding.ts";
+import { groupOf } from "./member-findings.ts";
+import { type AgentCommand, remedy, restartWith } from "./remedies.ts";
+
+/** @returns the finding, and the paths that it explains. */
+export function findMisleadingAddresses(
+  { members, paths: all, self }: Examination,
+  serf: AgentCommand,
+): { readonly finding: Finding; readonly paths: readonly Path[] } | undefined {
+  const isOwn = ({ member }: Path): boolean => at(member) === at(self);
+  const works = (path: Path): boolean =>
+    !isOwn(path) && isLiving(path.member) && path.udp === "works";
+  // If others reach this agent at its address, a member with the same one was here before it.
+  const isSuccessor = all.some(works);
+  const paths = all.filter(
+    (path) =>
+      (isLiving(path.member) || path.member.status === "failed") &&
+      pointsToLocalMachine(path.member, self) &&
+      (isOwn(path) ? !isSuccessor : !works(path)),
+  );
+  const [first] = paths;
+  if (first === undefined) return undefined;
+  const { member, names, places } = groupOf(paths);
+  const [advertises, isShared] = [
+    paths.length === 1 ? "advertises" : "advertise",
+    paths.some(isOwn),
+  ];
+  const choice = "with an address that other machines can reach, or with -iface=NAME";
+  const ifReplaced = isStillAlive({ members }, first)
+    ? ""
+    : `; if this agent has replaced that member: ${serf("force-leave", [], first.member.name)}`;
+  const finding: Finding = {
+    kind: "private-address",
+    member,
+    problem: isShared
+      ? `${names} ${advertises} the same address as this agent, so they cannot reach each other.`
+      : `${names} ${advertises} a loopback address, which other machines cannot reach.`,
+    evidence: `Packets that this agent sends to ${isShared ? at(self) : places} never leave this machine.`,
+    fix: remedy(
+      restartWith("-advertise=ADDRESS"),
+      isShared ? `on ${names} and here, each ${choice}${ifReplaced}` : `on ${names}, ${choice}`,
+    ),
+  };
+  return { finding, paths };
+}

@@ -1,0 +1,93 @@
+/** Drains through an agent that knows only tags: HashiCorp's, or an earlier release of ours. */
+import type { Tags } from "@x/serf";
+import { instancesOf, startDrain } from "@x/serf/services";
+import {
+  covers,
+  DOCUMENT_TAG,
+  drainsInTags,
+  drainTagName,
+  type DrainTarget,
+  findTarget,
+  type NamedInstance,
+  planDrainEnd,
+  type ServiceCalls,
+  ServiceError,
+} from "@x/services/internal";
+import { type AskCluster, isChecked } from "./check-output-query.ts";
+
+/** What this needs of the agent. An RPC client has it. */
+export interface TagAgent {
+  stats(): Promise<Readonly<Record<string, Tags>>>;
+  updateTags(change: { readonly set?: Tags; readonly deleted?: readonly string[] }): Promise<void>;
+  readonly query?: AskCluster;
+}
+
+/** The two calls that work with every agent. */
+export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDrain"> {
+  return {
+    async drain(request = {}) {
+      if (request.forMs !== undefined) throw unsupported("A drain with an expiry time");
+      const { instances } = await readMember(agent, request);
+      const target = findTarget(request, instances);
+      await agent.updateTags(startDrain({ ...target, reason: request.reason }));
+      return { warnings: restartWarnings((await agent.stats())["agent"]?.[SURVIVES_KEY]) };
+    },
+    async endDrain(target = {}) {
+      const { tags, instances } = await readMember(agent, target);
+      const { ended, warnings } = planDrainEnd(target, drainsInTags(tags), instances);
+      const deleted = ended.map(({ service }) => drainTagName(service));
+      if (deleted.length > 0) await agent.updateTags({ deleted });
+      return { hasEnded: deleted.length > 0, warnings };
+    },
+  };
+}
+
+/** In the statistics of our agents: whether a restart keeps the present drains. */
+export const SURVIVES_KEY = "drain_survives_restart";
+
+/** @param survives - the value of {@link SURVIVES_KEY}. */
+export function restartWarnings(survives: string | undefined): readonly string[] {
+  if (survives === "true") return [];
+  return [
+    survives === "false"
+      ? "the drain will be lost if the agent restarts. To persist drains, give the agent a " +
+        "writable -snapshot or -tags-file."
+      : "the drain will be lost if this agent is reloaded, or restarts without a -tags-file.",
+  ];
+}
+
+/** The error for a call that needs our agent. */
+export function unsupported(what: string): ServiceError {
+  const text = `${what} is not supported by this agent, which is HashiCorp Serf or an older release`;
+  return new ServiceError("unsupported", text);
+}
+
+async function readMember(
+  agent: TagAgent,
+  { service, id }: DrainTarget,
+): Promise<{ readonly tags: Tags; readonly instances: readonly NamedInstance[] }> {
+  if (id !== undefined) throw unsupported("Draining a single instance");
+  const { tags = {}, agent: { name = "" } = {} } = await agent.stats();
+  return {
+    tags,
+    instances: await instancesInTags({ name, tags }, service, agent.query?.bind(agent)),
+  };
+}
+
+/**
+ * The instances that the own member's port tags show.
+ *
+ * @param wanted - a service that is added if `serf check` has it only in its document.
+ */
+export async function instancesInTags(
+  { name, tags }: { readonly name: string; readonly tags: Tags },
+  wanted: string | undefined,
+  ask: AskCluster | undefined,
+): Promise<readonly NamedInstance[]> {
+  const inPortTags = instancesOf({ name, status: "alive", tags });
+  if (ask === undefined || wanted === undefined || !(DOCUMENT_TAG in tags)) return inPortTags;
+  if (inPortTags.some((each) => covers({ service: wanted }, each))) return inPortTags;
+  return (await isChecked(name, wanted, ask))
+    ? [...inPortTags, { service: wanted, id: wanted }]
+    : inPortTags;
+}

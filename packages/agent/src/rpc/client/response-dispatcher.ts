@@ -1,0 +1,127 @@
+/**
+ * Assigns each message of an agent to the call or stream that it belongs to.
+ *
+ * Bytes in, callbacks out; no socket, no clock. Messages have no length field, so only the call
+ * with the header's number shows whether a body follows. If no call has this number, there may be a
+ * body too. So a value that is not a header is skipped; the reference's own client loses its
+ * position in this case.
+ *
+ * Source: RPC specification §3, §4, §5 (which responses have a body) and §12.
+ */
+import { AUTHENTICATION_REQUIRED, decodeResponseHeader } from "../commands/command.ts";
+import { FrameSplitter, responseLimits } from "../codec/frame-codec.ts";
+import type { RpcError } from "./rpc-error.ts";
+
+/** Errors without a body, even if the command normally has one. Source: RPC specification §5. */
+const BODILESS_ERRORS: ReadonlySet<string> = new Set([
+  AUTHENTICATION_REQUIRED,
+  "Handshake required",
+  "Unsupported command",
+]);
+
+/** A command that waits for its response. */
+export interface PendingCall {
+  readonly hasBody: boolean;
+  /** @param body - absent if the command has none, or if it was refused completely. */
+  onReply(error: string, body: Uint8Array | undefined): void;
+  onLost(error: RpcError): void;
+}
+
+/** Receives the records of an accepted stream, monitor or query. */
+export interface RecordSink {
+  onRecord(body: Uint8Array): void;
+  /** `undefined`: this side has closed the connection. */
+  onLost(error: RpcError | undefined): void;
+}
+
+type Expected =
+  | { readonly kind: "header" }
+  | { readonly kind: "body"; readonly call: PendingCall; readonly error: string }
+  | { readonly kind: "record"; readonly sink: RecordSink };
+
+const EXPECT_HEADER: Expected = { kind: "header" };
+
+export class ResponseDispatcher {
+  readonly #splitter = new FrameSplitter(responseLimits);
+  readonly #calls = new Map<bigint, PendingCall>();
+  readonly #sinks = new Map<bigint, RecordSink>();
+  #expected: Expected = EXPECT_HEADER;
+  #lastSeq = 0n;
+
+  get pendingCallCount(): number {
+    return this.#calls.size;
+  }
+
+  /** Numbers start at 1 and are never used again. */
+  nextSeq(): bigint {
+    this.#lastSeq += 1n;
+    return this.#lastSeq;
+  }
+
+  expectReply(seq: bigint, call: PendingCall): void {
+    this.#calls.set(seq, call);
+  }
+
+  /** Call this inside `onReply`, since records may follow in the same segment. */
+  subscribe(seq: bigint, sink: RecordSink): void {
+    this.#sinks.set(seq, sink);
+  }
+
+  /** Later records of this subscription are ignored. */
+  unsubscribe(seq: bigint): void {
+    this.#sinks.delete(seq);
+  }
+
+  /** @throws {WireError} if the bytes are not valid. The connection cannot be used any more. */
+  handleBytes(segment: Uint8Array): void {
+    this.#splitter.push(segment);
+    for (;;) {
+      const value = this.#splitter.next();
+      if (value === undefined) return;
+      this.#handleValue(value);
+    }
+  }
+
+  /**
+   * Called when the connection has ended.
+   *
+   * @param fault - the error for waiting calls.
+   * @param wasWanted - whether this side has closed it. Then streams end without an error.
+   */
+  close(fault: RpcError, { wasWanted }: { readonly wasWanted: boolean }): void {
+    const calls = [...this.#calls.values()];
+    const sinks = [...this.#sinks.values()];
+    if (this.#expected.kind === "body") calls.push(this.#expected.call);
+    this.#expected = EXPECT_HEADER;
+    this.#calls.clear();
+    this.#sinks.clear();
+    for (const call of calls) call.onLost(fault);
+    for (const sink of sinks) sink.onLost(wasWanted ? undefined : fault);
+  }
+
+  #handleValue(value: Uint8Array): void {
+    const expected = this.#expected;
+    this.#expected = EXPECT_HEADER;
+    if (expected.kind === "body") expected.call.onReply(expected.error, value);
+    else if (expected.kind === "record") expected.sink.onRecord(value);
+    else this.#handleHeader(value);
+  }
+
+  #handleHeader(value: Uint8Array): void {
+    const header = decodeResponseHeader(value);
+    if (header === undefined) return;
+    const { Seq: seq, Error: error } = header;
+    const call = this.#calls.get(seq);
+    if (call !== undefined) {
+      this.#calls.delete(seq);
+      if (call.hasBody && !BODILESS_ERRORS.has(error)) {
+        this.#expected = { kind: "body", call, error };
+      } else {
+        call.onReply(error, undefined);
+      }
+      return;
+    }
+    const sink = this.#sinks.get(seq);
+    if (sink !== undefined) this.#expected = { kind: "record", sink };
+  }
+}

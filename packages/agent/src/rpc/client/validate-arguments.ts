@@ -1,0 +1,111 @@
+/**
+ * Checks the arguments of the client's callers, who may use plain JavaScript. An invalid argument
+ * throws a `TypeError` that names it and its value.
+ *
+ * This does not use the checks of `@x/swim`, since the client does not load the protocol.
+ */
+import { types } from "node:util";
+import { warnOfMisspelling } from "@x/swim/options/internal";
+import { encodeName } from "@x/swim/wire/internal";
+
+/** The payload types that an RPC client can send. Text is sent as UTF-8. */
+export type RpcPayload = string | Uint8Array;
+
+/** The accepted input formats for tags. */
+export type RpcTags = Readonly<Record<string, string>> | ReadonlyMap<string, string>;
+
+export function stringOf(name: string, value: unknown): string {
+  if (typeof value === "string") return value;
+  throw argumentError(name, value, "a string");
+}
+
+/** Like {@link stringOf}, for a key or a token: the error does not show the value. */
+export function secretOf(name: string, value: unknown): string {
+  if (typeof value === "string") return value;
+  throw new TypeError(`${name} must be a string, got a value of type ${typeof value}`);
+}
+
+/** A single text counts as a list with one item. */
+export function stringsOf(name: string, value: unknown): readonly string[] {
+  if (typeof value === "string") return [value];
+  if (Array.isArray(value) && value.every((item) => typeof item === "string")) return value;
+  throw argumentError(name, value, "a string or an array of strings");
+}
+
+export function payloadOf(name: string, value: unknown): Uint8Array | null {
+  if (value === undefined || value === null) return null;
+  if (typeof value === "string") return encodeName(value);
+  if (types.isUint8Array(value)) return value;
+  throw argumentError(name, value, "a string or a Uint8Array");
+}
+
+export function tagsOf(name: string, value: unknown): Readonly<Record<string, string>> {
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  if (!isObject) throw argumentError(name, value, "an object or a Map");
+  const entries: readonly (readonly [unknown, unknown])[] = types.isMap(value)
+    ? [...value]
+    : Object.entries(value);
+  return Object.fromEntries(
+    entries.map(([tag, text]) => [String(tag), stringOf(`${name}[${JSON.stringify(tag)}]`, text)]),
+  );
+}
+
+/** @param value - `undefined` gives the fallback. */
+export function booleanOf(name: string, value: unknown, fallback = false): boolean {
+  if (value === undefined) return fallback;
+  if (typeof value === "boolean") return value;
+  throw argumentError(name, value, "true or false");
+}
+
+/**
+ * A number from 0 up.
+ *
+ * @param value - `undefined` gives the fallback.
+ */
+export function numberOf(name: string, value: unknown, fallback: number): number {
+  if (value === undefined) return fallback;
+  if (typeof value === "number" && value >= 0) return value;
+  throw argumentError(name, value, "a number >= 0");
+}
+
+/** Milliseconds as the RPC port wants them; absent = 0, the agent's default. */
+export function nanosecondsOf(name: string, value: unknown): bigint {
+  const ms = numberOf(name, value, 0);
+  if (ms * 1e6 < 2 ** 63) return BigInt(Math.round(ms * 1e6));
+  throw argumentError(name, value, "less than 2^63 nanoseconds");
+}
+
+/** Absent = 0. */
+export function relayFactorOf(name: string, value: unknown): number {
+  const factor = numberOf(name, value, 0);
+  if (Number.isInteger(factor) && factor <= 255) return factor;
+  throw argumentError(name, value, "an integer from 0 to 255");
+}
+
+export function idOf(name: string, value: unknown): bigint {
+  if (typeof value === "bigint") return value;
+  throw argumentError(name, value, "the ID of a query event (a bigint)");
+}
+
+/** Checks the last argument of a call, which always takes a `signal`. */
+export function checkOptions(call: string, options: unknown, names: readonly string[] = []): void {
+  checkNames(call, options, [...names, "signal"]);
+  const { signal } = options as { readonly signal?: unknown };
+  if (signal !== undefined && !(signal instanceof AbortSignal)) {
+    throw argumentError("signal", signal, "an AbortSignal");
+  }
+}
+
+/** Unknown options are ignored, with one warning if they look misspelt. */
+export function checkNames(call: string, options: unknown, known: readonly string[]): void {
+  if (typeof options !== "object" || options === null)
+    throw argumentError(call, options, "an object");
+  warnOfMisspelling(call, options, known);
+}
+
+function argumentError(name: string, value: unknown, expected: string): TypeError {
+  const isPlain = typeof value !== "object" || value === null || Array.isArray(value);
+  const isText = typeof value === "string" || Array.isArray(value);
+  const shown = isText ? JSON.stringify(value) : isPlain ? String(value) : "an object";
+  return new TypeError(`${name} must be ${expected}, got ${shown.slice(0, 80)}`);
+}

@@ -1,0 +1,145 @@
+/** The words in which the bodies of the protocol are described, and the codec of such a description. */
+import {
+  flag,
+  float,
+  type Format,
+  list,
+  record,
+  signed,
+  signed64,
+  unsigned64,
+} from "@x/swim/wire/internal";
+import { bin, nullable, str, textMap } from "./rpc-values.ts";
+
+/** The types that a description can name, and their values in a program. */
+interface Types {
+  readonly text: string;
+  readonly texts: readonly string[];
+  readonly textMap: Readonly<Record<string, string>>;
+  readonly groups: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly bytes: Uint8Array;
+  readonly payload: Uint8Array | null;
+  readonly boolean: boolean;
+  readonly uint8: number;
+  readonly uint16: number;
+  readonly int32: number;
+  /** An integer of the reference, as far as a JavaScript number can represent it exactly. */
+  readonly int53: number;
+  readonly uint64: bigint;
+  readonly int64: bigint;
+  readonly float64: number;
+  readonly vector: readonly number[] | null;
+  readonly counts: Readonly<Record<string, number>> | null;
+  readonly members: readonly WireMember[];
+  readonly coordinate: ValueOf<typeof coordinateFields>;
+  readonly keys: KeysResponse;
+  readonly json: ValueOf<typeof jsonFields>;
+  readonly serviceResult: ValueOf<typeof serviceResultFields>;
+  readonly joinAddresses: readonly ValueOf<typeof joinAddressFields>[];
+  readonly missingMembers: readonly ValueOf<typeof missingMemberFields>[];
+}
+
+/** The fields of a record, in the reference's order. */
+type Fields = Readonly<Record<string, keyof Types>>;
+
+/** A type, a record, or null for no body. */
+export type BodySchema = keyof Types | Fields | null;
+
+/** The value of a type or of a record. */
+export type ValueOf<Body extends BodySchema> = Body extends keyof Types
+  ? Types[Body]
+  : Body extends Fields
+    ? { readonly [Name in keyof Body]: Types[Body[Name]] }
+    : null;
+
+const memberFields = {
+  Name: "text",
+  /** Raw IP, 4 or 16 bytes. */
+  Addr: "bytes",
+  Port: "uint16",
+  Tags: "textMap",
+  Status: "text",
+  ProtocolMin: "uint8",
+  ProtocolMax: "uint8",
+  ProtocolCur: "uint8",
+  DelegateMin: "uint8",
+  DelegateMax: "uint8",
+  DelegateCur: "uint8",
+} as const;
+export type WireMember = ValueOf<typeof memberFields>;
+
+const coordinateFields = {
+  Vec: "vector",
+  Error: "float64",
+  Adjustment: "float64",
+  Height: "float64",
+} as const;
+
+const keysFields = {
+  Messages: "textMap",
+  /** Base64 key → how many members have it; null unless keys were listed. */
+  Keys: "counts",
+  NumNodes: "int53",
+  NumErr: "int53",
+  NumResp: "int53",
+} as const;
+export type KeysResponse = ValueOf<typeof keysFields>;
+
+const jsonFields = { Json: "text" } as const;
+
+/** `Json` is the result, unless `Code` names a refusal and `Message` explains it. */
+const serviceResultFields = { Json: "text", Code: "text", Message: "text" } as const;
+
+const joinAddressFields = { Text: "text", Addr: "text", Outcome: "text", Message: "text" } as const;
+const missingMemberFields = { Name: "text", Addr: "text" } as const;
+
+const primitiveCodecs = {
+  text: str,
+  texts: listOf(str),
+  textMap: textMap(str),
+  groups: textMap(textMap(str)),
+  bytes: bin,
+  payload: nullable(bin),
+  boolean: flag,
+  uint8: signed(0, 0xff),
+  uint16: signed(0, 0xffff),
+  int32: signed(-0x8000_0000, 0x7fff_ffff),
+  int53: signed(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  uint64: unsigned64,
+  int64: signed64,
+  float64: float,
+  vector: nullable(listOf(float)),
+  counts: nullable(textMap(signed(0, Number.MAX_SAFE_INTEGER))),
+};
+
+/** Contains records, so it is created after the codecs of their fields. */
+const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
+  ...primitiveCodecs,
+  members: listOf(recordOf(memberFields, primitiveCodecs)),
+  coordinate: recordOf(coordinateFields, primitiveCodecs),
+  keys: recordOf(keysFields, primitiveCodecs),
+  json: recordOf(jsonFields, primitiveCodecs),
+  serviceResult: recordOf(serviceResultFields, primitiveCodecs),
+  joinAddresses: listOf(recordOf(joinAddressFields, primitiveCodecs)),
+  missingMembers: listOf(recordOf(missingMemberFields, primitiveCodecs)),
+};
+
+/** Only the limit for the bytes of a value bounds a list (`frame-codec.ts`). */
+function listOf<Item>(item: Format<Item>): Format<readonly Item[]> {
+  return list(item, Infinity, "items");
+}
+
+/** A record whose properties have the names of its fields. */
+function recordOf<Named extends Fields>(
+  fields: Named,
+  types: Partial<typeof codecs>,
+): Format<ValueOf<Named>> {
+  const entries = Object.entries(fields).map(([name, type]) => [name, [name, types[type]]]);
+  return record<ValueOf<Named>>(Object.fromEntries(entries));
+}
+
+/** Its values are the `ValueOf` the description. */
+export function codecOf(body: BodySchema): Format<unknown> | null {
+  if (typeof body === "string") return codecs[body];
+  return body === null ? null : recordOf(body, codecs);
+}

@@ -1,0 +1,33 @@
+/**
+ * The encoded answer to `members`. It is stored until the members change.
+ *
+ * With 40 members, creating and encoding it takes most of the time of a call.
+ */
+import { commandCodecs } from "../../commands/command.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
+import type { Backend } from "./backend.ts";
+import { toWireMember } from "./wire-records.ts";
+
+/** What it needs from the agent. */
+export type MembersSource = Pick<Backend, "memberRevision" | "members">;
+
+/** Stores one encoded body. Callers must not modify it. */
+export class MembersResponseCache {
+  readonly #source: MembersSource;
+  #revision: number | undefined;
+  #encoded: Uint8Array = new Uint8Array();
+
+  constructor(source: MembersSource) {
+    this.#source = source;
+  }
+
+  encoded(): Uint8Array {
+    const revision = this.#source.memberRevision;
+    if (revision !== this.#revision) {
+      const Members = this.#source.members().map(toWireMember);
+      this.#encoded = encodeValue(commandCodecs.members.response, { Members });
+      this.#revision = revision;
+    }
+    return this.#encoded;
+  }
+}

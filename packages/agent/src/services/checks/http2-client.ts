@@ -1,0 +1,145 @@
+/**
+ * One request with a short answer over a new HTTP/2 connection.
+ *
+ * Node's own client is native code. Some answers make it abort the whole process, in Node 20 as in
+ * Node 24, and no JavaScript can catch that. The target of a check must not have that power.
+ *
+ * Source: RFC 9113.
+ */
+import type { Duplex } from "node:stream";
+import { encodeFields, type HeaderField, HpackDecoder } from "./hpack.ts";
+
+/** What the server has said. */
+export interface Http2Response {
+  /** With the trailers. */
+  readonly fields: ReadonlyMap<string, string>;
+  readonly body: Buffer;
+}
+
+/** The server does not speak HTTP/2, or has closed the connection without an answer. */
+export class NoHttp2Error extends Error {}
+
+interface Frame {
+  readonly type: number;
+  readonly flags: number;
+  readonly stream: number;
+  readonly payload: Buffer;
+}
+
+const TYPES = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, more: 9 } as const;
+const FLAGS = {
+  endStream: 0x01,
+  ack: 0x01,
+  endHeaders: 0x04,
+  padded: 0x08,
+  priority: 0x20,
+} as const;
+const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+/** The setting ENABLE_PUSH, with the value 0. */
+const NO_PUSH = Buffer.from([0, 2, 0, 0, 0, 0]);
+const STREAM = 1;
+/** Length, type, flags and stream. */
+const FRAME_HEADER_BYTES = 9;
+/** No frame may be longer, unless the client allows it. */
+const PAYLOAD_BYTES_LIMIT = 16_384;
+/** All frames together. It is less than a server may send without being asked for more. */
+const RESPONSE_BYTES_LIMIT = 61_440;
+
+/**
+ * Closes the connection at its end.
+ *
+ * @throws if there is no whole answer.
+ */
+export async function callHttp2(
+  socket: Duplex,
+  fields: readonly HeaderField[],
+  body: Buffer,
+): Promise<Http2Response> {
+  socket.write(
+    Buffer.concat([
+      Buffer.from(PREFACE),
+      frameBytes({ type: TYPES.settings, payload: NO_PUSH }),
+      frameBytes({
+        type: TYPES.headers,
+        flags: FLAGS.endHeaders,
+        stream: STREAM,
+        payload: encodeFields(fields),
+      }),
+      frameBytes({ type: TYPES.data, flags: FLAGS.endStream, stream: STREAM, payload: body }),
+    ]),
+  );
+  const answer = new ResponseReader();
+  for await (const frame of framesOf(socket)) {
+    const { type, flags, payload } = frame;
+    if ((type === TYPES.settings || type === TYPES.ping) && !(flags & FLAGS.ack)) {
+      socket.write(frameBytes({ type, flags: FLAGS.ack, ...(type === TYPES.ping && { payload }) }));
+    }
+    if (frame.stream !== STREAM || !answer.take(frame)) continue;
+    // Servers complain of a client that hangs up without a word.
+    socket.write(frameBytes({ type: TYPES.goAway, payload: Buffer.alloc(8) }));
+    return answer;
+  }
+  throw new NoHttp2Error("connection closed without a response");
+}
+
+class ResponseReader implements Http2Response {
+  readonly fields = new Map<string, string>();
+  body = Buffer.alloc(0);
+  readonly #reader = new HpackDecoder();
+  /** The parts of a block of fields that has not ended. */
+  #block: Buffer[] = [];
+  #isLast = false;
+
+  /** @returns whether the answer is whole. */
+  take(frame: Frame): boolean {
+    const { type, flags, payload } = frame;
+    if (type === TYPES.reset) {
+      throw new Error(`the server aborted the call with HTTP/2 error ${payload.at(-1)}`);
+    }
+    if (type === TYPES.data) this.body = Buffer.concat([this.body, contentOf(frame)]);
+    else if (type === TYPES.headers) this.#block.push(contentOf(frame));
+    else if (type === TYPES.more) this.#block.push(payload);
+    else return false;
+    if (type !== TYPES.more) this.#isLast = (flags & FLAGS.endStream) !== 0;
+    if (type !== TYPES.data && flags & FLAGS.endHeaders) {
+      for (const field of this.#reader.read(Buffer.concat(this.#block))) this.fields.set(...field);
+      this.#block = [];
+    }
+    return this.#isLast && this.#block.length === 0;
+  }
+}
+
+/** The payload of DATA or HEADERS, without padding and priority. */
+function contentOf({ type, flags, payload }: Frame): Buffer {
+  const [start, padding] = flags & FLAGS.padded ? [1, payload[0] ?? 0] : [0, 0];
+  const priorityBytes = type === TYPES.headers && flags & FLAGS.priority ? 5 : 0;
+  return payload.subarray(start + priorityBytes, Math.max(0, payload.length - padding));
+}
+
+function frameBytes(frame: Pick<Frame, "type"> & Partial<Frame>): Buffer {
+  const { type, flags = 0, stream = 0, payload = Buffer.alloc(0) } = frame;
+  const head = Buffer.from([0, 0, 0, type, flags, 0, 0, 0, stream]);
+  head.writeUIntBE(payload.length, 0, 3);
+  return Buffer.concat([head, payload]);
+}
+
+async function* framesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Frame, undefined> {
+  let [rest, byteCount] = [Buffer.alloc(0), 0];
+  for await (const chunk of chunks) {
+    rest = Buffer.concat([rest, chunk]);
+    while (rest.length >= FRAME_HEADER_BYTES) {
+      const end = FRAME_HEADER_BYTES + rest.readUIntBE(0, 3);
+      if (end > FRAME_HEADER_BYTES + PAYLOAD_BYTES_LIMIT)
+        throw new NoHttp2Error("the response is not HTTP/2");
+      if (byteCount + end > RESPONSE_BYTES_LIMIT) throw new Error("the response exceeds 60 KiB");
+      if (rest.length < end) break;
+      yield {
+        type: rest.readUInt8(3),
+        flags: rest.readUInt8(4),
+        stream: rest.readUInt32BE(5) & 0x7fff_ffff,
+        payload: rest.subarray(FRAME_HEADER_BYTES, end),
+      };
+      [rest, byteCount] = [rest.subarray(end), byteCount + end];
+    }
+  }
+}

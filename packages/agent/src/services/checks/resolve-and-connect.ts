@@ -1,0 +1,89 @@
+/**
+ * Opens the TCP connection of a check, so that a silent name server delays no other check.
+ *
+ * Node gives the system's resolver two threads, and cannot stop it: two names that hang would make
+ * every later one wait. So the hosts file and DNS are asked here, without a thread. The system's
+ * resolver only gets names that a name server has refused, since it may have further sources.
+ */
+import { Resolver } from "node:dns/promises";
+import { addAbortListener, once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { connect, isIP, type Socket } from "node:net";
+import { ipv4First, lookupHost, readResolverFile, searchedNames } from "@x/swim/internal";
+
+const HOSTS_FILE =
+  process.platform === "win32"
+    ? `${process.env["SystemRoot"]}\\System32\\drivers\\etc\\hosts`
+    : "/etc/hosts";
+/** Source: RFC 6761 §6.3. */
+const LOCALHOST = /(?:^|\.)localhost\.?$/i;
+/** After this time the next name server is asked, well within the default time of a run. */
+const SERVER_TIMEOUT_MS = 400;
+
+/** Where to connect to. An IPv6 address has no brackets. */
+export interface HostPort {
+  readonly host: string;
+  readonly port: number;
+}
+
+/**
+ * @param signal - closes the connection, also after it was opened.
+ * @throws the system's error, or the reason of `signal`.
+ */
+export async function connectHost({ host, port }: HostPort, signal: AbortSignal): Promise<Socket> {
+  let found = isIP(host) === 0 ? await findAddresses(host, signal) : [host];
+  if (found.length === 0) found = await lookupHost(host);
+  signal.throwIfAborted();
+  const addresses = found.map((address) => ({ address, family: isIP(address) }));
+  const socket = connect({
+    host,
+    port,
+    autoSelectFamily: true,
+    lookup: (_host, _options, done) => process.nextTick(done, null, addresses),
+  });
+  const listener = addAbortListener(signal, () => socket.destroy());
+  socket.once("close", () => listener[Symbol.dispose]());
+  await once(socket, "connect", { signal });
+  return socket;
+}
+
+/**
+ * The addresses of a name in the hosts file, or else in DNS; possibly none. It holds no thread while
+ * it waits.
+ *
+ * @throws if no name server answers, or the reason of `signal`.
+ */
+export async function findAddresses(host: string, signal: AbortSignal): Promise<readonly string[]> {
+  if (LOCALHOST.test(host)) return ["127.0.0.1", "::1"];
+  // Without the file, the name is simply not in it.
+  const listed = addressesInHosts(await readFile(HOSTS_FILE, "utf8").catch(() => ""), host);
+  return listed.length > 0 ? listed : queryNameServers(host, signal);
+}
+
+/** The addresses of a name in the text of a hosts file. Source: hosts(5). */
+export function addressesInHosts(text: string, host: string): readonly string[] {
+  const wanted = host.toLowerCase().replace(/\.$/, "");
+  const addresses = text.split("\n").flatMap((line) => {
+    const [address = "", ...names] = line.replace(/#.*/, "").trim().toLowerCase().split(/\s+/);
+    return names.includes(wanted) && isIP(address) !== 0 ? [address] : [];
+  });
+  return ipv4First(addresses);
+}
+
+/** @throws if no name server answers. */
+async function queryNameServers(host: string, signal: AbortSignal): Promise<readonly string[]> {
+  const resolver = new Resolver({ timeout: SERVER_TIMEOUT_MS });
+  using _ = addAbortListener(signal, () => resolver.cancel());
+  for (const name of searchedNames(host, await readResolverFile())) {
+    signal.throwIfAborted();
+    const answers = await Promise.allSettled([resolver.resolve4(name), resolver.resolve6(name)]);
+    const addresses = answers.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+    if (addresses.length > 0) return addresses;
+    const errors = answers.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
+    if (errors.some(({ code }: NodeJS.ErrnoException) => code === "ETIMEOUT")) {
+      throw new Error(`lookup ${host}: no name server responded`);
+    }
+  }
+  signal.throwIfAborted();
+  return [];
+}

@@ -1,0 +1,37 @@
+/** Opens the connection of a check that may use TLS. */
+import { once } from "node:events";
+import { isIP } from "node:net";
+import type { Duplex } from "node:stream";
+import type { SecureContext } from "node:tls";
+import type { TlsSettings } from "@x/services/internal";
+import { connectHost, type HostPort } from "./resolve-and-connect.ts";
+import { loadTrustStore } from "./trust-store.ts";
+
+/** Loaded on first use and shared by all checks, because parsing the certificates is slow. */
+let trustStore: SecureContext | undefined;
+
+/**
+ * @param tls - `undefined` for a plain connection.
+ * @param signal - closes the connection, also after it was opened.
+ */
+export async function connectCheck(
+  address: HostPort,
+  tls: (TlsSettings & { readonly protocol?: string }) | undefined,
+  signal: AbortSignal,
+): Promise<Duplex> {
+  if (tls === undefined) return connectHost(address, signal);
+  // Loaded only here, since it takes megabytes.
+  const { connect } = await import("node:tls");
+  const name = tls.serverName ?? address.host;
+  const trust = tls.skipsVerify ? {} : { secureContext: (trustStore ??= loadTrustStore()) };
+  const secure = connect({
+    ...trust,
+    socket: await connectHost(address, signal),
+    host: name,
+    ...(isIP(name) === 0 && { servername: name }),
+    ...(tls.protocol !== undefined && { ALPNProtocols: [tls.protocol] }),
+    rejectUnauthorized: !tls.skipsVerify,
+  });
+  await once(secure, "secureConnect", { signal });
+  return secure;
+}

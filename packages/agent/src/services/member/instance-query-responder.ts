@@ -1,0 +1,46 @@
+/** Answers the queries that ask a member what is not gossiped about its instances. */
+import {
+  type Drain,
+  drainOf,
+  heldUntilMs,
+  isSameService,
+  type MemberState,
+  outputOf,
+  unhealthySinceMs,
+} from "@x/services/internal";
+import { encodeCheckResponse } from "../../rpc/client/check-output-query.ts";
+import { CHECK_QUERY, INSTANCE_QUERY } from "../../rpc/commands/service-queries.ts";
+import { encodeDetailsResponse } from "../instance-details-query.ts";
+import { now } from "./member-driver.ts";
+
+/** The parts of a query that an answer depends on. */
+export interface Question {
+  readonly name: string;
+  readonly payload: Uint8Array;
+}
+
+/** @returns `undefined` if the query is not about one of these instances. */
+export function instanceQueryResponse(
+  { instances, drains }: Pick<MemberState, "instances"> & { readonly drains: readonly Drain[] },
+  { name, payload }: Question,
+  byteLimit: number,
+): Uint8Array | undefined {
+  const asked = Buffer.from(payload).toString();
+  if (name === CHECK_QUERY) {
+    const named = instances.filter((each) => isSameService(each.definition.fields.service, asked));
+    // Who asks by the name knows only the port tag, which shows a usable instance if there is one.
+    const found = named.find(({ state }) => state === "warning") ?? named[0];
+    if (found === undefined) return undefined;
+    const state = found.state === "held" || found.state === "standby" ? "critical" : found.state;
+    return encodeCheckResponse(state, outputOf(found, now()), byteLimit);
+  }
+  const found = instances.find(({ definition }) => definition.fields.id === asked);
+  if (name !== INSTANCE_QUERY || found === undefined) return undefined;
+  const details = {
+    sinceMs: unhealthySinceMs(found),
+    heldUntilMs: heldUntilMs(found, now()),
+    drain: drainOf(found.definition.fields, drains),
+    ...(found.state !== "passing" && { output: outputOf(found, now()) }),
+  };
+  return encodeDetailsResponse(details, byteLimit);
+}

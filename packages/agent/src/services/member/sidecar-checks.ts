@@ -1,0 +1,366 @@
+/**
+ * Runs checks beside an agent that cannot run them itself, and keeps its tags right over RPC.
+ *
+ * It reads the agent's tags four times a second and sets those that differ, so one loop serves a
+ * change of state, and a reload or restart of the agent. Events would not do: HashiCorp's agent
+ * delays them by up to three seconds.
+ */
+import type { Tags } from "@x/serf";
+import { answerBytes } from "@x/serf/internal";
+import {
+  allCritical,
+  announcementOf,
+  DOCUMENT_QUERY,
+  drainsInTags,
+  fieldsOf,
+  type InstanceDefinition,
+  type LoneCheck,
+  isDrainTag,
+  SERF_CHECK_TAG,
+  type MemberState,
+  RecentDocuments,
+  requireDrainRoom,
+  tagsWhere,
+  quoteIfNeeded,
+} from "@x/services/internal";
+import { isDeepStrictEqual } from "node:util";
+import { rpcEnvironment } from "../../handler/rpc-environment.ts";
+import type { LogLevel } from "../../log/log-level.ts";
+import { connectRpc } from "../../rpc/client/connect-rpc.ts";
+import type { RpcClient } from "../../rpc/client/rpc-client.ts";
+import { RpcError } from "../../rpc/client/rpc-error.ts";
+import type { AskCluster } from "../../rpc/client/check-output-query.ts";
+import { definitionWarnings } from "../checks/definition-warnings.ts";
+import { RunningCheck } from "../checks/running-check.ts";
+import { SERVICE_QUERIES } from "../../rpc/commands/service-queries.ts";
+import { instanceQueryResponse, type Question } from "./instance-query-responder.ts";
+import { type DeclaringChange, MemberDriver, newMember, applyOrThrow } from "./member-driver.ts";
+import { ownAddress } from "./default-check-address.ts";
+import { RejectedChangeError } from "./rejected-change-error.ts";
+import { TagOwnership, type TagPlan } from "./tag-ownership.ts";
+
+const POLL_MS = 250;
+/** How long an agent that does not answer can delay the end. */
+const STOP_WAIT_MS = 6_000;
+const DOCUMENT_TAKEN =
+  "another process already publishes this member's service document, and a member can have " +
+  "only one: define these services in that process";
+
+/** The agent, and where to report. */
+export interface RemoteChecksOptions {
+  readonly address: string;
+  readonly authKey: string;
+  readonly log: (level: LogLevel, text: string) => void;
+}
+
+/** The agent's own member. */
+interface LocalMember {
+  readonly name: string;
+  readonly address: string;
+}
+
+type Definitions = readonly (InstanceDefinition | LoneCheck)[];
+
+/** Checks for the agent at an RPC address. */
+export class SidecarChecks {
+  readonly #options: RemoteChecksOptions;
+  /** Of the agent's other tags, its state has only the drains. `#shared` knows the rest. */
+  readonly #driver: MemberDriver;
+  readonly #documents = new RecentDocuments();
+  readonly #ownership = new TagOwnership();
+  /** The agent's tags as they were last read. */
+  #tags: Tags = {};
+  readonly #definitions: Definitions;
+  #reloaded: Definitions | undefined;
+  #hasStarted = false;
+  #lastError = "";
+  #wake: () => void = () => {};
+
+  /** @throws {RangeError} for a `ttl` check. */
+  constructor(definitions: Definitions, options: RemoteChecksOptions) {
+    this.#options = options;
+    this.#definitions = withoutTtl(definitions);
+    const environment = rpcEnvironment(options.address, options.authKey);
+    this.#driver = new MemberDriver(newMember(), {
+      log: options.log,
+      onChange: (_, before) => {
+        if (this.#driver.state.tags !== before.tags) this.#wake();
+      },
+      environment: () => environment,
+      loadChecks: () => ({ RunningCheck, definitionWarnings }),
+    });
+  }
+
+  /**
+   * Replaces the instances, unless they do not fit. Checks that have not changed keep their state.
+   *
+   * @throws {RangeError} for a `ttl` check.
+   */
+  reload(definitions: Definitions): void {
+    this.#reloaded = withoutTtl(definitions);
+    this.#wake();
+  }
+
+  /**
+   * Runs until `stop` is aborted, and then sets every instance `critical`. It waits for an agent that
+   * is not running.
+   *
+   * @throws if the first agent refuses the token or has no room, or if `critical` could not be set.
+   */
+  async run(stop: AbortSignal): Promise<void> {
+    try {
+      while (!stop.aborted) {
+        await this.#serve(stop).catch((error: unknown) => {
+          if (stop.aborted) return;
+          if (!isLost(error) && !this.#hasStarted) throw error;
+          this.#report(`Waiting for the agent: ${(error as Error).message}`);
+        });
+        await this.#pause(stop);
+      }
+    } finally {
+      this.#driver.close();
+    }
+    if (this.#hasStarted) await this.#setCritical();
+  }
+
+  /** Serves one connection until it fails. */
+  async #serve(signal: AbortSignal): Promise<void> {
+    const client = await this.#connect(signal);
+    let listener: RpcClient | undefined;
+    try {
+      const self = await localMember(client, signal);
+      // After a restart the agent may have another address.
+      const present = unexpired(this.#driver.state);
+      await this.#driver.declare(reloadTo(this.#hasStarted ? present : this.#definitions, self));
+      this.#documents.add(this.#driver.state.document);
+      // HashiCorp's agent handles nothing else on a connection while a change of tags spreads.
+      listener = await this.#connect(signal);
+      void this.#serveQueries(listener, self).then(() => client.close());
+      if (!this.#hasStarted) await this.#takeOverTags(client, self, signal);
+      this.#hasStarted = true;
+      this.#lastError = "";
+      this.#options.log("INFO", `Running health checks for member ${JSON.stringify(self.name)}`);
+      while (!signal.aborted) {
+        await this.#applyReload(client, self, signal);
+        if (!(await this.#reconcileTags(client, signal))) await this.#pause(signal);
+      }
+    } finally {
+      await Promise.all([client.close(), listener?.close()]);
+    }
+  }
+
+  /** @throws {RangeError} if the instances do not fit, even without what an earlier run has left. */
+  async #takeOverTags(client: RpcClient, self: LocalMember, signal: AbortSignal): Promise<void> {
+    const tags = await this.#readTags(client, signal);
+    const { state } = this.#driver;
+    const own = { names: namesOf(state), hash: state.document.hash };
+    const ask = silentWithoutQueries((query) => client.query(query, { signal }));
+    for (const tag of await this.#ownership.takeOver({ name: self.name, tags }, own, ask)) {
+      const text = `Deleting the tag ${JSON.stringify(tag)}: that service is no longer checked`;
+      this.#options.log("INFO", text);
+    }
+    this.#checkTagSpace(state);
+  }
+
+  /** @throws {RangeError} if the instances do not fit beside the agent's other tags. */
+  #checkTagSpace(state: MemberState): void {
+    const plan = this.#plan(state);
+    if (plan.isDocumentTaken) throw new RangeError(DOCUMENT_TAKEN);
+    requireDrainRoom(plan);
+  }
+
+  async #applyReload(client: RpcClient, self: LocalMember, signal: AbortSignal): Promise<void> {
+    if (this.#reloaded === undefined) return;
+    await this.#readTags(client, signal);
+    const change = reloadTo(this.#reloaded, self);
+    this.#reloaded = undefined;
+    try {
+      this.#checkTagSpace(applyOrThrow(this.#driver.state, change).state);
+      await this.#driver.declare(change);
+    } catch (error) {
+      this.#options.log("ERR", `Failed to reload: ${(error as Error).message}`);
+    }
+  }
+
+  /** @returns whether it has changed the tags. A state may have changed again in that time. */
+  async #reconcileTags(client: RpcClient, signal: AbortSignal): Promise<boolean> {
+    const tags = await this.#readTags(client, signal);
+    let set: Tags = {};
+    try {
+      const { state } = this.#driver;
+      const plan = this.#plan(state);
+      this.#documents.add(state.document);
+      if (plan.isDocumentTaken)
+        this.#report(`Only the service.NAME tags are set: ${DOCUMENT_TAKEN}`);
+      set = plan.tags;
+      this.#ownership.willSet(set);
+      const deleted = this.#ownership.differences(tags, set);
+      if (deleted.length > 0) await client.updateTags({ set, deleted }, { signal });
+      this.#ownership.hasSet(set);
+      return deleted.length > 0;
+    } catch (error) {
+      if (isLost(error) || signal.aborted) throw error;
+      this.#report(`Failed to set the tags: ${(error as Error).message}`);
+      // Other tags may have taken the room for `critical`. No tag is better than one that passes.
+      const now = await this.#readTags(client, signal);
+      const deleted = this.#ownership
+        .differences(now, set)
+        .filter((tag) => tag in now && tag !== SERF_CHECK_TAG);
+      if (deleted.length > 0) await client.updateTags({ deleted }, { signal });
+      return false;
+    }
+  }
+
+  #plan(state: MemberState): TagPlan {
+    return this.#ownership.plan(this.#tags, {
+      names: namesOf(state),
+      announce: (others) => announcementOf(state, others),
+    });
+  }
+
+  #responseFor(question: Question, byteLimit: number): Uint8Array | undefined {
+    if (question.name === DOCUMENT_QUERY)
+      return this.#documents.answer(question.payload, byteLimit);
+    // This process does not know since when a drain lasts.
+    const { instances } = this.#driver.state;
+    return instanceQueryResponse(
+      { instances, drains: drainsInTags(this.#tags) },
+      question,
+      byteLimit,
+    );
+  }
+
+  /** Ends with the connection. */
+  async #serveQueries(client: RpcClient, self: LocalMember): Promise<void> {
+    const report = (error: unknown): void => {
+      if (!isLost(error)) this.#report(`Failed to respond to a query: ${(error as Error).message}`);
+    };
+    try {
+      for await (const event of client.events(
+        SERVICE_QUERIES.map((name) => `query:${name}`).join(),
+      )) {
+        if (event.kind !== "query") continue;
+        const answer = this.#responseFor(event, answerBytes(self.name));
+        if (answer !== undefined) await client.respond(event.id, answer).catch(report);
+      }
+    } catch (error) {
+      report(error);
+    }
+  }
+
+  async #setCritical(): Promise<void> {
+    const signal = AbortSignal.timeout(STOP_WAIT_MS);
+    let client: RpcClient | undefined;
+    try {
+      client = await this.#connect(signal);
+      const tags = await this.#readTags(client, signal);
+      const set = this.#plan(allCritical(this.#driver.state)).tags;
+      await client.updateTags({ set, deleted: this.#ownership.differences(tags, set) }, { signal });
+      this.#options.log("INFO", "Stopped: every service is marked critical");
+    } catch (error) {
+      // An agent that has stopped first announces nothing.
+      if (error instanceof RpcError && error.code === "dial-failed") return;
+      const text = `Failed to mark the services critical: ${(error as Error).message}`;
+      throw new Error(text, { cause: error });
+    } finally {
+      await client?.close();
+    }
+  }
+
+  async #readTags(client: RpcClient, signal: AbortSignal): Promise<Tags> {
+    this.#tags = (await client.stats({ signal }))["tags"] ?? {};
+    // Changes during a drain do not count as flapping. Its reason does not matter, and may be long.
+    const drains = Object.keys(tagsWhere(this.#tags, isDrainTag)).map((tag) => [tag, ""] as const);
+    const tags = Object.fromEntries(drains);
+    if (!isDeepStrictEqual(tags, this.#driver.state.otherTags)) this.#followDrains(tags);
+    return this.#tags;
+  }
+
+  #followDrains(tags: Tags): void {
+    try {
+      this.#driver.apply({ kind: "tags", tags });
+    } catch (error) {
+      // The drains leave no room. Setting the tags fails too, and says so.
+      if (!(error instanceof RejectedChangeError)) throw error;
+    }
+  }
+
+  #connect(signal: AbortSignal): Promise<RpcClient> {
+    const { address, authKey } = this.#options;
+    return connectRpc({ address, authKey, signal });
+  }
+
+  /** Ends early if there is something to do. */
+  async #pause(signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+      setTimeout(resolve, POLL_MS);
+    });
+  }
+
+  /** A fault that lasts is logged once. */
+  #report(fault: string): void {
+    if (fault !== this.#lastError) this.#options.log("WARN", fault);
+    this.#lastError = fault;
+  }
+}
+
+function namesOf(state: MemberState): readonly string[] {
+  return fieldsOf(state).map(({ service }) => service);
+}
+
+function reloadTo(definitions: Definitions, { address }: LocalMember): DeclaringChange {
+  return {
+    kind: "reload",
+    services: definitions.map(({ entry }) => entry),
+    host: ownAddress(address),
+  };
+}
+
+function unexpired({ configured, configuredChecks, expired }: MemberState): Definitions {
+  return [
+    ...configured.filter((each) => !expired.includes(each)),
+    ...configuredChecks.filter(({ owner }) => !expired.some(({ fields }) => fields.id === owner)),
+  ];
+}
+
+/** Reports go to the agent, which would not know the check. */
+function withoutTtl(definitions: Definitions): Definitions {
+  const found = definitions.find((each) =>
+    ("checks" in each ? each.checks : [each.check]).some(({ kind }) => kind === "ttl"),
+  );
+  if (found === undefined) return definitions;
+  const name = "fields" in found ? found.fields.id : (found.owner ?? found.check.id);
+  throw new RangeError(
+    `${quoteIfNeeded(name)} has a TTL check: define it on a TypeScript Serf agent, which receives the heartbeats`,
+  );
+}
+
+function isLost(error: unknown): boolean {
+  return error instanceof RpcError && error.code !== "remote";
+}
+
+/** The agent's protocol may have no queries. A check that still runs will set its tags again. */
+function silentWithoutQueries(ask: AskCluster): AskCluster {
+  return async (query) => {
+    const answers = await ask(query);
+    return {
+      close: () => answers.close(),
+      async *[Symbol.asyncIterator]() {
+        try {
+          yield* answers;
+        } catch (error) {
+          if (!(error instanceof RpcError) || error.code !== "remote") throw error;
+        }
+      },
+    };
+  };
+}
+
+async function localMember(client: RpcClient, signal: AbortSignal): Promise<LocalMember> {
+  const name = (await client.stats({ signal }))["agent"]?.["name"];
+  const member = (await client.members({ signal })).find((each) => each.name === name);
+  if (member === undefined) throw new Error("the agent does not list its own member");
+  return member;
+}

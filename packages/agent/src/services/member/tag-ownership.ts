@@ -1,0 +1,144 @@
+/**
+ * Which of an agent's tags belong to one `serf check`, and what they should be. The agent, its
+ * operator and other checks set tags too, and an earlier run may have left some behind.
+ */
+import type { Tags } from "@x/serf";
+import { type AskCluster, askMember, isChecked } from "../../rpc/client/check-output-query.ts";
+import {
+  type Announcement,
+  DOCUMENT_QUERY,
+  DOCUMENT_TAG,
+  isStateTag,
+  SERF_CHECK_TAG,
+  serfCheckServiceNames,
+  serfCheckTag,
+  readDocumentTag,
+  readServiceTag,
+  serviceTagName,
+  WITHHELD_TAG,
+} from "@x/services/internal";
+
+/** Beside a document, the list of names may take this much of the room for port tags. */
+const LIST_LENGTH = 64;
+const RESPONSE_TIMEOUT_MS = 1_000;
+
+/** The instances of the caller. */
+export interface TagClaim {
+  /** Of their services. */
+  readonly names: readonly string[];
+  /** @throws {RangeError} if the other tags leave no room. */
+  readonly announce: (otherTags: Tags) => Announcement;
+}
+
+/** The tags that the caller should have. */
+export interface TagPlan extends Announcement {
+  /** It needs a document, and another program announces one. A member can have only one. */
+  readonly isDocumentTaken: boolean;
+}
+
+/** Remembers what the caller has set. */
+export class TagOwnership {
+  /** The port tags of its services, and those of former ones until they are deleted. */
+  readonly #portTags = new Set<string>();
+  /** The hashes of its documents that the agent may still have. */
+  #hashes: readonly string[] = [];
+
+  /**
+   * Takes over what an earlier run has left, so that it is deleted. That takes two seconds if there
+   * is something for which nobody answers.
+   *
+   * @returns the names of the tags for which nobody answers.
+   */
+  async takeOver(
+    member: { readonly name: string; readonly tags: Tags },
+    own: { readonly names: readonly string[]; readonly hash: string },
+    ask: AskCluster,
+  ): Promise<readonly string[]> {
+    const { name, tags } = member;
+    for (const each of own.names) this.#portTags.add(serviceTagName(each));
+    // Two attempts, since a `serf check` that starts at the same moment misses the first.
+    const isSilent = async (hasAnswered: () => Promise<boolean>): Promise<boolean> =>
+      !(await hasAnswered()) && !(await hasAnswered());
+    const findPortTag = async (service: string): Promise<readonly string[]> => {
+      if (!(await isSilent(() => isChecked(name, service, ask)))) return [];
+      this.#portTags.add(serviceTagName(service));
+      return [serviceTagName(service)];
+    };
+    const findDocument = async (hash: string | undefined): Promise<readonly string[]> => {
+      if (hash === undefined) return [];
+      const payload = Buffer.from(`${hash} 0`);
+      const query = { name: DOCUMENT_QUERY, payload, timeoutMs: RESPONSE_TIMEOUT_MS };
+      const answers = async (): Promise<boolean> =>
+        String(await askMember(name, query, ask)).startsWith(hash);
+      if (hash === own.hash || (await isSilent(answers))) this.#hashes = [hash];
+      return [];
+    };
+    const found = await Promise.all([
+      ...serfCheckServiceNames(this.#others(tags)).map(findPortTag),
+      findDocument(readDocumentTag(tags)?.hash),
+    ]);
+    return found.flat();
+  }
+
+  /** @throws {RangeError} if the instances do not fit beside the agent's other tags. */
+  plan(present: Tags, { names, announce }: TagClaim): TagPlan {
+    const claimed = new Set(names.map(serviceTagName));
+    const others = this.#others(present, claimed);
+    const announceFor = (listed: readonly string[]): Announcement => {
+      const { tags, hasRoomForDrain } = announce({ ...others, ...serfCheckTag(others, listed) });
+      // A port tag that is not in the list would stay for ever if this process were killed.
+      const given = listed.filter((name) => serviceTagName(name) in tags);
+      const isWanted = ([tag, value]: [string, string]): boolean =>
+        isStateTag(tag) ? !(tag in others) : given.includes(readServiceTag(tag, value)?.name ?? "");
+      const wanted = Object.fromEntries(Object.entries(tags).filter(isWanted));
+      return { tags: { ...wanted, ...serfCheckTag(others, given) }, hasRoomForDrain };
+    };
+    const unique = [...new Set(names)];
+    const few = unique.filter((_, at) => unique.slice(0, at + 1).join().length <= LIST_LENGTH);
+    const needsDocument = (listed: readonly string[]): boolean => {
+      try {
+        return DOCUMENT_TAG in announce({ ...others, ...serfCheckTag(others, listed) }).tags;
+      } catch (error) {
+        if (error instanceof RangeError) return true;
+        throw error;
+      }
+    };
+    if (!needsDocument(unique)) return { ...announceFor(unique), isDocumentTaken: false };
+    const { tags, hasRoomForDrain } = announceFor(few);
+    return { tags, hasRoomForDrain, isDocumentTaken: DOCUMENT_TAG in others };
+  }
+
+  /** The tags that must be set or deleted to get from the present ones to the plan. */
+  differences(present: Tags, wanted: Tags): readonly string[] {
+    const others = this.#others(present);
+    const own = Object.keys(present).filter((tag) => !(tag in others));
+    const all = new Set([...own, ...Object.keys(wanted), SERF_CHECK_TAG]);
+    return [...all].filter((tag) => present[tag] !== wanted[tag]);
+  }
+
+  /** Call it before these tags are set. */
+  willSet(wanted: Tags): void {
+    for (const [tag, value] of Object.entries(wanted)) {
+      if (readServiceTag(tag, value) !== undefined) this.#portTags.add(tag);
+    }
+    const hash = readDocumentTag(wanted)?.hash;
+    if (hash !== undefined && !this.#hashes.includes(hash)) this.#hashes = [...this.#hashes, hash];
+  }
+
+  /** Call it when the agent has these tags. From now on, somebody else may announce a former service. */
+  hasSet(wanted: Tags): void {
+    for (const tag of this.#portTags) if (!(tag in wanted)) this.#portTags.delete(tag);
+    this.#hashes = this.#hashes.filter((hash) => hash === readDocumentTag(wanted)?.hash);
+  }
+
+  #others(tags: Tags, claimed: ReadonlySet<string> = new Set()): Tags {
+    const isOwnPortTag = (tag: string): boolean => this.#portTags.has(tag) || claimed.has(tag);
+    const isOwn = ([tag, value]: [string, string]): boolean => {
+      if (tag === DOCUMENT_TAG) return this.#hashes.includes(readDocumentTag(tags)?.hash ?? "");
+      if (tag !== WITHHELD_TAG) return isOwnPortTag(tag);
+      const named = value.split(",").map((entry) => serviceTagName(entry.split(":")[0] ?? ""));
+      return named.every((each) => isOwnPortTag(each) || !(each in tags));
+    };
+    return Object.fromEntries(Object.entries(tags).filter((tag) => !isOwn(tag)));
+  }
+}

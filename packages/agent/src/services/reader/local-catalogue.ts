@@ -1,0 +1,277 @@
+/**
+ * The one catalogue of our agent. Its gateway reads it, and readers over RPC copy it, so all processes
+ * of a machine give the same answer.
+ *
+ * It has the agent's one list of missing members: those of its file and those of the snapshot.
+ *
+ * It costs nothing until its first reader comes, or until it is given something to keep.
+ */
+import type { Member, MissingMember, QueryEvent } from "@x/serf";
+import type { LocalSerf, RunningSerf } from "@x/serf/node";
+import { respondWithin } from "@x/serf/internal";
+import { documentSourceOf, MemberNewsFeed } from "@x/serf/services/internal";
+import {
+  DOCUMENT_QUERY,
+  mayBeRemembered,
+  type MemberNews,
+  type Memories,
+  type TaggedMember,
+} from "@x/services/internal";
+import { CatalogueReader, type ReaderOptions, tryTcp } from "@x/services/node/internal";
+import { systemClock } from "@x/swim/internal";
+import type { Clock } from "@x/swim/node";
+import { harmless } from "../../formats/escape-unprintable.ts";
+import type { AgentKnowledge } from "../../readiness.ts";
+import { addressText, type RpcMember } from "../../rpc/client/client-records.ts";
+import type { SavedCatalogue } from "./catalogue-file.ts";
+import type { CataloguePage } from "./catalogue-page.ts";
+import { ChangeLog } from "./change-log.ts";
+import { missingMembersOf, snapshotMemories } from "./missing-members.ts";
+import { agentFacts, toVerdict } from "./list-state-conversion.ts";
+
+/** A page ends after so many members, or bytes of their documents, so that it takes a moment. */
+const PAGE_MEMBERS = 500;
+const PAGE_BYTES = 524_288;
+/** A reader that waits for a change is answered after this time in any case. */
+const LONG_POLL_TIMEOUT_MS = 30_000;
+const DAY_MS = 86_400_000;
+
+/** What the catalogue needs from its agent. */
+export interface LocalCataloguePorts extends Partial<
+  Pick<ReaderOptions, "clock" | "tryConnection">
+> {
+  readonly serf: RunningSerf & Pick<LocalSerf, "giveUpMissing">;
+  /** `undefined` if the agent's settings are unknown. */
+  readonly knowledge: () => AgentKnowledge | undefined;
+  readonly warn: (text: string) => void;
+  readonly readyTimeoutMs?: number;
+  readonly reconnectTimeoutMs?: number;
+}
+
+/** The catalogue of one running agent. */
+export class LocalCatalogue {
+  readonly #ports: LocalCataloguePorts;
+  readonly #clock: Clock;
+  readonly #changeLog = new ChangeLog((name) => this.#reader?.catalogue.member(name) !== undefined);
+  #reader: CatalogueReader<RpcMember> | undefined;
+  #feed: MemberNewsFeed | undefined;
+  #onChange: () => void = () => {};
+  /** Shared by all readers that wait. */
+  #nextChange: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
+  #hasReaders = false;
+  /** The members that `parts` returned last. */
+  #savedNames: ReadonlySet<string> = new Set();
+
+  constructor(ports: LocalCataloguePorts) {
+    this.#ports = ports;
+    this.#clock = ports.clock ?? systemClock;
+  }
+
+  /** Whether what `parts` gives now would be a remembered list after a restart. */
+  get isWhole(): boolean {
+    if (this.#reader === undefined || this.#reader.state === "unknown") return false;
+    // Without a reader nobody fetches the documents that it lacks.
+    return this.#hasReaders || !this.#reader.core.isWaiting;
+  }
+
+  /** The members that the agent knew before it restarted and has not seen since. */
+  get missingMembers(): readonly MissingMember[] {
+    this.#feed?.flush();
+    return this.#reader === undefined ? [] : missingMembersOf(this.#reader.catalogue);
+  }
+
+  /** Follows the members from now on, for a file. Call it before the first reader comes. */
+  startTracking(saved: SavedCatalogue | undefined, onChange: () => void): void {
+    this.#onChange = onChange;
+    this.#start(saved);
+  }
+
+  /** For a reader. From the first call on, the agent fetches documents. */
+  read(): CatalogueReader<RpcMember> {
+    const reader = this.#reader ?? this.#start(undefined);
+    if (!this.#hasReaders) reader.setDuties({ fetches: true, isRead: true });
+    this.#hasReaders = true;
+    return reader;
+  }
+
+  /** What a reader over RPC has not got yet. */
+  page(cursor: string): CataloguePage {
+    const reader = this.read();
+    const { catalogue } = reader;
+    const { names, ...place } = this.#changeLog.after(cursor, this.#pageBudget());
+    return {
+      ...place,
+      self: catalogue.self,
+      memories: this.#memoriesOf(names),
+      removed: names.filter((name) => catalogue.member(name) === undefined),
+      suspects: [...catalogue.suspects],
+      absentMs: this.#ports.reconnectTimeoutMs ?? DAY_MS,
+      knowledge: this.#knowledge,
+      verdict: toVerdict(reader),
+    };
+  }
+
+  /** The members that a restart would restore, in pages. */
+  *parts(): Generator<Memories<RpcMember>> {
+    const self = this.#ports.serf.localMember.name;
+    const members = this.#reader?.catalogue.members().filter(mayBeRemembered) ?? [];
+    this.#savedNames = new Set(members.map(({ name }) => name).filter((name) => name !== self));
+    // It ends even if changes come faster than they are written.
+    const pending = new Set(this.#savedNames);
+    while (pending.size > 0) {
+      const [takes, names] = [this.#pageBudget(), [] as string[]];
+      for (const name of pending) {
+        if (!takes(name)) break;
+        pending.delete(name);
+        names.push(name);
+      }
+      yield this.#memoriesOf(names);
+    }
+  }
+
+  /** Resolves when a reader with this cursor has something to read, or after a while. */
+  async waitAfter(cursor: string): Promise<void> {
+    if (cursor !== this.#changeLog.cursor) return;
+    if (this.#nextChange === undefined) {
+      let end = (): void => {};
+      const promise = new Promise<void>((resolve) => {
+        const timer = this.#clock.startTimer(() => end(), LONG_POLL_TIMEOUT_MS);
+        end = () => {
+          timer.cancel();
+          this.#nextChange = undefined;
+          resolve();
+        };
+      });
+      this.#nextChange = { promise, end };
+    }
+    await this.#nextChange.promise;
+  }
+
+  /** Call it when `knowledge` may have changed. */
+  noteKnowledge(): void {
+    // An exchange counts only together with the members that it has brought.
+    this.#feed?.flush();
+    this.#observe({});
+    this.#note([]);
+  }
+
+  /** A member that the agent does not list has left. A reader may still remember it. */
+  noteLeft(name: string): void {
+    const { missing, inherited } = this.#reader?.catalogue ?? {};
+    if (missing?.has(name) || inherited?.has(name)) this.#reader?.update({ removed: [name] });
+    else this.#note([name]);
+  }
+
+  /** Readers of earlier releases ask their agent for the documents of failed members. */
+  answer(query: QueryEvent): void {
+    if (this.#reader !== undefined) respondToLocalMember(this.#reader, query);
+  }
+
+  close(): void {
+    this.#feed?.close();
+    this.#reader?.close();
+    this.#nextChange?.end();
+  }
+
+  get #knowledge(): AgentKnowledge {
+    return this.#ports.knowledge() ?? { isReady: true, isInDoubt: false, reason: "" };
+  }
+
+  #start(saved: SavedCatalogue | undefined): CatalogueReader<RpcMember> {
+    const { serf, warn, readyTimeoutMs, reconnectTimeoutMs } = this.#ports;
+    const reader = new CatalogueReader<RpcMember>(
+      {
+        ...documentSourceOf(serf),
+        clock: this.#clock,
+        tryConnection: this.#ports.tryConnection ?? tryTcp,
+        warn: (text) => warn(harmless(text)),
+        waitMs: readyTimeoutMs,
+      },
+      { fetches: false, isRead: false },
+    );
+    this.#reader = reader;
+    reader.catalogue.subscribe(({ members }) => {
+      for (const name of members) if (!reader.catalogue.member(name)) serf.giveUpMissing?.(name);
+      this.#note([...members]);
+    });
+    let { state, expectsDocument } = reader;
+    reader.watch(() => {
+      if (state === reader.state && expectsDocument === reader.expectsDocument) return;
+      ({ state, expectsDocument } = reader);
+      this.#note([]);
+    });
+    reader.update({ absentMs: reconnectTimeoutMs });
+    if (saved?.isWhole === true) reader.noteMemory();
+    for (const memories of saved?.parts ?? []) reader.update({ memories });
+    const further = (serf.missingMembers ?? []).filter(
+      ({ name }) => !reader.catalogue.member(name),
+    );
+    reader.update({
+      memories: snapshotMemories(further, { areInherited: saved?.formerName !== undefined }),
+    });
+    this.#feed = new MemberNewsFeed(serf, this.#clock, (news) => this.#observe(news));
+    return reader;
+  }
+
+  #observe(news: MemberNews<Member>): void {
+    const members = Array.from(news.members ?? [], toRpcMember);
+    this.#reader?.observe({ ...news, memories: undefined, members }, agentFacts(this.#knowledge));
+  }
+
+  #note(names: readonly string[]): void {
+    for (const name of names) this.#changeLog.note(name);
+    this.#changeLog.note();
+    this.#nextChange?.end();
+    if (names.length === 0 || names.some((name) => this.#affectsFile(name))) this.#onChange();
+  }
+
+  /** Reaping a member that has left, for example, needs no write. */
+  #affectsFile(name: string): boolean {
+    const member = this.#reader?.catalogue.member(name);
+    return this.#savedNames.has(name) || (member !== undefined && mayBeRemembered(member));
+  }
+
+  /** @returns a test that says for each further member whether the page still takes it. */
+  #pageBudget(): (name: string) => boolean {
+    const documents = new Set<Uint8Array | undefined>();
+    let [memberCount, byteCount] = [0, 0];
+    return (name) => {
+      if (memberCount === PAGE_MEMBERS || byteCount >= PAGE_BYTES) return false;
+      const bytes = this.#reader?.core.shownDocument(name);
+      memberCount += 1;
+      if (!documents.has(bytes)) byteCount += bytes?.length ?? 0;
+      documents.add(bytes);
+      return true;
+    };
+  }
+
+  #memoriesOf(names: readonly string[]): Memories<RpcMember> {
+    return (
+      this.#reader?.core.memoriesOf(names, this.#clock.nowMs()) ?? { members: [], documents: [] }
+    );
+  }
+}
+
+/** Answers a query of the own member for a document of another one. */
+export function respondToLocalMember<Member extends TaggedMember>(
+  reader: CatalogueReader<Member>,
+  query: QueryEvent,
+): void {
+  const { name, sourceNode, isDirect, payload } = query;
+  if (name !== DOCUMENT_QUERY || sourceNode !== reader.catalogue.self || isDirect !== true) return;
+  respondWithin(query, sourceNode, (byteLimit) => reader.answer(payload, byteLimit));
+}
+
+/** A member in the form that the RPC port carries. */
+export function toRpcMember(member: Member): RpcMember {
+  const { name, addressBytes, endpoint, tags, status, versions } = member;
+  return {
+    name,
+    address: addressText(addressBytes),
+    addressBytes,
+    port: endpoint.port,
+    tags,
+    status,
+    versions,
+  };
+}

@@ -1,0 +1,56 @@
+/** Makes the log of an agent that runs in a program, for standard error or for the program's logger. */
+import { type ArgumentKind, shownValue } from "@x/swim/core/internal";
+import { guardedWriter, isLogger } from "@x/swim/internal";
+import type { Logger } from "@x/swim/node";
+import type { AgentConfig } from "../config/agent-config.ts";
+import { harmless } from "../formats/escape-unprintable.ts";
+import { AgentLog } from "../log/agent-log.ts";
+import { isLogLevel, type LogLevel, logLevels } from "../log/log-level.ts";
+
+export type { Logger };
+
+const METHODS: Readonly<Record<LogLevel, keyof Logger>> = {
+  TRACE: "debug",
+  DEBUG: "debug",
+  INFO: "info",
+  WARN: "warn",
+  ERR: "error",
+};
+
+const has = (value: unknown, method: string): boolean =>
+  typeof Object(value)[method] === "function";
+
+/** The option `log`. */
+export const logKind: ArgumentKind = {
+  expected: "an AgentLog or a console-like logger with debug, info, warn and error methods",
+  accepts: (value) => isLogger(value) || (has(value, "log") && has(value, "addSink")),
+};
+
+/** @throws {TypeError} for a level that does not exist. */
+export function levelOf({ logLevel }: Pick<AgentConfig, "logLevel">): LogLevel {
+  const level = logLevel.toUpperCase();
+  if (isLogLevel(level)) return level;
+  throw new TypeError(
+    `config.logLevel must be one of ${logLevels.join(", ")}, got ${shownValue(logLevel)}`,
+  );
+}
+
+/** @returns an `AgentLog` as it is. @throws {TypeError} for a level that does not exist. */
+export function toAgentLog(config: AgentConfig, given: AgentLog | Logger | undefined): AgentLog {
+  if (given !== undefined && !isLogger(given)) return given;
+  const log = new AgentLog({
+    level: levelOf(config),
+    format: config.logFormat === "json" ? "json" : "text",
+    writeTerminal: (text) => void (given ?? process.stderr.write(text)),
+    now: () => new Date(),
+  });
+  log.openGate();
+  if (given === undefined) return log;
+  const write = guardedWriter(given);
+  log.addSink({
+    write: (record) =>
+      write(METHODS[record.level], `${record.component}: ${harmless(record.text)}`),
+    close: () => undefined,
+  });
+  return log;
+}

@@ -1,0 +1,62 @@
+/**
+ * Converts the error of a failed start to the reference's text.
+ *
+ * Source: agent specification §2 (after `Starting Serf agent...`).
+ */
+import { errnoText } from "@x/serf/node/internal";
+import { SwimError } from "@x/swim";
+import { joinHostPort } from "@x/swim/address/internal";
+import type { ResolvedAddress } from "../config/agent-network.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
+
+/** The text, and the configuration value that caused the error, if there is one. */
+export interface StartupFailure {
+  readonly text: string;
+  readonly field?: keyof AgentConfig;
+}
+
+const MEMBERLIST = "Failed to create memberlist: ";
+
+/** The configuration field for the code of a `SerfError`, or for the option that a `RangeError` is about. */
+const BLAMED_FIELDS: Readonly<Record<string, keyof AgentConfig>> = {
+  "tags-too-large": "tags",
+  "invalid-name": "nodeName",
+  name: "nodeName",
+  protocolVersion: "protocol",
+  userEventSizeLimit: "userEventSizeLimit",
+};
+
+/** @param error - the error from `startSerf`. */
+export function describeStartupError(
+  error: unknown,
+  context: { readonly bind: ResolvedAddress; readonly snapshotPath: string },
+): StartupFailure {
+  const { code, path, syscall, message } = error as NodeJS.ErrnoException;
+  // Tags and keys were read before, so the only remaining file is the snapshot.
+  if (path !== undefined && context.snapshotPath !== "") {
+    const reason = `open ${context.snapshotPath}: ${errnoText(error)}`;
+    const text = `Failed to setup snapshot: failed to open snapshot: ${reason}`;
+    return { text, field: "snapshotPath" };
+  }
+  if (syscall === "bind" || syscall === "listen" || code === "EADDRINUSE") {
+    const { address, port } = context.bind;
+    // Node uses `bind` for UDP sockets and `listen` for TCP sockets.
+    const protocol = syscall === "bind" ? "UDP" : "TCP";
+    const text =
+      `${MEMBERLIST}Could not set up network transport: failed to obtain an address: ` +
+      `Failed to start ${protocol} listener on "${address}" port ${port}: ` +
+      `listen ${protocol.toLowerCase()} ${joinHostPort(address, port)}: bind: ${errnoText(error)}`;
+    return { text, field: "bind" };
+  }
+  if (error instanceof SwimError && error.code === "no-private-address") {
+    const text = `${MEMBERLIST}Failed to get final advertise address: No private IP address found, and explicit IP not provided`;
+    return { text };
+  }
+  if ((error as Error).name === "KeyringError") {
+    const text = `${MEMBERLIST}key size must be 16, 24 or 32 bytes. 'serf keygen' generates a valid key`;
+    return { text, field: "encryptKey" };
+  }
+  const { cause } = error as { readonly cause?: { readonly option?: string } };
+  const field = BLAMED_FIELDS[code ?? cause?.option ?? ""];
+  return field === undefined ? { text: message } : { text: message, field };
+}

@@ -1,0 +1,212 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { describe, expect, it, onTestFinished } from "vitest";
+import {
+  HCL_DEPTH_LIMIT,
+  HCL_LENGTH_LIMIT,
+  HclError,
+  parseHcl,
+} from "../../src/config/hcl-parser.ts";
+import { examineConfig } from "../../src/config/load-config.ts";
+
+describe("HCL", () => {
+  it.each<[string, unknown]>([
+    [
+      'a = "x" # one\r\nb = -1.5e3 // two\r\n/* three\n */ c = true',
+      { a: "x", b: -1_500, c: true },
+    ],
+    [
+      'a { b = 1, "c d" = [1, "2", { e = false },] }',
+      { a: { b: 1, "c d": [1, "2", { e: false }] } },
+    ],
+    ["a { n = 1 }\na = { n = 2 }\na = [{ n = 3 }]", { a: [{ n: 1 }, { n: 2 }, { n: 3 }] }],
+    ['a "lan" { n = 1 }\na wan { n = 2 }', { a: { lan: { n: 1 }, wan: { n: 2 } } }],
+    [String.raw`a = "\"\\\n\u00e9\U0001F600 # $5"`, { a: '"\\\né😀 # $5' }],
+    ['a = "${f("x")}"', { a: '${f("x")}' }],
+    ["a = <<END\n  x\nEND\nb = <<-END\n    y\n  END\n", { a: "  x\n", b: "  y\n" }],
+    ["a = <<END \rx\rEND\t\r", { a: "x\n" }],
+    ["", {}],
+  ])("reads %j", (text, value) => {
+    expect(parseHcl(text)).toEqual(value);
+  });
+
+  it.each([
+    ["a = web", "expected a double-quoted string"],
+    ["a = 'web'", "expected a double-quoted string"],
+    ["a = 010", "a decimal number"],
+    ["a = 10s", "a decimal number"],
+    ["a: 1", "expected = or {"],
+    ['a = "x\n"', "unterminated string"],
+    ['a = "C:\\dir"', "write a backslash as"],
+    ['a = "${"', "${ must be closed by }"],
+    ["a = [1 2]", "expected a comma"],
+    ["a { b = 1", "expected a key or }"],
+    ["a = 1, a = 2", 'duplicate key "a"'],
+    ["/* a = 1", "unterminated comment"],
+    ["a = <<END\n", "expected a line with only END"],
+    [`a = ${"[".repeat(100_000)}`, `more than ${HCL_DEPTH_LIMIT} levels`],
+  ])("refuses a mistake with its line (%#)", (text, why) => {
+    expect(() => parseHcl(`# first\n${text}`)).toThrow(
+      text.includes("<<") ? "line 3: " : "line 2: ",
+    );
+    expect(() => parseHcl(text)).toThrow(why);
+  });
+
+  it("takes a text of the largest size, and no longer one", () => {
+    const text = "a{}\n".repeat(HCL_LENGTH_LIMIT / 4);
+
+    expect(parseHcl(text)["a"]).toHaveLength(HCL_LENGTH_LIMIT / 4);
+    expect(() => parseHcl(`${text} `)).toThrow("1 MiB");
+  });
+
+  it("reads back any value, however it is spaced", () => {
+    const text = fc.string({ unit: "binary", maxLength: 6 }).filter((each) => !each.includes("${"));
+    const { block } = fc.letrec((tie) => ({
+      value: fc.oneof(
+        { maxDepth: 3 },
+        text,
+        fc.integer(),
+        fc.boolean(),
+        fc.array(tie("value"), { maxLength: 3 }),
+        tie("block"),
+      ),
+      block: fc.dictionary(text, tie("value"), { maxKeys: 3 }),
+    }));
+    const pairs = (value: object, gap: string): string =>
+      Object.entries(value)
+        .map(([key, each]) => [JSON.stringify(key), "=", written(each, gap)].join(gap))
+        .join(`${gap}\n`);
+    const written = (value: unknown, gap: string): string => {
+      if (Array.isArray(value))
+        return `[${value.map((each) => written(each, gap)).join(`,${gap}`)}]`;
+      return typeof value === "object"
+        ? `{${gap}${pairs(value ?? {}, gap)}}`
+        : JSON.stringify(value);
+    };
+
+    fc.assert(
+      fc.property(block, fc.constantFrom("", " ", "\t/* } */", " # {\r\n"), (value, gap) => {
+        expect(JSON.stringify(parseHcl(pairs(value as object, gap)))).toBe(JSON.stringify(value));
+      }),
+    );
+  });
+
+  it("reads any text, or refuses it with a line", () => {
+    const piece = fc.constantFrom(
+      ...'a = { } [ ] , " \\ \n 1 . ${ <<E E /* */ # \\u12 true'.split(" "),
+      " ",
+    );
+
+    fc.assert(
+      fc.property(fc.array(piece, { maxLength: 20, size: "max" }), (pieces) => {
+        try {
+          expect(parseHcl(pieces.join(""))).toBeTypeOf("object");
+        } catch (error) {
+          expect(error).toBeInstanceOf(HclError);
+          expect((error as HclError).message).toMatch(/^line \d+: /);
+        }
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+});
+
+function examine(
+  files: Record<string, string>,
+  flags: (folder: string) => string[] = (folder) => [`-config-dir=${folder}`],
+) {
+  const folder = mkdtempSync(join(tmpdir(), "hcl-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) {
+    if (text === "/") mkdirSync(join(folder, name));
+    else writeFileSync(join(folder, name), text);
+  }
+  const { config, faults, notices, brokenFiles } = examineConfig(flags(folder), () => "host");
+  return { services: config.services, faults, notices: notices.join("\n"), brokenFiles };
+}
+
+describe("an .hcl file", () => {
+  it("gives its services and checks, and a warning of its other keys", () => {
+    const text =
+      'bind_addr = "::"\nservices { name = "a" }\nservices { name = "b" }\ncheck { name = "c", ttl = "5s" }';
+
+    expect(examine({ "a.hcl": text })).toEqual({
+      services: [
+        { service: { name: "a" } },
+        { service: { name: "b" } },
+        { check: { name: "c", ttl: "5s" } },
+      ],
+      faults: [],
+      brokenFiles: [],
+      notices: expect.stringMatching(
+        /only services and checks are loaded from .*a\.hcl', ignoring bind_addr.*use 'bind'/,
+      ) as string,
+    });
+  });
+
+  it.each([
+    ["cannot be read", "# service {\nenable_script_check {", /line 2: expected a key/],
+    ["is a folder", "/", /a\.hcl/],
+    ["asks for the mesh", 'service { name = "a", connect { sidecar_service {} } }', /"connect"/],
+    ["repeats a later file", 'service { name = "json" }', /json is declared twice/],
+    ["repeats a flag", 'service { name = "flag" }', /flag is declared twice/],
+    ["is too large", `service { name = "a", tags = ["${"x".repeat(70_000)}"] }`, /64 KiB/],
+    [
+      "has a check that cannot run",
+      'service { name = "a" }\ncheck { name = "c", service_id = "a", udp = ":53" }',
+      /a service and its checks.*"udp"/,
+    ],
+  ])("in a folder stops no start if it %s", (_, text, warning) => {
+    const files = {
+      "a.hcl": text,
+      "b.hcl": 'service { name = "hcl" }',
+      "c.json": '{"services": ["json:80"]}',
+    };
+
+    expect(examine(files, (folder) => [`-config-dir=${folder}`, "-service=flag:80"])).toEqual({
+      services: [{ service: { name: "hcl" } }, "json:80", "flag:80"],
+      faults: [],
+      brokenFiles: [],
+      notices: expect.stringMatching(warning) as string,
+    });
+  });
+
+  it.each([
+    'check {\n  name = "c"\n  ttl = "5s\n}',
+    'Services = [{ name = "a" ',
+    'check\n  name = "c"\n}',
+    '{"service": {"name": ',
+    'check { name = "c", service_id = "json", tcp = ":80", intervall = "5s" }',
+    'check { name = "c", service_id = "jsn", ttl = "5s" }',
+    'check { name = "c", udp = ":53" }',
+  ])("in a folder is broken, though it stops no start, if a check may be lost: %j", (text) => {
+    expect(examine({ "a.hcl": text, "c.json": '{"services": ["json:80"]}' })).toMatchObject({
+      services: ["json:80"],
+      faults: [],
+      brokenFiles: [{ fault: expect.stringContaining("a.hcl") as string }],
+    });
+  });
+
+  it("that is named by itself must be right", () => {
+    const { faults } = examine({ "a.hcl": "service {" }, (folder) => [
+      `-config-file=${folder}/a.hcl`,
+    ]);
+
+    expect(faults).toEqual([expect.stringMatching(/a\.hcl': line 1: expected a key/)]);
+  });
+});
+
+describe("a Consul agent's own file", () => {
+  it("is refused with our key for each of its keys", () => {
+    const { faults } = examine({
+      "consul.json": '{"bind_addr": "::", "data_dir": "/opt/consul", "server": true}',
+    });
+
+    expect(faults.join()).toMatch(
+      /'bind_addr' is a Consul agent setting: use 'bind'\..*'snapshot_path'.*no servers/,
+    );
+    expect(faults.join()).not.toContain("Did you mean");
+  });
+});

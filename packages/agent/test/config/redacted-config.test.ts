@@ -1,0 +1,70 @@
+import { describe, expect, it } from "vitest";
+import { decodeConfig } from "../../src/config/config-decode.ts";
+import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
+import { maskSecrets } from "../../src/config/secret-args.ts";
+import { shownConfig } from "../../src/config/redacted-config.ts";
+
+describe("shownConfig", () => {
+  it("is a configuration file that gives the same configuration", () => {
+    const config = {
+      ...defaultAgentConfig,
+      retryIntervalMs: 1_500,
+      mdnsInterface: "eth0",
+      tags: { a: "b" },
+      services: ["web:80"],
+    };
+
+    expect(decodeConfig(shownConfig(config))).toEqual(config);
+  });
+
+  it("hides keys, tokens, and passwords in URLs", () => {
+    const services = [
+      { name: "web", port: 80, check: { http: "http://me:s3cret@@localhost/a@b" } },
+    ];
+    const config = {
+      ...defaultAgentConfig,
+      encryptKey: "s3cret",
+      rpcAuth: "s3cret",
+      httpReadToken: "s3cret",
+      services,
+    };
+
+    expect(JSON.stringify(shownConfig(config))).not.toContain("s3cret");
+    expect(shownConfig(config)).toMatchObject({
+      rpc_auth: "(hidden)",
+      services: [{ check: { http: "http://(hidden)@localhost/a@b" } }],
+    });
+  });
+
+  it.each([
+    ["web:80:/up?token=s3cret", "web:80:/up?(hidden)"],
+    [{ http: "https://db?s3cret" }, { http: "https://db?(hidden)" }],
+    [{ http: "http://me:s3/cret@db/up" }, { http: "http://(hidden)@db/up" }],
+    [{ http: "http://db:80/a@b" }, { http: "http://db:80/a@b" }],
+    [
+      { script: "curl 'http://db/?k=s3cret'; exit $?" },
+      { script: "curl 'http://db/?(hidden)'; exit $?" },
+    ],
+    [{ Header: { Authorization: ["s3cret"] } }, { Header: { Authorization: ["(hidden)"] } }],
+    [
+      { body: "s3cret", token: "s3cret" },
+      { body: "(hidden)", token: "(hidden)" },
+    ],
+  ])("shows %j in a service as %j", (given, shown) => {
+    const config = { ...defaultAgentConfig, services: [given as string] };
+
+    expect(shownConfig(config)["services"]).toEqual([shown]);
+  });
+
+  it("treats every key that sounds like a secret as one", () => {
+    const sounding = fieldKeys.filter(({ key }) => /(?:key|token|auth|password|secret)$/.test(key));
+
+    expect(sounding.filter(({ isSecret }) => isSecret !== true)).toEqual([]);
+  });
+
+  it("has no secret whose flag stays in the process list", () => {
+    const words = fieldKeys.flatMap(({ isSecret, flag }) => (isSecret && flag ? [flag] : []));
+
+    expect(maskSecrets(words)).toEqual(words.map((word) => word.replace(/<.*>/, "***")));
+  });
+});

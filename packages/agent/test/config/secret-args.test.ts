@@ -1,0 +1,77 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { readSecret } from "../../src/formats/input-file.ts";
+import { maskSecrets, readEncryptWord } from "../../src/config/secret-args.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "secret-words-"));
+const keyFile = join(folder, "key");
+writeFileSync(keyFile, "c2VjcmV0\r\n");
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe("maskSecrets", () => {
+  it("hides keys and tokens, and nothing else", () => {
+    expect(
+      maskSecrets(["serf", "agent", "-encrypt=a=b", "--use", "key", "-node=x", "-install=@f", "-"]),
+    ).toEqual(["serf", "agent", "-encrypt=***", "--use", "***", "-node=x", "-install=@f", "-"]);
+  });
+});
+
+describe("readSecret", () => {
+  it("accepts a typed key, one in a file, and one on standard input", async () => {
+    expect(await readSecret("c2VjcmV0")).toBe("c2VjcmV0");
+    expect(await readSecret(`@${keyFile}`)).toBe("c2VjcmV0");
+    expect(await readSecret("-", () => Promise.resolve(Buffer.from("key\n")))).toBe("key");
+  });
+
+  it("refuses an empty file, with which an agent would not encrypt", async () => {
+    const nothing = () => Promise.resolve(new Uint8Array());
+
+    await expect(readSecret("-", nothing)).rejects.toThrow("standard input contains no key");
+    await expect(readSecret("@/nosuch")).rejects.toThrow("/nosuch");
+  });
+
+  it("reads what PowerShell writes, and names a file that is no text", async () => {
+    const utf16 = () => Promise.resolve(Buffer.from("\ufeffc2VjcmV0\r\n", "utf16le"));
+    const latin1 = () => Promise.resolve(Buffer.from("caf\u00e9", "latin1"));
+
+    expect(await readSecret("@key.txt", utf16)).toBe("c2VjcmV0");
+    await expect(readSecret("@key.txt", latin1)).rejects.toThrow(
+      "key.txt, line 1, is not valid UTF-8",
+    );
+  });
+});
+
+describe("readEncryptWord", () => {
+  it("replaces the key's location by the key itself", async () => {
+    expect(await readEncryptWord(["-encrypt", `@${keyFile}`, "-node=a"])).toEqual([
+      "-encrypt=c2VjcmV0",
+      "-node=a",
+    ]);
+    expect(await readEncryptWord([`--encrypt=@${keyFile}`])).toEqual(["--encrypt=c2VjcmV0"]);
+    expect(await readEncryptWord(["-node", "a"])).toEqual(["-node", "a"]);
+  });
+});
+
+describe.skipIf(process.platform !== "linux")("hideSecrets", () => {
+  it("takes a typed key out of the process list, and keeps the rest and the short name", async () => {
+    const source = new URL("../../src/config/secret-args.ts", import.meta.url).href;
+    const code = `import(${JSON.stringify(source)}).then((m) => { m.hideSecrets(); console.log("hidden"); setInterval(() => {}, 1000); });`;
+    const script = join(folder, "program.mjs");
+    writeFileSync(script, code);
+    const words = ["--import=tsx", script, "agent", "-encrypt=c2VjcmV0", "-node=a"];
+    const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
+    try {
+      await once(child.stdout, "data");
+      const shown = readFileSync(`/proc/${child.pid}/cmdline`, "utf8").replace(/\0+$/, "");
+
+      expect(shown).toBe(`${process.execPath} --import=tsx ${script} agent -encrypt=*** -node=a`);
+      expect(readFileSync(`/proc/${child.pid}/comm`, "utf8")).not.toContain("/");
+    } finally {
+      child.kill("SIGKILL");
+    }
+  });
+});

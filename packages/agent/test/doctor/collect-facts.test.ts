@@ -1,0 +1,58 @@
+import { createServer } from "node:net";
+import { followServices } from "@x/serf/services/node";
+import { freePort } from "@x/test-support";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { examine } from "../../src/doctor/collect/collect-facts.ts";
+import type { UdpState } from "../../src/doctor/facts/examination.ts";
+import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
+import { RunningAgents } from "../support/running-agents.ts";
+
+const agents = new RunningAgents();
+afterEach(() => agents.close());
+
+/**
+ * Examines an agent with one other member, whose port opens or closes during the first test of its path.
+ *
+ * @returns the kinds of the findings.
+ */
+async function findingsIfOther(change: "starts" | "stops" | "blocks TCP"): Promise<string[]> {
+  const { agent, port: ownPort } = await agents.start("own");
+  const { serf } = agent;
+  const port = await freePort();
+  const server = createServer((socket) => socket.resume());
+  const listen = (): Promise<void> => new Promise((done) => server.listen(port, "127.0.0.1", done));
+  onTestFinished(() => void server.close());
+  if (change === "stops") await listen();
+  const place = { address: "127.0.0.1", status: "alive", tags: {} };
+  const udp: UdpState = change === "stops" ? "lost" : "works";
+  const examination = await examine({
+    isHere: true,
+    process: undefined,
+    ask: ({ name, payload, timeoutMs }) => serf.query(name, payload, { timeoutMs, ack: true }),
+    members: async () => [
+      { ...place, name: "own", port: ownPort },
+      { ...place, name: "other", port },
+    ],
+    stats: async () => agent.backend.stats(),
+    followServices: () => followServices(serf),
+    readiness: () => undefined,
+    log: () => [],
+    async testPaths({ contacts }) {
+      await contacts;
+      if (change === "starts" && !server.listening) await listen();
+      if (change === "stops") server.close();
+      return { paths: new Map([["other", { udp }]]), unchecked: [] };
+    },
+  });
+  return diagnosisOf(examination).findings.map(({ kind }) => kind);
+}
+
+describe("an examination during which another agent restarts", () => {
+  it.each([
+    ["starts", []],
+    ["stops", ["unreachable-address"]],
+    ["blocks TCP", ["tcp-blocked"]],
+  ] as const)("blames a firewall only if there is one: it %s", async (change, kinds) => {
+    expect(await findingsIfOther(change)).toEqual(kinds);
+  });
+});

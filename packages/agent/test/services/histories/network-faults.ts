@@ -1,0 +1,70 @@
+/** Faults of a test network that last for a whole history. `anchor` has a service, and `lb-2` only reads. */
+import type { SerfTestNetwork } from "@x/serf/testing";
+import { TokenBucket } from "@x/swim/core/internal";
+
+/** A datagram, or the opening of a connection. */
+interface Packet {
+  readonly kind: "datagram" | "connection";
+  readonly from: string;
+  readonly to: string;
+  readonly bytes: number;
+  readonly nowMs: number;
+}
+
+type Firewall = (packet: Packet) => "passes" | "dropped" | "refused";
+
+const dropping =
+  (isDropped: (packet: Packet) => boolean): Firewall =>
+  (packet) =>
+    isDropped(packet) ? "dropped" : "passes";
+
+/** The firewall that rejects does so in the last 4 s of each such period. */
+export const PERIOD_MS = 40_000;
+
+/** By title. Each history gets a firewall of its own. */
+export const NETWORK_FAULTS: Readonly<Record<string, () => Firewall>> = {
+  "only TCP gets through": () => dropping(({ kind }) => kind === "datagram"),
+  "long datagrams are dropped": () => dropping(({ bytes }) => bytes > 1_200),
+  "a reader accepts no connections": () =>
+    dropping(({ kind, to }) => kind === "connection" && to === "lb-2"),
+  "a reader has no direct path to a service": () =>
+    dropping(({ from, to }) => [from, to].toSorted().join() === "anchor,lb-2"),
+  "a policer drops bursts"() {
+    const buckets = new Map<string, TokenBucket>();
+    return dropping(({ kind, nowMs, to }) => {
+      const bucket = buckets.get(to) ?? new TokenBucket(1_000, { burst: 5 });
+      buckets.set(to, bucket);
+      return kind === "datagram" && !bucket.take(nowMs);
+    });
+  },
+  "a firewall rejects for 4 s in every 40":
+    () =>
+    ({ from, nowMs, to }) =>
+      [from, to].includes("web-1") && nowMs % PERIOD_MS > PERIOD_MS - 4_000 ? "refused" : "passes",
+};
+
+/** Puts a firewall in front of every member that starts from now on. */
+export function impair(network: SerfTestNetwork, firewall: Firewall): void {
+  const names = new Map<string, string>();
+  const open = network.transport.bind(network);
+  network.transport = (from) => {
+    const transport = open(from);
+    const [send, dial] = [
+      transport.sendDatagram.bind(transport),
+      transport.openStream.bind(transport),
+    ];
+    const verdictOn = (kind: Packet["kind"], address: string, bytes: number) =>
+      firewall({ kind, from, to: names.get(address) ?? "", bytes, nowMs: network.clock.nowMs() });
+    names.set(transport.localEndpoint.address, from);
+    transport.sendDatagram = (target, bytes) => {
+      if (verdictOn("datagram", target.address, bytes.length) === "passes") send(target, bytes);
+    };
+    transport.openStream = (streamId, target, timeoutMs) => {
+      const verdict = verdictOn("connection", target.address, 0);
+      // Nothing listens on port 1.
+      if (verdict !== "dropped")
+        dial(streamId, verdict === "passes" ? target : { ...target, port: 1 }, timeoutMs);
+    };
+    return transport;
+  };
+}

@@ -1,0 +1,189 @@
+/** An agent's services on a test network: the real member, announcer, readiness and catalogue. */
+import { respondWithin } from "@x/serf/services";
+import { TagAnnouncer } from "@x/serf/services/internal";
+import type { SerfTestNetwork } from "@x/serf/testing";
+import {
+  applyChange,
+  emptyMember,
+  type MemberChange,
+  type MemberState,
+  readSaved,
+  savedText,
+} from "@x/services";
+import { afterRestart, DOCUMENT_QUERY, keptTags } from "@x/services/internal";
+import { documentHash } from "@x/services/node";
+import type { CatalogueReader } from "@x/services/node/internal";
+import type { Clock } from "@x/swim/node";
+import { ReadinessTracker } from "../../../src/joining/readiness-tracker.ts";
+import type { RpcMember } from "../../../src/rpc/client/client-records.ts";
+import { membersJson } from "../../../src/formats/json.ts";
+import { withAddressBytes } from "../../../src/services/reader/catalogue-page.ts";
+import { LocalCatalogue } from "../../../src/services/reader/local-catalogue.ts";
+
+const JOIN_MS = 10_000;
+const SAVE_MS = 3_000;
+
+/** A member that every image remembers. It was removed from the cluster long ago. */
+export const RETIRED = {
+  name: "retired",
+  address: "10.9.9.9",
+  addressBytes: [10, 9, 9, 9],
+  port: 7946,
+  tags: { "service.legacy": "999:passing" },
+  status: "alive",
+};
+
+/** A catalogue file. */
+export interface SavedFile {
+  readonly lines: readonly string[];
+  readonly savedMs: number;
+  readonly isWhole: boolean;
+  readonly node: string;
+}
+
+/** What a machine finds at its start: its own files, none, or the catalogue file of another one. */
+export type Disk = "own" | "empty" | SavedFile;
+
+export class Machine {
+  readonly name: string;
+  /** The entries of its configuration. */
+  config: readonly object[];
+  state: MemberState = emptyMember({ hash: documentHash, keeps: "drains" });
+  /** While its agent runs. */
+  reader: CatalogueReader<RpcMember> | undefined;
+  /** Every instance that it has ever had, as `service port`. */
+  readonly everHad = new Set<string>();
+  readonly #network: SerfTestNetwork;
+  readonly #calendar: Clock;
+  #file: SavedFile | undefined;
+  #announcer: TagAnnouncer | undefined;
+  #stop = (): void => {};
+
+  constructor(
+    { network, calendar }: { network: SerfTestNetwork; calendar: Clock },
+    name: string,
+    config: readonly object[],
+  ) {
+    this.#calendar = calendar;
+    this.#network = network;
+    this.name = name;
+    this.config = config;
+  }
+
+  /** Its catalogue file, for other machines to start from. */
+  takeImage(): SavedFile | undefined {
+    const line = JSON.stringify({ members: [{ member: RETIRED }], documents: [] });
+    return this.#file && { ...this.#file, lines: [...this.#file.lines, line] };
+  }
+
+  /** @returns whether it was applied. */
+  apply(change: MemberChange): boolean {
+    const nowMs = this.#network.clock.nowMs();
+    const { state } = applyChange(this.state, change, {
+      monotonicMs: nowMs,
+      unixMs: 1.8e12 + nowMs,
+    });
+    if (state === undefined) return false;
+    this.state = state;
+    for (const { definition } of state.instances) {
+      this.everHad.add(`${definition.fields.service} ${definition.fields.port}`);
+    }
+    this.#announcer?.announceSoon();
+    return true;
+  }
+
+  async start(seeds: readonly string[], disk: Disk): Promise<void> {
+    const hasFiles = disk === "own";
+    const { clock } = this.#network;
+    const text = hasFiles ? savedText(this.state.saved) : undefined;
+    const kept = {
+      saved: text === undefined ? undefined : readSaved(text),
+      keptTags: hasFiles ? keptTags(this.state) : {},
+    };
+    this.state = emptyMember(this.state.settings);
+    if (!this.apply({ kind: "start", services: this.config, ...kept })) throw new Error("no start");
+    if (disk !== "own") this.#file = disk === "empty" ? undefined : disk;
+
+    let readiness: ReadinessTracker | undefined;
+    const serf = await this.#network.start({
+      name: this.name,
+      tags: this.state.tags,
+      onReport: (report) => readiness?.handleReport(report),
+      onEvent: (query) => {
+        if (query.kind !== "query" || query.name !== DOCUMENT_QUERY) return;
+        own.answer(query);
+        respondWithin(query, this.name, (limit) =>
+          announcer.documents.answer(query.payload, limit),
+        );
+      },
+    });
+    const announcer = new TagAnnouncer(serf, this.state, {
+      clock,
+      state: () => this.state,
+      onFailure() {},
+    });
+    const config = { startJoin: [], retryJoin: seeds, discover: "", readyTimeoutMs: 60_000 };
+    const watch = new ReadinessTracker({ serf, config, log() {} });
+    // Services go on working whatever happens to agents and gossip.
+    const own = new LocalCatalogue({
+      serf,
+      clock: this.#calendar,
+      knowledge: () => watch.knowledge,
+      warn() {},
+      tryConnection: async (host) => host !== RETIRED.address,
+    });
+    readiness = watch;
+    watch.subscribeKnowledge(() => own.noteKnowledge());
+    own.startTracking(this.#savedCatalogue(), () => {});
+    [this.reader, this.#announcer] = [own.read(), announcer];
+
+    const timers = [
+      this.#every(JOIN_MS, () => {
+        for (const seed of seeds) if (seed !== this.name) serf.join(seed).catch(() => {});
+      }),
+      this.#every(SAVE_MS, () => {
+        this.#file = {
+          lines: Array.from(own.parts(), membersJson),
+          savedMs: this.#calendar.nowMs(),
+          node: this.name,
+          isWhole: own.isWhole,
+        };
+      }),
+    ];
+    this.#stop = () => {
+      for (const stop of timers) stop();
+      for (const part of [announcer, watch, own]) part.close();
+    };
+  }
+
+  crash(): void {
+    this.#stop();
+    this.#network.crash(this.name);
+    [this.reader, this.#announcer] = [undefined, undefined];
+  }
+
+  #savedCatalogue() {
+    if (this.#file === undefined) return undefined;
+    const { lines, savedMs, isWhole, node } = this.#file;
+    const ageMs = this.#calendar.nowMs() - savedMs;
+    return {
+      isWhole,
+      parts: lines.map((line) =>
+        afterRestart(withAddressBytes(JSON.parse(line)), {
+          ageMs,
+          areInherited: node !== this.name,
+        }),
+      ),
+    };
+  }
+
+  #every(pauseMs: number, action: () => void): () => void {
+    let timer: { cancel(): void };
+    const repeat = (): void => {
+      action();
+      timer = this.#network.clock.startTimer(repeat, pauseMs);
+    };
+    repeat();
+    return () => timer.cancel();
+  }
+}

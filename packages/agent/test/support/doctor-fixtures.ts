@@ -1,0 +1,71 @@
+/** Facts for the doctor's rules, without a network. */
+import type { Examination, Path, ObservedMember } from "../../src/doctor/facts/examination.ts";
+import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
+import type { Diagnosis, Finding } from "../../src/doctor/rules/finding.ts";
+
+export function member(
+  name: string,
+  number: number,
+  change: Partial<ObservedMember> = {},
+): ObservedMember {
+  return { name, address: `10.0.0.${number}`, port: 7946, status: "alive", tags: {}, ...change };
+}
+
+export const NOW_MS = Date.UTC(2026, 11, 18, 10);
+export const self = member("a", 1);
+export const [b, c, d] = [member("b", 2), member("c", 3), member("d", 4)];
+export const network = {
+  interfaces: new Map([["10.0.0.1", "ens5"]]),
+  tcp: "answers",
+  sourceAddress: "10.0.0.1",
+  chains: [],
+} as const;
+
+export function path(to: ObservedMember, change: Partial<Path> = {}): Path {
+  return { member: to, tcp: "answers", udp: "works", delayMs: 1, ...change };
+}
+
+export const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, change));
+export const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
+
+/** What member `a` finds in a healthy cluster of four, with changes. */
+export function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
+  const { paths = all({}) } = change;
+  const examination: Examination = {
+    nowMs: NOW_MS,
+    self,
+    members: [
+      self,
+      ...paths.map((each) => each.member).filter(({ status }) => status !== "missing"),
+    ],
+    paths,
+    unsavedKeyHolders: [],
+    isEncrypted: true,
+    lamportTime: 12,
+    healthScore: 0,
+    readiness: undefined,
+    joinAttempts: [],
+    answeringAddresses: new Set(),
+    callers: [],
+    network,
+    host: { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] },
+    settings: { bind: "0.0.0.0", advertise: "", keyringFile: "" },
+    log: [],
+    services: [],
+    missingDocuments: [],
+    unchecked: [],
+    ...change,
+  };
+  return diagnosisOf(examination, rpcAddress);
+}
+
+export function find(change?: Partial<Examination>, rpcAddress?: string): readonly Finding[] {
+  return diagnosis(change, rpcAddress).findings;
+}
+
+/** Kind, member, and the command of the remedy. */
+export function brief(change: Partial<Examination>, rpcAddress?: string): string[] {
+  return find(change, rpcAddress).map(
+    ({ kind, member: who, fix }) => `${kind} ${who}: ${fix.split("    # ")[0]}`,
+  );
+}

@@ -1,0 +1,91 @@
+/**
+ * Lines at the end of a terminal that are replaced when something changes. If the output is not a
+ * terminal, nothing is printed, so scripts are not affected.
+ */
+import type { Terminal } from "../terminal.ts";
+
+const ERASE_BELOW = "\u001b[J";
+const RESET_COLOUR = "\u001b[0m";
+/** The smallest assumed width, for terminals that report less. */
+const MIN_COLUMNS = 20;
+const MIN_ROWS = 4;
+
+/** Colours a text by its meaning. There are no colours if NO_COLOR is set. */
+export function paint(
+  terminal: Terminal,
+  colour: "good" | "bad" | "gone" | "faint",
+  text: string,
+): string {
+  if (!terminal.isInteractive || terminal.environment["NO_COLOR"]) return text;
+  const code = { good: 32, bad: 31, gone: 33, faint: 2 }[colour];
+  return `\u001b[${code}m${text}${RESET_COLOUR}`;
+}
+
+/** Characters that take two columns: ideographs, syllables and pictures. */
+const WIDE_PATTERN =
+  /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]/u;
+// oxlint-disable-next-line no-control-regex -- finds colours, which have no width
+const PIECE_PATTERN = /\u001b\[\d+m|[\s\S]/gu;
+
+/**
+ * Shortens a text to one line of the screen, and ends its colour.
+ *
+ * @param columns - the width of the screen. Colours have no width, wide characters have two
+ *   columns.
+ */
+export function truncateToWidth(line: string, columns: number): string {
+  let kept = "";
+  let width = 0;
+  for (const [piece] of line.matchAll(PIECE_PATTERN)) {
+    if (piece.length > 2) {
+      kept += piece;
+      continue;
+    }
+    width += WIDE_PATTERN.test(piece) ? 2 : 1;
+    if (width > columns) return kept.includes("\u001b") ? kept + RESET_COLOUR : kept;
+    kept += piece;
+  }
+  return kept;
+}
+
+/** Stores how many lines it has printed, so that it can erase them. */
+export class LiveDisplay {
+  readonly #terminal: Terminal;
+  #printedLineCount = 0;
+
+  constructor(terminal: Terminal) {
+    this.#terminal = terminal;
+  }
+
+  /**
+   * Replaces the lines shown before. Text that does not fit on the screen could not be erased, so
+   * it is left out: the ends of lines, and lines before the last one.
+   */
+  show(lines: readonly string[]): void {
+    if (!this.#terminal.isInteractive) return;
+    const columns = Math.max(MIN_COLUMNS, this.#terminal.columns - 1);
+    const fitting = this.#fit(lines).map((line) => truncateToWidth(line, columns));
+    this.#terminal.writeOut(`${this.#eraser()}${fitting.join("\n")}\n`);
+    this.#printedLineCount = fitting.length;
+  }
+
+  /** Erases the lines. The next output takes their place. */
+  clear(): void {
+    if (!this.#terminal.isInteractive || this.#printedLineCount === 0) return;
+    this.#terminal.writeOut(this.#eraser());
+    this.#printedLineCount = 0;
+  }
+
+  #fit(lines: readonly string[]): readonly string[] {
+    // One row stays free for the cursor.
+    const rows = Math.max(MIN_ROWS, this.#terminal.rows) - 1;
+    if (lines.length <= rows) return lines;
+    const shownCount = rows - 2;
+    const hidden = `… ${lines.length - 1 - shownCount} more lines do not fit here`;
+    return [...lines.slice(0, shownCount), hidden, ...lines.slice(-1)];
+  }
+
+  #eraser(): string {
+    return this.#printedLineCount === 0 ? "" : `\u001b[${this.#printedLineCount}A\r${ERASE_BELOW}`;
+  }
+}

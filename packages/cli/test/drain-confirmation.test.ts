@@ -1,0 +1,137 @@
+import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
+import { describe, expect, it } from "vitest";
+import {
+  type ConfirmerGroup,
+  awaitConfirmations,
+  type Confirmation,
+} from "../src/drain-confirmation.ts";
+
+const SHOWN = { hasList: true, showsDrain: true, emptyServices: [] };
+
+/** What comes back from a member at a time: nothing, an ack, or also an answer. */
+type Balancer = (nowMs: number) => "silent" | "ack" | object;
+
+interface Outcome extends Confirmation {
+  readonly tookMs: number;
+  readonly queries: readonly RpcQuery[];
+}
+
+/** Asks in virtual time. A query that is not ended early takes its whole timeout. */
+async function ask(
+  balancers: Readonly<Record<string, Balancer>>,
+  groups: readonly ConfirmerGroup[] = [{ names: Object.keys(balancers) }],
+): Promise<Outcome> {
+  let nowMs = 0;
+  const queries: RpcQuery[] = [];
+  async function* answers(query: RpcQuery, askedMs: number): AsyncGenerator<RpcAnswer> {
+    for (const from of query.filterNodes ?? Object.keys(balancers)) {
+      const said = balancers[from]?.(askedMs) ?? "silent";
+      if (said !== "silent") yield { kind: "ack", from };
+      if (typeof said === "object")
+        yield { kind: "response", from, payload: Buffer.from(JSON.stringify(said)) };
+    }
+    nowMs = Math.max(nowMs, askedMs + (query.timeoutMs ?? 0));
+  }
+  const confirmation = await awaitConfirmations({ member: hostName(0), id: "blue" }, groups, {
+    ask: (query) => (queries.push(query), answers(query, nowMs)),
+    statusOf: (name) => (name === "dead" ? "failed" : "alive"),
+    nowMs: () => nowMs,
+    pause: async (ms) => void (nowMs += ms),
+  });
+  return { ...confirmation, tookMs: nowMs, queries };
+}
+
+function hostName(number: number): string {
+  return `ip-10-0-${number >> 8}-${number & 255}.eu-west-1.compute.internal`;
+}
+
+describe("asking members to confirm a drain", () => {
+  it("takes one query and no wait if all show it", async () => {
+    const outcome = await ask({ a: () => SHOWN, b: () => SHOWN });
+
+    expect(outcome).toMatchObject({ confirmed: ["a", "b"], faults: [], tookMs: 0 });
+    expect(outcome.queries).toHaveLength(1);
+  });
+
+  it("waits for a member that learns of it only by a push/pull", async () => {
+    const outcome = await ask({ a: (nowMs) => ({ ...SHOWN, showsDrain: nowMs > 31_000 }) });
+
+    expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
+    expect(outcome.queries.length).toBeLessThan(30);
+  });
+
+  it("waits for an agent that restarts", async () => {
+    const outcome = await ask({ a: (nowMs) => (nowMs < 6_000 ? "silent" : SHOWN) });
+
+    expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
+  });
+
+  it.each([
+    [{ showsDrain: false }, "the drain is not applied on b."],
+    [{ hasList: false }, "files are not updated, because the service list is unknown on b."],
+    [{ emptyServices: ["web"] }, "no usable instance of web is left on b."],
+  ])("fails for the answer %j", async (change, fault) => {
+    const outcome = await ask({ a: () => SHOWN, b: () => ({ ...SHOWN, ...change }) });
+
+    expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], faults: [fault] });
+    expect(outcome.tookMs).toBeLessThan(60_000);
+  });
+
+  it("names a silent member with its status, and asks the others only once", async () => {
+    const { faults, tookMs, queries } = await ask({ a: () => SHOWN, dead: () => "silent" });
+
+    expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
+    expect(tookMs).toBeLessThan(20_000);
+    expect(queries.filter(({ filterNodes }) => filterNodes?.includes("a"))).toHaveLength(1);
+  });
+
+  it("counts the ack of a member that cannot say, and the output of its handler as no more", async () => {
+    const outcome = await ask({ old: () => "ack", handler: () => ({ load: 3 }) });
+
+    expect(outcome).toMatchObject({ confirmed: [], acknowledged: ["old", "handler"], faults: [] });
+    expect(outcome.tookMs).toBeLessThan(5_000);
+  });
+
+  it.each([1, 2])("fails for a member that goes silent after %i acks", async (ackCount) => {
+    let count = 0;
+
+    expect(await ask({ lb: () => (++count <= ackCount ? "ack" : "silent") })).toMatchObject({
+      acknowledged: [],
+      faults: ["no confirmation and fewer than 3 acknowledgements from lb."],
+    });
+  });
+
+  it("does not take a lost answer for a member that cannot say", async () => {
+    let count = 0;
+    const lossy: Balancer = () => (++count === 3 ? { ...SHOWN, showsDrain: false } : "ack");
+
+    expect(await ask({ lossy })).toMatchObject({
+      acknowledged: [],
+      faults: ["the drain is not applied on lossy."],
+    });
+  });
+
+  it("asks a thousand members by their tag, and the few that are left by name", async () => {
+    const names = Array.from({ length: 1_000 }, (_, number) => hostName(number));
+    const late: Balancer = (nowMs) => (nowMs === 0 ? "silent" : SHOWN);
+    const balancers = names.map((name, number) => [name, number % 50 === 0 ? late : () => SHOWN]);
+
+    const outcome = await ask(Object.fromEntries(balancers), [{ names, tag: ["role", "lb"] }]);
+
+    expect([outcome.confirmed.length, outcome.faults]).toEqual([1_000, []]);
+    expect(outcome.queries.map((query) => query.filterTags ?? query.filterNodes?.length)).toEqual([
+      { role: "^lb$" },
+      8,
+      8,
+      4,
+    ]);
+  });
+
+  it("keeps a query with long names within HashiCorp's limit", async () => {
+    const names = Array.from({ length: 8 }, (_, number) => String(number).repeat(128));
+
+    const { queries } = await ask(Object.fromEntries(names.map((name) => [name, () => SHOWN])));
+
+    expect(queries.map(({ filterNodes = [] }) => filterNodes.length)).toEqual([5, 3]);
+  });
+});

@@ -1,0 +1,24 @@
+/** What the doctor cannot find, since only a gateway knows it. */
+import type { Finding } from "@x/agent/doctor";
+import { harmless } from "@x/agent/formats/internal";
+import type { MissingMember } from "./cluster-agent.ts";
+
+/** How many members a sentence names. */
+const NAMED_LIMIT = 3;
+
+/** @param missing - the members that the gateway misses, and that its restarted agent has forgotten. */
+export function missingMemberFindings(missing: readonly MissingMember[]): readonly Finding[] {
+  if (missing.length === 0) return [];
+  const names = missing.map(({ name }) => harmless(name)).sort();
+  const more = names.length > NAMED_LIMIT ? ` and ${names.length - NAMED_LIMIT} more` : "";
+  return [
+    {
+      kind: "unreachable-address",
+      member: names.join(", "),
+      problem: `${names.slice(0, NAMED_LIMIT).join(", ")}${more} ${names.length === 1 ? "is" : "are"} missing.`,
+      evidence:
+        "The agent has not seen these members since it restarted. Only this gateway remembers them.",
+      fix: "serf agent ...    # on each of them; if they are gone for good, restart this gateway",
+    },
+  ];
+}

@@ -1,0 +1,35 @@
+/** Finds members that do not answer. */
+import { RpcError } from "@x/agent/rpc-client";
+import type { ClusterAgent } from "./cluster-agent.ts";
+
+/** How long members have to answer, in milliseconds. */
+const ACK_TIMEOUT_MS = 1_500;
+
+/**
+ * Asks every alive member for an ack, as `serf reachability` does.
+ *
+ * @returns the members that did not answer; none if the cluster cannot be asked.
+ */
+export async function findUnresponsiveMembers(agent: ClusterAgent): Promise<readonly string[]> {
+  try {
+    const answers = await agent.query({
+      name: "_serf_ping",
+      payload: undefined,
+      nodes: [],
+      tags: {},
+      ack: true,
+      relayFactor: 0,
+      timeoutMs: ACK_TIMEOUT_MS,
+    });
+    const silent = new Set(answers.asked);
+    for await (const { from } of answers) {
+      silent.delete(from);
+      if (silent.size === 0) break;
+    }
+    answers.close();
+    return [...silent];
+  } catch (error) {
+    if (error instanceof RpcError) return [];
+    throw error;
+  }
+}

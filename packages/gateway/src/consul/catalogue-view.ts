@@ -1,0 +1,163 @@
+/** The part of the catalogue that one request has selected, in the order that it has asked for. */
+import type { OwnCheck } from "@x/agent/services";
+import type { CatalogueService, Instance } from "@x/serf/services";
+import { mostTrusted } from "@x/services/internal";
+import { estimatedRttSeconds } from "@x/vivaldi";
+import type { ClusterCatalogue, ClusterMember, ClusterAgent } from "../agent/cluster-agent.ts";
+import { instanceFingerprint, isNode, nodeMeta } from "./consul-json.ts";
+import type { InstanceHealth, NodeHealth } from "./health-checks.ts";
+import type { Selection } from "./parameters.ts";
+
+/** What the own agent knows of checks. */
+export interface LocalChecks {
+  /** By the id of the instance. */
+  readonly ofInstances: ReadonlyMap<string, readonly OwnCheck[]>;
+  readonly ofMember: readonly OwnCheck[];
+}
+
+export interface CatalogueViewParts {
+  readonly catalogue: ClusterCatalogue;
+  readonly selection: Selection;
+  /** `undefined` if the answer does not show them. */
+  readonly ownChecks: LocalChecks | undefined;
+}
+
+/** It is made for one answer. No method waits, so the answer shows the catalogue at one moment. */
+export class CatalogueView {
+  readonly #parts: CatalogueViewParts;
+  readonly #serving = new Map<string, ReadonlySet<Instance<ClusterMember>>>();
+
+  constructor(parts: CatalogueViewParts) {
+    this.#parts = parts;
+  }
+
+  /** Those with the tags of `node-meta`. */
+  nodes(): readonly NodeHealth[] {
+    const members = this.#parts.catalogue.members().filter((member) => this.#isSelected(member));
+    return members.map((member) => this.#nodeHealth(member));
+  }
+
+  node(name: string): NodeHealth | undefined {
+    const member = findMember(this.#parts.catalogue, name);
+    return member && isNode(member) ? this.#nodeHealth(member) : undefined;
+  }
+
+  /** The tags of each service that the selected nodes have. */
+  serviceTags(
+    isWanted: (instance: Instance<ClusterMember>) => boolean,
+  ): Readonly<Record<string, readonly string[]>> {
+    const entries = this.#parts.catalogue.services().flatMap(({ name, instances }) => {
+      const selected = instances.filter((each) => this.#isSelected(each.member) && isWanted(each));
+      const tags = new Set<string>();
+      for (const { serviceTags } of selected) for (const tag of serviceTags) tags.add(tag);
+      return selected.length === 0 ? [] : [[name, [...tags].sort()] as const];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  /**
+   * The instances of a service that `tag`, `node-meta` and `passing` select. As in Consul, `passing`
+   * leaves out those that warn. A last resort warns too, but there is nothing better.
+   */
+  instancesOf(name: string): readonly InstanceHealth[] {
+    const { tags, isPassingOnly } = this.#parts.selection;
+    const hasTags = ({ serviceTags }: Instance): boolean =>
+      tags.every((wanted) => serviceTags.some((tag) => tag.toLowerCase() === wanted));
+    const passes = ({ instance, lastResort, isLeftOut }: InstanceHealth): boolean =>
+      (instance.state === "passing" && isLeftOut !== true) || lastResort !== undefined;
+    const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
+      (instance) => this.#isSelected(instance.member) && hasTags(instance),
+    );
+    // An instance with another tag cannot take the traffic of a doubtful one.
+    const trusted = new Set(mostTrusted(selected));
+    return selected
+      .map((instance) => ({
+        ...this.#instanceHealth(instance),
+        isLeftOut: instance.isUsable && !trusted.has(instance),
+      }))
+      .filter((judged) => !isPassingOnly || passes(judged));
+  }
+
+  #nodeHealth(member: ClusterMember): NodeHealth {
+    const instances = this.#parts.catalogue.instancesOn(member.name);
+    const memberChecks = this.#checksOf(member);
+    return {
+      member,
+      memberChecks,
+      instances: instances.map((instance) => this.#instanceHealth(instance)),
+    };
+  }
+
+  #checksOf({ name }: ClusterMember): readonly OwnCheck[] {
+    const { catalogue, ownChecks } = this.#parts;
+    return (name === catalogue.self ? ownChecks?.ofMember : undefined) ?? [];
+  }
+
+  #isSelected(member: ClusterMember): boolean {
+    const wanted = this.#parts.selection.nodeMeta;
+    return isNode(member) && wanted.every(([key, value]) => nodeMeta(member)[key] === value);
+  }
+
+  #instanceHealth(instance: Instance<ClusterMember>): InstanceHealth {
+    const { catalogue, ownChecks } = this.#parts;
+    const service = catalogue.service(instance.service);
+    const isLastResort =
+      service?.lastResort !== undefined && this.#servingOf(service).has(instance);
+    const isOwn = instance.member.name === catalogue.self;
+    return {
+      member: instance.member,
+      instance,
+      lastResort: isLastResort ? service.lastResort : undefined,
+      isLeftOut:
+        instance.doubt !== undefined && !!service && !this.#servingOf(service).has(instance),
+      ownChecks: (isOwn ? ownChecks?.ofInstances.get(instance.id) : undefined) ?? [],
+      memberChecks: this.#checksOf(instance.member),
+    };
+  }
+
+  #servingOf(service: CatalogueService<ClusterMember>): ReadonlySet<Instance<ClusterMember>> {
+    const serving = this.#serving.get(service.name) ?? new Set(service.serving);
+    this.#serving.set(service.name, serving);
+    return serving;
+  }
+}
+
+/** As in Consul, capitals make no difference to the name of a node. */
+export function findMember(catalogue: ClusterCatalogue, name: string): ClusterMember | undefined {
+  const lower = name.toLowerCase();
+  const isMeant = (member: ClusterMember): boolean =>
+    isNode(member) && member.name.toLowerCase() === lower;
+  const exact = catalogue.member(name);
+  return exact && isNode(exact) ? exact : catalogue.members().find(isMeant);
+}
+
+/** A text that changes when any instance comes, goes, or gets other fields. */
+export function registrationsFingerprint(catalogue: ClusterCatalogue): string {
+  let sum = 0;
+  for (const { instances } of catalogue.services()) {
+    for (const each of instances)
+      if (isNode(each.member)) sum = (sum + instanceFingerprint(each)) % 2 ** 48;
+  }
+  return String(sum);
+}
+
+/**
+ * Sorts by the estimated round-trip time from the member `near`. Members without a coordinate come
+ * last. If `near` has none, the order stays, as in Consul.
+ */
+export async function nearestFirst<Item extends { readonly member: ClusterMember }>(
+  items: readonly Item[],
+  near: string,
+  agent: ClusterAgent,
+): Promise<readonly Item[]> {
+  const source = near === "" ? undefined : await agent.coordinate(near);
+  if (source === undefined) return items;
+  const seconds = new Map([[near, 0]]);
+  for (const { member } of items) {
+    if (seconds.has(member.name)) continue;
+    const target = await agent.coordinate(member.name);
+    seconds.set(member.name, target ? estimatedRttSeconds(source, target) : Number.MAX_VALUE);
+  }
+  const secondsTo = ({ member }: Item): number => seconds.get(member.name) ?? 0;
+  return items.toSorted((left, right) => secondsTo(left) - secondsTo(right));
+}

@@ -1,0 +1,51 @@
+/** The fields that `?filter` may name, for each kind of item. A test compares them with the answers. */
+import type { Shape } from "./filter.ts";
+
+const STRINGS = { "*": "text" } as const;
+const PLACE = {
+  ID: "text",
+  Node: "text",
+  Address: "text",
+  Datacenter: "text",
+  TaggedAddresses: STRINGS,
+} as const;
+const INSTANCE = {
+  ID: "text",
+  Tags: ["text"],
+  Address: "text",
+  TaggedAddresses: { "*": { Address: "text", Port: "number" } },
+  Meta: STRINGS,
+  Port: "number",
+  Weights: { Passing: "number", Warning: "number" },
+  EnableTagOverride: "flag",
+} as const;
+
+export const nodeShape: Shape = { ...PLACE, Meta: STRINGS };
+
+/** `Kind` is empty outside the mesh, and Consul leaves it out of an answer then. */
+export const serviceShape: Shape = { ...INSTANCE, Service: "text", Kind: "text" };
+
+export const checkShape: Shape = {
+  Node: "text",
+  CheckID: "text",
+  Name: "text",
+  Status: "text",
+  Notes: "text",
+  Output: "text",
+  ServiceID: "text",
+  ServiceName: "text",
+  ServiceTags: ["text"],
+  Type: "text",
+};
+
+/** An item of `health/service`. */
+export const entryShape: Shape = { Node: nodeShape, Service: serviceShape, Checks: [checkShape] };
+
+/** An item of `catalog/service`. The filter of `catalog/services` is about these too. */
+export const catalogServiceShape: Shape = {
+  ...PLACE,
+  NodeMeta: STRINGS,
+  ServiceKind: "text",
+  ServiceName: "text",
+  ...Object.fromEntries(Object.entries(INSTANCE).map(([key, shape]) => [`Service${key}`, shape])),
+};

@@ -1,0 +1,124 @@
+/**
+ * Reads DNS queries.
+ *
+ * It does not use a library, because a label of a question may contain any byte, also a dot, which
+ * the libraries treat as a separator.
+ *
+ * Source: RFC 1035 §4 (messages), RFC 2782 (SRV), RFC 6891 (EDNS).
+ */
+import { decodeName } from "@x/swim/wire/internal";
+
+/** Record types by number. */
+export const recordType = {
+  A: 1,
+  NS: 2,
+  CNAME: 5,
+  SOA: 6,
+  PTR: 12,
+  TXT: 16,
+  AAAA: 28,
+  SRV: 33,
+  OPT: 41,
+  IXFR: 251,
+  AXFR: 252,
+  ANY: 255,
+} as const;
+
+/** Response codes by number. */
+export const responseCode = {
+  ok: 0,
+  formatError: 1,
+  serverFailure: 2,
+  unknownName: 3,
+  notImplemented: 4,
+  refused: 5,
+  badVersion: 16,
+} as const;
+
+export const HEADER_BYTES = 12;
+export const INTERNET_CLASS = 1;
+const ANY_CLASS = 255;
+/** Longest name and longest label, in bytes. Source: RFC 1035 §2.3.4. */
+export const NAME_BYTE_LIMIT = 255;
+export const LABEL_BYTE_LIMIT = 63;
+
+/** The question of a client. */
+export interface DnsQuery {
+  readonly id: number;
+  /** The operation code and the flag `recursion desired`. The answer repeats them. */
+  readonly flags: number;
+  /** The labels as the client spelt them, decoded like the names of members. */
+  readonly labels: readonly string[];
+  readonly type: number;
+  readonly isInternet: boolean;
+  /** The bytes of the question in the packet. */
+  readonly bytes: Uint8Array;
+  /** How many bytes the client accepts in an answer over UDP; 0 = it does not use EDNS. */
+  readonly ednsBytes: number;
+  readonly ednsVersion: number;
+}
+
+/** A packet that gets an error as its answer. If `code` is `undefined`, it gets no answer. */
+export class DnsFault extends Error {
+  override readonly name = "DnsFault";
+  readonly code: number | undefined;
+
+  constructor(code: number | undefined) {
+    super(`DNS response code ${code}`);
+    this.code = code;
+  }
+}
+
+/**
+ * Reads a query.
+ *
+ * @throws {DnsFault} if the packet is an answer, no query, or malformed.
+ */
+export function parseQuery(packet: Buffer): DnsQuery {
+  // An answer to an answer could cause an endless exchange.
+  if (packet.length < HEADER_BYTES || (packet.readUInt16BE(2) & 0x8000) !== 0) {
+    throw new DnsFault(undefined);
+  }
+  const flags = packet.readUInt16BE(2) & 0x7900;
+  if ((flags & 0x7800) !== 0) throw new DnsFault(responseCode.notImplemented);
+  if (packet.readUInt16BE(4) !== 1) throw new DnsFault(responseCode.formatError);
+  const labels: string[] = [];
+  let offset = HEADER_BYTES;
+  for (;;) {
+    const length = packet[offset];
+    // The first name of a packet cannot be compressed, since no other name comes before it.
+    if (length === undefined || length > LABEL_BYTE_LIMIT) {
+      throw new DnsFault(responseCode.formatError);
+    }
+    const start = offset + 1;
+    offset = start + length;
+    // The type and the class follow the name.
+    if (offset + 4 > packet.length || offset - HEADER_BYTES > NAME_BYTE_LIMIT) {
+      throw new DnsFault(responseCode.formatError);
+    }
+    if (length === 0) break;
+    labels.push(decodeName(packet, start, offset));
+  }
+  const questionClass = packet.readUInt16BE(offset + 2);
+  return {
+    id: packet.readUInt16BE(0),
+    flags,
+    labels,
+    type: packet.readUInt16BE(offset),
+    isInternet: questionClass === INTERNET_CLASS || questionClass === ANY_CLASS,
+    bytes: packet.subarray(HEADER_BYTES, offset + 4),
+    ...readEdns(packet, offset + 4),
+  };
+}
+
+/** Finds the OPT record, the only one that clients add. Its name is the root. */
+function readEdns(packet: Buffer, offset: number): Pick<DnsQuery, "ednsBytes" | "ednsVersion"> {
+  const isOpt = packet.readUInt16BE(10) > 0 && packet.length >= offset + 11 && packet[offset] === 0;
+  if (!isOpt || packet.readUInt16BE(offset + 1) !== recordType.OPT) {
+    return { ednsBytes: 0, ednsVersion: 0 };
+  }
+  return {
+    ednsBytes: Math.max(packet.readUInt16BE(offset + 3), 1),
+    ednsVersion: packet[offset + 6] ?? 0,
+  };
+}

@@ -1,0 +1,187 @@
+/**
+ * Writes answers. Source: RFC 1035 §4.1, RFC 6891 §6.
+ *
+ * If the client has no room for all records, it gets other addresses each time, so that all instances
+ * get traffic. But its SRV records stay the same: HAProxy uses a truncated answer, and takes down
+ * every server that was in the last one and is not in this one.
+ */
+import { dnsLimits } from "./dns-limits.ts";
+import {
+  type DnsQuery,
+  HEADER_BYTES,
+  INTERNET_CLASS,
+  recordType,
+  responseCode,
+} from "./dns-query-parser.ts";
+import { type DnsRecord, isAddressType, SRV_TARGET_OFFSET } from "./dns-records.ts";
+import { rankedFor, shuffled } from "./record-selection.ts";
+
+/** The content of an answer. */
+export interface DnsResponse {
+  readonly code: number;
+  /** In the same order for the same question. */
+  readonly records?: readonly DnsRecord[];
+  /** Whether the client gets the records in random order. */
+  readonly isShuffled?: boolean;
+  /** The SOA record and its encoded name, if there are no records. */
+  readonly authority?: { readonly name: Uint8Array; readonly record: DnsRecord };
+}
+
+/** The longest message, in bytes. Over TCP its length has two bytes. */
+export const MESSAGE_BYTE_LIMIT = 65_535;
+
+const OPT_BYTES = 11;
+/** Type, class, time to live and length of the data. */
+const FIELD_BYTES = 10;
+/** A pointer to a name has only 14 bits. */
+const MAX_POINTER_OFFSET = 0x3fff;
+const FLAGS = { answer: 0x8000, authoritative: 0x0400, truncated: 0x0200 } as const;
+
+/** The name of the question, as a pointer to it. */
+export const QUESTION_NAME: Uint8Array = pointerTo(HEADER_BYTES);
+
+/** All answers are written here, and then copied. */
+const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
+
+/**
+ * Writes an answer. If records do not fit, the client is told to ask over TCP. Addresses of SRV
+ * targets that do not fit are left out silently.
+ *
+ * @param limit - how many bytes the client accepts. Header, question and OPT are written in any case.
+ * @param client - who asks; any text that is the same each time.
+ */
+export function writeResponse(
+  question: DnsQuery,
+  { code, records = [], isShuffled = false, authority }: DnsResponse,
+  {
+    ttlSeconds,
+    limit,
+    client,
+  }: { readonly ttlSeconds: number; readonly limit: number; readonly client: string },
+): Buffer {
+  const isEdns = question.ednsBytes > 0;
+  const writer = new RecordWriter(question, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
+  let fitting = writer.firstThatFit(records);
+  if (isShuffled && fitting.length > 0 && fitting.length < records.length) {
+    const isVaried = isAddressType(question.type);
+    fitting = writer.firstThatFit(isVaried ? shuffled(records) : rankedFor(client, records));
+  }
+  const targets = new Map<DnsRecord, number>();
+  for (const record of isShuffled ? shuffled(fitting) : fitting) {
+    const dataOffset = writer.write(QUESTION_NAME, record);
+    if (record.targetAddress !== undefined) targets.set(record, dataOffset + SRV_TARGET_OFFSET);
+  }
+  const hasAuthority = authority !== undefined && writer.fits(authority.name, authority.record);
+  if (hasAuthority) writer.write(authority.name, authority.record);
+  const isCut = fitting.length < records.length || hasAuthority !== (authority !== undefined);
+  const addressCount = isCut ? 0 : writeTargetAddresses(writer, fitting, targets);
+  if (isEdns) writer.writeOpt(code >> 4);
+  const isOurs = code === responseCode.ok || code === responseCode.unknownName;
+  const flags =
+    FLAGS.answer |
+    (isOurs ? FLAGS.authoritative : 0) |
+    (isCut ? FLAGS.truncated : 0) |
+    (code & 0xf);
+  return writer.finish([
+    question.id,
+    flags | question.flags,
+    1,
+    fitting.length,
+    Number(hasAuthority),
+    addressCount + Number(isEdns),
+  ]);
+}
+
+/** The answer to a packet that could not be read: its id and an error code. */
+export function writeErrorResponse(packet: Buffer, code: number): Buffer {
+  const answer = Buffer.alloc(HEADER_BYTES);
+  packet.copy(answer, 0, 0, 2);
+  answer.writeUInt16BE(FLAGS.answer | (packet.readUInt16BE(2) & 0x7900) | code, 2);
+  return answer;
+}
+
+/**
+ * @param targets - where the target of each SRV record is in the message.
+ * @returns how many addresses fit.
+ */
+function writeTargetAddresses(
+  writer: RecordWriter,
+  records: readonly DnsRecord[],
+  targets: ReadonlyMap<DnsRecord, number>,
+): number {
+  let count = 0;
+  for (const record of records) {
+    const offset = targets.get(record);
+    if (offset === undefined || record.targetAddress === undefined) continue;
+    const name =
+      offset <= MAX_POINTER_OFFSET ? pointerTo(offset) : record.data.subarray(SRV_TARGET_OFFSET);
+    if (!writer.fits(name, record.targetAddress)) break;
+    writer.write(name, record.targetAddress);
+    count += 1;
+  }
+  return count;
+}
+
+class RecordWriter {
+  readonly #ttlSeconds: number;
+  readonly #limit: number;
+  #offset: number;
+
+  constructor(question: DnsQuery, ttlSeconds: number, limit: number) {
+    this.#ttlSeconds = ttlSeconds;
+    this.#limit = limit;
+    buffer.set(question.bytes, HEADER_BYTES);
+    this.#offset = HEADER_BYTES + question.bytes.length;
+  }
+
+  fits(name: Uint8Array, record: DnsRecord): boolean {
+    return this.#offset + recordBytes(name, record) <= this.#limit;
+  }
+
+  /** The first of these records for which there is room, if their name is a pointer. */
+  firstThatFit(records: Iterable<DnsRecord>): readonly DnsRecord[] {
+    const fitting: DnsRecord[] = [];
+    let end = this.#offset;
+    for (const record of records) {
+      end += recordBytes(QUESTION_NAME, record);
+      if (end > this.#limit) break;
+      fitting.push(record);
+    }
+    return fitting;
+  }
+
+  /** @returns the offset of the record's data. */
+  write(name: Uint8Array, { type, data }: DnsRecord): number {
+    buffer.set(name, this.#offset);
+    let offset = buffer.writeUInt16BE(type, this.#offset + name.length);
+    offset = buffer.writeUInt16BE(INTERNET_CLASS, offset);
+    offset = buffer.writeUInt32BE(this.#ttlSeconds, offset);
+    offset = buffer.writeUInt16BE(data.length, offset);
+    buffer.set(data, offset);
+    this.#offset = offset + data.length;
+    return offset;
+  }
+
+  /** @param highCode - the upper bits of the response code, for which the header has no room. */
+  writeOpt(highCode: number): void {
+    buffer.fill(0, this.#offset, this.#offset + OPT_BYTES);
+    buffer.writeUInt16BE(recordType.OPT, this.#offset + 1);
+    buffer.writeUInt16BE(dnsLimits.farAnswerBytes, this.#offset + 3);
+    buffer[this.#offset + 5] = highCode;
+    this.#offset += OPT_BYTES;
+  }
+
+  /** @param header - its six numbers. */
+  finish(header: readonly number[]): Buffer {
+    for (const [index, value] of header.entries()) buffer.writeUInt16BE(value, 2 * index);
+    return Buffer.from(buffer.subarray(0, this.#offset));
+  }
+}
+
+function recordBytes(name: Uint8Array, { data }: DnsRecord): number {
+  return name.length + FIELD_BYTES + data.length;
+}
+
+function pointerTo(offset: number): Uint8Array {
+  return Uint8Array.of(0xc0 | (offset >> 8), offset);
+}

@@ -1,0 +1,82 @@
+/**
+ * Finds members by the names that they have below one branch of the zone, such as `node.serf.`.
+ *
+ * A name is one text with dots, in lower case. So `web.1` and `web\.1` are the same name. The table
+ * follows its catalogue member by member, so a change costs the same in a cluster of any size.
+ */
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
+import { sortMembers } from "../agent/cluster-agent.ts";
+
+const NO_MEMBERS: readonly ClusterMember[] = [];
+
+interface Group {
+  readonly members: Map<string, ClusterMember>;
+  sorted: readonly ClusterMember[] | undefined;
+}
+
+export class MemberNameIndex {
+  readonly #catalogue: ClusterCatalogue;
+  readonly #namesOf: (member: ClusterMember) => readonly string[];
+  readonly #groups = new Map<string, Group>();
+  /** Names that exist because names below them do, with the number of those. Source: RFC 8020. */
+  readonly #parents = new Map<string, number>([["", Number.POSITIVE_INFINITY]]);
+  readonly #namesByMember = new Map<string, ReadonlySet<string>>();
+  /** Stops following the catalogue. */
+  readonly close: () => void;
+
+  constructor(catalogue: ClusterCatalogue, namesOf: (member: ClusterMember) => readonly string[]) {
+    this.#catalogue = catalogue;
+    this.#namesOf = namesOf;
+    for (const { name } of catalogue.members()) this.#enter(name);
+    this.close = catalogue.subscribe(({ members }) => {
+      for (const name of members) this.#enter(name);
+    });
+  }
+
+  /**
+   * The members with a name, sorted; the same array until one of them changes. The empty name is the
+   * branch itself.
+   *
+   * @returns `undefined` if the name does not exist.
+   */
+  find(name: string): readonly ClusterMember[] | undefined {
+    const group = this.#groups.get(name);
+    if (group === undefined) return this.#parents.has(name) ? NO_MEMBERS : undefined;
+    return (group.sorted ??= sortMembers([...group.members.values()]));
+  }
+
+  #enter(memberName: string): void {
+    for (const name of this.#namesByMember.get(memberName) ?? []) this.#remove(name, memberName);
+    this.#namesByMember.delete(memberName);
+    const member = this.#catalogue.member(memberName);
+    if (member === undefined) return;
+    const names = new Set(this.#namesOf(member).map((name) => name.toLowerCase()));
+    this.#namesByMember.set(memberName, names);
+    for (const name of names) this.#add(name, member);
+  }
+
+  #add(name: string, member: ClusterMember): void {
+    const members = this.#groups.get(name)?.members ?? new Map<string, ClusterMember>();
+    if (members.size === 0) this.#countInParents(name, 1);
+    this.#groups.set(name, { members: members.set(member.name, member), sorted: undefined });
+  }
+
+  #remove(name: string, memberName: string): void {
+    const group = this.#groups.get(name);
+    if (group === undefined) return;
+    group.members.delete(memberName);
+    group.sorted = undefined;
+    if (group.members.size > 0) return;
+    this.#groups.delete(name);
+    this.#countInParents(name, -1);
+  }
+
+  #countInParents(name: string, step: number): void {
+    for (let dot = name.indexOf("."); dot >= 0; dot = name.indexOf(".", dot + 1)) {
+      const parent = name.slice(dot + 1);
+      const count = (this.#parents.get(parent) ?? 0) + step;
+      if (count === 0) this.#parents.delete(parent);
+      else this.#parents.set(parent, count);
+    }
+  }
+}

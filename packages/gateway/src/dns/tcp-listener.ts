@@ -1,0 +1,98 @@
+/** Answers the questions of TCP connections. Source: RFC 1035 §4.2.2, RFC 7766. */
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { dnsLimits } from "./dns-limits.ts";
+import type { DeferredResponse } from "./dns-responder.ts";
+import { MESSAGE_BYTE_LIMIT } from "./dns-response-writer.ts";
+
+/** Each message comes after its length. */
+const LENGTH_BYTES = 2;
+
+export interface TcpOptions {
+  readonly host: string;
+  readonly port: number;
+  /** Must not reject. @returns `undefined` if the message gets no answer. */
+  readonly answer: (
+    packet: Buffer,
+    client: string,
+  ) => Promise<Buffer | DeferredResponse | undefined>;
+  readonly onError: (error: Error) => void;
+}
+
+export interface TcpListener {
+  readonly address: string;
+  readonly port: number;
+  close(): Promise<void>;
+}
+
+/** @throws the system's error if it cannot listen at the address. */
+export async function listenTcp(options: TcpOptions): Promise<TcpListener> {
+  const connections = new Set<Socket>();
+  // A client may end its side after the last question, and still wants the answers.
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (connection) => {
+    connections.add(connection);
+    connection.on("error", () => connection.destroy());
+    connection.on("close", () => connections.delete(connection));
+    serveConnection(connection, options.answer).catch(() => connection.destroy());
+  });
+  server.maxConnections = dnsLimits.connections;
+  await once(server.listen(options.port, options.host), "listening");
+  server.on("error", options.onError);
+  const { address, port } = server.address() as AddressInfo;
+  return {
+    address,
+    port,
+    close: () => {
+      for (const connection of connections) connection.destroy();
+      return new Promise((resolve) => server.close(() => resolve()));
+    },
+  };
+}
+
+/** Rejects if the connection is lost. */
+async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"]): Promise<void> {
+  // Single bytes do not count, or a slow sender would keep its place for ever.
+  const idle = setTimeout(() => connection.destroy(), dnsLimits.idleMs);
+  connection.once("close", () => clearTimeout(idle));
+  const { remoteAddress: client = "" } = connection;
+  // Answers may come in any order. Source: RFC 7766 §6.2.1.1.
+  const late = new Set<Promise<unknown>>();
+  const sendLate = (answer: DeferredResponse): void => {
+    const sent: Promise<unknown> = answer.late
+      .then((bytes) => send(connection, bytes))
+      .catch(() => connection.destroy())
+      .finally(() => late.delete(sent));
+    late.add(sent);
+  };
+  let waiting = Buffer.alloc(0);
+  const segments = connection.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+  for await (const segment of segments) {
+    waiting = Buffer.concat([waiting, segment]);
+    while (waiting.length >= LENGTH_BYTES && !connection.destroyed) {
+      const length = waiting.readUInt16BE(0);
+      if (length > dnsLimits.questionBytes) return void connection.destroy();
+      if (waiting.length < LENGTH_BYTES + length) break;
+      const answer = await answerOf(waiting.subarray(LENGTH_BYTES, LENGTH_BYTES + length), client);
+      if (answer === undefined || connection.destroyed) return void connection.destroy();
+      waiting = waiting.subarray(LENGTH_BYTES + length);
+      idle.refresh();
+      if ("late" in answer) sendLate(answer);
+      else send(connection, answer);
+      await waitUntilWritable(connection);
+    }
+  }
+  await Promise.all(late);
+  connection.end();
+}
+
+function send(connection: Socket, answer: Buffer): void {
+  connection.write(Buffer.concat([Uint8Array.of(answer.length >> 8, answer.length), answer]));
+}
+
+/** Resolves when everything else in this process has had its turn, and there is room for another answer. */
+async function waitUntilWritable(connection: Socket): Promise<void> {
+  await nextTurn();
+  if (connection.writableLength + MESSAGE_BYTE_LIMIT <= dnsLimits.unreadBytes) return;
+  await new Promise((resolve) => connection.write(Buffer.alloc(0), resolve));
+}

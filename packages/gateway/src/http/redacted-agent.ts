@@ -1,0 +1,86 @@
+/**
+ * What an agent shows to clients that do not control it.
+ *
+ * Commands often have credentials in their arguments. Routes get this view instead of the agent, so
+ * that none of them has to think of that.
+ */
+import type { MetricsSnapshot } from "@x/agent";
+import type { Finding } from "@x/agent/doctor";
+import {
+  hasJoinCommand,
+  redactHandlerCommands,
+  redactJoinCommand,
+} from "@x/agent/formats/internal";
+import { callOf } from "@x/agent/rpc-client/internal";
+import type { ReaderLink, ClusterAgent } from "../agent/cluster-agent.ts";
+import { HttpProblem } from "./problem-details.ts";
+import { permissionsOf } from "./token-auth.ts";
+
+/** The metric of a handler's runs is named after its command. */
+const HANDLER_METRIC = /(?<=^[^.]*\.agent\.invoke\.).*/s;
+
+/** The agent without its commands and its log. All else is the agent's own. */
+export function redactedAgent(agent: ClusterAgent): ClusterAgent {
+  const hiding: Partial<ClusterAgent> = {
+    get link() {
+      const { fault, doubt, incomplete, ...state } = agent.link;
+      const hiddenDoubt = doubt !== undefined && { doubt: redactJoinCommand(doubt) };
+      const hiddenLack = incomplete !== undefined && { incomplete: redactJoinCommand(incomplete) };
+      return { ...state, fault: redactJoinCommand(fault), ...hiddenDoubt, ...hiddenLack };
+    },
+    stats: async () => redactHandlerCommands(await agent.stats()),
+    metrics() {
+      const snapshot = agent.metrics();
+      return snapshot && withoutHandlerNames(snapshot);
+    },
+    async call(name, fields) {
+      const call = callOf(name);
+      // Whatever right its route asks for.
+      if (!permissionsOf.service[call.needs])
+        throw new HttpProblem(403, "This token does not have permission for this call");
+      const result = await agent.call(name, fields);
+      return (call.hide?.(result) ?? result) as never;
+    },
+    async diagnose() {
+      const diagnosis = await agent.diagnose();
+      const { findings, unchecked } = diagnosis;
+      const hiddenNotes = unchecked && { unchecked: unchecked.map(redactJoinCommand) };
+      return { ...diagnosis, findings: findings.map(withoutPrivateText), ...hiddenNotes };
+    },
+  };
+  return new Proxy(agent, {
+    get(_, key) {
+      const value: unknown = Reflect.get(Object.hasOwn(hiding, key) ? hiding : agent, key);
+      return typeof value === "function" ? (value.bind(agent) as unknown) : value;
+    },
+  });
+}
+
+/**
+ * Why an agent is not ready, for clients without a token: no command, address or path.
+ *
+ * @example
+ * publicFault({ isReady: false, isAnswering: true, fault: "it is alone (10.0.0.1 is down)" }); // => "it is alone"
+ */
+export function publicNotReadyReason({ fault, isAnswering }: ReaderLink): string {
+  return isAnswering ? fault.replace(/ \(.*/s, "") : "the agent is not responding";
+}
+
+function withoutHandlerNames(snapshot: MetricsSnapshot): MetricsSnapshot {
+  const samples = snapshot.samples.map((sample) => {
+    return { ...sample, name: sample.name.replace(HANDLER_METRIC, "hidden") };
+  });
+  return { ...snapshot, samples };
+}
+
+function withoutPrivateText(finding: Finding): Finding {
+  const { problem, evidence, fix, quotesLog = false } = finding;
+  if (!quotesLog && !hasJoinCommand(`${problem} ${evidence} ${fix}`)) return finding;
+  return {
+    ...finding,
+    problem: redactJoinCommand(problem),
+    evidence:
+      "Hidden: the evidence quotes the agent's log or a command, which this token may not read",
+    fix: redactJoinCommand(fix),
+  };
+}

@@ -1,0 +1,102 @@
+/** Reads the target of a request, and finds its route. */
+import { HttpProblem } from "./problem-details.ts";
+import type { RequiredPermission } from "./token-auth.ts";
+
+/** The parts of a request's target. */
+export interface RequestTarget {
+  /** The host in a target such as `http://host/path`, which counts instead of the header. */
+  readonly host: string | undefined;
+  /** Still percent-encoded. */
+  readonly path: string;
+  /** The text after `?`. */
+  readonly search: string;
+}
+
+/** Splits a target in the forms of RFC 9112 §3.2. */
+export function parseTarget(target: string): RequestTarget {
+  // Clients such as curl send UTF-8 as it was typed, and each byte arrives as one character.
+  const encoded = target.replaceAll(
+    /[\x80-\xff]/g,
+    (byte) => `%${byte.charCodeAt(0).toString(16)}`,
+  );
+  const [, host, path = "", search = ""] =
+    /^(?:https?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?/i.exec(encoded) ?? [];
+  return { host, path: path || "/", search };
+}
+
+/** @throws {HttpProblem} 400 if the text is not percent-encoded UTF-8. */
+export function decodePath(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch (error) {
+    if (!(error instanceof URIError)) throw error;
+    throw new HttpProblem(400, "The path is not percent-encoded UTF-8: write % itself as %25");
+  }
+}
+
+/** What the table must know of a route. */
+export interface RoutePattern {
+  /** In lower case. */
+  readonly method: string;
+  /** With parameters in braces: `/v1/members/{name}`. */
+  readonly path: string;
+  /** A route that needs `nothing` answers health requests. */
+  readonly needs: RequiredPermission;
+}
+
+/** A route, and the values of the parts of its path that are in braces. */
+export interface RouteMatch<Route> {
+  readonly route: Route;
+  readonly params: Readonly<Record<string, string>>;
+}
+
+/** The routes by path and method. */
+export class RouteTable<Route extends RoutePattern> {
+  readonly #strict: readonly (readonly [RegExp, Route])[];
+  /** Under a sub-path nginx decodes `%2F`, so the name `web/2` arrives with a bare slash. */
+  readonly #withSlashes: readonly (readonly [RegExp, Route])[];
+  readonly #notFound: (path: string) => HttpProblem;
+
+  constructor(routes: readonly Route[], notFound: (path: string) => HttpProblem = noSuchPath) {
+    this.#notFound = notFound;
+    const patterns = (value: string): readonly (readonly [RegExp, Route])[] =>
+      routes.map((route) => [
+        new RegExp(`^${route.path.replaceAll(/\{(\w+)\}/g, `(?<$1>${value})`)}$`),
+        route,
+      ]);
+    this.#strict = patterns("[^/]+");
+    this.#withSlashes = patterns(".+");
+  }
+
+  /** @throws {HttpProblem} 404 for an unknown path, 405 for a wrong method, 400 for a bad name. */
+  find(method: string, path: string): RouteMatch<Route> {
+    let matches = this.#strict.filter(([pattern]) => pattern.test(path));
+    if (matches.length === 0) matches = this.#withSlashes.filter(([pattern]) => pattern.test(path));
+    if (matches.length === 0) throw this.#notFound(path);
+    const [pattern, route] = matches.find(([, each]) => methodsOf(each).includes(method)) ?? [];
+    if (pattern === undefined || route === undefined) {
+      const allowed = matches.flatMap(([, each]) => methodsOf(each));
+      throw wrongMethod(method, path, allowed);
+    }
+    const values = Object.entries(pattern.exec(path)?.groups ?? {});
+    return {
+      route,
+      params: Object.fromEntries(values.map(([key, text]) => [key, decodePath(text)])),
+    };
+  }
+}
+
+/** HAProxy's health requests use OPTIONS unless they are told another method. */
+function methodsOf({ method, needs }: RoutePattern): readonly string[] {
+  if (method !== "get") return [method.toUpperCase()];
+  return needs === "nothing" ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];
+}
+
+export function noSuchPath(path: string): HttpProblem {
+  return new HttpProblem(404, `Unknown path ${path}: /openapi.json lists all endpoints`);
+}
+
+export function wrongMethod(method: string, path: string, allowed: readonly string[]): HttpProblem {
+  const text = `${path} supports ${allowed.join(", ")}, not ${method}`;
+  return new HttpProblem(405, text, { headers: { allow: allowed.join(", ") } });
+}

@@ -1,0 +1,68 @@
+/**
+ * The answer of `GET /v1/services`, which has megabytes in a large cluster.
+ *
+ * The text of a service is kept until the service changes, and is made in small pieces, between which
+ * the process answers DNS questions and pings.
+ */
+import { jsonText } from "@x/agent/formats";
+import { type CatalogueService, serviceJson } from "@x/serf/services";
+import { instanceJson } from "@x/services/internal";
+import { TimeSlicer } from "../time-slicer.ts";
+
+/** So many instances take about a millisecond. */
+const CHUNK_LENGTH = 50;
+
+const serviceCache = new WeakMap<CatalogueService, Promise<Buffer>>();
+const responseCache = new WeakMap<readonly CatalogueService[], Promise<Buffer>>();
+const timeSlicer = new TimeSlicer();
+
+/**
+ * The bytes of `jsonText({ services })` with a line feed, for the JSON of these services. They are
+ * the same object for the same list, so slow clients share them.
+ */
+export function serialiseServices(services: readonly CatalogueService[]): Promise<Buffer> {
+  const text = responseCache.get(services) ?? joinedText(services);
+  responseCache.set(services, text);
+  return text;
+}
+
+async function joinedText(services: readonly CatalogueService[]): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  for (const service of services) {
+    const text = serviceCache.get(service) ?? serialiseService(service);
+    serviceCache.set(service, text);
+    pieces.push(await text);
+  }
+  return Buffer.concat([...withItems({ services: [] }, pieces, ""), Buffer.from("\n")]);
+}
+
+async function serialiseService(service: CatalogueService): Promise<Buffer> {
+  const { instances } = service;
+  const serving = new Set(service.serving);
+  const pieces: Buffer[] = [];
+  for (let start = 0; start < instances.length; start += CHUNK_LENGTH) {
+    await timeSlicer.take();
+    const piece = instances
+      .slice(start, start + CHUNK_LENGTH)
+      .map((instance) => jsonText(instanceJson(instance, { isServing: serving.has(instance) })));
+    pieces.push(indented(piece.join(",\n"), "        "));
+  }
+  const head = { ...serviceJson({ ...service, instances: [] }), total: instances.length };
+  return Buffer.concat(withItems(head, pieces, "    "));
+}
+
+/** The text of an object whose last field is an empty list, with these items in that list. */
+function withItems(object: object, items: readonly Buffer[], indent: string): readonly Buffer[] {
+  const text = jsonText(object);
+  if (items.length === 0) return [indented(text, indent)];
+  const comma = Buffer.from(",\n");
+  return [
+    indented(text.replace(/\[\]\n\}$/, "["), indent),
+    ...items.flatMap((item, index) => [index === 0 ? comma.subarray(1) : comma, item]),
+    Buffer.from(`\n${indent}  ]\n${indent}}`),
+  ];
+}
+
+function indented(text: string, indent: string): Buffer {
+  return Buffer.from(indent + text.replaceAll("\n", `\n${indent}`));
+}

@@ -1,0 +1,116 @@
+/** Writes an answer to its connection. */
+import type { ServerResponse } from "node:http";
+import type { Connection } from "./connections.ts";
+import { type HttpResponse, problemResponse } from "../request-response.ts";
+import type { HttpLimits } from "../http-limits.ts";
+import { type HttpProblem, statusTitle } from "../problem-details.ts";
+import { sendRecords } from "../record-stream.ts";
+import type { RetainedBody } from "./response-memory-budget.ts";
+
+/** Members choose much of what is in an answer, and some answers have keys. */
+const COMMON_HEADERS: Readonly<Record<string, string>> = {
+  "cache-control": "no-store",
+  "x-content-type-options": "nosniff",
+  "cross-origin-resource-policy": "same-origin",
+};
+
+/**
+ * How long a client may go on sending after it was refused, in milliseconds. Closing at once would
+ * reset the connection, and the client might never read why.
+ */
+export const LINGER_MS = 500;
+
+/** A longer body is written in pieces of this length, since a socket copies what it is given. */
+const CHUNK_LENGTH = 16_384;
+
+/**
+ * Resolves when the answer has left this process, or the client has gone.
+ *
+ * It is no `async` function, which would keep its own copy of a body that clients share.
+ */
+export function sendResponse(
+  { status, headers, body = "" }: HttpResponse,
+  response: ServerResponse,
+  connection: Connection,
+  limits: Pick<HttpLimits, "idleMs" | "keepAliveMs">,
+): Promise<void> {
+  connection.isAnswering = true;
+  const end = (): Promise<void> => finish(response, connection, limits.idleMs);
+  if (typeof body !== "string" && !(body instanceof Uint8Array)) {
+    response.writeHead(status, { ...COMMON_HEADERS, ...headers }).flushHeaders();
+    const { gone } = connection;
+    return sendRecords(body, response, { gone, keepAliveMs: limits.keepAliveMs }).then(end);
+  }
+  const length = status === 204 ? {} : { "content-length": Buffer.byteLength(body) };
+  response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...length });
+  if (body.length > CHUNK_LENGTH) {
+    const bytes = typeof body === "string" ? Buffer.from(body) : body;
+    return sendChunks(connection.retainBody(bytes), response, connection, limits.idleMs).then(end);
+  }
+  response.end(body);
+  return end();
+}
+
+/** A client that has not read all of it after `limitMs` is closed. */
+async function sendChunks(
+  { body, noteRead, release }: RetainedBody,
+  response: ServerResponse,
+  connection: Connection,
+  limitMs: number,
+): Promise<void> {
+  const keepOpen = connection.destroyAfter(limitMs);
+  try {
+    for (let start = 0; start < body.length && !connection.gone.aborted; start += CHUNK_LENGTH) {
+      const piece = body.subarray(start, start + CHUNK_LENGTH);
+      if (!response.write(piece)) await until("drain", response, connection.gone);
+      noteRead();
+    }
+  } finally {
+    keepOpen();
+    release();
+  }
+}
+
+/** A client that does not read the rest of its answer is closed after `limitMs`. */
+async function finish(
+  response: ServerResponse,
+  connection: Connection,
+  limitMs: number,
+): Promise<void> {
+  if (!response.writableEnded) response.end();
+  if (!response.writableFinished) {
+    const keepOpen = connection.destroyAfter(limitMs);
+    await until("finish", response, connection.gone);
+    keepOpen();
+  }
+  connection.isAnswering = false;
+  const { req: request } = response;
+  request.resume();
+  if (!request.complete) request.once("end", connection.destroyAfter(LINGER_MS));
+}
+
+/** Also resolves when the client has gone. */
+function until(
+  event: "drain" | "finish",
+  response: ServerResponse,
+  gone: AbortSignal,
+): Promise<void> {
+  if (gone.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      gone.removeEventListener("abort", end);
+      resolve();
+    };
+    response.once(event, end);
+    gone.addEventListener("abort", end);
+  });
+}
+
+/** An error as raw bytes, for a connection without a valid request. */
+export function rawProblem(problem: HttpProblem): string {
+  const { status, headers, body } = problemResponse(problem);
+  const length = Buffer.byteLength(body);
+  const all = { ...COMMON_HEADERS, ...headers, "content-length": length, connection: "close" };
+  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
+  return `HTTP/1.1 ${status} ${statusTitle(status)}\r\n${lines.join("")}\r\n${body}`;
+}

@@ -1,0 +1,70 @@
+/** Counts the open streams and queries. A client that goes gives its slot back. */
+import type { RecordSource } from "../records/record-feed.ts";
+import { readersShare } from "./http-limits.ts";
+import { HttpProblem } from "./problem-details.ts";
+
+/** What a slot holds. */
+export interface Closable {
+  close(): void;
+}
+
+export class StreamLimiter {
+  readonly #limit: number;
+  readonly #readerLimit: number;
+  #count = 0;
+  #readerCount = 0;
+
+  constructor(limit: number) {
+    this.#limit = limit;
+    this.#readerLimit = readersShare(limit);
+  }
+
+  /**
+   * Opens a source if there is room for it. It is released as soon as the client has gone.
+   *
+   * @throws {HttpProblem} 503 if there is no room.
+   */
+  async hold<Source extends Closable>(
+    open: () => Source | Promise<Source>,
+    { gone, isReader }: { readonly gone: AbortSignal; readonly isReader: boolean },
+  ): Promise<HeldSource<Source>> {
+    if (this.#count >= this.#limit) {
+      const text = `The limit of ${this.#limit} open streams has been reached: close a stream, or use another agent`;
+      throw new HttpProblem(503, text);
+    }
+    if (isReader && this.#readerCount >= this.#readerLimit) {
+      const text = `The read and services tokens have reached their shared limit of ${this.#readerLimit} streams: close a stream, or use another agent`;
+      throw new HttpProblem(503, text);
+    }
+    const count = (change: 1 | -1): void => {
+      this.#count += change;
+      if (isReader) this.#readerCount += change;
+    };
+    count(1);
+    let source: Source;
+    try {
+      source = await open();
+    } catch (error) {
+      count(-1);
+      throw error;
+    }
+    let isHeld = true;
+    const release = (): void => {
+      if (!isHeld) return;
+      isHeld = false;
+      count(-1);
+      gone.removeEventListener("abort", release);
+      source.close();
+    };
+    if (gone.aborted) release();
+    else gone.addEventListener("abort", release);
+    return { source, release };
+  }
+}
+
+/** An open source. */
+export interface HeldSource<Source extends Closable = RecordSource> {
+  readonly source: Source;
+  /** Closes the source, and frees its slot. Further calls do nothing. */
+  readonly release: () => void;
+}

@@ -1,0 +1,110 @@
+/** Decides from its token what a client may do. */
+import { createHash, timingSafeEqual } from "node:crypto";
+import type { Permission } from "@x/agent/rpc-client/internal";
+import type { Role } from "./request-response.ts";
+import { HttpProblem } from "./problem-details.ts";
+
+/** The tokens that clients send in `Authorization: Bearer …`. Without any, none is needed. */
+export interface Tokens {
+  /** The token for full access. An empty string means no token. */
+  readonly token: string;
+  /**
+   * The token for read-only access, which excludes encryption keys and the log. It is disabled if
+   * empty or omitted.
+   */
+  readonly readToken?: string | undefined;
+  /**
+   * A token with the permissions of `readToken` that can also register instances, send heartbeats
+   * and drain on this agent. Requires `token`.
+   */
+  readonly servicesToken?: string | undefined;
+  /**
+   * Whether the agent's RPC server is disabled or inaccessible to other local users. If so, access
+   * to encryption keys over HTTP requires a token, so that HTTP does not expose them to those
+   * users.
+   */
+  readonly isRpcPrivate?: boolean | undefined;
+}
+
+/** What a client may do. */
+export type Permissions = Readonly<Record<Permission, boolean>>;
+
+/** What a route needs of its client. `nothing` is for answers that tell nothing about the cluster. */
+export type RequiredPermission = Permission | "nothing";
+
+export const permissionsOf: Readonly<Record<Role, Permissions>> = {
+  operator: { read: true, change: true, services: true, keys: true, logs: true },
+  neighbour: { read: true, change: true, services: true, keys: false, logs: true },
+  service: { read: true, change: false, services: true, keys: false, logs: false },
+  reader: { read: true, change: false, services: false, keys: false, logs: false },
+};
+
+const LIMIT_TEXTS: Readonly<Record<Role, string>> = {
+  operator: "",
+  neighbour:
+    "Keyring requests require a token, because access to the agent's RPC server is restricted",
+  service:
+    "This token can only read, register, report and drain, and has no access to keys or the log",
+  reader: "This token is read-only, and has no access to keys or the log",
+};
+
+/** How to get a token that allows everything. */
+export const SET_TOKEN_HINT = "Set rpc_auth_file (-rpc-auth-file) on the agent";
+
+const SEND_TOKEN_HINT = "Send the agent's RPC token (rpc_auth) as 'Authorization: Bearer TOKEN'.";
+
+/** Compares tokens in constant time. */
+export class TokenAuth {
+  /** The role of every client if no token is needed. */
+  readonly anonymousRole: Role | undefined;
+  readonly #digests: readonly (readonly [Role, Buffer])[];
+  readonly #hasFullToken: boolean;
+
+  constructor({ token, readToken = "", servicesToken = "", isRpcPrivate = false }: Tokens) {
+    const tokens = [
+      ["reader", readToken],
+      ["service", servicesToken],
+      ["operator", token],
+    ] as const;
+    this.#digests = tokens.flatMap(([role, text]) => (text === "" ? [] : [[role, digest(text)]]));
+    this.#hasFullToken = token !== "";
+    if (this.#digests.length === 0) this.anonymousRole = isRpcPrivate ? "neighbour" : "operator";
+  }
+
+  /** @param authorization - the header. */
+  roleOf(authorization: string | undefined): Role | "no-token" | "wrong-token" {
+    if (this.anonymousRole !== undefined) return this.anonymousRole;
+    const scheme = "bearer ";
+    if (authorization?.slice(0, scheme.length).toLowerCase() !== scheme) return "no-token";
+    // Header values are Latin-1 strings, whatever encoding the client used. `trim` would also cut
+    // the byte 0xA0 from a character such as "à".
+    const given = authorization.slice(scheme.length).replace(/^ +/, "");
+    // All digests have the same length, so the time of the comparison says nothing about the token.
+    const givenDigest = digest(Buffer.from(given, "latin1"));
+    const matches = this.#digests.filter(([, known]) => timingSafeEqual(givenDigest, known));
+    return matches[0]?.[0] ?? "wrong-token";
+  }
+
+  /** The answer to a client without a valid token. */
+  refusal(reason: "no-token" | "wrong-token"): HttpProblem {
+    const what = reason === "no-token" ? "No token was sent" : "The token is invalid";
+    const advice = this.#hasFullToken
+      ? SEND_TOKEN_HINT
+      : "Send the read token (http_read_token) as 'Authorization: Bearer TOKEN'.";
+    return new HttpProblem(401, `${what}. ${advice}`, {
+      headers: { "www-authenticate": "Bearer" },
+    });
+  }
+
+  /** @throws {HttpProblem} 403 if the role does not have this right. */
+  checkPermission(role: Role, right: RequiredPermission): void {
+    if (right === "nothing" || permissionsOf[role][right]) return;
+    const advice = this.#hasFullToken ? SEND_TOKEN_HINT : `${SET_TOKEN_HINT}, and send that token.`;
+    const smaller = permissionsOf.service[right] ? " A services_token is enough for this." : "";
+    throw new HttpProblem(403, `${LIMIT_TEXTS[role]}. ${advice}${smaller}`);
+  }
+}
+
+function digest(token: string | Buffer): Buffer {
+  return createHash("sha256").update(token).digest();
+}

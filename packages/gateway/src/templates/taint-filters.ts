@@ -1,0 +1,133 @@
+/**
+ * The filters of templates. Texts of members stay marked through all of them, except those that
+ * quote (`tainted-string.ts`).
+ */
+import { joinHostPort } from "@x/agent/formats";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
+import type { FilterImplOptions, Liquid } from "liquidjs";
+import {
+  taintIfUnsafe,
+  TaintedString,
+  type Origins,
+  originsIn,
+  untaint,
+} from "./tainted-string.ts";
+import { MemberServices } from "./template-variables.ts";
+
+/** Filters whose result is always a single word or a quoted text. */
+const QUOTING_FILTERS = new Set(["json", "jsonify", "inspect", "shell", "word"]);
+/** They quote only for HTML and XML: line breaks, blanks and braces stay, and `&#39;` adds a `;`. */
+const MARKUP_FILTERS = new Set(["escape", "escape_once", "xml_escape"]);
+/** Filters that can make any character from a harmless word, and the position of that word. */
+const DECODING_FILTERS = new Map([
+  ["url_decode", 0],
+  ["base64_decode", 0],
+  ["date", 1],
+]);
+
+export interface FilterSetting {
+  /** The text of the template. What it decodes from its own words is not marked. */
+  readonly source: string;
+  /** Whether the result is HTML or XML. */
+  readonly isMarkup: boolean;
+}
+
+type Handler = (this: unknown, ...values: unknown[]) => unknown;
+
+/** Adds our filters to an engine, and guards all. */
+export function registerTaintFilters(engine: Liquid, setting: FilterSetting): void {
+  engine.registerFilter("shell", shellQuoted);
+  engine.registerFilter("word", uniqueWord);
+  engine.registerFilter("host_port", (host, port) => joinHostPort(String(host), Number(port)));
+  // The engine's own `raw` would skip the check of the output.
+  engine.registerFilter("raw", (value: unknown) => value);
+  for (const [name, implementation] of Object.entries(engine.filters)) {
+    engine.registerFilter(name, propagateTaint(name, implementation, setting));
+  }
+}
+
+/**
+ * Quotes a text as one word for a POSIX shell. A zero byte would end the text there, even in
+ * quotes.
+ */
+function shellQuoted(value: unknown): string {
+  return `'${String(value ?? "")
+    .replaceAll("\0", "")
+    .replaceAll("'", `'\\''`)}'`;
+}
+
+/**
+ * Makes a word of letters, digits, `.`, `-` and `_`. Every other byte becomes `__` and two
+ * hexadecimal digits. So does a `.` or `-` at the start, and a `_` that another one would follow,
+ * so that no two texts give the same word. An id in JSON may be a text that no bytes spell, such as
+ * half a surrogate pair. That becomes `__u` and its UTF-16 in hexadecimal.
+ *
+ * @example
+ * uniqueWord("web/2"); // => "web__2f2"
+ */
+export function uniqueWord(value: unknown): string {
+  const text = String(value ?? "");
+  const encoded = encodeName(text);
+  if (decodeName(encoded) !== text) return `__u${Buffer.from(text, "utf16le").toString("hex")}`;
+  const bytes = Buffer.from(encoded).toString("latin1");
+  const escaped = (byte: string): string => `__${byte.charCodeAt(0).toString(16).padStart(2, "0")}`;
+  return bytes.replaceAll(/^[.-]|[^\w.-]|_(?=[^a-zA-Z\d.-])/g, escaped) || "__";
+}
+
+/** The filter gets plain texts. Its result is marked again if it may be more than a word. */
+function propagateTaint(
+  name: string,
+  implementation: FilterImplOptions,
+  { source, isMarkup }: FilterSetting,
+): Handler {
+  const handler = (
+    typeof implementation === "function" ? implementation : implementation.handler
+  ) as Handler;
+  if (name === "uniq") return (list) => uniqueTexts(list);
+  const isQuoting = QUOTING_FILTERS.has(name) || (isMarkup && MARKUP_FILTERS.has(name));
+  const originsOf = (values: readonly unknown[]): Origins => {
+    if (isQuoting) return [];
+    const origins = values.flatMap(originsIn);
+    const decoded = values[DECODING_FILTERS.get(name) ?? values.length];
+    const isOwn = decoded === undefined || isQuotedIn(source, decoded);
+    return isOwn || origins.length > 0 ? origins : [undefined];
+  };
+  return function* (this: unknown, ...values: unknown[]) {
+    const origins = originsOf(values);
+    const result: unknown = yield handler.apply(this, values.map(untaintArgument));
+    return origins.length === 0 ? result : taintResult(result, origins);
+  };
+}
+
+function isQuotedIn(source: string, value: unknown): boolean {
+  return typeof value === "string" && [`"`, `'`].some((q) => source.includes(q + value + q));
+}
+
+/** A named argument is a pair of name and value. */
+function untaintArgument(value: unknown): unknown {
+  if (value instanceof MemberServices) return [...value];
+  const isPair = Array.isArray(value) && value.length === 2 && value[1] instanceof TaintedString;
+  return isPair ? [value[0], untaint(value[1])] : untaint(value);
+}
+
+function taintResult(result: unknown, origins: Origins): unknown {
+  if (typeof result === "string") return taintIfUnsafe(result, origins);
+  return Array.isArray(result) ? result.map((item) => taintResult(item, origins)) : result;
+}
+
+/** If two members have chosen the same text, it is kept once, with both as its origin. */
+function uniqueTexts(list: unknown): unknown {
+  if (!Array.isArray(list)) return list;
+  const found = new Map<unknown, unknown>();
+  for (const item of list as readonly unknown[]) {
+    const known = found.get(untaint(item));
+    const both = known instanceof TaintedString && item instanceof TaintedString;
+    found.set(
+      untaint(item),
+      both
+        ? new TaintedString(item.valueOf(), [...known.origins, ...item.origins])
+        : (known ?? item),
+    );
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,159 @@
+import fc from "fast-check";
+import { setMaxListeners } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { describe, expect, it } from "vitest";
+import { QueryIndexes } from "../../src/consul/query-indexes.ts";
+import { BlockingQueries, type IndexedResponse } from "../../src/consul/blocking-queries.ts";
+
+describe("AnswerIndexes", () => {
+  it("stays while the answer does, and grows with each change of it", () => {
+    const indexes = new QueryIndexes();
+    const first = indexes.of("web", "a");
+    indexes.of("db", "x");
+
+    const [same, second, third] = ["a", "b", "a"].map((answer) => indexes.of("web", answer));
+
+    expect(same).toBe(first);
+    expect(second).toBeGreaterThan(first);
+    expect(third).toBeGreaterThan(second ?? 0);
+    expect(String(third)).toMatch(/^[1-9]\d{0,13}$/);
+  });
+
+  it("forgets the question that was asked longest ago, and gives it a higher index", () => {
+    const indexes = new QueryIndexes(2);
+    const [a, b] = [indexes.of("a", ""), indexes.of("b", "")];
+
+    indexes.of("a", "");
+    indexes.of("c", "");
+
+    expect(indexes.of("a", "")).toBe(a);
+    expect(indexes.of("b", "")).toBeGreaterThan(b);
+  });
+});
+
+/** Values by name. A change is the name of one, and an answer takes a turn of the event loop. */
+class Store {
+  readonly values = new Map<string, string>();
+  readonly reads = new BlockingQueries<string>(() => Promise.resolve());
+  readonly ending = new AbortController();
+  answerCount = 0;
+
+  constructor() {
+    setMaxListeners(0, this.ending.signal);
+  }
+
+  set(name: string, value: string): void {
+    this.values.set(name, value);
+    this.reads.noteChange(name);
+  }
+
+  read(key: string, index = 0, waitMs = 600_000): Promise<IndexedResponse> {
+    const answer = async (): Promise<string> => {
+      this.answerCount += 1;
+      const value = this.values.get(key) ?? "";
+      await nextTurn();
+      if (value === "broken") throw new Error("no list");
+      return value;
+    };
+    const question = { key, answer, dependsOn: (name: string) => name === key };
+    return this.reads.read(question, { index, waitMs, gone: this.ending.signal });
+  }
+}
+
+describe("BlockingReads", () => {
+  it("answers at once for an index from elsewhere, lower or higher", async () => {
+    const store = new Store();
+    const answer = await store.read("web");
+
+    expect(await store.read("web", 7)).toEqual(answer);
+    expect(await store.read("web", answer.index + 1)).toEqual(answer);
+  });
+
+  it("makes only a few answers at a time, and all in the end", async () => {
+    const store = new Store();
+    const next = nextTurn();
+    const answers = Array.from({ length: 100 }, (_, index) => store.read(`web-${index}`));
+
+    await next;
+    expect(store.answerCount).toBe(4);
+
+    expect(await Promise.all(answers)).toHaveLength(100);
+  });
+
+  it("gives the same answer and index when the time is up", async () => {
+    const store = new Store();
+    const answer = await store.read("web");
+
+    expect(await store.read("web", answer.index, 5)).toEqual(answer);
+  });
+
+  it("makes one answer for all readers of a question", async () => {
+    const store = new Store();
+    const { index } = await store.read("web");
+    const readers = Array.from({ length: 1_000 }, () => store.read("web", index));
+    await store.read("web");
+    store.answerCount = 0;
+
+    store.set("web", "new");
+
+    expect(new Set((await Promise.all(readers)).map(({ body }) => body))).toEqual(new Set(["new"]));
+    expect(store.answerCount).toBe(1);
+  });
+
+  it("passes an error on to those who wait, and stops working for a client that has gone", async () => {
+    const store = new Store();
+    const [web, db] = [await store.read("web"), await store.read("db")];
+    const [failing, leaving] = [store.read("web", web.index), store.read("db", db.index)];
+
+    store.set("web", "broken");
+    await expect(failing).rejects.toThrow("no list");
+    store.ending.abort(new Error("gone"));
+    await expect(leaving).rejects.toThrow("gone");
+    store.answerCount = 0;
+    store.set("db", "new");
+    await nextTurn();
+
+    expect(store.answerCount).toBe(0);
+  });
+
+  it("brings every reader to the last value, and wakes none without a change", async () => {
+    const name = fc.constantFrom("web", "db");
+    const step = fc.oneof(
+      fc.record({ set: name, value: fc.constantFrom("", "a", "b") }),
+      fc.record({ follow: name }),
+      fc.constant("turn" as const),
+    );
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      const store = new Store();
+      const followers: { readonly key: string; readonly seen: IndexedResponse[] }[] = [];
+      const follow = async (key: string, seen: IndexedResponse[]): Promise<never> => {
+        for (;;) seen.push(await store.read(key, seen.at(-1)?.index));
+      };
+      for (const each of steps) {
+        if (each === "turn") await nextTurn();
+        else if ("set" in each) store.set(each.set, each.value);
+        else {
+          const seen: IndexedResponse[] = [];
+          followers.push({ key: each.follow, seen });
+          follow(each.follow, seen).catch(() => {});
+        }
+      }
+
+      const lastValues = followers.map(({ key }) => store.values.get(key) ?? "");
+      await expect
+        .poll(() => followers.map(({ seen }) => seen.at(-1)?.body), {
+          interval: 1,
+          timeout: 30_000,
+        })
+        .toEqual(lastValues);
+      store.ending.abort();
+      for (const { seen } of followers) {
+        for (const [position, { body, index }] of seen.slice(1).entries()) {
+          expect(body).not.toBe(seen[position]?.body);
+          expect(index).toBeGreaterThan(seen[position]?.index ?? 0);
+        }
+      }
+    });
+    await fc.assert(property);
+  });
+});

@@ -1,0 +1,169 @@
+/** One member's values can neither break a file nor stop its updates. */
+import { portTagCatalogue } from "@x/serf/services";
+import fc from "fast-check";
+import { Liquid } from "liquidjs";
+import { describe, expect, it } from "vitest";
+import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
+import { uniqueWord } from "../../src/templates/taint-filters.ts";
+import { Template, type TemplateOptions } from "../../src/templates/template.ts";
+import { member } from "../support/members.ts";
+
+const EVIL = "x;\nserver evil";
+
+/** Renders `body` for each member. */
+function each(body: string, members: readonly ClusterMember[], options?: TemplateOptions) {
+  const source = `{% for m in members %}${body}{% endfor %}`;
+  return new Template(source, "t", options).render(portTagCatalogue(members));
+}
+
+function pair(good: string, bad: string): readonly ClusterMember[] {
+  return [member("bad", { x: bad }), member("good", { x: good })];
+}
+
+describe("the guard of a template", () => {
+  it.each([
+    ["{{ m.tags.x | url_decode }}", "o%6b", encodeURIComponent(EVIL)],
+    ["{{ m.tags.x | base64_decode | downcase }}", btoa("OK"), btoa(EVIL)],
+    ["{{ m.tags.x | json | url_decode | remove: '\"' }}", "ok", "%22%0a"],
+    ["{{ 0 | date: m.tags.x }}", "ok", "%n"],
+    ["{{ m.tags.x | escape }}", "ok", EVIL],
+    ["{{ m.tags.x | xml_escape }}", "ok", "a backup"],
+    ["{% cycle m.tags.x %}", "ok", EVIL],
+  ])("leaves out the member that would get past it through %s", (body, good, bad) => {
+    const { text, refused, failures } = each(`${body}[{{ m.name }}]`, pair(good, bad));
+
+    expect(text.replaceAll('"', "")).toMatch(/^(ok\[good\])$/);
+    expect([...refused, ...failures].map((reason) => reason.member)).toContain("bad");
+  });
+
+  it.each(["text", "origins", "origins[0].text", "valueOf", "toString", "toJSON"])(
+    "gives no way to a marked text through .%s",
+    (property) => {
+      expect(each(`{{ m.tags.x.${property} }}`, pair("ok", EVIL)).text).toBe("");
+    },
+  );
+
+  it("lets no text through any filter that does not quote", () => {
+    const quoting = ["json", "jsonify", "inspect"];
+    const filters = Object.keys(new Liquid().filters).filter((name) => !quoting.includes(name));
+    const members = [member(EVIL, { x: EVIL, [EVIL]: "1", role: EVIL })];
+    const uses = filters.flatMap((filter) => [
+      `m.tags.x | ${filter}`,
+      `"a" | ${filter}: m.tags.x, m.name`,
+      `m.tags | ${filter}: "x" | map: "name"`,
+      `m.services | ${filter}: "name"`,
+      `members | ${filter}: "name" | map: "name" | join`,
+    ]);
+
+    const textOf = (use: string): string => {
+      try {
+        return each(`{{ ${use} }}`, members).text;
+      } catch {
+        // Most filters do not accept all these arguments. Then no file is written.
+        return "";
+      }
+    };
+
+    const leaks = uses.filter((use) => textOf(use).includes(";\n"));
+
+    expect(textOf("m.name | shell")).toContain(";\n");
+    expect(leaks).toEqual([]);
+  });
+
+  it("leaves out the member with an unquoted decoded text, also if it is the only one", () => {
+    const only = [member("bad", { x: "b%0a" })];
+
+    expect(each("{{ m.tags.x | url_decode }}", only)).toMatchObject({
+      text: "",
+      failures: [{ member: "bad" }],
+    });
+  });
+
+  it("keeps a decoded text that is quoted, and what the template itself decodes", () => {
+    expect(each("{{ m.tags.x | url_decode | json }}", pair("a", "b%0a")).text).toBe('"b\\n""a"');
+    expect(each("{{ '%09' | url_decode }}{{ 0 | date: '%S %S' }}", [member("a")]).text).toBe(
+      "\t00 00",
+    );
+  });
+
+  it("accepts escape as quoting in HTML", () => {
+    const { text } = each("{{ m.tags.x | escape }}", pair("a b", "<i>"), { isMarkup: true });
+
+    expect(text).toBe("&lt;i&gt;a b");
+  });
+
+  it.each(["toString", "hasOwnProperty", "__proto__", "constructor", "toLiquid", "next", "toJSON"])(
+    "is not confused by a tag and a role called %s",
+    (name) => {
+      const members = [member("a", { [name]: "1", role: name, port: "1" })];
+      const body = "{{ m.tags.size }} {{ m.services.size }} {{ services[m.tags.role].size }}";
+
+      expect(each(`${body} {{ m | json | size | at_most: 9 }}`, members).text).toMatch(
+        /^3 1 1? 9$/,
+      );
+    },
+  );
+});
+
+describe("the limits of a template", () => {
+  const weighted = "{% for i in (1..m.tags.x) %}{{ m.name }} {% endfor %}";
+
+  it.each(["1000000000", "2000001", "Infinity"])("leave out a member of weight %s", (weight) => {
+    const { text, failures } = each(weighted, pair("2", weight));
+
+    expect(text).toBe("good good ");
+    expect(failures).toEqual([
+      { member: "bad", message: expect.stringContaining("exceeded its memory limit") },
+    ]);
+  });
+
+  it("end a rendering that takes too long", () => {
+    const nested = "{% for i in (1..m.tags.x) %}{% for j in (1..20) %}a{% endfor %}{% endfor %}";
+
+    expect(() => each(nested, [member("a", { x: "1000000" })], { renderMs: 20 })).toThrow(
+      "exceeded its render timeout",
+    );
+  });
+
+  it("refuse a result that is too long", () => {
+    const body = `{% for i in (1..m.tags.x) %}${"a".repeat(100_000)}{% endfor %}`;
+
+    expect(each(body, pair("1", "200")).failures).toEqual([
+      { member: "bad", message: "the output exceeds 16777216 characters" },
+    ]);
+  });
+
+  it("give no empty list if the template fails for every member that it lists", () => {
+    const body = "{% if m.tags.x %}{% for i in (1..9000000) %}a{% endfor %}{% endif %}";
+
+    expect(() => each(body, [...pair("1", "1"), member("other")])).toThrow(
+      "exceeded its memory limit",
+    );
+  });
+});
+
+describe("the filter word", () => {
+  it.each([
+    ["ip-10-0-1-185.eu-west-1.compute.internal", "ip-10-0-1-185.eu-west-1.compute.internal"],
+    ["Web_01", "Web_01"],
+    ["web/2", "web__2f2"],
+    ["app@host", "app__40host"],
+    ["wéb", "w__c3__a9b"],
+    ["c2:", "c2__3a"],
+    ["-rpc-addr", "__2drpc-addr"],
+    ["web__2f2", "web__5f_2f2"],
+  ])("makes %s into %s", (text, word) => {
+    expect(uniqueWord(text)).toBe(word);
+  });
+
+  it("gives a safe word from which the text can be read again", () => {
+    const texts = fc.string({ unit: fc.constantFrom(..."__2f5/-.\né"), minLength: 1 });
+
+    fc.assert(
+      fc.property(texts, (text) => {
+        expect(uniqueWord(text)).toMatch(/^\w[\w.-]*$/);
+        expect(decodeURIComponent(uniqueWord(text).replaceAll("__", "%"))).toBe(text);
+      }),
+    );
+  });
+});

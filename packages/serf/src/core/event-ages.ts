@@ -1,8 +1,0 @@
-/** How long a member keeps what it knows of user events. All members must agree on these times. */
-
-/** Every event is remembered for this long, if there is room. So a missing one is awaited for no longer. */
-export const HISTORY_MS = 60_000;
-/** So long after the last event of a run, none of its events is fetched any more. */
-export const FETCHED_MS: number = 50 * 60_000;
-/** So long after its last event a run is listed (`events/runs.ts`). */
-export const LISTED_MS = 3_600_000;

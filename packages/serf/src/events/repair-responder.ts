@@ -1,0 +1,64 @@
+/** The answering side of a repair (`event-repair.ts`): reports on runs, and the events that the asker lacks. */
+import { ResponseByteBudget } from "../core/response-byte-budget.ts";
+import type { SerfContext } from "../serf-context.ts";
+import {
+  RESPONSE_BYTES,
+  encodeRepairMessage,
+  REPAIR_EVENT_LIMIT,
+  type RepairResponse,
+  type SequenceRange,
+  type RepairRequest,
+} from "../wire/repair-codec.ts";
+import { messageOf } from "./event-log.ts";
+import type { SessionReports } from "./session-reports.ts";
+import type { SessionTable } from "./session-table.ts";
+
+/** Writes answers, within a budget of bytes for each asker. */
+export class RepairResponder {
+  readonly #context: SerfContext;
+  readonly #sessions: SessionTable;
+  readonly #reports: SessionReports;
+  readonly #budget = new ResponseByteBudget();
+
+  constructor(context: SerfContext, runs: SessionTable, reports: SessionReports) {
+    this.#context = context;
+    this.#sessions = runs;
+    this.#reports = reports;
+  }
+
+  /** @returns nothing if the asker has used up its budget. */
+  respondTo(request: RepairRequest, nowMs: number): Uint8Array | undefined {
+    const { lineage, name: from } = this.#context;
+    if (nowMs < this.#budget.paidMs(request.from)) return undefined;
+    const answer = encodeRepairMessage({
+      kind: "answer",
+      from,
+      lineage: lineage.report("answer", nowMs),
+      stamp: request.stamp,
+      runs: this.#reports.forRepairRequest(request, nowMs),
+      events: this.#eventsIn(request.wanted, nowMs),
+    });
+    this.#budget.charge(request.from, answer.length, nowMs);
+    return answer;
+  }
+
+  /** The asker asks again for those that do not fit. */
+  #eventsIn(wanted: readonly SequenceRange[], nowMs: number): RepairResponse["events"] {
+    const events: RepairResponse["events"][number][] = [];
+    let bytes = 0;
+    // The numbers that we lack count too, so that no range can keep us busy.
+    let triesLeft = 16 * REPAIR_EVENT_LIMIT;
+    for (const { end, first, run: id } of wanted) {
+      const session = this.#sessions.find(id);
+      for (let number = Math.max(first, session?.goneBelow ?? end); number < end; number += 1) {
+        if (bytes >= RESPONSE_BYTES || events.length === REPAIR_EVENT_LIMIT) return events;
+        if ((triesLeft -= 1) < 0) return events;
+        const event = session?.event(number);
+        if (event === undefined) continue;
+        bytes += event.bytes;
+        events.push({ message: messageOf(event), ageMs: nowMs - event.receivedMs });
+      }
+    }
+    return events;
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * A *run* is one life of a sender. It has a random id, and numbers its events from 1. This is what a member knows of
+ * one run: how far it has got (`delivery-window.ts`), where it began (`start-offset/choose-start-offset.ts`), the events that it
+ * remembers, and their dates, from which it tells others where to begin (`start-offset/session-timestamps.ts`).
+ */
+import { FETCH_HORIZON_MS } from "../core/event-retention.ts";
+import type { RunPosition } from "../serf-context.ts";
+import type { LamportTime } from "../serf-event.ts";
+import type { SessionReport } from "../wire/session-codec.ts";
+import type { StartOffset, UnknownStartOffset } from "./start-offset/choose-start-offset.ts";
+import { SessionTimestamps } from "./start-offset/session-timestamps.ts";
+import { DeliveryWindow } from "./delivery-window.ts";
+import type { LoggedEvent } from "./event-log.ts";
+
+/** Keeps the parts of one run in step. */
+export class SenderSession {
+  readonly id: number;
+  readonly window: DeliveryWindow;
+  readonly timestamps: SessionTimestamps;
+  startOffset: StartOffset | UnknownStartOffset = { state: "asking" };
+  /** Nobody need ask this member for earlier events: it has given them up, or they are too old for everybody. */
+  #goneBelow = 1;
+  /** The remembered events by number: those that wait, and delivered ones that others may ask for. */
+  readonly #events = new Map<number, LoggedEvent>();
+
+  constructor(id: number, nowMs: number, next: number = 1) {
+    this.id = id;
+    this.window = new DeliveryWindow(next);
+    this.timestamps = new SessionTimestamps(this.#events, nowMs);
+  }
+
+  /** Restores a run from a snapshot, where `home` is its origin cluster. Of its dates we know only that they lie before now. */
+  static fromSnapshot(
+    { home, id, lastTime, next }: RunPosition,
+    cluster: number,
+    nowMs: number,
+  ): SenderSession {
+    const session = new SenderSession(id, nowMs, next);
+    session.startOffset = { state: "following", number: 1 };
+    session.setOrigin(home ?? cluster, -Infinity);
+    session.timestamps.lastTime = lastTime;
+    session.timestamps.noteSkipped(nowMs);
+    return session;
+  }
+
+  get state(): (StartOffset | UnknownStartOffset)["state"] {
+    return this.startOffset.state;
+  }
+
+  /** Whether this member knows enough of the run to report on it. */
+  get isReportable(): boolean {
+    return this.state === "following" || this.state === "resuming";
+  }
+
+  get goneBelow(): number {
+    return this.#goneBelow;
+  }
+
+  /** A remembered event. */
+  event(number: number): LoggedEvent | undefined {
+    return this.#events.get(number);
+  }
+
+  /** The events that wait for their turn, in order. */
+  bufferedEvents(): readonly LoggedEvent[] {
+    return [...this.window.buffered].flatMap((number) => this.#events.get(number) ?? []);
+  }
+
+  /** Takes an event that is not here, and whose turn is not over. @param clockTime - the event clock. */
+  add(number: number, event: LoggedEvent, clockTime: LamportTime): void {
+    const { startOffset, timestamps, window } = this;
+    if (number >= window.end)
+      timestamps.noteLastEvent(event.receivedMs, event.lamportTime, clockTime);
+    window.add(number);
+    this.#events.set(number, event);
+    if (startOffset.state === "asking" && startOffset.sender === undefined) {
+      this.startOffset = { ...startOffset, sender: event.serial?.sender };
+    }
+  }
+
+  /** The event whose turn has come, if it is here. */
+  takeNext(): LoggedEvent | undefined {
+    const number = this.state === "asking" ? undefined : this.window.takeNext();
+    return number === undefined ? undefined : this.#events.get(number);
+  }
+
+  /** Gives up the missing events at `next`, but none from this number on. @returns how many. */
+  skipGap(before: number): number {
+    const count = this.state === "asking" ? 0 : this.window.skipGap(before);
+    if (count === 0) return 0;
+    this.#goneBelow = this.window.next;
+    this.timestamps.noteSkipped(
+      this.#events.get(this.window.next)?.receivedMs ?? this.timestamps.lastMs,
+    );
+    return count;
+  }
+
+  /** Drops an event whose turn is over. @param isGone - whether it is so old that others have dropped it too. */
+  evict(number: number, { isGone }: { readonly isGone: boolean }): void {
+    const event = this.#events.get(number);
+    if (event === undefined) return;
+    this.#events.delete(number);
+    this.timestamps.noteEvicted(event);
+    if (isGone) this.#goneBelow = Math.max(this.#goneBelow, number + 1);
+  }
+
+  /** Ends the state `asking`. The events before the beginning are old, however late they have come. */
+  begin({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
+    const number = Math.max(1, Math.min(startOffset.number, this.window.end));
+    this.startOffset = { ...startOffset, number, skippedMs: number > 1 ? skippedMs : undefined };
+    if (number > 1)
+      this.timestamps.noteSkipped(skippedMs > -Infinity ? skippedMs : this.timestamps.lastMs);
+    for (const old of this.window.buffered) {
+      if (old >= number) break;
+      const event = this.#events.get(old);
+      if (event !== undefined) event.isSkipped = true;
+      this.#events.delete(old);
+    }
+    this.window.skipTo(number);
+  }
+
+  /** Ends the state `resuming` or `unanswered`. */
+  markFollowing(): void {
+    const { startOffset } = this;
+    if (startOffset.state !== "asking") this.startOffset = { ...startOffset, state: "following" };
+  }
+
+  /** Takes where and when the run began. That is what an `unanswered` run lacked. */
+  setOrigin(cluster: number, beganMs: number): void {
+    this.timestamps.originCluster = cluster;
+    this.timestamps.beganMs = beganMs;
+    if (this.state === "unanswered") this.markFollowing();
+  }
+
+  /** What this member tells another one. @param sinceMs - from when on the run's events are meant for that one. */
+  report(sinceMs: number, nowMs: number): SessionReport {
+    const { startOffset, timestamps, window } = this;
+    const { begin, isUnsure, skippedMs } = timestamps.proposeStartOffset(sinceMs, window);
+    return {
+      id: this.id,
+      originCluster: timestamps.originCluster,
+      begin,
+      first: startOffset.state === "asking" ? 1 : startOffset.number,
+      next: window.next,
+      end: window.end,
+      goneBelow: nowMs - timestamps.lastMs > FETCH_HORIZON_MS ? window.end : this.#goneBelow,
+      beganAgeMs: nowMs - timestamps.beganMs,
+      lastAgeMs: nowMs - timestamps.lastMs,
+      lastTime: timestamps.lastTime,
+      hasUncountedLoss: isUnsure,
+      skippedAgeMs: nowMs - skippedMs,
+    };
+  }
+
+  /** For the own run: its events after this moment count as sent now. @returns these events. */
+  restamp(afterMs: number, nowMs: number): readonly LoggedEvent[] {
+    const events = [...this.#events.values()].filter(({ receivedMs }) => receivedMs > afterMs);
+    for (const event of events) event.receivedMs = nowMs;
+    if (this.timestamps.beganMs > afterMs) this.timestamps.beganMs = nowMs;
+    if (this.timestamps.lastMs > afterMs) this.timestamps.lastMs = nowMs;
+    return events;
+  }
+}

@@ -1,0 +1,66 @@
+/** Chooses the runs on which this member reports to another one, and since when their events are meant for that one. */
+import { EVENT_RETENTION_MS } from "../core/event-retention.ts";
+import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { RepairRequest } from "../wire/repair-codec.ts";
+import { SESSION_LIMIT, type SessionReport } from "../wire/session-codec.ts";
+import type { LocalSession } from "./local-session.ts";
+import type { SenderSession } from "./sender-session.ts";
+import type { SessionTable } from "./session-table.ts";
+
+/** Writes the reports in answers. */
+export class SessionReports {
+  readonly #context: SerfContext;
+  readonly #sessions: SessionTable;
+  readonly #localSession: LocalSession;
+
+  constructor(context: SerfContext, sessions: SessionTable, localSession: LocalSession) {
+    this.#context = context;
+    this.#sessions = sessions;
+    this.#localSession = localSession;
+  }
+
+  /** For the answer to a join. The member that joins asks for the runs that are left out. */
+  forJoinResponse(nowMs: number): readonly SessionReport[] {
+    const unsent = this.#context.firstSync.isAwaited ? this.#localSession.run : undefined;
+    const listed = this.#sessions.active(nowMs).filter((run) => run !== unsent);
+    return listed.flatMap((run) => this.#withStartOffset(run, Infinity, nowMs) ?? []);
+  }
+
+  /** On the runs that a question names, and on those in its buckets of which the asker knows less. */
+  forRepairRequest(request: RepairRequest, nowMs: number): readonly SessionReport[] {
+    const mergerMs = this.#context.lineage.sinceMsOf(request.lineage, nowMs);
+    const ends = new Map(request.known.map(({ end, run }) => [run, end]));
+    const wanted = new Set(request.wanted.map(({ run }) => this.#sessions.find(run)));
+    const unknown = request.unknown.map((id) => this.#sessions.find(id));
+    const ahead = this.#sessions
+      .activeInBuckets(request.buckets, nowMs)
+      .filter(({ id, window }) => window.end > (ends.get(id) ?? 0));
+    const reports = [...new Set([...wanted, ...unknown, ...ahead])].flatMap((run) => {
+      if (run?.isReportable !== true) return [];
+      const hasAskerBegun = wanted.has(run) || ends.has(run.id);
+      if (hasAskerBegun) return run.report(Infinity, nowMs);
+      const arrivalMs = Math.max(
+        mergerMs(run.timestamps.originCluster),
+        nowMs - request.arrivalAgeMs,
+      );
+      return this.#withStartOffset(run, arrivalMs - JOIN_PROPAGATION_MS, nowMs) ?? [];
+    });
+    return reports.slice(0, SESSION_LIMIT);
+  }
+
+  /** A report for a member that has yet to begin in the run. @returns nothing if another member may know better. */
+  #withStartOffset(run: SenderSession, sinceMs: number, nowMs: number): SessionReport | undefined {
+    const { timestamps: dates, window } = run;
+    if (run === this.#localSession.run) {
+      // Until this member has reached its cluster, whoever meets it gets its events of the last minute.
+      const latestMs = this.#localSession.isBeforeJoin(nowMs)
+        ? nowMs - EVENT_RETENTION_MS
+        : Infinity;
+      return run.report(Math.min(sinceMs, latestMs), nowMs);
+    }
+    if (dates.shouldDeferToPeers(dates.proposeStartOffset(sinceMs, window), sinceMs, nowMs))
+      return undefined;
+    return run.report(sinceMs, nowMs);
+  }
+}

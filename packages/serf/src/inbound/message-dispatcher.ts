@@ -1,0 +1,92 @@
+/**
+ * Decodes user messages of SWIM, passes each to the part of Serf that handles it, and tells SWIM whether to
+ * forward it.
+ *
+ * Source: Serf specification §3, §8.2.
+ */
+import type { NewsVerdict } from "@x/swim";
+import { WireError } from "@x/swim/wire";
+import { intentKey, NOT_FORWARDED } from "../broadcast-queues.ts";
+import type { ResponseSender } from "../queries/response-sender.ts";
+import type { Membership } from "../members/membership.ts";
+import { unshareBytes } from "../core/unshare-bytes.ts";
+import type { QueryResponder } from "../queries/query-responder.ts";
+import type { Queries } from "../queries/query-sender.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { UserEvents } from "../events/user-event.ts";
+import type { JoinIntentMessage } from "../wire/message.ts";
+import { attempt, decodeInboundMessage, type InboundMessage } from "../wire/message-codec.ts";
+import { decodeRepairMessage } from "../wire/repair-codec.ts";
+
+/** The handler of each kind of message. */
+export interface MessageHandlers {
+  readonly membership: Membership;
+  readonly userEvents: UserEvents;
+  readonly responder: QueryResponder;
+  readonly queries: Queries;
+  readonly responseSender: ResponseSender;
+}
+
+/** Every user message passes here. Malformed ones are reported and dropped. */
+export class MessageDispatcher {
+  readonly #context: SerfContext;
+  readonly #handlers: MessageHandlers;
+
+  constructor(context: SerfContext, handlers: MessageHandlers) {
+    this.#context = context;
+    this.#handlers = handlers;
+  }
+
+  /** Never throws, whatever the bytes contain. */
+  handle(bytes: Uint8Array, nowMs: number): NewsVerdict {
+    if (bytes.length === 0) return NOT_FORWARDED;
+    const message = attempt(() => decodeRepairMessage(bytes) ?? decodeInboundMessage(bytes));
+    if (message instanceof WireError) {
+      const { code, message: problem } = message;
+      this.#context.report({ kind: "message-rejected", code, message: problem });
+      return NOT_FORWARDED;
+    }
+    const { kind } = message;
+    if (kind === "summary" || kind === "question" || kind === "answer") {
+      this.#handlers.userEvents.handleRepair(message, nowMs);
+      return NOT_FORWARDED;
+    }
+    const subject =
+      "node" in message ? message.node : "from" in message ? message.from : message.name;
+    this.#context.report({ kind: "message-received", messageKind: kind, subject });
+    return this.#dispatch(message, bytes, nowMs);
+  }
+
+  #dispatch(message: InboundMessage, bytes: Uint8Array, nowMs: number): NewsVerdict {
+    const { membership, userEvents, responder, queries, responseSender } = this.#handlers;
+    switch (message.kind) {
+      case "user-event":
+        return userEvents.handle(message, bytes, nowMs);
+      case "query":
+        return responder.handle(message, bytes, nowMs);
+      case "leave":
+        if (!membership.handleLeaveIntent(message, nowMs)) break;
+        return this.#context.queues.forward("intent", bytes, intentKey(message));
+      case "join":
+        this.#handleJoin(message, bytes, nowMs);
+        break;
+      case "query-response":
+        queries.handleResponse(message, nowMs);
+        break;
+      case "relay":
+        responseSender.forwardRelayed(message, nowMs);
+    }
+    return NOT_FORWARDED;
+  }
+
+  /** A join can wait for a round: SWIM spreads the same member's arrival quickly. */
+  #handleJoin(join: JoinIntentMessage, bytes: Uint8Array, nowMs: number): void {
+    const { membership } = this.#handlers;
+    const { queues, registry } = this.#context;
+    if (membership.handleJoinIntent(join, nowMs))
+      membership.forwardJoinIntent(join, unshareBytes(bytes));
+    // Only while it is the last intent about its member, which may have left since.
+    else if (registry.find(join.node)?.statusTime === join.lamportTime)
+      queues.noteDuplicateJoin(join);
+  }
+}

@@ -1,0 +1,288 @@
+/**
+ * The user events in a push/pull: those of the last 512 Lamport times, and among our members the *standing*, which
+ * tells a newcomer where it begins in each run. A numbered event counts like one from gossip or from a repair: its
+ * serial decides whether it is delivered. Where no datagram gets through, this is how events come.
+ *
+ * Deviation: the reference gives its last 512 events to everybody, however old they are. Here only the answer to a
+ * join has them all, since the member that joins may want a replay. Any other state has those that came while this
+ * member knew the receiver, so that clusters that become one do not run each other's plain events either. No state has
+ * the events that this member has skipped itself.
+ *
+ * Source: Serf specification §8.4, §8.5.
+ */
+import { FETCH_HORIZON_MS } from "../core/event-retention.ts";
+import { eventBytes } from "../core/event-bytes.ts";
+import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
+import type { LineageMergeResult } from "../events/start-offset/cluster-lineage.ts";
+import { endedBeforeJoin } from "../events/start-offset/choose-start-offset.ts";
+import { messageOf, type LoggedEvent } from "../events/event-log.ts";
+import type { EventOrigin, UserEvents } from "../events/user-event.ts";
+import type { OldEventPolicy } from "../joining/join-queue.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { LamportTime } from "../serf-event.ts";
+import type { PushPullStateMessage, RecentUserEvent, UserEventMessage } from "../wire/message.ts";
+import { ID_SPAN, type SessionReport, type EventSyncState } from "../wire/session-codec.ts";
+
+/** The most bytes of events (`eventBytes`) in a state that we write, and of received ones that wait. The latest stay. */
+export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
+/** So many bytes of events are merged in one step. Between two steps the member handles packets. */
+export const SLICE_BYTES = 262_144;
+/** What a member does with old events when it has joined another cluster itself. */
+const LOCAL_JOIN_MODES = new Set<OldEventPolicy>(["replay", "skip-all", "skip-listed"]);
+
+type EventPart = Pick<PushPullStateMessage, "events" | "standing">;
+type StateEvent = UserEventMessage & Pick<RecentUserEvent, "ageMs">;
+type Slot = { readonly lamportTime: LamportTime; readonly events: RecentUserEvent[] };
+
+/** What is known about a received state. */
+export interface MergeContext {
+  /** `undefined` unless it has come with a join. */
+  readonly oldEvents: OldEventPolicy | undefined;
+  /** The event clock of the other member; `undefined` if it is not believed. */
+  readonly clockTime: LamportTime | undefined;
+  /** Whether it is the first state of another member. */
+  readonly isFirst: boolean;
+}
+
+/** Writes and merges the events of states. */
+export class PushPullEvents {
+  readonly #context: SerfContext;
+  readonly #events: UserEvents;
+  /** Received events that are not merged yet, oldest first. */
+  readonly #waiting = new Map<UserEventMessage, EventOrigin>();
+  #waitingBytes = 0;
+
+  constructor(context: SerfContext, events: UserEvents) {
+    this.#context = context;
+    this.#events = events;
+  }
+
+  /** @param partnerName - as in `SwimDelegate.localState`: absent in an answer. */
+  write(isJoin: boolean, partnerName: string | undefined): EventPart {
+    const {
+      firstSync: firstMeeting,
+      usesEventIds: isNumbering,
+      lineage,
+      nowMs,
+      registry,
+    } = this.#context;
+    const { repair, reports, runs } = this.#events;
+    const answersJoin = isJoin && partnerName === undefined;
+    const metMs =
+      partnerName === undefined
+        ? registry.lastAddedMs
+        : (registry.find(partnerName)?.firstSeenMs ?? nowMs);
+    // The events in the first state may have any age, and own ones from before it were meant for this cluster.
+    const firstMs = answersJoin ? undefined : firstMeeting.atMs;
+    const events = this.#slots(
+      firstMs === undefined ? undefined : Math.max(firstMs, metMs - JOIN_PROPAGATION_MS),
+    );
+    if (!isNumbering) return { events };
+    const standing = {
+      summary: repair.digest(nowMs),
+      lineage: lineage.report(partnerName === undefined ? "answer" : "request", nowMs),
+      runs: answersJoin ? reports.forJoinResponse(nowMs) : undefined,
+      retired: runs.retiredReports(nowMs),
+    };
+    return { events, standing };
+  }
+
+  merge(state: PushPullStateMessage, mergeContext: MergeContext, nowMs: number): void {
+    const { clockTime, isFirst } = mergeContext;
+    const events = this.#events;
+    const standing = this.#context.usesEventIds ? state.standing : undefined;
+    const isReturn = events.joinTimes.recogniseSnapshotCluster(state);
+    let { oldEvents = "deliver" } = mergeContext;
+    // What has happened since the snapshot is not old.
+    if (isReturn && oldEvents === "skip-all") oldEvents = isFirst ? "deliver" : "leave-out";
+    if (clockTime !== undefined && oldEvents === "skip-all") events.raiseMinimumTime(clockTime);
+    else if (clockTime !== undefined && isFirst) {
+      events.raiseMinimumTime(clockTime - BigInt(this.#context.options.eventBufferSlots));
+    }
+    if (isFirst) this.#begin(state, mergeContext, nowMs);
+    else if (standing === undefined && LOCAL_JOIN_MODES.has(oldEvents) && !this.#listsSelf(state)) {
+      events.joinTimes.noteStandardSeed(state, nowMs);
+    }
+    const meeting = standing && this.#mergeSyncState(state, standing, { isFirst, isReturn }, nowMs);
+    const isArrival = !isReturn && (isFirst || meeting === "merged");
+    if (isArrival && clockTime !== undefined) events.joinTimes.recordJoin(clockTime);
+    if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
+    // Only the answer to a join has the runs.
+    const isEntering = isArrival && (meeting === "adopted" || meeting === "merged");
+    const runs = isEntering ? standing.runs : undefined;
+    const messages = messagesOf(state.events);
+    if (runs !== undefined && oldEvents === "replay") {
+      this.#applyStartOffsets(runs, messages, nowMs);
+      this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
+    } else {
+      if (runs !== undefined && meeting === "adopted") this.#applyStartOffsets(runs, [], nowMs);
+      // The answer to a join has events of any age. A repair tells which numbered ones are meant for this member.
+      const isTaken = ({ ageMs = 0, serial }: StateEvent): boolean =>
+        serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
+      this.#queue(
+        oldEvents === "skip-listed" ? messages : messages.filter(isTaken),
+        oldEvents,
+        nowMs,
+      );
+    }
+    const missed = standing.retired.filter((session) => this.#hasMissedEvents(session, nowMs));
+    for (const session of missed) events.delivery.applySessionReport(session, nowMs);
+    events.handleRepair(standing.summary, nowMs);
+  }
+
+  #begin(state: PushPullStateMessage, { oldEvents }: MergeContext, nowMs: number): void {
+    const { firstSync: firstMeeting, lineage } = this.#context;
+    const { joinTimes: arrival, localSession: own, runs } = this.#events;
+    if (state.standing === undefined && lineage.isNew) {
+      arrival.noteStandardSeed(state, arrival.atMs);
+      // Our other members notice this one by its summaries.
+      runs.changedMs = nowMs;
+    }
+    const isOwnCluster =
+      oldEvents === undefined || firstMeeting.isAwaited || this.#listsSelf(state);
+    if (isOwnCluster) own.restampAll(nowMs);
+    // A stranger joins this member, whose events so far are the past of a cluster of its own.
+    else if (own.run !== undefined) {
+      lineage.isNew = false;
+      own.confirmAll();
+    }
+  }
+
+  #mergeSyncState(
+    state: PushPullStateMessage,
+    { lineage, runs, summary }: EventSyncState,
+    { isFirst, isReturn }: { readonly isFirst: boolean; readonly isReturn: boolean },
+    nowMs: number,
+  ): LineageMergeResult {
+    const { lineage: own, registry } = this.#context;
+    const isAcquainted = !own.has(lineage.cluster) && this.#listsSelf(state);
+    const metMs = isAcquainted ? (registry.find(summary.from)?.firstSeenMs ?? nowMs) : nowMs;
+    const namesRuns = isFirst && !isReturn && runs !== undefined;
+    return this.#events.repair.mergePeerLineage(
+      lineage,
+      { name: summary.from, sinceMs: isReturn ? -Infinity : metMs, namesRuns },
+      nowMs,
+    );
+  }
+
+  #listsSelf({ statusTimes }: PushPullStateMessage): boolean {
+    for (const [name] of statusTimes ?? []) if (name === this.#context.name) return true;
+    return false;
+  }
+
+  /** From the answer to a join. @param replayed - the old events that this member wants. */
+  #applyStartOffsets(
+    runs: readonly SessionReport[],
+    replayed: readonly UserEventMessage[],
+    nowMs: number,
+  ): void {
+    const begins = new Map<number, number>();
+    for (const { serial } of replayed.toReversed()) {
+      if (serial !== undefined) begins.set(serial.run, serial.number);
+    }
+    for (const session of runs) {
+      this.#events.delivery.applySessionReport(
+        { ...session, begin: begins.get(session.id) ?? session.begin },
+        nowMs,
+      );
+    }
+  }
+
+  /** Whether a retired run has events that were meant for this member. */
+  #hasMissedEvents(report: SessionReport, nowMs: number): boolean {
+    const { joinTimes: arrival, runs } = this.#events;
+    const known = runs.find(report.id);
+    if (known?.isReportable === true) return report.end > known.window.end;
+    const sinceMs = arrival.sinceMs(report.originCluster);
+    return (
+      nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS && !endedBeforeJoin(report, arrival)
+    );
+  }
+
+  /** Old events are remembered, so that their copies are known as old. They are given to nobody else. */
+  #queue(messages: readonly StateEvent[], oldEvents: OldEventPolicy, nowMs: number): void {
+    if (oldEvents === "leave-out") return;
+    const isOld = oldEvents === "skip-all" || oldEvents === "skip-listed";
+    this.#queueAs(
+      isOld ? { way: "old", ageMs: Infinity } : { way: "fetched", ageMs: 0 },
+      messages,
+      nowMs,
+    );
+  }
+
+  #queueAs({ ageMs, way }: EventOrigin, messages: readonly StateEvent[], nowMs: number): void {
+    const isIdle = this.#waiting.size === 0;
+    const taken = latestWithin(messages, STATE_BYTES_LIMIT - this.#waitingBytes, eventBytes);
+    const droppedCount = messages.length - taken.length;
+    if (droppedCount > 0) this.#context.report({ kind: "state-events-dropped", droppedCount });
+    for (const message of taken) {
+      this.#waiting.set(message, { way, ageMs: Math.max(ageMs, message.ageMs ?? 0) });
+      this.#waitingBytes += eventBytes(message);
+    }
+    if (isIdle) this.#mergeSlice(nowMs);
+  }
+
+  #mergeSlice(nowMs: number): void {
+    const restBytes = this.#waitingBytes - SLICE_BYTES;
+    for (const [message, way] of this.#waiting) {
+      if (this.#waitingBytes <= restBytes) {
+        this.#context.timers.set(nowMs, (dueMs) => this.#mergeSlice(dueMs));
+        return;
+      }
+      this.#waiting.delete(message);
+      this.#waitingBytes -= eventBytes(message);
+      this.#events.admit(message, way, nowMs);
+    }
+  }
+
+  /** One slot for each recent time, in a ring. @param afterMs - leaves out the events up to this moment. */
+  #slots(afterMs: number | undefined): EventPart["events"] {
+    const { log } = this.#events;
+    const slotCount = this.#context.options.eventBufferSlots;
+    const recent = log.events.filter(
+      (event) =>
+        !event.isSkipped &&
+        (afterMs === undefined || event.receivedMs > afterMs) &&
+        log.isRecent(event),
+    );
+    const slots = Array<Slot | undefined>(slotCount).fill(undefined);
+    for (const event of latestWithin(recent, STATE_BYTES_LIMIT, ({ bytes }) => bytes)) {
+      const { lamportTime } = event;
+      const slot = (slots[Number(lamportTime % BigInt(slotCount))] ??= { lamportTime, events: [] });
+      slot.events.push(listed(event, this.#context.nowMs));
+    }
+    return slots;
+  }
+}
+
+function listed(event: LoggedEvent, nowMs: number): RecentUserEvent {
+  const { coalesce, name, payload, serial } = messageOf(event);
+  if (serial === undefined) return { name, payload };
+  const ageMs = Math.min(Math.max(0, Math.round(nowMs - event.receivedMs)), ID_SPAN);
+  return { name, payload, serial, ageMs, ...(coalesce && { coalesce }) };
+}
+
+/** The events of a state, oldest first. The reference does not say whether they may be coalesced. */
+function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
+  return slots
+    .filter((slot) => slot !== undefined)
+    .sort((a, b) => Number(a.lamportTime - b.lamportTime))
+    .flatMap(({ events = [], lamportTime }) =>
+      events.map(({ coalesce = false, ...event }) => ({
+        kind: "user-event",
+        lamportTime,
+        coalesce,
+        ...event,
+      })),
+    );
+}
+
+/** The last items that have at most so many bytes together. */
+function latestWithin<Item>(
+  items: readonly Item[],
+  limitBytes: number,
+  bytesOf: (item: Item) => number,
+): readonly Item[] {
+  let freeBytes = limitBytes;
+  return items.slice(items.findLastIndex((item) => (freeBytes -= bytesOf(item)) < 0) + 1);
+}

@@ -1,0 +1,53 @@
+/** Failed members as a source of addresses, since they may have been cut off and not dead. */
+import { endpointText } from "@x/swim/address/internal";
+import type { RegistryEntry } from "../members/member-registry.ts";
+import type { Membership } from "../members/membership.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { ReconnectSource } from "./reconnect-loop.ts";
+
+/** How many members of the cluster contact a recently failed member in one round, on average. */
+const RECENT_ATTEMPTS = 3;
+
+/** The whole cluster tries each one about once per `reconnectIntervalMs`. Source: Serf specification §15. */
+export function failedMemberSource(
+  context: SerfContext,
+  membership: Membership,
+): ReconnectSource<RegistryEntry> {
+  return {
+    nextWaitMs: () => context.options.reconnectIntervalMs,
+    // A held member (`flap-damping.ts`) is reachable.
+    due: () => [...context.registry.failed].filter(({ name }) => !membership.isHeld(name)),
+    tryingMembers: (failedCount) => failedCount,
+    contact({ name, swimMember: { endpoint } }, nowMs) {
+      context.report({ kind: "reconnect-attempted", name, endpoint });
+      const target = { name, endpoint, text: `${name}/${endpointText(endpoint)}` };
+      membership.reconnect(target, nowMs, () =>
+        context.report({ kind: "reconnected", name, endpoint }),
+      );
+    },
+  };
+}
+
+/**
+ * Extra attempts with a bias towards recent failures, while failed members outnumber live ones. A member makes only
+ * one uniform attempt per round, so among hundreds of dead members it would need an hour to find a partitioned one.
+ * The k-th most recent failure is chosen with probability 1 / (k · (k + 1)).
+ *
+ * Deviation: HashiCorp Serf makes only the uniform attempt.
+ */
+export function recentlyFailedMemberSource(
+  context: SerfContext,
+  membership: Membership,
+): ReconnectSource<RegistryEntry> {
+  const all = failedMemberSource(context, membership);
+  return {
+    ...all,
+    due(nowMs) {
+      const oldestFirst = all.due(nowMs);
+      if (oldestFirst.length <= context.registry.presentCount) return [];
+      const chosen = oldestFirst.at(-Math.floor(1 / (1 - context.random())));
+      return chosen === undefined ? [] : [chosen];
+    },
+    tryingMembers: () => RECENT_ATTEMPTS,
+  };
+}

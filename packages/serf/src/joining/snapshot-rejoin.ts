@@ -1,0 +1,164 @@
+/**
+ * Rejoins the cluster after a restart, with the members listed in the snapshot.
+ *
+ * Members are tried one after the other, those that had failed last. The rounds are repeated with
+ * growing waits until a member answers, another member joins this one, or this one leaves.
+ *
+ * When all members restart together, the first ones to find each other may form several clusters.
+ * So from then on, those that are still missing are a source of addresses for `reconnect-loop.ts`.
+ *
+ * The first round tries every member, however old the snapshot is. The search ends `reconnectTimeoutMs` after
+ * the start, and earlier for members that had already failed (`missing-members.ts`).
+ *
+ * Deviation: the reference tries each member once, and ends with the first answer. There a member
+ * that restarts during an outage stays alone for ever, and clusters that formed apart stay apart.
+ *
+ * Source: Serf specification §6.4; its weaknesses 1 and 6.
+ */
+import { type JoinTarget, SwimError } from "@x/swim";
+import { parseJoinAddress } from "@x/swim/core/internal";
+import { endpointText } from "@x/swim/address/internal";
+import type { Membership } from "../members/membership.ts";
+import type { KnownMember } from "../members/missing-members.ts";
+import type { RecoveredState, SerfContext } from "../serf-context.ts";
+import { type ReconnectSource, startReconnectLoop, knownAddresses } from "./reconnect-loop.ts";
+
+/** The longest wait between rounds, as a multiple of the first one. */
+const BACKOFF_LIMIT = 64;
+/** The first search comes after this share of the first wait, since the others are starting right now. */
+const FIRST_DELAY_SHARE = 1 / 8;
+/** How many members of the cluster search in the first rounds. */
+const MIN_ATTEMPTS_PER_ROUND = 2;
+/**
+ * How many members of the cluster search in one round, at most. The number doubles with
+ * the wait, so that a member that alone has missed the others need not wait for many rounds.
+ */
+const MAX_ATTEMPTS_PER_ROUND = 16;
+
+/** Tries the members of the snapshot until all are found. */
+export class SnapshotRejoin implements ReconnectSource<KnownMember> {
+  readonly #context: SerfContext;
+  readonly #membership: Membership;
+  #members: readonly KnownMember[] = [];
+  #backoff = 1;
+  #endMs = Infinity;
+
+  constructor(context: SerfContext, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  rejoin(recovered: RecoveredState, nowMs: number): void {
+    const known = (members: ReadonlyMap<string, string>): KnownMember[] =>
+      [...members]
+        .flatMap(([name, address]) => {
+          const target = this.#targetOf(name, address);
+          if (target === undefined) return [];
+          const ageMs =
+            recovered.absentForMs?.get(name) ?? (recovered.failed.has(name) ? 0 : undefined);
+          const absentSinceMs = ageMs === undefined ? undefined : nowMs - ageMs;
+          return { name, address, target, absentSinceMs, lot: this.#context.random() };
+        })
+        .sort((a, b) => a.lot - b.lot);
+    this.#members = [...known(recovered.alive), ...known(recovered.failed)];
+    this.#endMs = nowMs + this.#context.options.reconnectTimeoutMs;
+    // Snapshots of earlier releases have no failure dates.
+    for (const name of recovered.failed.keys()) this.#context.snapshot?.recordAbsent(name);
+    this.#context.missing.start(this.#members);
+    if (this.#members.length === 0) return;
+    this.#context.firstSync.expectJoin(nowMs);
+    this.#attemptJoinFrom(0, nowMs);
+  }
+
+  nextWaitMs(): number {
+    if (this.#members.length === 0) return 0;
+    const { options } = this.#context;
+    const waitMs = options.rejoinRetryMs * this.#backoff * (0.75 + 0.5 * this.#context.random());
+    this.#backoff = Math.min(BACKOFF_LIMIT, this.#backoff * 2);
+    return waitMs;
+  }
+
+  due(nowMs: number): readonly KnownMember[] {
+    if (nowMs >= this.#endMs) this.#members = [];
+    const found = knownAddresses(this.#context);
+    this.#members = this.#members.filter(
+      ({ name, target }) =>
+        this.#context.missing.has(name) && !found.has(endpointText(target.endpoint)),
+    );
+    return this.#members;
+  }
+
+  tryingMembers(): number {
+    return Math.min(MAX_ATTEMPTS_PER_ROUND, Math.max(MIN_ATTEMPTS_PER_ROUND, this.#backoff));
+  }
+
+  contact(member: KnownMember, nowMs: number): void {
+    this.#attemptJoin(member, nowMs, (hasAnswered) => {
+      if (hasAnswered) this.#membership.reannounce(this.#context.nowMs);
+    });
+  }
+
+  #attemptJoinFrom(index: number, nowMs: number): void {
+    const { missing, registry, state } = this.#context;
+    if (state !== "alive") return;
+    if (registry.presentCount > 1) return this.#startReconnecting();
+    let member = this.#members[index];
+    while (member !== undefined && !missing.has(member.name)) member = this.#members[++index];
+    if (member === undefined) return this.#retryLater(nowMs);
+    this.#attemptJoin(member, nowMs, (hasAnswered) => {
+      if (!hasAnswered) return this.#attemptJoinFrom(index + 1, this.#context.nowMs);
+      this.#membership.announce(this.#context.clocks.member.time, this.#context.nowMs);
+      this.#startReconnecting();
+    });
+  }
+
+  /** @param settled - not called if this member has left meanwhile. */
+  #attemptJoin(
+    { name, address, target }: KnownMember,
+    nowMs: number,
+    settled: (hasAnswered: boolean) => void,
+  ): void {
+    this.#context.report({ kind: "rejoin-attempted", name, address });
+    this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
+      if (this.#context.state !== "alive") return;
+      if (joinedCount > 0) this.#context.report({ kind: "rejoined", name, address });
+      settled(joinedCount > 0);
+    });
+  }
+
+  #retryLater(nowMs: number): void {
+    if (!this.#hasNextRound(nowMs)) return;
+    const retryInMs = this.nextWaitMs();
+    this.#context.report({ kind: "rejoin-failed", triedCount: this.#members.length, retryInMs });
+    this.#context.timers.set(nowMs + retryInMs, (atMs) => {
+      if (this.#hasNextRound(atMs)) this.#attemptJoinFrom(0, atMs);
+    });
+  }
+
+  #hasNextRound(nowMs: number): boolean {
+    this.#context.missing.expireWhileAlone();
+    return this.due(nowMs).length > 0;
+  }
+
+  #startReconnecting(): void {
+    this.#backoff = FIRST_DELAY_SHARE;
+    startReconnectLoop(this.#context, this);
+  }
+
+  /**
+   * @returns `undefined` for this member itself, and for an invalid address, since people may edit
+   * a snapshot.
+   */
+  #targetOf(name: string, address: string): JoinTarget | undefined {
+    const { name: self, options } = this.#context;
+    if (name === self) return undefined;
+    try {
+      const { host, port } = parseJoinAddress(address, options.swim.bindPort);
+      const target = { endpoint: { address: host, port }, text: `${name}/${address}` };
+      return name === "" ? { ...target, text: address } : { ...target, name };
+    } catch (error) {
+      if (error instanceof SwimError) return undefined;
+      throw error;
+    }
+  }
+}

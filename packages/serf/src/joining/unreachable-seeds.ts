@@ -1,0 +1,120 @@
+/**
+ * A source of addresses: those that did not answer a join when others did.
+ *
+ * They may be on the other side of a partition. If all members of one side have restarted meanwhile, they
+ * have no failed members to try. Then the addresses given to `join` are the only way back.
+ *
+ * Like a failed member, such an address expires after `reconnectTimeoutMs`, or on a force-leave.
+ *
+ * Deviation: once one address has answered, the reference forgets the others.
+ */
+import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
+import { endpointText } from "@x/swim/address/internal";
+import { setBounded } from "../core/bounded-map.ts";
+import type { Membership } from "../members/membership.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { LamportTime } from "../serf-event.ts";
+import type { LeaveIntentMessage } from "../wire/message.ts";
+import { type ReconnectSource, knownAddresses } from "./reconnect-loop.ts";
+
+/** How many addresses are remembered; the latest ones. */
+const SEED_LIMIT = 32;
+/** How many members of the cluster try an address in one interval, on average. */
+const ATTEMPTS_PER_INTERVAL = 2;
+/** The longest wait for an address, in intervals. */
+const BACKOFF_LIMIT = 64;
+
+interface Seed {
+  readonly target: JoinTarget;
+  readonly expiresMs: number;
+  /** The member clock at the join. */
+  readonly joinTime: LamportTime;
+  /** Wait between the next attempt and the one after it, in intervals. */
+  backoff: number;
+  nextTryMs: number;
+}
+
+/** Has a round every `seedRetryMs`. The wait doubles for an address that does not answer. */
+export class UnreachableSeeds implements ReconnectSource<Seed> {
+  readonly #context: SerfContext;
+  readonly #membership: Membership;
+  /** By address and port, the latest last. */
+  readonly #unreachable = new Map<string, Seed>();
+
+  constructor(context: SerfContext, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  /** Takes in the result of a join. If no address answered, the caller must repeat the join. */
+  noteJoinOutcome(
+    targets: readonly JoinTarget[],
+    { failures, joinedCount }: JoinOutcome,
+    nowMs: number,
+  ): void {
+    const { reconnectTimeoutMs, seedRetryMs } = this.#context.options;
+    if (joinedCount === 0 || seedRetryMs === 0) return;
+    const failed = new Set(failures.map(({ target }) => target));
+    // A host name may resolve to several addresses. One that answers is enough.
+    const nameOf = ({ group, text }: JoinTarget): string => group ?? text;
+    const answered = new Set(targets.filter((target) => !failed.has(target)).map(nameOf));
+    for (const target of failed) {
+      if (answered.has(nameOf(target))) continue;
+      const key = endpointText(target.endpoint);
+      this.#unreachable.delete(key);
+      const seed = {
+        target,
+        expiresMs: nowMs + reconnectTimeoutMs,
+        joinTime: this.#context.clocks.member.time,
+        backoff: 1,
+        nextTryMs: nowMs + seedRetryMs,
+      };
+      setBounded(this.#unreachable, key, seed, SEED_LIMIT);
+    }
+  }
+
+  /** The member at this address was pruned or reaped. */
+  forget(endpoint: Endpoint): void {
+    this.#unreachable.delete(endpointText(endpoint));
+  }
+
+  /**
+   * Handles the force-leave of a member that this one has never met. A leave intent carries no address, so every
+   * seed that might be that member is dropped. Leaves from before the join say nothing about its seeds.
+   */
+  noteUnknownLeave({ lamportTime, node }: LeaveIntentMessage): void {
+    for (const [address, { joinTime, target }] of this.#unreachable) {
+      if (lamportTime >= joinTime && (target.name ?? node) === node)
+        this.#unreachable.delete(address);
+    }
+  }
+
+  nextWaitMs(): number {
+    return this.#context.options.seedRetryMs;
+  }
+
+  due(nowMs: number): readonly Seed[] {
+    if (this.#unreachable.size === 0) return [];
+    const known = knownAddresses(this.#context);
+    for (const [address, { expiresMs }] of this.#unreachable) {
+      if (known.has(address) || nowMs > expiresMs) this.#unreachable.delete(address);
+    }
+    return [...this.#unreachable.values()].filter(({ nextTryMs }) => nextTryMs <= nowMs);
+  }
+
+  tryingMembers(): number {
+    return ATTEMPTS_PER_INTERVAL;
+  }
+
+  contact(seed: Seed, nowMs: number): void {
+    seed.backoff = Math.min(BACKOFF_LIMIT, seed.backoff * 2);
+    seed.nextTryMs = nowMs + seed.backoff * this.#context.options.seedRetryMs;
+    const { name = "", endpoint } = seed.target;
+    const address = endpointText(endpoint);
+    this.#context.report({ kind: "rejoin-attempted", name, address });
+    this.#membership.reconnect(seed.target, nowMs, () => {
+      this.#unreachable.delete(address);
+      this.#context.report({ kind: "rejoined", name, address });
+    });
+  }
+}

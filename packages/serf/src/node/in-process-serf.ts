@@ -1,0 +1,426 @@
+/**
+ * A running member: connects the core, its driver and its files, and offers promises.
+ *
+ * Every call that waits takes an `AbortSignal`. Aborting rejects with `signal.reason`. It does not
+ * take back what was already sent to other members.
+ *
+ * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
+ */
+import { type JoinOutcome, type SwimReport, SwimError, type JoinTarget } from "@x/swim";
+import {
+  addressOutcomes,
+  groupedTargets,
+  type ReadinessGate,
+  type EventBuffer,
+  type NodeDriver,
+  PauseRecovery,
+  PendingCalls,
+  unresolvedOutcome,
+} from "@x/swim/internal";
+import { type AddressOutcome, type Clock, endpointText, type Overflow } from "@x/swim/node";
+import type { Coordinate } from "@x/vivaldi";
+import {
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  type Payload,
+  type TagsInput,
+  payloadBytes,
+} from "../core/arguments.ts";
+import { SerfError, type SerfErrorCode } from "../errors.ts";
+import type { KeyOutcome } from "../keys/key-manager.ts";
+import type { Member, Tags } from "../member.ts";
+import type { MissingMember } from "../members/missing-members.ts";
+import type { InstanceState } from "../serf-context.ts";
+import type { SerfEvent } from "../serf-event.ts";
+import type { SerfReport } from "../serf-report.ts";
+import type { Serf } from "../serf.ts";
+import type { TagChange } from "@x/services/internal";
+import { shownValue } from "@x/swim/core/internal";
+import type { WriteAheadGate } from "./write-ahead-gate.ts";
+import { notifyUnsent, type SerfOverflow } from "./lost-events.ts";
+import { QueryAnswerStream } from "./query-answer-stream.ts";
+import type {
+  Cancellable,
+  CloseOptions,
+  CloseReason,
+  JoinOptions,
+  KeyManager,
+  LeaveOptions,
+  LocalSerf,
+  QueryOptions,
+  RunningQuery,
+} from "./running-serf.ts";
+import type { SnapshotFile } from "./snapshot-file.ts";
+import { replacedTags, updatedTags, warnOfEndedDrain } from "./tag-changes.ts";
+
+const { flag, number, signal, text } = argumentKinds;
+
+/** The parts of a running member. */
+export interface InProcessSerfParts {
+  readonly core: Serf;
+  readonly driver: NodeDriver<SerfEvent, SerfReport | SwimReport>;
+  readonly events: EventBuffer<SerfEvent | Overflow>;
+  readonly snapshot: SnapshotFile | undefined;
+  /** Only with a snapshot. */
+  readonly gate: WriteAheadGate<SerfEvent | SerfOverflow> | undefined;
+  readonly wait: ReadinessGate;
+  readonly resolve: Resolve;
+}
+
+/** A member that runs in this thread. */
+export class InProcessSerf implements LocalSerf {
+  readonly #core: Serf;
+  readonly #driver: InProcessSerfParts["driver"];
+  readonly #events: EventBuffer<SerfEvent | Overflow>;
+  readonly #snapshot: SnapshotFile | undefined;
+  readonly #gate: InProcessSerfParts["gate"];
+  readonly #resolve: Resolve;
+  readonly #clusterWait: ReadinessGate;
+  readonly #pending = new PendingCalls();
+  readonly keys: KeyManager;
+  readonly closed: Promise<void>;
+  readonly catchUp: () => number;
+  #markClosed: () => void = () => undefined;
+  #closing: Promise<void> | undefined;
+  #closeReason: CloseReason | undefined;
+  #unsentCount = 0;
+
+  constructor(parts: InProcessSerfParts) {
+    this.#core = parts.core;
+    this.#driver = parts.driver;
+    this.#events = parts.events;
+    this.catchUp = new PauseRecovery(parts.core.swim, parts.driver).catchUp;
+    this.#snapshot = parts.snapshot;
+    this.#gate = parts.gate;
+    this.#clusterWait = parts.wait;
+    this.#resolve = parts.resolve;
+    this.closed = new Promise((resolve) => {
+      this.#markClosed = resolve;
+    });
+    this.keys = this.#keyManager();
+  }
+
+  get localMember(): Member {
+    return this.#core.localMember;
+  }
+  get members(): readonly Member[] {
+    return this.#core.members();
+  }
+  get missingMembers(): readonly MissingMember[] {
+    return this.#core.missingMembers();
+  }
+  get leftNames(): readonly string[] {
+    return this.#core.leftNames();
+  }
+  get memberRevision(): number {
+    return this.#core.memberRevision;
+  }
+  get state(): InstanceState {
+    return this.#core.state;
+  }
+  get closeReason(): CloseReason | undefined {
+    return this.#closeReason;
+  }
+  get clock(): Clock {
+    return this.#driver.clock;
+  }
+  get isEncrypted(): boolean {
+    return this.#core.isEncrypted;
+  }
+  get ready(): Promise<void> {
+    return this.#clusterWait.ready;
+  }
+  get isReady(): boolean {
+    return this.#clusterWait.isReady;
+  }
+
+  giveUpMissing(name: string): void {
+    this.#core.giveUpMissing(name);
+  }
+
+  noteSeeds(outcomes: readonly AddressOutcome[]): void {
+    this.#clusterWait.noteSeeds(outcomes);
+  }
+
+  member(name: string): Member | undefined {
+    checkArgument("name", name, text);
+    return this.#core.member(name);
+  }
+
+  async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
+    checkArgument("addresses", given, argumentKinds.textOrTexts);
+    checkOptions("join", options, {
+      signal,
+      ignoreOldEvents: flag,
+      willRetry: flag,
+      listed: argumentKinds.record,
+      onOutcomes: argumentKinds.callback,
+    });
+    const { signal: abort, ignoreOldEvents = true, listed } = options;
+    const addresses = typeof given === "string" ? [given] : given;
+    if (addresses.length === 0) return 0;
+    if (options.willRetry === true) this.#call((nowMs) => this.#core.expectCluster(nowMs));
+    const { targets: resolved, unresolved } = await resolveAll(this.#resolve, addresses, abort);
+    const targets = groupedTargets(resolved, listed);
+    const isPolled = listed?.isPolled === true;
+    const outcome = await this.#wait<JoinOutcome>(abort, (nowMs, settled) =>
+      this.#core.join(targets, { ignoreOldEvents, isPolled }, nowMs, settled),
+    );
+    const { localMember, memberCount } = this.#core.swim;
+    const self = { endpoint: localMember.endpoint, hasCompany: memberCount > 1 };
+    options.onOutcomes?.([...unresolved, ...addressOutcomes(targets, outcome, self)]);
+    if (outcome.joinedCount > 0) return outcome.joinedCount;
+    const failures = unresolved.map(({ text, message }) => `Failed to resolve ${text}: ${message}`);
+    for (const { target, message } of outcome.failures) {
+      failures.push(`Failed to join ${endpointText(target.endpoint)}: ${message}`);
+    }
+    throw new SerfError(
+      "join-failed",
+      `no address responded (${failures.length} tried). ${failures[0]}`,
+      { failures },
+    );
+  }
+
+  async leave(options: LeaveOptions = {}): Promise<void> {
+    checkOptions("leave", options, { signal, onUnsent: argumentKinds.callback });
+    let unsentCount = 0;
+    await this.#wait<void>(options.signal, (nowMs, settled) =>
+      this.#core.leave(nowMs, settled, (count) => (unsentCount = count)),
+    );
+    notifyUnsent(unsentCount, "leave", options.onUnsent);
+    if (this.#core.state === "shutdown") {
+      throw new SerfError("not-alive", "the member was shut down before it had left");
+    }
+  }
+
+  async forceLeave(name: string, options: { prune?: boolean } & Cancellable = {}): Promise<void> {
+    checkOptions("forceLeave", options, { signal, prune: flag });
+    const { timedOut } = await this.#wait<{ readonly timedOut: boolean }>(
+      options.signal,
+      (nowMs, settled) =>
+        this.#core.forceLeave(name, { prune: options.prune === true }, nowMs, settled),
+    );
+    if (timedOut) {
+      throw new SerfError("broadcast-timeout", "timed out broadcasting node removal");
+    }
+  }
+
+  async setTags(
+    tags: TagsInput,
+    options: { mayEndDrain?: boolean } & Cancellable = {},
+  ): Promise<void> {
+    checkOptions("setTags", options, { signal, mayEndDrain: flag });
+    await this.#setTags(replacedTags(this, tags), options);
+  }
+
+  async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
+    checkOptions("updateTags", options, { signal });
+    await this.#setTags(updatedTags(this, change), { ...options, mayEndDrain: true });
+  }
+
+  async #setTags(tags: Tags, options: { mayEndDrain?: boolean } & Cancellable): Promise<void> {
+    const { timedOut } = await this.#wait<{ readonly timedOut: boolean }>(
+      options.signal,
+      (nowMs, settled) => {
+        const before = this.localMember.tags;
+        this.#core.setTags(tags, nowMs, settled);
+        if (options.mayEndDrain !== true) warnOfEndedDrain(before, tags);
+      },
+    );
+    if (timedOut) throw new SerfError("broadcast-timeout", "timeout waiting for update broadcast");
+  }
+
+  userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
+    checkOptions("userEvent", options, { coalesce: flag });
+    const coalesce = options.coalesce === true;
+    this.#send(name, payload, (nowMs) => this.#core.userEvent(name, payload, { coalesce }, nowMs));
+  }
+
+  get hasRoomForEvent(): boolean {
+    return this.#core.hasRoomForEvent;
+  }
+
+  async roomForEvent(options: Cancellable = {}): Promise<void> {
+    checkOptions("roomForEvent", options, { signal });
+    await this.#wait<void>(options.signal, (nowMs, settled) =>
+      this.#core.waitForEventRoom(nowMs, settled),
+    );
+  }
+
+  query(name: string, payload?: Payload, options: QueryOptions = {}): RunningQuery {
+    checkArgument("options of query", options, argumentKinds.record);
+    const { signal: abort, ...parameters } = options;
+    checkOptions("query", { signal: abort }, { signal });
+    abort?.throwIfAborted();
+    const answers = new QueryAnswerStream(abort);
+    const listener = {
+      handleAck: (from: string): void => answers.push({ kind: "ack", from }),
+      handleResponse: (from: string, response: Uint8Array): void =>
+        answers.push({ kind: "response", from, payload: response }),
+      handleEnd: (): void => answers.end(),
+    };
+    const handle = this.#send(name, payload, (nowMs) =>
+      this.#core.query(name, payload, parameters, listener, nowMs),
+    );
+    answers.begin(handle, () => this.#call(() => handle.close()));
+    return answers;
+  }
+
+  events(
+    options: { bufferLimit?: number } & Cancellable = {},
+  ): AsyncIterable<SerfEvent | SerfOverflow> {
+    checkOptions("events", options, { signal, bufferLimit: argumentKinds.number });
+    return this.#events.subscribe(options);
+  }
+
+  /** For `services/member-update-feed.ts`. */
+  readonly watchMembers: Serf["watchMembers"] = (watcher) => this.#core.watchMembers(watcher);
+
+  coordinate(name?: string): Coordinate | undefined {
+    if (name !== undefined) checkArgument("name", name, text);
+    return this.#core.coordinate(name);
+  }
+
+  rtt(from: string, to?: string): number | undefined {
+    checkArgument("from", from, text);
+    if (to !== undefined) checkArgument("to", to, text);
+    return this.#core.rttMs(from, to);
+  }
+
+  stats(): Readonly<Record<string, string>> {
+    return this.#core.statistics();
+  }
+
+  close(options?: CloseOptions): Promise<void> {
+    const isFirst = this.#closing === undefined;
+    const closing = this.closeBecause("requested");
+    if (isFirst) notifyUnsent(this.#unsentCount, "close", options?.onUnsent);
+    return closing;
+  }
+
+  /** As `close`. The first reason counts. */
+  closeBecause(reason: CloseReason): Promise<void> {
+    this.#closeReason ??= reason;
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  async #close(): Promise<void> {
+    this.#driver.call((nowMs) =>
+      this.#core.shutdown(nowMs, (count) => (this.#unsentCount = count)),
+    );
+    this.#pending.rejectAll(closedError());
+    this.#clusterWait.abandon(closedError());
+    // Both must run even if one fails, so that a transport error does not lose the last lines of
+    // the snapshot.
+    const outcomes = await Promise.allSettled([
+      this.#driver.close(),
+      this.#snapshot?.close(this.#core.lamportTimes.member),
+    ]);
+    this.#gate?.release();
+    this.#events.close();
+    this.#markClosed();
+    const failed = outcomes.find((outcome) => outcome.status === "rejected");
+    if (failed !== undefined) throw failed.reason;
+  }
+
+  #keyManager(): KeyManager {
+    const { keys } = this.#core;
+    const run = (
+      call: string,
+      options: ({ relayFactor?: number } & Cancellable) | undefined,
+      begin: (
+        parameters: { relayFactor?: number },
+        nowMs: number,
+        settled: (outcome: KeyOutcome) => void,
+      ) => void,
+    ): Promise<KeyOutcome> => {
+      checkOptions(`keys.${call}`, options ?? {}, { signal, relayFactor: number });
+      const { signal: abort, ...parameters } = options ?? {};
+      return this.#wait<KeyOutcome>(abort, (nowMs, settled) => begin(parameters, nowMs, settled));
+    };
+    return {
+      install: (key, options) => run("install", options, (...rest) => keys.install(key, ...rest)),
+      use: (key, options) => run("use", options, (...rest) => keys.use(key, ...rest)),
+      remove: (key, options) => run("remove", options, (...rest) => keys.remove(key, ...rest)),
+      list: (options) => run("list", options, (...rest) => keys.list(...rest)),
+    };
+  }
+
+  #call<Result>(enter: (nowMs: number) => Result): Result {
+    if (this.#closing !== undefined) throw closedError();
+    return this.#driver.call(enter);
+  }
+
+  /** As `#call`, for an event or a query. */
+  #send<Result>(
+    name: string,
+    payload: Payload | undefined,
+    enter: (nowMs: number) => Result,
+  ): Result {
+    try {
+      return this.#call(enter);
+    } catch (error) {
+      throw withHint(error, name, payload);
+    }
+  }
+
+  #wait<Outcome>(
+    signal: AbortSignal | undefined,
+    begin: (nowMs: number, settled: (outcome: Outcome) => void) => void,
+  ): Promise<Outcome> {
+    return this.#pending.add<Outcome>(signal, (settled) =>
+      this.#call((nowMs) => begin(nowMs, settled)),
+    );
+  }
+}
+
+function closedError(): SerfError {
+  return new SerfError("not-alive", "this member is shut down: start a new member");
+}
+
+/** Looks one address up. */
+type Resolve = (text: string, signal: AbortSignal | undefined) => Promise<readonly JoinTarget[]>;
+
+/** An address that cannot be looked up does not stop the others. */
+async function resolveAll(
+  resolve: Resolve,
+  texts: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<{ targets: JoinTarget[]; unresolved: AddressOutcome[] }> {
+  const targets: JoinTarget[] = [];
+  const unresolved: AddressOutcome[] = [];
+  for (const text of texts) {
+    try {
+      targets.push(...(await resolve(text, signal)));
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!(error instanceof SwimError)) throw error;
+      unresolved.push(unresolvedOutcome(text, error.message));
+    }
+  }
+  return { targets, unresolved };
+}
+
+const ERROR_HINTS: Partial<Record<SerfErrorCode, string>> = {
+  "event-too-large": "reduce the payload, or raise the userEventSizeLimit option (at most 9216)",
+  "query-too-large":
+    "reduce the payload. A query addressed to at most 8 live members with filterNodes may be " +
+    "up to 96 KiB including headers; other queries are limited by the querySizeLimit option",
+};
+
+/**
+ * Adds to the error of an event or a query what a program can do about it. The core uses the reference's words,
+ * which clients of an agent depend on. They stay at the start of the message, and the `cause` has them alone.
+ */
+function withHint(error: unknown, name: string, payload: Payload | undefined): unknown {
+  if (!(error instanceof SerfError) || ERROR_HINTS[error.code] === undefined) return error;
+  const size = `${shownValue(name)} has a payload of ${payloadBytes(payload)?.length ?? 0} bytes`;
+  const message = `${error.message}. ${size}: ${ERROR_HINTS[error.code]}`;
+  return new SerfError(error.code, message, { cause: error });
+}

@@ -1,0 +1,92 @@
+/**
+ * The answers of one query, as an asynchronous iteration.
+ *
+ * The answers are stored, so every iteration starts with the first one, even if it begins late. The
+ * core limits their number: it accepts one ack and one answer from each member.
+ */
+import type { QueryHandle } from "../queries/query-sender.ts";
+import type { LamportTime } from "../serf-event.ts";
+import type { QueryAnswer, RunningQuery } from "./running-serf.ts";
+
+/** A running query with all answers so far. */
+export class QueryAnswerStream implements RunningQuery {
+  readonly #signal: AbortSignal | undefined;
+  readonly #answers: QueryAnswer[] = [];
+  #handle: QueryHandle | undefined;
+  #close: () => void = () => undefined;
+  #isEnded = false;
+  /** Wakes waiting iterations. */
+  #wake: (() => void)[] = [];
+
+  constructor(signal: AbortSignal | undefined) {
+    this.#signal = signal;
+  }
+
+  /** @param close - ends the query in the core. */
+  begin(handle: QueryHandle, close: () => void): void {
+    this.#handle = handle;
+    this.#close = close;
+    if (!this.#isEnded) this.#signal?.addEventListener("abort", this.#abort, { once: true });
+  }
+
+  push(answer: QueryAnswer): void {
+    this.#answers.push(answer);
+    this.#wakeAll();
+  }
+
+  end(): void {
+    this.#isEnded = true;
+    this.#signal?.removeEventListener("abort", this.#abort);
+    this.#wakeAll();
+  }
+
+  get id(): number {
+    return this.#requireHandle().id;
+  }
+  get lamportTime(): LamportTime {
+    return this.#requireHandle().lamportTime;
+  }
+  get deadlineMs(): number {
+    return this.#requireHandle().deadlineMs;
+  }
+  get expected(): readonly string[] {
+    return this.#requireHandle().expected;
+  }
+
+  missing(): readonly string[] {
+    return this.#requireHandle().missing();
+  }
+
+  close(): void {
+    if (!this.#isEnded) this.#close();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<QueryAnswer, void, undefined> {
+    for (let index = 0; ; index += 1) {
+      while (index >= this.#answers.length) {
+        this.#signal?.throwIfAborted();
+        if (this.#isEnded) return;
+        await new Promise<void>((resolve) => this.#wake.push(resolve));
+      }
+      this.#signal?.throwIfAborted();
+      const answer = this.#answers[index];
+      if (answer !== undefined) yield answer;
+    }
+  }
+
+  #requireHandle(): QueryHandle {
+    if (this.#handle === undefined) throw new Error("the query has not started");
+    return this.#handle;
+  }
+
+  #wakeAll(): void {
+    const waiting = this.#wake;
+    this.#wake = [];
+    for (const wake of waiting) wake();
+  }
+
+  readonly #abort = (): void => {
+    this.close();
+    this.#wakeAll();
+  };
+}

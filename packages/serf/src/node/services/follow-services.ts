@@ -1,0 +1,78 @@
+/** Follows the services of a cluster through a member in this process. */
+import type { MemberNews } from "@x/services/internal";
+import {
+  CatalogueReader,
+  type FollowedServices,
+  followedServices,
+  type FollowServicesOptions,
+  START_WAIT_MS,
+  tryTcp,
+} from "@x/services/node/internal";
+import { onResolved, systemClock } from "@x/swim/internal";
+import type { Clock } from "@x/swim/node";
+import { argumentKinds, checkOptions } from "../../core/arguments.ts";
+import type { Member } from "../../member.ts";
+import { type HasMember, unwrapMember } from "../unwrap-member.ts";
+import type { LocalSerf, RunningSerf } from "../running-serf.ts";
+import { documentSourceOf, MemberNewsFeed } from "./member-update-feed.ts";
+
+type Followed = RunningSerf &
+  Partial<Pick<LocalSerf, "ready" | "isReady">> & { readonly clock?: Clock };
+
+/**
+ * Watches the cluster's service catalogue until the watcher or the member is closed. It resolves
+ * when it has the documents of the members that are alive now, so join first.
+ *
+ * `@x/agent/services` has a function of this name that takes an RPC client too.
+ *
+ * @param member - a member, or a node or agent.
+ */
+export async function followServices(
+  member: Followed | HasMember<Followed>,
+  options: FollowServicesOptions = {},
+): Promise<FollowedServices<Member>> {
+  const serf = unwrapMember("followServices", member);
+  checkFollowOptions(options);
+  const { clock = systemClock } = serf;
+  // The addresses of a test network are not to be reached with real sockets.
+  const { waitMs = START_WAIT_MS, makesTries = clock === systemClock, onWarning } = options;
+  const reader = new CatalogueReader<Member>({
+    ...documentSourceOf(serf),
+    clock,
+    tryConnection: makesTries ? tryTcp : undefined,
+    warn: (text) => onWarning?.(text),
+  });
+  const observe = (news: MemberNews<Member>): void => {
+    const exchange = serf.isReady === false ? "only-itself" : "done";
+    reader.observe(news, { exchange, isReady: true, isInDoubt: false, reason: "" });
+  };
+  const feed = new MemberNewsFeed(serf, clock, observe);
+  const noteReady = (): void => {
+    feed.flush();
+    observe({});
+  };
+  const unsubscribeReady = serf.ready && onResolved(serf.ready, noteReady);
+  const unsubscribeClosed = onResolved(serf.closed, () => void followed.close());
+  const followed = followedServices(reader.catalogue, {
+    list: reader,
+    rtts: async (names) => names.map((name) => serf.rtt(name)),
+    async close() {
+      unsubscribeReady?.();
+      unsubscribeClosed();
+      feed.close();
+      reader.close();
+    },
+  });
+  await reader.whenAllFetched(waitMs);
+  return followed;
+}
+
+/** @throws {TypeError} that names an option of the wrong type. @internal */
+export function checkFollowOptions(options: FollowServicesOptions): void {
+  const { number, flag, callback } = argumentKinds;
+  checkOptions("followServices", options, {
+    waitMs: number,
+    makesTries: flag,
+    onWarning: callback,
+  });
+}

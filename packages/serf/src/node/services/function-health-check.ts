@@ -1,0 +1,77 @@
+/** Runs the function with which a program checks its own service. */
+import { type CheckState, isCheckState } from "@x/services/internal";
+import { shownValue } from "@x/swim/core/internal";
+import { isError, messageOf } from "@x/swim/internal";
+import type { Clock } from "@x/swim/node";
+
+/** A check with all its values. */
+export interface FunctionCheckSettings {
+  readonly service: string;
+  readonly run: (signal: AbortSignal) => unknown;
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+}
+
+/** `fetch` resolves with an answer that is not `ok`, and `.catch((error) => error)` with an error. */
+function isSuccess(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return value === undefined || Boolean(value);
+  return !isError(value) && Reflect.get(value, "ok") !== false;
+}
+
+/** One check of one instance. */
+export class FunctionHealthCheck {
+  readonly #check: FunctionCheckSettings;
+  readonly #clock: Clock;
+  /** Whether the last run has thrown or timed out. */
+  #isFailing = false;
+
+  constructor(check: FunctionCheckSettings, clock: Clock) {
+    this.#check = check;
+    this.#clock = clock;
+  }
+
+  /** Never rejects, and never takes longer than its time. */
+  async runOnce(ended?: AbortSignal): Promise<CheckState> {
+    const { run, service, timeoutMs } = this.#check;
+    const running = new AbortController();
+    const stopped = new Promise<never>((_, reject) =>
+      running.signal.addEventListener("abort", () => reject(running.signal.reason)),
+    );
+    const late = (): void =>
+      running.abort(new Error(`timed out after ${timeoutMs} ms (checkTimeoutMs)`));
+    const timer = this.#clock.startTimer(late, timeoutMs);
+    const end = (): void => running.abort();
+    ended?.addEventListener("abort", end);
+    try {
+      const value = await Promise.race([stopped, run(running.signal)]);
+      this.#isFailing = false;
+      if (isCheckState(value)) return value;
+      return isSuccess(value) ? "passing" : "critical";
+    } catch (error) {
+      // Nothing else would show an error in the function itself.
+      if (!this.#isFailing && ended?.aborted !== true) {
+        const text = `the health check of ${shownValue(service)} failed: ${messageOf(error)}`;
+        process.emitWarning(text, { code: "CHECK_FAILED" });
+      }
+      this.#isFailing = true;
+      return "critical";
+    } finally {
+      timer.cancel();
+      ended?.removeEventListener("abort", end);
+    }
+  }
+
+  /** Runs again an interval after the end of each run, until the signal aborts. */
+  repeat(onResult: (state: CheckState) => void, ended: AbortSignal): void {
+    if (ended.aborted) return;
+    const cancel = (): void => timer.cancel();
+    const run = async (): Promise<void> => {
+      ended.removeEventListener("abort", cancel);
+      const state = await this.runOnce(ended);
+      if (!ended.aborted) onResult(state);
+      this.repeat(onResult, ended);
+    };
+    const timer = this.#clock.startTimer(() => void run(), this.#check.intervalMs);
+    ended.addEventListener("abort", cancel);
+  }
+}

@@ -1,0 +1,135 @@
+/** The instances that a program announces on its member, and what becomes of them when it sets tags. */
+import {
+  type CheckState,
+  findById,
+  type InstanceEntry,
+  type InstanceFields,
+  type ProgramSource,
+  serviceTagName,
+} from "@x/services/internal";
+import { shownValue } from "@x/swim/core/internal";
+import { SerfError } from "../../errors.ts";
+import type { Tags } from "../../member.ts";
+import type { StartedSerf } from "../running-serf.ts";
+import { keepTags } from "../tag-changes.ts";
+import { isBroadcastTimeout, StandaloneServiceList } from "./standalone-service-list.ts";
+import { agentLists, otherTagsOf, type ServiceList } from "./service-list.ts";
+
+const servicesByMember = new WeakMap<StartedSerf, ProgramServices>();
+
+/** The services of one program, until its member is closed. */
+export class ProgramServices {
+  readonly #serf: StartedSerf;
+  readonly #list: ServiceList;
+  /** By the ids of instances. Each aborts when its instance is gone. */
+  readonly #abortControllers = new Map<string, AbortController>();
+  /** The ids of those with a check or a state. */
+  readonly #idsWithHealth = new Set<string>();
+
+  private constructor(serf: StartedSerf) {
+    this.#serf = serf;
+    this.#list = agentLists.get(serf) ?? new StandaloneServiceList(serf);
+    keepTags(serf, (wanted, deleted) => this.#fitTags(wanted, deleted));
+    void serf.closed.then(() => {
+      for (const life of this.#abortControllers.values()) life.abort();
+    });
+  }
+
+  /** Those of this member. */
+  static of(serf: StartedSerf): ProgramServices {
+    const services = servicesByMember.get(serf) ?? new ProgramServices(serf);
+    servicesByMember.set(serf, services);
+    return services;
+  }
+
+  /**
+   * Adds an instance, in the place of any with its id.
+   *
+   * @param first - the first results. A source without one passes.
+   * @returns its id; a signal that aborts when it is gone; and a promise that resolves when the cluster has been told.
+   * @throws {RangeError} with its faults.
+   */
+  add(
+    service: InstanceEntry,
+    first: Readonly<Record<ProgramSource, CheckState | undefined>>,
+  ): { readonly id: string; readonly gone: AbortSignal; readonly told: Promise<void> } {
+    const before = this.#instances;
+    const { added, warnings } = this.#list.apply({ kind: "announce", service, first });
+    const id = added[0]?.fields.id ?? "";
+    const replaced = findById(before, id);
+    if (replaced !== undefined) this.#endInstance(replaced.id);
+    const isMoved = replaced !== undefined && replaced.port !== service.port;
+    const moved = `${shownValue(id)} replaces the instance at port ${replaced?.port}: to keep both, give each instance a unique id`;
+    for (const text of isMoved ? [moved] : warnings) {
+      process.emitWarning(text, { code: "SERVICE_REPLACED" });
+    }
+    const life = new AbortController();
+    if (this.#serf.state === "shutdown") life.abort();
+    this.#abortControllers.set(id, life);
+    if ((first.state ?? first.check) !== undefined) this.#idsWithHealth.add(id);
+    return { id, gone: life.signal, told: this.#list.announce().catch(ignoreBroadcastTimeout) };
+  }
+
+  /** Takes a new result. @throws {RangeError} if no instance has this id. */
+  report(given: string, source: ProgramSource, state: CheckState): void {
+    const id = findById(this.#instances, given)?.id;
+    if (id === undefined) {
+      const ids = this.#instances.map((fields) => fields.id);
+      throw new RangeError(
+        `this member has not announced an instance ${shownValue(given)}: its instance IDs are ${shownValue(ids)}`,
+      );
+    }
+    this.#idsWithHealth.add(id);
+    this.#list.apply({ kind: "program-result", id, source, state });
+  }
+
+  /** Drains the member until its process ends. */
+  drainForStop(): Promise<void> {
+    return this.#list.drainForStop().catch(ignoreBroadcastTimeout);
+  }
+
+  get #instances(): readonly InstanceFields[] {
+    return this.#list.state.announced.map(({ fields }) => fields);
+  }
+
+  /**
+   * Leaves room for every later state of the instances. A program that deletes or changes the tag of a
+   * service without a check or a state takes that service over.
+   */
+  #fitTags(wanted: Tags, deleted: readonly string[]): Tags {
+    const list = this.#list;
+    const known = [list.state.tags, this.#serf.localMember.tags];
+    const touched = this.#instances.filter(({ service }) => {
+      const tag = serviceTagName(service);
+      if (!Object.hasOwn(wanted, tag)) return deleted.includes(tag);
+      return known.every((tags) => tags[tag] !== wanted[tag]);
+    });
+    const overruled = touched.find(({ id }) => this.#idsWithHealth.has(id));
+    const taken = overruled === undefined ? touched.map(({ id }) => id) : [];
+    let tags: Tags;
+    try {
+      tags = list.fit(otherTagsOf(wanted, list), taken);
+    } catch (cause) {
+      if (!(cause instanceof RangeError)) throw cause;
+      throw new SerfError("tags-too-large", cause.message, { cause });
+    }
+    if (overruled !== undefined) {
+      process.emitWarning(
+        `the tag ${serviceTagName(overruled.service)} is managed by announceService and was not changed: use setServiceState`,
+        { code: "SERVICE_TAGS" },
+      );
+    }
+    for (const id of taken) this.#endInstance(id);
+    return tags;
+  }
+
+  #endInstance(id: string): void {
+    this.#abortControllers.get(id)?.abort();
+    this.#abortControllers.delete(id);
+    this.#idsWithHealth.delete(id);
+  }
+}
+
+function ignoreBroadcastTimeout(error: unknown): void {
+  if (!isBroadcastTimeout(error)) throw error;
+}

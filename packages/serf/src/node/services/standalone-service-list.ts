@@ -1,0 +1,138 @@
+/**
+ * The list of instances of a member without an agent. Every decision is that of `applyChange`: this
+ * file gives it the time, announces its states, and answers for its documents.
+ */
+import {
+  type AcceptedChange,
+  applyChange,
+  DOCUMENT_QUERY,
+  DOCUMENT_TAG,
+  emptyMember,
+  type MemberChange,
+  type MemberState,
+  type Now,
+  type RecentDocuments,
+  startDrain,
+  waitMsOf,
+} from "@x/services/internal";
+import { documentHash } from "@x/services/node";
+import type { SubscribeOptions } from "@x/swim/node";
+import { SerfError } from "../../errors.ts";
+import type { Tags } from "../../member.ts";
+import { respondWithin } from "../../services/response-size-limit.ts";
+import type { StartedSerf } from "../running-serf.ts";
+import { DeadlineTimer } from "@x/services/node/internal";
+import { otherTagsOf, type ServiceList, STOP_REASON } from "./service-list.ts";
+import { TagAnnouncer } from "./tag-announcer.ts";
+
+/** The instances of one member, until it is closed. */
+export class StandaloneServiceList implements ServiceList {
+  readonly #serf: StartedSerf;
+  readonly #announcer: TagAnnouncer;
+  readonly #timer: DeadlineTimer;
+  #state = emptyMember({ hash: documentHash });
+  #servesDocuments = false;
+
+  constructor(serf: StartedSerf) {
+    this.#serf = serf;
+    this.#timer = new DeadlineTimer(serf.clock, () => this.apply({ kind: "time" }));
+    this.#announcer = new TagAnnouncer(serf, this.#state, {
+      clock: serf.clock,
+      state: () => this.#state,
+      onFailure: (error) => this.#warnOfFailure(error),
+    });
+    void serf.closed.then(() => {
+      this.#timer.cancel();
+      this.#announcer.close();
+    });
+  }
+
+  get state(): MemberState {
+    return this.#state;
+  }
+
+  get documents(): RecentDocuments {
+    return this.#announcer.documents;
+  }
+
+  /** A member that leaves announces nothing more. The caller announces a new instance itself. */
+  apply(change: MemberChange): AcceptedChange {
+    const before = change.kind === "announce" ? this.#withMemberTags() : this.#state;
+    const accepted = this.#applyOrThrow(before, change);
+    this.#commit(accepted.state);
+    const isNews = this.#state.tags !== before.tags && change.kind !== "announce";
+    if (!isNews || this.#serf.state !== "alive") return accepted;
+    try {
+      this.#commit(this.#withMemberTags());
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      // The tags were set past `fit`. The state matters more, so the earlier ones come back.
+      this.#warnOfFailure(error);
+    }
+    this.#announcer.announceSoon();
+    return accepted;
+  }
+
+  announce(): Promise<void> {
+    return this.#announcer.announce({ isRepeated: true });
+  }
+
+  fit(tags: Tags, withdrawn: readonly string[]): Tags {
+    let state = this.#state;
+    for (const id of withdrawn) state = this.#applyOrThrow(state, { kind: "withdraw", id }).state;
+    this.#commit(this.#applyOrThrow(state, { kind: "tags", tags }).state);
+    return this.#state.tags;
+  }
+
+  drainForStop(): Promise<void> {
+    return this.#serf.updateTags(startDrain({ reason: STOP_REASON }));
+  }
+
+  #warnOfFailure(error: Error): void {
+    if (this.#serf.state !== "alive" || isBroadcastTimeout(error)) return;
+    process.emitWarning(`failed to announce the state of a service: ${error.message}`, {
+      code: "SERVICE_TAGS",
+    });
+  }
+
+  #commit(state: MemberState): void {
+    this.#state = state;
+    if (this.#serf.state === "shutdown") return;
+    const now = this.#now();
+    this.#timer.set(now.monotonicMs + waitMsOf(state, now));
+    if (!(DOCUMENT_TAG in state.tags) || DOCUMENT_TAG in state.otherTags) return;
+    this.documents.add(state.document);
+    if (!this.#servesDocuments) void this.#serveDocuments();
+  }
+
+  /** The member has the last word on its other tags, since a call that has passed `fit` may still fail. */
+  #withMemberTags(): MemberState {
+    const tags = otherTagsOf(this.#serf.localMember.tags, this);
+    return this.#applyOrThrow(this.#state, { kind: "tags", tags }).state;
+  }
+
+  async #serveDocuments(): Promise<void> {
+    this.#servesDocuments = true;
+    const { name } = this.#serf.localMember;
+    const reading: SubscribeOptions = { isBystander: true };
+    for await (const event of this.#serf.events(reading)) {
+      if (event.kind !== "query" || event.name !== DOCUMENT_QUERY) continue;
+      respondWithin(event, name, (byteLimit) => this.documents.answer(event.payload, byteLimit));
+    }
+  }
+
+  #applyOrThrow(before: MemberState, change: MemberChange): AcceptedChange {
+    const outcome = applyChange(before, change, this.#now());
+    if (outcome.faults === undefined) return outcome;
+    throw new RangeError(outcome.faults.map(({ message }) => message).join("\n"));
+  }
+
+  #now(): Now {
+    return { monotonicMs: this.#serf.clock.nowMs(), unixMs: Date.now() };
+  }
+}
+
+/** The tags have changed all the same, and go on spreading. */
+export function isBroadcastTimeout(error: unknown): boolean {
+  return error instanceof SerfError && error.code === "broadcast-timeout";
+}

@@ -1,0 +1,285 @@
+/** A member whose calls go to its thread. `running-serf.ts` documents them. */
+import {
+  type EventBuffer,
+  type MemberThread,
+  systemClock,
+  warnOfFailedThread,
+} from "@x/swim/internal";
+import type { Clock, Overflow } from "@x/swim/node";
+import type { Coordinate } from "@x/vivaldi";
+import {
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  type Payload,
+  type TagsInput,
+} from "../../core/arguments.ts";
+import type { Member } from "../../member.ts";
+import type { MissingMember } from "../../members/missing-members.ts";
+import type { InstanceState } from "../../serf-context.ts";
+import type { SerfEvent } from "../../serf-event.ts";
+import type { TagChange } from "@x/services/internal";
+import { notifyUnsent } from "../lost-events.ts";
+import { QueryAnswerStream } from "../query-answer-stream.ts";
+import type {
+  Cancellable,
+  CloseOptions,
+  CloseReason,
+  JoinOptions,
+  KeyManager,
+  LeaveOptions,
+  LocalSerf,
+  QueryAnswer,
+  QueryOptions,
+  RunningQuery,
+} from "../running-serf.ts";
+import { replacedTags, updatedTags } from "../tag-changes.ts";
+import {
+  type StartedQuery,
+  type MemberList,
+  type QueryProgress,
+  type SerialisedEvent,
+} from "./thread-messages.ts";
+
+const { number, record, signal, text } = argumentKinds;
+
+/** What can still be read when the thread has ended, besides the members. */
+const FINAL_VALUES = [
+  "localMember",
+  "missingMembers",
+  "isEncrypted",
+  "isReady",
+  "closeReason",
+  "stats",
+];
+
+/** Passes each call to the thread in which the member runs. */
+export class ThreadSerfProxy implements LocalSerf {
+  readonly clock: Clock = systemClock;
+  readonly keys: KeyManager;
+  readonly closed: Promise<void>;
+  readonly #thread: MemberThread;
+  readonly #events: EventBuffer<SerfEvent | Overflow>;
+  #list: MemberList | undefined;
+  /** The thread's time minus the program's: they need not count from the same moment. */
+  #offsetMs = -Infinity;
+  #ready: Promise<void> | undefined;
+  #markClosed: () => void = () => undefined;
+  /** Why a file or socket could not be closed. */
+  #closeError: Error | undefined;
+
+  constructor(thread: MemberThread, events: EventBuffer<SerfEvent | Overflow>) {
+    this.#thread = thread;
+    this.#events = events;
+    this.closed = new Promise((resolve) => {
+      this.#markClosed = resolve;
+    });
+    this.keys = {
+      install: (key, options) => thread.request("member.keys.install", [key], options),
+      use: (key, options) => thread.request("member.keys.use", [key], options),
+      remove: (key, options) => thread.request("member.keys.remove", [key], options),
+      list: (options) => thread.request("member.keys.list", [], options),
+    };
+  }
+
+  get localMember(): Member {
+    return this.#thread.read("member.localMember");
+  }
+  get members(): readonly Member[] {
+    return this.#currentList().members;
+  }
+  get memberRevision(): number {
+    return this.#currentList().revision;
+  }
+  get missingMembers(): readonly MissingMember[] {
+    return this.#thread.read("member.missingMembers");
+  }
+  get state(): InstanceState {
+    return this.#thread.isEnded ? "shutdown" : this.#thread.call("member.state");
+  }
+  get closeReason(): CloseReason | undefined {
+    const reason = this.#thread.read<CloseReason | undefined>("member.closeReason");
+    return reason ?? (this.#thread.isEnded ? "thread-failed" : undefined);
+  }
+  get isEncrypted(): boolean {
+    return this.#thread.read("member.isEncrypted");
+  }
+  get ready(): Promise<void> {
+    if (this.#ready === undefined) {
+      this.#ready = this.isReady ? Promise.resolve() : this.#thread.request("member.ready", []);
+      this.#ready.catch(() => undefined);
+    }
+    return this.#ready;
+  }
+  get isReady(): boolean {
+    return this.#thread.read("member.isReady");
+  }
+
+  readonly catchUp = (): number =>
+    this.#thread.isEnded ? Infinity : this.#thread.call("member.catchUp");
+
+  member(name: string): Member | undefined {
+    checkArgument("name", name, text);
+    if (!this.#thread.isEnded) return this.#thread.call("member.member", name);
+    return this.members.find((member) => member.name === name);
+  }
+
+  join(addresses: string | readonly string[], options: JoinOptions = {}): Promise<number> {
+    return this.#thread.request("member.join", [addresses], options);
+  }
+
+  leave(options: LeaveOptions = {}): Promise<void> {
+    return this.#thread.request("member.leave", [], options);
+  }
+
+  forceLeave(name: string, options: { prune?: boolean } & Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.forceLeave", [name], options);
+  }
+
+  async setTags(tags: TagsInput, options: Cancellable = {}): Promise<void> {
+    await this.#thread.request("member.setTags", [replacedTags(this, tags)], options);
+  }
+
+  async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
+    checkOptions("updateTags", options, { signal });
+    const setting = { ...options, mayEndDrain: true };
+    await this.#thread.request("member.setTags", [updatedTags(this, change)], setting);
+  }
+
+  userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
+    this.#thread.call("member.userEvent", name, payload, options);
+  }
+
+  get hasRoomForEvent(): boolean {
+    return this.#thread.isEnded || this.#thread.call<boolean>("member.hasRoomForEvent");
+  }
+
+  roomForEvent(options: Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.roomForEvent", [], options);
+  }
+
+  query(name: string, payload?: Payload, options: QueryOptions = {}): RunningQuery {
+    checkArgument("options of query", options, record);
+    const { signal: abort, ...parameters } = options;
+    checkOptions("query", { signal: abort }, { signal });
+    abort?.throwIfAborted();
+    const thread = this.#thread;
+    const begun = thread.call<StartedQuery>("beginQuery", name, payload, parameters);
+    const { key, id, leftMs } = begun;
+    let last = begun.progress;
+    let isOpen = true;
+    const progress = (): QueryProgress => {
+      if (isOpen && !thread.isEnded)
+        last = thread.call<QueryProgress | undefined>("progress", key) ?? last;
+      return last;
+    };
+    const close = (): void => void (thread.isEnded || thread.call("closeQuery", key));
+    const answers = new QueryAnswerStream(abort);
+    const handle = {
+      id,
+      deadlineMs: this.clock.nowMs() + leftMs,
+      get lamportTime() {
+        return progress().lamportTime;
+      },
+      get expected() {
+        return progress().expected;
+      },
+      missing: () => progress().missing,
+      close,
+    };
+    answers.begin(handle, close);
+    const end = (final?: QueryProgress): void => {
+      last = final ?? last;
+      isOpen = false;
+      answers.end();
+      thread.request("forgetQuery", [key]).catch(() => undefined);
+    };
+    const onAnswer = (answer: QueryAnswer): void => answers.push(answer);
+    // This only fails when the member is shut down, which ends its queries.
+    thread
+      .request<QueryProgress | undefined>("readAnswers", [key], { onAnswer })
+      .then(end, () => end());
+    return answers;
+  }
+
+  events(
+    options: { bufferLimit?: number } & Cancellable = {},
+  ): AsyncIterable<SerfEvent | Overflow> {
+    checkOptions("events", options, { signal, bufferLimit: number });
+    return this.#events.subscribe(options);
+  }
+
+  coordinate(name?: string): Coordinate | undefined {
+    return this.#thread.isEnded ? undefined : this.#thread.call("member.coordinate", name);
+  }
+
+  rtt(from: string, to?: string): number | undefined {
+    return this.#thread.isEnded ? undefined : this.#thread.call("member.rtt", from, to);
+  }
+
+  stats(): Readonly<Record<string, string>> {
+    return this.#thread.read("member.stats");
+  }
+
+  async close(options?: CloseOptions): Promise<void> {
+    const unsentCount = this.#thread.isEnded ? 0 : this.#thread.call<number>("close");
+    notifyUnsent(unsentCount, "close", options?.onUnsent);
+    await this.closed;
+    if (this.#closeError !== undefined) throw this.#closeError;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  /**
+   * Gives a query its `respond` again.
+   *
+   * @returns `undefined` for a query whose deadline has passed while this program was blocked.
+   */
+  eventOf(sent: SerialisedEvent): SerfEvent | undefined {
+    if (sent.kind !== "query") return sent;
+    const { key, sentMs, ...query } = sent;
+    const timeoutMs = query.timeoutMs - this.#ageMs(sentMs);
+    if (timeoutMs < 0) return undefined;
+    return { ...query, timeoutMs, respond: this.#responder(key) };
+  }
+
+  /** Reads what must stay readable after the end of the thread, and compares the two clocks. */
+  readAll(): void {
+    this.#ageMs(this.#thread.read("nowMs"));
+    this.#currentList();
+    for (const name of FINAL_VALUES) this.#thread.read(`member.${name}`);
+  }
+
+  /** Called when the member has stopped, or its thread has failed. */
+  async handleEnd(error: Error | undefined): Promise<void> {
+    if (error !== undefined && this.#thread.isEnded) warnOfFailedThread(error);
+    else this.#closeError = error;
+    this.readAll();
+    await this.#thread.end();
+    this.#events.close();
+    this.#markClosed();
+  }
+
+  /** How long ago the thread read this time. The quickest message so far counts as having taken none. */
+  #ageMs(threadMs: number): number {
+    const offsetMs = threadMs - this.clock.nowMs();
+    this.#offsetMs = Math.max(this.#offsetMs, offsetMs);
+    return this.#offsetMs - offsetMs;
+  }
+
+  /** It stands apart from `eventOf`, so that the function keeps nothing of the query in memory. */
+  #responder(key: number): (payload: Payload) => void {
+    return (payload) => this.#thread.call("respond", key, payload);
+  }
+
+  /** The members are copied only when they have changed. */
+  #currentList(): MemberList {
+    const newer = this.#thread.isEnded
+      ? undefined
+      : this.#thread.call<MemberList | undefined>("membersSince", this.#list?.revision);
+    this.#list = newer ?? this.#list ?? { revision: 0, members: [] };
+    return this.#list;
+  }
+}

@@ -1,0 +1,32 @@
+/** The first argument of the calls that work on a member. */
+import { shownValue } from "@x/swim/core/internal";
+import type { RunningSerf } from "./running-serf.ts";
+
+/** An object that hosts a member, such as an agent or a node returned by `startNode`. */
+export interface HasMember<Serf extends RunningSerf = RunningSerf> {
+  readonly serf: Serf;
+}
+
+/** For the calls that take any object with some methods of a member. @throws {TypeError} for a node. */
+export function rejectNodeArgument(given: object): void {
+  if (!("serf" in Object(given))) return;
+  if (["userEvent", "query", "events"].some((method) => method in given)) return;
+  throw new TypeError("the first argument must be a member, got a node: pass node.serf");
+}
+
+/** @throws {TypeError} for anything but a member, or what runs one. @internal */
+export function unwrapMember<Serf extends RunningSerf>(
+  call: string,
+  given: Serf | HasMember<Serf>,
+): Serf {
+  const isMember = (value: unknown): value is Serf => "localMember" in Object(value);
+  if (isMember(given)) return given;
+  if (isMember(given?.serf)) return given.serf;
+  if (call === "followServices" && "connectAgain" in Object(given)) {
+    throw new TypeError("to use an RPC client, import followServices from @x/agent/services");
+  }
+  const what = "then" in Object(given) ? "a promise (is an await missing?)" : shownValue(given);
+  throw new TypeError(
+    `the first argument of ${call} must be a member from startSerf or a node from startNode, got ${what}`,
+  );
+}

@@ -1,0 +1,82 @@
+/**
+ * Decides whether a direct query is new. It has what an event has: the run of its asker, and a number there.
+ *
+ * Calls may overtake each other, so the numbers of the last minute are remembered one by one. When one is forgotten, it
+ * and all lower numbers of its run are refused from then on. A snapshot has the highest number of each run.
+ */
+import { BoundedQueue } from "@x/swim/queue/internal";
+import { setBounded } from "../core/bounded-map.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { LamportTime } from "../serf-event.ts";
+import { SESSION_LIMIT, type EventId } from "../wire/session-codec.ts";
+
+/** For so long a call may come after a later one of its asker. By then its repeats have arrived, or it has ended. */
+export const REORDER_WINDOW_MS = 60_000;
+
+interface RequesterSession {
+  /** Lower numbers have run, or are too late. */
+  floor: number;
+  readonly numbers: Set<number>;
+  /** The Lamport time of its latest query. */
+  lastTime: LamportTime;
+}
+
+/** The numbers of the direct queries that have run. */
+export class DirectQueryDedup {
+  readonly #context: SerfContext;
+  /** The latest last. */
+  readonly #sessions = new Map<number, RequesterSession>();
+  readonly #remembered: BoundedQueue<{ run: RequesterSession; number: number; atMs: number }>;
+  /** A run whose queries have earlier times may have been forgotten. */
+  #evictedBelow: LamportTime = 0n;
+
+  constructor(context: SerfContext) {
+    this.#context = context;
+    this.#remembered = new BoundedQueue({ count: context.options.queryBufferLimit });
+    const { calls = [], queryLamportTime: lastTime = 0n } = context.environment.recovered ?? {};
+    for (const { number, run } of calls) {
+      this.#sessions.set(run, { floor: number + 1, numbers: new Set(), lastTime });
+    }
+    if (calls.length >= SESSION_LIMIT) this.#evictedBelow = lastTime;
+  }
+
+  /** Remembers a new query. That of an unknown run is too old if a gossiped one with its time would be. */
+  admit(
+    { number, run: id }: EventId,
+    lamportTime: LamportTime,
+    nowMs: number,
+  ): "new" | "duplicate" | "too-old" {
+    const { clocks, options } = this.#context;
+    const known = this.#sessions.get(id);
+    if (known === undefined) {
+      const isOutdated = clocks.query.time - lamportTime > options.queryBufferSlots;
+      if (isOutdated || lamportTime < this.#evictedBelow) return "too-old";
+    } else if (number < known.floor || known.numbers.has(number)) return "duplicate";
+    const run = known ?? { floor: 0, numbers: new Set<number>(), lastTime: 0n };
+    run.numbers.add(number);
+    run.lastTime = lamportTime < clocks.query.time ? lamportTime : clocks.query.time;
+    this.#markRecentlyUsed(id, run);
+    this.#evictExpired(nowMs);
+    this.#remembered.add({ run, number, atMs: nowMs });
+    return "new";
+  }
+
+  #markRecentlyUsed(id: number, run: RequesterSession): void {
+    if (this.#remembered.newest?.run === run) return;
+    if (!this.#sessions.delete(id) && this.#sessions.size === SESSION_LIMIT) {
+      const [{ lastTime } = run] = this.#sessions.values();
+      if (lastTime > this.#evictedBelow) this.#evictedBelow = lastTime;
+    }
+    setBounded(this.#sessions, id, run, SESSION_LIMIT);
+  }
+
+  #evictExpired(nowMs: number): void {
+    const remembered = this.#remembered;
+    for (let oldest; (oldest = remembered.oldest);) {
+      if (remembered.hasRoom() && nowMs - oldest.atMs <= REORDER_WINDOW_MS) return;
+      remembered.take();
+      oldest.run.numbers.delete(oldest.number);
+      oldest.run.floor = Math.max(oldest.run.floor, oldest.number + 1);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+/** Remembers something about each query until its deadline, within limits that no asker can raise. */
+
+interface Entry<Key, Value> {
+  readonly key: Key;
+  readonly value: Value;
+  readonly deadlineMs: number;
+  bytes: number;
+  next: Entry<Key, Value> | undefined;
+}
+
+/** What an entry needs besides the bytes that its user names, roughly. */
+const ENTRY_BYTES = 192;
+
+/**
+ * A map whose entries end at a deadline. When it is full, the oldest entry is forgotten.
+ *
+ * The entries are linked in their order, since a `Map` finds its first key slowly after many deletions.
+ *
+ * @internal
+ */
+export class ExpiringMap<Key, Value> {
+  readonly #entries = new Map<Key, Entry<Key, Value>>();
+  readonly #countLimit: number;
+  readonly #bytesLimit: number;
+  #oldest: Entry<Key, Value> | undefined;
+  #newest: Entry<Key, Value> | undefined;
+  #count = 0;
+  #bytes = 0;
+
+  constructor(limits: { readonly count: number; readonly bytes?: number }) {
+    this.#countLimit = limits.count;
+    this.#bytesLimit = limits.bytes ?? Infinity;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** @returns `undefined` after the deadline. */
+  find(key: Key, nowMs: number): Value | undefined {
+    const entry = this.#entries.get(key);
+    return entry !== undefined && nowMs <= entry.deadlineMs ? entry.value : undefined;
+  }
+
+  add(key: Key, value: Value, deadlineMs: number, nowMs: number): void {
+    while (this.#oldest !== undefined && this.#oldest.deadlineMs < nowMs) this.#drop(this.#oldest);
+    const entry = { key, value, deadlineMs, bytes: 0, next: undefined };
+    if (this.#newest === undefined) this.#oldest = entry;
+    else this.#newest.next = entry;
+    this.#newest = entry;
+    this.#count += 1;
+    this.#entries.set(key, entry);
+    this.addBytes(key, ENTRY_BYTES);
+  }
+
+  /** Counts more bytes for an entry, if it is still there. */
+  addBytes(key: Key, bytes: number): void {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return;
+    entry.bytes += bytes;
+    this.#bytes += bytes;
+    while (this.#oldest !== undefined && this.#isOverfull) this.#drop(this.#oldest);
+  }
+
+  clear(): void {
+    while (this.#oldest !== undefined) this.#drop(this.#oldest);
+  }
+
+  get #isOverfull(): boolean {
+    return this.#count > this.#countLimit || this.#bytes > this.#bytesLimit;
+  }
+
+  #drop(oldest: Entry<Key, Value>): void {
+    // Its key may have been added again since.
+    if (this.#entries.get(oldest.key) === oldest) this.#entries.delete(oldest.key);
+    this.#count -= 1;
+    this.#bytes -= oldest.bytes;
+    this.#oldest = oldest.next;
+    if (oldest.next === undefined) this.#newest = undefined;
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * The recent user events in a push/pull: one slot for each of the last 512 Lamport times.
+ *
+ * Source: Serf specification §3.3.
+ */
+import {
+  bytes,
+  checkedCount,
+  flag,
+  type Format,
+  list,
+  optional,
+  record,
+  text,
+  unsigned,
+  unsigned64,
+} from "@x/swim/wire/internal";
+import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
+import { extra, ID_SPAN, serial } from "./session-codec.ts";
+
+/** Positions of the event window that are accepted. The reference sends 512 by default. */
+export const SLOT_LIMIT = 65_536;
+/** Events that are accepted in all slots together. */
+export const EVENT_LIMIT = 262_144;
+
+type Slots = readonly (RecentUserEvents | undefined)[];
+
+const event = record<RecentUserEvent>({
+  name: ["Name", text],
+  payload: ["Payload", optional(bytes)],
+  serial: ["S", serial],
+  coalesce: ["CC", extra(flag)],
+  ageMs: ["A", extra(unsigned(ID_SPAN))],
+});
+const slot = record<RecentUserEvents>({
+  lamportTime: ["LTime", unsigned64],
+  events: ["Events", optional(list(event, EVENT_LIMIT, "user events"))],
+});
+
+/** Often nearly all slots are empty, so a run of empty ones is written and read at once. */
+export const eventSlots: Format<Slots> = {
+  write(writer, values) {
+    writer.writeArrayHeader(values.length);
+    let next = 0;
+    for (const [index, value] of values.entries()) {
+      if (value === undefined) continue;
+      if (index > next) writer.writeNils(index - next);
+      next = index + 1;
+      slot.write(writer, value);
+    }
+    writer.writeNils(values.length - next);
+  },
+  read(reader) {
+    const count = checkedCount(reader.readArrayHeader(), SLOT_LIMIT, "event slots");
+    const values = Array<RecentUserEvents | undefined>(count).fill(undefined);
+    let events = 0;
+    for (let index = 0; index < count; index += 1) {
+      index += reader.takeNils(count - index);
+      if (index === count) break;
+      const value = slot.read(reader);
+      events = checkedCount(events + (value.events?.length ?? 0), EVENT_LIMIT, "user events");
+      values[index] = value;
+    }
+    return values;
+  },
+};

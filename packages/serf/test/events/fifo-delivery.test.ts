@@ -1,0 +1,457 @@
+import { describe, expect, it } from "vitest";
+import { EVENT_RETENTION_MS, SESSION_ACTIVE_MS } from "../../src/core/event-retention.ts";
+import { loggedEvent } from "../../src/events/event-log.ts";
+import { MAX_PLAUSIBLE_GAP } from "../../src/events/fifo-delivery.ts";
+import { START_OFFSET_TIMEOUT_MS } from "../../src/events/event-repair.ts";
+import { SenderSession } from "../../src/events/sender-session.ts";
+import type { UserEventMessage } from "../../src/wire/message.ts";
+import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
+import { A, B, event, Listener, series } from "../support/sequenced-events.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+function member(...events: readonly UserEventMessage[]): Listener {
+  return new Listener().hear(...events);
+}
+
+describe("numbered events", () => {
+  it("wait for the one before them in their run, and for nothing else", () => {
+    const parts = member(event(A, 1), event(A, 3), event(B, 1, 9n));
+    expect(parts.story()).toEqual(["user a1", "user b1"]);
+
+    parts.receive(event(A, 2));
+
+    expect(parts.story()).toEqual(["user a1", "user b1", "user a2", "user a3"]);
+  });
+
+  it("go on after a minute without the missing ones, which are counted and never come late", () => {
+    const parts = member(event(A, 1), event(A, 4), event(A, 6)).advance(EVENT_RETENTION_MS - 1_000);
+    expect(parts.story()).toEqual(["user a1"]);
+
+    parts.advance(4_000).receive(event(A, 2));
+
+    expect(parts.story()).toEqual(["user a1", "user a4", "user a6"]);
+    expect(parts.reported("events-lost")).toMatchObject([{ cause: "missed", count: 3 }]);
+  });
+
+  it("are accepted whatever their Lamport time", () => {
+    const parts = member();
+    parts.userEvents.raiseMinimumTime(100n);
+
+    parts.receive(event(A, 1, 1n)).receive(event(A, 2, 2n ** 64n - 1n));
+
+    expect(parts.story()).toEqual(["user a1", "user a2"]);
+    expect(parts.context.clocks.event.time).toBe(2n);
+  });
+
+  it("are two events if only their runs differ", () => {
+    const parts = member(event(A, 1), { ...event(A, 1), serial: { run: B, number: 1 } });
+
+    expect(parts.story()).toEqual(["user a1", "user a1"]);
+    expect(parts.packet()).toHaveLength(2);
+  });
+
+  it.each([
+    ["plain, numbered", 1],
+    ["numbered, plain", 1],
+    ["plain, numbered, equal", 2],
+    ["numbered, plain, equal, plain", 2],
+  ])("match a copy without a serial once: %s", (order, count) => {
+    const copies: Record<string, UserEventMessage> = {
+      numbered: event(A, 1),
+      plain: { ...event(A, 1), serial: undefined },
+      equal: { ...event(A, 1), serial: { run: B, number: 1 } },
+    };
+
+    const parts = member(...order.split(", ").map((name) => copies[name] as UserEventMessage));
+
+    expect(parts.story()).toHaveLength(count);
+  });
+
+  it("come in slices when a thousand are ready at once", () => {
+    const parts = member(event(A, 1), ...series(3, 1_002), event(A, 2));
+
+    expect(parts.events.length).toBeLessThan(500);
+    // One timer for the next slice, and those of the log and the repair.
+    expect(parts.context.timers.size).toBe(3);
+    expect(parts.advance(200).events).toHaveLength(1_002);
+  });
+
+  it("do not wait for a slice with more bytes than the log may have", () => {
+    const parts = new Listener({ options: { eventBufferBytesLimit: 10_000 } });
+
+    parts.hear(...series(1, 500));
+
+    expect(parts.events.length).toBeGreaterThan(400);
+    expect(parts.events.length).toBeLessThan(500);
+  });
+
+  it("are delivered on shutdown if their turn has come, and the losses are reported", () => {
+    const parts = member(...series(1, 300), event(A, 302), event(A, 304));
+    parts.learn({ end: 305, goneBelow: 302 });
+
+    parts.userEvents.stop(parts.nowMs);
+
+    expect([parts.settle().events.length, parts.losses]).toEqual([301, "missed 1"]);
+    expect(parts.advance(1_000).losses).toBe("missed 1");
+  });
+
+  it("are delivered and forgotten also if other runs have pushed theirs out", () => {
+    const parts = new Listener({ options: { eventBufferSlots: 1 } }).hear(...series(1, 300));
+    const { log, runs } = parts.userEvents;
+
+    for (const run of runs.active(parts.nowMs)) runs.retire(run);
+    for (let id = 100; id < 100 + SESSION_LIMIT; id += 1)
+      runs.retire(new SenderSession(id, parts.nowMs));
+
+    expect([parts.advance(2 * EVENT_RETENTION_MS).events.length, log.events.length]).toEqual([
+      300, 1,
+    ]);
+  });
+
+  it("are remembered and passed on once, however often they come", () => {
+    const parts = member(event(A, 1), event(A, 3), event(B, 1), event(B, 0), event(0xc, 0));
+    expect(parts.packet()).toHaveLength(3);
+    parts.context.queues.clear();
+
+    parts.hear(event(A, 1), event(A, 3));
+
+    expect([parts.packet(), parts.userEvents.log.events.length]).toEqual([[], 3]);
+  });
+
+  it("are measured by name, and leave no timer for a gap that is closed", () => {
+    const measured: unknown[] = [];
+    const parts = new Listener({ environment: { measure: (...all) => void measured.push(all) } });
+
+    parts.hear(event(A, 2), event(A, 1)).advance(10_000);
+
+    expect(measured).toContainEqual(["user-event", 1, "a2"]);
+    expect(parts.context.timers.nextDueMs).toBe(Infinity);
+  });
+
+  it("are plain ones for a member that behaves as the reference", () => {
+    const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
+    const parts = new Listener({ options: { swim: { advertiseEndpoint, eagerGossip: false } } });
+
+    expect(parts.hear(event(A, 3), event(A, 2)).delivered).toBe("a3,a2");
+  });
+
+  it("begin a new run if a faulty member uses the numbers of ours", () => {
+    const parts = member();
+    const send = (): number => {
+      parts.userEvents.send("deploy", undefined, false, parts.nowMs);
+      return parts.userEvents.localSession.run?.id ?? 0;
+    };
+    const run = send();
+
+    parts.receive(event(run, 1_000));
+
+    expect(send()).not.toBe(run);
+    expect(parts.settle().story()).toEqual(["user deploy", "user deploy"]);
+  });
+});
+
+it.each([
+  { sender: "its own cluster", got: "a1" },
+  { sender: "a cluster that it has just met", got: "" },
+  { sender: "an unknown cluster", got: "" },
+  { sender: "before its arrival", got: "" },
+  { sender: "anywhere, while it is alone", got: "" },
+])("a first event from $sender is delivered at once as $got", ({ got, sender }) => {
+  const parts = sender.endsWith("alone") ? new SerfParts() : new Listener();
+  const { joinTimes: arrival } = parts.userEvents;
+  const meet = (cluster: number) =>
+    arrival.mergePeerLineage(
+      { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] },
+      { name: "bar", sinceMs: parts.nowMs, namesRuns: true },
+      parts.nowMs,
+    );
+  for (const cluster of [5, 6]) meet(cluster);
+  arrival.recordJoin(sender.startsWith("before") ? 9n : 1n);
+  const originCluster = sender.endsWith("met") ? 6 : sender.includes("unknown") ? 7 : 5;
+
+  parts.receive({ ...event(A, 1), serial: { run: A, number: 1, originCluster } });
+
+  expect(parts.story().join().replace("user ", "")).toBe(got);
+});
+
+describe("a run whose first event a member has not heard", () => {
+  it.each([
+    { heard: [3, 4], begin: 2, expected: "a2,a3,a4" },
+    { heard: [3, 4], begin: 0, expected: "a1,a2,a3,a4" },
+    { heard: [4, 3], begin: 5, expected: "" },
+    { heard: [], begin: 4, expected: "a4" },
+    { heard: [], begin: 9, expected: "" },
+  ])("begins where the member is told, whatever gossip has brought: %j", (row) => {
+    const parts = member(...row.heard.map((number) => event(A, number)));
+    expect(parts.delivered).toBe("");
+
+    parts.learn({ begin: row.begin, end: 5 }).learn({ begin: 1, end: 5 });
+    parts.hear(...series(1, 4)).advance(1_000);
+
+    expect([parts.delivered, parts.losses]).toEqual([row.expected, ""]);
+    expect(parts.hear(event(A, 5)).delivered).toMatch(/a5$/);
+  });
+
+  it("is a loss if nobody tells it for 65 s. Later events come, and it tells nobody where to begin", () => {
+    const parts = member(event(A, 4), event(A, 3));
+    expect(parts.advance(START_OFFSET_TIMEOUT_MS - 1).losses).toBe("");
+
+    parts.advance(1).hear(event(A, 1), event(A, 5));
+
+    expect([parts.delivered, parts.losses]).toEqual(["a5", "missed 1+"]);
+    expect(parts.userEvents.runs.active(parts.nowMs)).toEqual([]);
+    expect(parts.learn({ end: 6 }).userEvents.runs.active(parts.nowMs)).toHaveLength(1);
+  });
+
+  it.each([
+    { isToldBetter: true, delivered: "a1", losses: "" },
+    { isToldBetter: false, delivered: "", losses: "missed 1+" },
+  ])(
+    "is not called old by a Lamport time alone, if its date says otherwise: %j",
+    ({ delivered, isToldBetter, losses }) => {
+      const parts = member();
+      parts.userEvents.joinTimes.recordJoin(9n);
+      parts.hear(event(A, 1)).learn({ end: 2, lastTime: 1n, beganAgeMs: Infinity });
+
+      if (isToldBetter) parts.learn({ end: 2, lastTime: 1n });
+
+      expect([parts.advance(2 * START_OFFSET_TIMEOUT_MS).delivered, parts.losses]).toEqual([
+        delivered,
+        losses,
+      ]);
+    },
+  );
+
+  it("does not take with it the events that a plain member has passed on too", () => {
+    const parts = member(event(A, 3), event(A, 4), { ...event(A, 4), serial: undefined });
+    expect(parts.delivered).toBe("");
+
+    parts.advance(START_OFFSET_TIMEOUT_MS + 1_000).hear({ ...event(A, 4), serial: undefined });
+
+    expect([parts.delivered, parts.losses]).toEqual(["a4", "missed 1+"]);
+  });
+
+  it("is no loss then if the answer to its join has listed these events", () => {
+    const parts = member();
+    parts.userEvents.admit(event(A, 3), { way: "old", ageMs: Infinity }, parts.nowMs);
+
+    parts.hear(event(A, 3)).advance(2 * START_OFFSET_TIMEOUT_MS);
+
+    expect([parts.delivered, parts.losses]).toEqual(["", ""]);
+  });
+
+  it.each([
+    { hasUncountedLoss: false, losses: "" },
+    { hasUncountedLoss: true, losses: "missed 1+" },
+  ])("may stand for more than anybody can count: %j", ({ losses, ...told }) => {
+    expect(
+      member()
+        .learn({ ...told, end: 2 })
+        .advance(0).losses,
+    ).toBe(losses);
+  });
+
+  it("leaves the member unsure where an earlier one than itself begins", () => {
+    const parts = member().learn({ begin: 5, end: 5, beganAgeMs: 9_000, lastAgeMs: 2_000 });
+
+    expect([parts.tell(1_000)?.hasUncountedLoss, parts.tell(3_000)?.hasUncountedLoss]).toEqual([
+      false,
+      true,
+    ]);
+  });
+});
+
+describe("what a member says of a run", () => {
+  const told = { originCluster: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
+  const later = { originCluster: 6, end: 4, beganAgeMs: 1, lastAgeMs: 7, lastTime: 3n };
+
+  it("has its cluster and beginning from the first report, and its end from the latest news", () => {
+    const parts = member(event(B, 1, 9n), event(A, 2)).learn({ ...told, end: 2 });
+    expect(parts.tell()).toMatchObject({ ...told, lastAgeMs: 0 });
+
+    parts
+      .learn({ ...later, end: 3 })
+      .advance(50)
+      .hear(event(A, 1));
+    expect(parts.tell()).toMatchObject({ ...told, beganAgeMs: 950, lastAgeMs: 50 });
+
+    expect(parts.learn(later).tell()).toMatchObject({
+      ...later,
+      originCluster: 5,
+      beganAgeMs: 950,
+    });
+  });
+
+  it("is all new if it had retired the run, but only if the end has moved", () => {
+    const parts = member(event(B, 1, 9n))
+      .learn(told)
+      .hear(event(A, 1), event(A, 2));
+    expect(parts.advance(SESSION_ACTIVE_MS + 1).userEvents.runs.active(parts.nowMs)).toEqual([]);
+
+    parts.learn({ ...later, end: 2 }).learn({ ...later, end: 3 });
+    expect(parts.userEvents.runs.active(parts.nowMs)).toEqual([]);
+
+    expect(parts.learn(later).tell()).toMatchObject({ ...later, next: 3 });
+    expect(parts.userEvents.runs.active(parts.nowMs)).toHaveLength(1);
+  });
+
+  it("is all new for a run of its snapshot, except that the end never goes back", () => {
+    const parts = member(event(B, 1, 9n));
+    parts.userEvents.runs.restore(
+      SenderSession.fromSnapshot({ id: A, next: 3, lastTime: 1n }, 5, parts.nowMs),
+    );
+
+    parts.learn({ ...later, end: 2 });
+
+    expect(parts.tell()).toMatchObject({ ...later, end: 3, next: 3 });
+    expect(parts.userEvents.runs.active(parts.nowMs)).toHaveLength(2);
+  });
+
+  it("has no Lamport time that its clock has not reached", () => {
+    const parts = member(event(A, 1, 4n), event(A, 2, 2n ** 63n)).learn({ end: 9, lastTime: 5n });
+
+    expect(parts.tell()?.lastTime).toBe(4n);
+  });
+});
+
+describe("events that another member has forgotten", () => {
+  it("are given up at once, and later ones are still awaited", () => {
+    const parts = member(...[1, 3, 5, 7].map((number) => event(A, number)));
+
+    parts.learn({ end: 8, goneBelow: 5 }).advance(0);
+
+    expect([parts.delivered, parts.losses]).toEqual(["a1,a3,a5", "missed 2"]);
+    expect(parts.hear(event(A, 6)).delivered).toBe("a1,a3,a5,a6,a7");
+  });
+
+  it("are reported together, once a second at most", () => {
+    const parts = member(event(A, 1));
+    const lose = (goneBelow: number) => parts.learn({ end: 99, goneBelow }).advance(0);
+
+    lose(3);
+    const timerCount = lose(5).context.timers.size;
+    parts.learn({ id: B, hasUncountedLoss: true });
+    expect([lose(8).advance(999).losses, timerCount]).toEqual(["missed 1", 2]);
+
+    expect(parts.context.timers.size).toBe(timerCount);
+    expect(parts.advance(1).losses).toBe("missed 1,missed 5+");
+  });
+
+  it.each([
+    { heard: [3], hasUncountedLoss: [true, false, false] },
+    { heard: [], hasUncountedLoss: [true, true, false] },
+  ])(
+    "came before the event after them, or else before the last: %j",
+    ({ heard, hasUncountedLoss }) => {
+      const parts = member(event(A, 1)).advance(20);
+      parts.hear(...heard.map((number) => event(A, number))).advance(20);
+
+      parts.learn({ end: 9, goneBelow: 3 }).advance(20);
+
+      expect([50, 30, 10].map((ageMs) => parts.tell(ageMs)?.hasUncountedLoss)).toEqual(
+        hasUncountedLoss,
+      );
+    },
+  );
+});
+
+describe("a faulty member", () => {
+  it.each([
+    { count: MAX_PLAUSIBLE_GAP, losses: `missed ${MAX_PLAUSIBLE_GAP}`, jumps: [] },
+    { count: 2 ** 32 - 3, losses: "missed 1+", jumps: [{ from: 2, to: 2 ** 32 - 1 }] },
+  ])("cannot report billions of lost events: %j", ({ count, jumps, losses }) => {
+    const parts = member(event(A, 1)).learn({ end: 2 + count, goneBelow: 2 + count });
+
+    expect(parts.advance(0).losses).toBe(losses);
+    expect(parts.reported("event-numbers-jumped")).toMatchObject(jumps);
+  });
+});
+
+describe("the position in the snapshot", () => {
+  it("follows what is skipped, delivered and given up", () => {
+    const parts = member()
+      .learn({ begin: 3, end: 3 })
+      .hear(event(A, 3, 8n));
+
+    parts.learn({ end: 6, goneBelow: 6, lastTime: 8n }).hear({ ...event(A, 9), serial: undefined });
+
+    expect(parts.positions).toEqual([
+      { id: A, next: 3, lastTime: 0n, home: 77 },
+      { id: A, next: 4, lastTime: 8n, home: 77 },
+      { id: A, next: 6, lastTime: 8n, home: 77 },
+    ]);
+  });
+
+  it("is never ahead of an event that waits for its slice", () => {
+    const parts = member(...series(1, 300)).learn({ end: 400, goneBelow: 400 });
+
+    expect(parts.positions.at(-1)?.next).toBe(parts.events.length + 1);
+  });
+});
+
+describe("the rare turns of a run", () => {
+  const { bytes } = loggedEvent(event(A, 1), 0);
+  const small = { options: { eventBufferBytesLimit: 2.5 * bytes } };
+
+  it("an event that fills a gap is no news", () => {
+    const parts = member(event(A, 1), event(A, 3)).advance(50).hear(event(A, 2));
+
+    expect(parts.nowMs - parts.userEvents.runs.changedMs).toBe(50);
+  });
+
+  it("the first report dates the last event, whenever gossip has brought it", () => {
+    expect(member(event(A, 2)).learn({ end: 3, lastAgeMs: 700 }).tell()?.lastAgeMs).toBe(700);
+  });
+
+  it("a full log ends the question where it begins", () => {
+    expect(new Listener(small).hear(...series(2, 5)).advance(0).losses).toBe("missed 1+");
+  });
+
+  it("nobody is told to give up an event from before its sender's join", () => {
+    const early = { ...event(A, 1), serial: { run: A, number: 1, isBeforeJoin: true } };
+
+    expect(
+      new Listener(small)
+        .hear(early)
+        .advance(20_000)
+        .hear(...series(2, 3))
+        .tell()?.goneBelow,
+    ).toBe(1);
+  });
+
+  it("a first event is saved once, and a cluster that is not known is left out", () => {
+    expect(member(event(A, 1)).positions).toHaveLength(1);
+    expect(member().learn({ originCluster: 0 }).positions).toEqual([
+      { id: A, next: 1, lastTime: 0n },
+    ]);
+  });
+});
+
+describe("a run that nobody can date", () => {
+  const restored = { beganAgeMs: Infinity, lastTime: 8n };
+
+  it.each([
+    { told: restored, next: undefined },
+    { told: { ...restored, lastTime: 9n }, next: 1 },
+    { told: { ...restored, begin: 3 }, next: 3 },
+    { told: { ...restored, lastAgeMs: SESSION_ACTIVE_MS }, next: undefined },
+    { told: { lastTime: 8n, lastAgeMs: SESSION_ACTIVE_MS }, next: 1 },
+    { told: { lastTime: 8n, lastAgeMs: SESSION_ACTIVE_MS + 1 }, next: 3 },
+  ])(
+    "is over if its time is before the arrival, and nobody can know better: %#",
+    ({ next, told }) => {
+      const parts = member();
+      parts.userEvents.joinTimes.recordJoin(9n);
+
+      const run = parts.learn({ end: 3, ...told }).userEvents.runs.find(A);
+
+      expect(run?.isReportable === true ? run.window.next : undefined).toBe(next);
+    },
+  );
+});
+
+it("the past of a whole run is as old as its last event, also if that has not come", () => {
+  expect(member().learn({ end: 5, beganAgeMs: 900, lastAgeMs: 200 }).tell()?.skippedAgeMs).toBe(
+    200,
+  );
+});

@@ -1,0 +1,608 @@
+/** What one member asks and answers. `event-repair.test.ts` has two that talk to each other. */
+import { describe, expect, it } from "vitest";
+import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
+import { JOIN_PROPAGATION_MS } from "../../src/core/first-sync-barrier.ts";
+import { nameHash } from "../../src/core/random-id.ts";
+import { ROUND_MS } from "../../src/events/event-repair.ts";
+import { SenderSession } from "../../src/events/sender-session.ts";
+import {
+  RESPONSE_BYTES,
+  decodeRepairMessage,
+  RANGE_LIMIT,
+  REPAIR_EVENT_LIMIT,
+  type RepairResponse,
+  type RepairRequest,
+  type RepairMessage,
+} from "../../src/wire/repair-codec.ts";
+import {
+  SESSION_LIMIT,
+  type LineageReport,
+  type SessionReport,
+} from "../../src/wire/session-codec.ts";
+import { A, B, event, Listener } from "../support/sequenced-events.ts";
+import { swimMember } from "../support/scripted-swim.ts";
+import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
+
+const NOTHING = { arrivalAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
+const STRANGER = { name: "bar", sinceMs: Infinity, namesRuns: true };
+
+/** A member that has joined a minute ago, and to which `bar` has spoken. */
+class Member extends Listener {
+  readonly repair = this.userEvents.repair;
+  readonly lineage: LineageReport;
+
+  constructor(setup?: SerfPartsSetup) {
+    super(setup);
+    this.context.firstSync.markSynced(this.nowMs);
+    this.context.lineage.isNew = false;
+    this.lineage = this.context.lineage.report("answer", this.nowMs);
+    this.advance(60_000).answered([]);
+  }
+
+  handle(message: RepairMessage): this {
+    this.userEvents.handleRepair(message, this.nowMs);
+    return this;
+  }
+
+  answered(runs: readonly SessionReport[], from = "bar", stamp = 0): this {
+    return this.handle({ kind: "answer", from, lineage: this.lineage, stamp, runs, events: [] });
+  }
+
+  /** What it has sent since the last look. */
+  said(): (RepairMessage | undefined)[] {
+    return this.swim.sent.splice(0).map(({ payload }) => decodeRepairMessage(payload));
+  }
+
+  ask(question: Partial<RepairRequest>): RepairResponse | undefined {
+    this.handle({ kind: "question", from: "bar", lineage: this.lineage, ...NOTHING, ...question });
+    return this.said().find((message) => message?.kind === "answer");
+  }
+
+  /** Events of run A, each so old. */
+  fetched(ageMs: number, ...numbers: readonly number[]): this {
+    for (const number of numbers) {
+      this.userEvents.admit(event(A, number), { way: "fetched", ageMs }, this.nowMs);
+    }
+    return this;
+  }
+}
+
+function range(first: number, end: number, run = A): RepairRequest["wanted"][number] {
+  return { run, first, end };
+}
+
+describe("a member with a gap", () => {
+  it("leaves a round to gossip, then asks for exactly what is missing", () => {
+    const member = new Member().hear(...[1, 4, 5, 7].map((number) => event(A, number)));
+    member.hear(event(A, 9), event(B, 1));
+    expect(member.advance(ROUND_MS - 1).said()).toEqual([]);
+
+    expect(member.advance(1).said()).toMatchObject([{ buckets: 0, wanted: [range(2, 4)] }]);
+    expect(member.advance(ROUND_MS).said()).toMatchObject([
+      { arrivalAgeMs: 60_000 + 2 * ROUND_MS, wanted: [range(2, 4), range(6, 7), range(8, 9)] },
+    ]);
+  });
+
+  it("asks nothing if gossip closes it in time, also if a newer one has opened", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3), event(A, 2), event(A, 5));
+
+    expect(member.advance(ROUND_MS).said()).toEqual([]);
+  });
+
+  it("asks in each of ten rounds, then in every fifth, and quickly again for the next gap", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3));
+    const rounds = (length: number): string =>
+      Array.from({ length }, () => member.advance(ROUND_MS).said().length).join("");
+
+    expect(rounds(21)).toBe("111111111100001000010");
+    member.hear(event(A, 2), event(A, 5));
+    expect(rounds(3)).toBe("011");
+  });
+
+  it("gives up after a minute what it knew of then, and no more", () => {
+    const member = new Member().learn({ end: 4 });
+    member.userEvents.repair.scheduleRound(member.nowMs);
+
+    expect(member.advance(EVENT_RETENTION_MS - 1).learn({ end: 9 }).losses).toBe("");
+    expect(member.advance(1).losses).toBe("missed 3");
+  });
+
+  it("gives up sooner before an event that is a minute old, but asks first", () => {
+    const member = new Member().fetched(EVENT_RETENTION_MS, 1, 3).fetched(0, 5);
+
+    expect([member.advance(10 * ROUND_MS).delivered, member.said().length]).toEqual(["a1", 10]);
+    expect(member.advance(5 * ROUND_MS).delivered).toBe("a1,a3");
+  });
+
+  it("asks for the bucket of a run whose beginning it does not know", () => {
+    const member = new Member().hear(event(A, 3), event(A + 32, 1), event(B, 1));
+
+    expect(member.advance(ROUND_MS).said()).toMatchObject([
+      { buckets: 1 << A, known: [{ run: A + 32, end: 2 }], wanted: [], unknown: [A] },
+    ]);
+  });
+
+  it("asks its sender and other members in turn, also a sender that has never spoken", () => {
+    const serial = { run: A, number: 3, sender: nameHash("quiet") };
+    const member = new Member().joined("quiet").hear({ ...event(A, 3), serial });
+
+    member.advance(4 * ROUND_MS);
+
+    expect(member.swim.sent.map(({ recipient }) => recipient.name).join()).toBe(
+      "quiet,bar,quiet,bar",
+    );
+  });
+
+  it.each([
+    { answer: "a prompt", lateMs: 500, shift: 0, delivered: "a3" },
+    { answer: "a late", lateMs: 9_000, shift: 0, delivered: "" },
+    { answer: "another member's", lateMs: 0, shift: 1e9, delivered: "" },
+  ])("gets $delivered from $answer answer about its beginning", ({ delivered, lateMs, shift }) => {
+    const member = new Member().hear(event(A, 3));
+    const { stamp } = member.advance(ROUND_MS).said()[0] as RepairRequest;
+    const report = { ...(member.tell() as SessionReport), begin: 3 };
+
+    member.advance(lateMs).answered([report], "bar", stamp + shift);
+
+    expect(member.delivered).toBe(delivered);
+  });
+
+  it("asks for the first ranges if there are too many", () => {
+    const member = new Member();
+    for (const run of [A, B]) {
+      for (let index = 0; index < 200; index += 1) member.hear(event(run, 2 * index + 1));
+    }
+
+    const [, question] = member.advance(2 * ROUND_MS).said();
+
+    expect(question?.kind === "question" && question.wanted.length).toBe(RANGE_LIMIT);
+  });
+
+  it("stops asking for a run that others have pushed out", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3));
+    const { runs } = member.userEvents;
+    for (const run of runs.active(member.nowMs)) runs.retire(run);
+    for (let id = 100; id < 100 + SESSION_LIMIT; id += 1)
+      runs.retire(new SenderSession(id, member.nowMs));
+
+    member.advance(ROUND_MS).said();
+
+    expect(member.advance(10 * ROUND_MS).said()).toEqual([]);
+  });
+});
+
+it("a partner is a living member that has spoken, and more than half of the time the latest", () => {
+  const member = new Member();
+  for (const name of ["dead", "suspect", "silent"]) member.joined(name);
+  for (const name of ["suspect", "bar", "dead", "self", "stranger"]) member.answered([], name);
+  member.departed("dead").swim.memberStates.set("suspect", "suspect");
+
+  const names = Array.from({ length: 200 }, () => member.repair.choosePartner()?.name);
+
+  expect(new Set(names)).toEqual(new Set(["suspect", "bar"]));
+  expect(names.filter((name) => name === "bar").length / 200).toBeCloseTo(0.75, 1);
+});
+
+describe("a summary", () => {
+  const summaryOf = (member: Member) => ({ ...member.repair.digest(member.nowMs), from: "bar" });
+
+  it("leads to a question about the buckets that differ, or about another cluster", () => {
+    const member = new Member().hear(event(A, 1));
+    const before = summaryOf(member);
+    expect(member.handle(before).said()).toEqual([]);
+    expect(member.handle({ ...before, cluster: 9 }).said()).toMatchObject([{ buckets: 0 }]);
+
+    member.hear(event(B, 1)).handle(before);
+
+    expect(member.said()).toMatchObject([{ buckets: 1 << B, known: [{ run: B, end: 2 }] }]);
+  });
+
+  it("of an earlier release is ignored, as is a question without a cluster", () => {
+    const member = new Member();
+
+    expect(member.handle({ ...summaryOf(member), cluster: 0 }).said()).toEqual([]);
+    expect(member.ask({ lineage: { ...member.lineage, cluster: 0 } })).toBeUndefined();
+  });
+
+  it("has another salt in each second", () => {
+    const member = new Member();
+    const salts = [0, 999, 1].map((ms) => summaryOf(member.advance(ms)).salt);
+
+    expect([salts[0] === salts[1], salts[1] === salts[2]]).toEqual([true, false]);
+  });
+
+  it("is written and read at a limited rate, which does not hold up answers", () => {
+    const member = new Member().hear(event(A, 1));
+    const written = Array.from({ length: 100 }, () => member.repair.digestForAck(member.nowMs));
+    for (const _ of written) member.handle({ ...summaryOf(member), cluster: 9 });
+
+    member.answered([{ ...(member.tell() as SessionReport), end: 7 }]);
+
+    expect([written.filter(Boolean).length, member.said().length]).toEqual([40, 40]);
+    expect(member.tell()?.end).toBe(7);
+  });
+
+  it("goes with acks for a minute after news, such as a meeting with another cluster", () => {
+    const member = new Member();
+    const hasNews = () => member.repair.digestForAck(member.nowMs) !== undefined;
+    expect(hasNews()).toBe(false);
+
+    member.repair.mergePeerLineage(
+      { cluster: 1, isNew: false, clusters: [] },
+      STRANGER,
+      member.nowMs,
+    );
+
+    expect([EVENT_RETENTION_MS, 1].map((ms) => member.advance(ms) && hasNews())).toEqual([
+      true,
+      false,
+    ]);
+  });
+});
+
+it("a new member takes its runs into the cluster that it meets, and records that", () => {
+  const clusters: number[] = [];
+  const recordCluster = (id: number) => void clusters.push(id);
+  const member = new Listener({ environment: { snapshot: { recordCluster } } });
+  const meet = (cluster: number) =>
+    member.userEvents.repair.mergePeerLineage(
+      { cluster, isNew: false, clusters: [] },
+      STRANGER,
+      member.nowMs,
+    );
+
+  member.hear(event(A, 1));
+  for (const cluster of [9, 8]) meet(cluster);
+
+  expect([member.tell()?.originCluster, clusters]).toEqual([9, [9, 8]]);
+});
+
+it("a new member says so in its questions, so that nobody takes it for a cluster", () => {
+  const { swim, userEvents } = new SerfParts().joined("bar");
+
+  userEvents.repair.offer(swimMember("bar"), 0);
+
+  const [, question] = swim.sent.map(({ payload }) => decodeRepairMessage(payload));
+  expect(question).toMatchObject({ lineage: { isNew: true } });
+  expect(
+    userEvents.repair.mergePeerLineage({ cluster: 9, isNew: false, clusters: [] }, STRANGER, 0),
+  ).toBe("adopted");
+});
+
+describe("own events", () => {
+  function sender(eventBufferSlots = 512): {
+    member: Member;
+    run: SenderSession;
+    told: (first: number, next: number) => number;
+  } {
+    const member = new Member({ options: { eventBufferSlots } });
+    for (const name of "abcde")
+      member.advance(1).userEvents.send(name, undefined, false, member.nowMs);
+    const run = member.userEvents.localSession.run as SenderSession;
+    const told = (first: number, next: number): number =>
+      member.answered([{ ...run.report(0, member.nowMs), first, next }]).userEvents.localSession
+        .unconfirmedCount;
+    return { member, run, told };
+  }
+
+  it("are asked about until another member has them", () => {
+    const { member, run, told } = sender();
+    const summary = { ...member.repair.digest(member.nowMs), from: "bar" };
+    expect(member.handle(summary).said()).toMatchObject([{ wanted: [range(0, 0, run.id)] }]);
+
+    member.answered([{ ...run.report(0, member.nowMs), id: B }]);
+
+    expect([told(1, 1), told(1, 4), told(1, 2), told(4, 6)]).toEqual([5, 2, 2, 0]);
+    member.userEvents.send("f", undefined, false, member.nowMs);
+    expect(told(6, 7)).toBe(0);
+  });
+
+  it("are not confirmed by a newcomer from before its time, until they are a minute old", () => {
+    const { member, told } = sender();
+
+    expect([told(4, 6), told(4, 5), told(1, 1), told(1, 3)]).toEqual([3, 3, 3, 3]);
+    member.advance(EVENT_RETENTION_MS - 3);
+    expect(told(4, 6)).toBe(1);
+    member.advance(1);
+    expect(told(4, 6)).toBe(0);
+  });
+
+  it("are confirmed by a newcomer if the earlier ones are forgotten", () => {
+    const { member, told } = sender(1);
+
+    member.advance(2 * EVENT_RETENTION_MS);
+
+    expect(told(4, 6)).toBe(0);
+  });
+
+  it("are offered with a summary and a question", () => {
+    const { member, run } = sender();
+
+    member.repair.offer(swimMember("bar"), member.nowMs);
+
+    expect(member.said()).toMatchObject([{ kind: "summary" }, { wanted: [range(0, 0, run.id)] }]);
+  });
+});
+
+describe("an answer", () => {
+  const ALL = 0xffff_ffff;
+
+  it("is not given before the first meeting", () => {
+    const early = new Listener();
+    const lineage = { cluster: 9, isNew: false, clusters: [] };
+
+    early.userEvents.handleRepair({ kind: "question", from: "bar", lineage, ...NOTHING }, 0);
+    expect(early.swim.sent).toEqual([]);
+
+    early.userEvents.handleRepair(
+      { ...early.userEvents.repair.digest(0), from: "bar", cluster: 9 },
+      0,
+    );
+    expect(early.swim.sent).toHaveLength(1);
+  });
+
+  it("has the wanted events that are here, with their ages, and the reports on their runs", () => {
+    const member = new Member().fetched(70, 1, 2, 4, 5).hear(event(B, 2));
+
+    const answer = member.ask({ wanted: [range(2, 5), range(1, 9, 0xc), range(0, 0, B)] });
+
+    expect(answer).toMatchObject({
+      runs: [{ id: A, begin: 6 }],
+      events: [2, 4].map((number) => ({ message: event(A, number), ageMs: 70 })),
+    });
+  });
+
+  it("names the runs in the buckets of which the asker knows less", () => {
+    const member = new Member().hear(event(A, 1), event(A + 32, 1), event(A + 64, 1), event(B, 1));
+    const known = [
+      { run: A, end: 2 },
+      { run: A + 32, end: 1 },
+    ];
+
+    expect(member.ask({ buckets: 1 << A, known })?.runs).toMatchObject([
+      { id: A + 32, begin: 2 },
+      { id: A + 64, begin: 1 },
+    ]);
+  });
+
+  it.each([
+    { arrivalAgeMs: 15_000, unionAgeMs: Infinity, begin: 3 },
+    { arrivalAgeMs: 20_001 - JOIN_PROPAGATION_MS, unionAgeMs: Infinity, begin: 2 },
+    { arrivalAgeMs: 90_000, unionAgeMs: 15_000, begin: 3 },
+    { arrivalAgeMs: 25_000, unionAgeMs: undefined, isNew: true, begin: 2 },
+    { arrivalAgeMs: 25_000, unionAgeMs: undefined, begin: 2 },
+  ])("lets the asker begin where it, or its cluster, has come: %j", (row) => {
+    const { begin, arrivalAgeMs, isNew = false, unionAgeMs } = row;
+    const member = new Member().hear(event(A, 1)).advance(10_000).hear(event(A, 2)).advance(10_000);
+    member.hear(event(A, 3)).advance(10_000);
+    const ours =
+      unionAgeMs === undefined ? [] : [{ cluster: member.lineage.cluster, ageMs: unionAgeMs }];
+    const lineage = { cluster: 9, isNew, clusters: [{ cluster: 9, ageMs: Infinity }, ...ours] };
+
+    const runs = member.ask({ buckets: ALL, arrivalAgeMs, lineage })?.runs;
+
+    expect(runs?.map((run) => run.begin)).toEqual([begin]);
+  });
+
+  it("names a retired run to a member that asks where it begins there", () => {
+    const member = new Member().hear(event(A, 1)).advance(2 * 3_600_000);
+
+    expect(member.ask({ buckets: ALL })?.runs).toEqual([]);
+    expect(member.ask({ unknown: [A], stamp: 7 })).toMatchObject({
+      stamp: 7,
+      runs: [{ id: A, begin: 2 }],
+    });
+  });
+
+  it("leaves it to the sender to skip an early event, which may yet count as sent later", () => {
+    const member = new Member().hear({
+      ...event(A, 1),
+      serial: { run: A, number: 1, isBeforeJoin: true },
+    });
+    const count = (arrivalAgeMs: number) => member.ask({ buckets: ALL, arrivalAgeMs })?.runs.length;
+
+    expect([member.advance(30_000) && count(0), count(40_000)]).toEqual([0, 1]);
+    expect([
+      member.advance(9 * EVENT_RETENTION_MS) && count(0),
+      count(9 * EVENT_RETENTION_MS),
+    ]).toEqual([1, 0]);
+  });
+
+  it("takes a run of a forgotten cluster for one of the asker's", () => {
+    const member = new Member().learn({ originCluster: 77, end: 2 });
+
+    expect(member.ask({ buckets: ALL })?.runs).toMatchObject([{ id: A }]);
+  });
+
+  it.each([
+    { told: { begin: 5, lastAgeMs: EVENT_RETENTION_MS - 1 }, count: 0 },
+    { told: { begin: 5, lastAgeMs: EVENT_RETENTION_MS }, count: 1 },
+    { told: { begin: 5 }, arrivalAgeMs: 0, count: 1 },
+    { told: { begin: 1, goneBelow: 3, beganAgeMs: 0, hasUncountedLoss: true }, count: 1 },
+  ])("leaves an unsure beginning to members that may remember it: %j", (row) => {
+    const { count, arrivalAgeMs = 2 * EVENT_RETENTION_MS, told } = row;
+    const member = new Member().learn({
+      end: 5,
+      beganAgeMs: 9 * EVENT_RETENTION_MS,
+      lastAgeMs: 9_000,
+      ...told,
+    });
+
+    expect(member.ask({ buckets: ALL, arrivalAgeMs })?.runs).toHaveLength(count);
+  });
+
+  it("has no more runs than a message may have, the wanted ones first", () => {
+    const member = new Member().hear(event(A, 1));
+    for (let id = 100; id < 100 + SESSION_LIMIT; id += 1) {
+      const run = SenderSession.fromSnapshot(
+        { id, next: 2, lastTime: 1n },
+        member.lineage.cluster,
+        member.nowMs,
+      );
+      member.userEvents.runs.activate(run, member.nowMs);
+    }
+
+    const runs = member
+      .advance(EVENT_RETENTION_MS)
+      .ask({ buckets: ALL, wanted: [range(0, 0)] })?.runs;
+
+    expect([runs?.length, runs?.[0]?.id]).toEqual([SESSION_LIMIT, A]);
+  });
+
+  it("has a limited number of events, and comes over TCP if it fits into no packet", () => {
+    const numbers = Array.from({ length: REPAIR_EVENT_LIMIT / 16 + 1 }, (_, index) => index + 1);
+    const member = new Member().fetched(0, ...numbers);
+    const whole = range(1, numbers.length + 1);
+    const ask = (wanted: RepairRequest["wanted"]) => {
+      const question = { ...NOTHING, wanted };
+      member.handle({ kind: "question", from: "bar", lineage: member.lineage, ...question });
+      return [member.swim.sent[0]?.isReliable, (member.said()[0] as RepairResponse).events.length];
+    };
+
+    expect(ask([range(1, 2)])).toEqual([false, 1]);
+    expect(ask(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
+  });
+
+  it("looks at a limited number of numbers, of which the forgotten ones are none", () => {
+    const member = new Member().learn({ end: 100_000, goneBelow: 100_000 }).fetched(0, 100_000);
+    const count = (...wanted: RepairRequest["wanted"]) => member.ask({ wanted })?.events.length;
+    const last = range(1, 100_001);
+
+    expect([count(last), count(range(100_001, 200_000), last)]).toEqual([1, 0]);
+  });
+
+  it("has a megabyte of events, and all members together get a limited number of such", () => {
+    const member = new Member().hear({ ...event(A, 1), payload: new Uint8Array(9_000) });
+    const wanted = Array.from({ length: 200 }, () => range(1, 2));
+
+    const counts = [..."abc"].map(
+      (from) => member.joined(from).ask({ from, wanted })?.events.length,
+    );
+
+    expect(((counts[0] ?? 0) * 9_000) / RESPONSE_BYTES).toBeCloseTo(1, 1);
+    expect(counts).toEqual([counts[0], counts[0], undefined]);
+  });
+});
+
+describe("a beginning that leaves out an event for its age", () => {
+  /** Of a cluster that the member has met 10 s ago. */
+  function told(skippedAgeMs: number): Member {
+    const member = new Member();
+    meetAt(member, 10_000);
+    const numbers = { begin: 3, first: 1, next: 3, end: 3, goneBelow: 1 };
+    const times = { beganAgeMs: 50_000, lastAgeMs: skippedAgeMs, lastTime: 0n, skippedAgeMs };
+    return member.answered([
+      { id: A, originCluster: 5, hasUncountedLoss: false, ...numbers, ...times },
+    ]);
+  }
+
+  function meetAt(member: Member, ageMs: number): Member {
+    const own = { cluster: member.lineage.cluster, ageMs };
+    const clusters = [{ cluster: 5, ageMs: Infinity }, own];
+    member.repair.mergePeerLineage({ cluster: 5, isNew: false, clusters }, STRANGER, member.nowMs);
+    return member.handle({ ...member.repair.digest(member.nowMs), from: "bar" }).advance(0);
+  }
+
+  it("is not taken if the member knows by now that the event was meant for it", () => {
+    expect([told(9_999).tell()?.next, told(10_000).tell()?.next]).toEqual([undefined, 3]);
+  });
+
+  it("is a loss, once, if the member learns that later", () => {
+    const member = told(20_000);
+    expect(meetAt(member, 20_000).losses).toBe("");
+
+    meetAt(member, 20_001).advance(5_000);
+
+    expect(meetAt(member, 40_000).losses).toBe("missed 1+");
+  });
+});
+
+describe("a member with many runs without a beginning", () => {
+  it("asks eight living senders in a round, and a partner about the rest", () => {
+    const member = new Member();
+    for (const [index, name] of ["", "stranger", "", ..."abcdefghi"].entries()) {
+      if (index > 2) member.joined(name);
+      const serial = { run: index + 1, number: 3, ...(name !== "" && { sender: nameHash(name) }) };
+      member.hear({ ...event(index + 1, 3), serial });
+    }
+    // Only the first run is watched in the first round.
+    member.advance(ROUND_MS).said();
+
+    const said = member.advance(ROUND_MS).said() as RepairRequest[];
+
+    expect(said.map(({ unknown }) => unknown.join()).join(" ")).toBe("4 5 6 7 8 9 10 11 1,2,3,12");
+  });
+
+  it("asks for no more than a question may name, also beside its own run", () => {
+    const member = new Member();
+    member.userEvents.send("own", undefined, false, member.nowMs);
+    for (let index = 0; index <= RANGE_LIMIT; index += 1) {
+      member.hear(event(A, 2 * index + 1), event(100 + index, 3, 1n));
+    }
+
+    const question = member.advance(2 * ROUND_MS).said()[1] as RepairRequest;
+
+    expect([question.wanted.length, question.unknown.length]).toEqual([RANGE_LIMIT, RANGE_LIMIT]);
+  });
+});
+
+it("a late answer still tells the end of a run whose beginning is known", () => {
+  const member = new Member().hear(event(A, 1));
+
+  member.answered([{ ...(member.tell() as SessionReport), end: 7 }], "bar", 1);
+
+  expect(member.tell()?.end).toBe(7);
+});
+
+it("a stamp depends on chance, so that one of another life means nothing", () => {
+  const stamps = [0.25, 0.5].map((chance) => {
+    const member = new Member({ environment: { random: () => chance } }).hear(event(A, 3));
+    return (member.advance(ROUND_MS).said()[0] as RepairRequest).stamp;
+  });
+
+  expect(stamps[0]).not.toBe(stamps[1]);
+});
+
+it("a member knows whether a partner has failed, and not only left", () => {
+  const member = new Member();
+  for (const name of ["left", "erased"])
+    member.joined(name).answered([], name).departed(name, "left");
+  member.leaveIntent("erased", 9n, true);
+  expect(member.repair.hasFailedPartner).toBe(false);
+
+  expect(member.departed("bar").repair.hasFailedPartner).toBe(true);
+});
+
+it("a member that takes its cluster from an answer is not settled, since that names only some runs", () => {
+  const { nowMs, userEvents } = new Listener();
+  const lineage = { cluster: 9, isNew: false, clusters: [{ cluster: 9, ageMs: Infinity }] };
+
+  userEvents.handleRepair(
+    { kind: "answer", from: "bar", lineage, stamp: 0, runs: [], events: [] },
+    nowMs,
+  );
+
+  expect(userEvents.joinTimes.isSettled).toBe(false);
+});
+
+it("early events count as sent again when their sender meets a further cluster", () => {
+  const member = new Member();
+  const { localSession: own } = member.userEvents;
+  own.isJoining = true;
+  member.userEvents.send("early", undefined, false, member.nowMs);
+
+  const agesMs = [member.lineage.cluster, 9].map((cluster) => {
+    const lineage = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
+    member.repair.mergePeerLineage(lineage, STRANGER, member.advance(10).nowMs);
+    return own.run?.report(0, member.nowMs).lastAgeMs;
+  });
+
+  expect(agesMs).toEqual([10, 0]);
+});
+
+it("a member that only SWIM lists gets an answer too", () => {
+  const member = new Member();
+  member.swim.memberStates.set("unlisted", "alive");
+
+  expect(member.ask({ from: "unlisted" })).toBeDefined();
+});

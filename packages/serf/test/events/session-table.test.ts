@@ -1,0 +1,200 @@
+import { MsgpackReader, MsgpackWriter } from "@x/swim/wire";
+import { describe, expect, it } from "vitest";
+import { FETCH_HORIZON_MS, SESSION_ACTIVE_MS } from "../../src/core/event-retention.ts";
+import { loggedEvent } from "../../src/events/event-log.ts";
+import { SenderSession } from "../../src/events/sender-session.ts";
+import { BUCKET_COUNT, SessionTable } from "../../src/events/session-table.ts";
+import { SESSION_LIMIT, sessionReports } from "../../src/wire/session-codec.ts";
+import { A, event } from "../support/sequenced-events.ts";
+
+/** A run that began at 100 ms. Event n came at n times 100 ms, and was delivered if its turn had come. */
+function runWith(numbers: readonly number[], id = A): SenderSession {
+  const run = new SenderSession(id, 100);
+  run.begin({ state: "following", number: 1 });
+  for (const number of numbers) {
+    run.add(number, loggedEvent(event(A, number), 100 * number), 99n);
+    while (run.takeNext() !== undefined);
+  }
+  return run;
+}
+
+function listing(...all: readonly SenderSession[]): SessionTable {
+  const runs = new SessionTable();
+  for (const run of all) runs.activate(run, 100);
+  return runs;
+}
+
+describe("a run", () => {
+  it("knows which events wait", () => {
+    const run = runWith([10, 1, 4, 9]);
+
+    expect(run.bufferedEvents().map(({ receivedMs }) => receivedMs)).toEqual([400, 900, 1_000]);
+  });
+
+  // Events 1 and 2 are forgotten, 3 and 4 delivered, 5 is missing, and 6 waits.
+  it.each([
+    { sinceMs: 100, begin: 1, hasUncountedLoss: false },
+    { sinceMs: 199, begin: 3, hasUncountedLoss: true },
+    { sinceMs: 200, begin: 3, hasUncountedLoss: false },
+    { sinceMs: 300, begin: 4, hasUncountedLoss: false },
+    { sinceMs: 600, begin: 5, hasUncountedLoss: false },
+    { sinceMs: 601, begin: 7, hasUncountedLoss: false },
+  ])("tells a newcomer where it begins, and whether that is sure: %j", ({ sinceMs, ...told }) => {
+    const run = runWith([1, 2, 3, 4, 6]);
+    for (const number of [1, 2]) run.evict(number, { isGone: false });
+
+    expect(run.report(sinceMs, 1_000)).toMatchObject({ ...told, beganAgeMs: 900, lastAgeMs: 400 });
+  });
+
+  it("has nothing to fetch 50 minutes after its last event", () => {
+    const gone = (ageMs: number): number => runWith([1]).report(0, 100 + ageMs).goneBelow;
+
+    expect([gone(FETCH_HORIZON_MS), gone(FETCH_HORIZON_MS + 1)]).toEqual([1, 2]);
+  });
+});
+
+describe("the runs of a member", () => {
+  it("are no news while there are none", () => {
+    expect(new SessionTable().changedMs).toBeLessThan(0);
+  });
+
+  it("are listed for an hour after their last event, then named as retired, with nothing to fetch", () => {
+    const runs = listing(runWith([1]), new SenderSession(0xb, 100));
+    const endMs = 100 + SESSION_ACTIVE_MS;
+    expect(runs.active(endMs).map(({ id }) => id)).toEqual([A]);
+
+    expect(runs.active(endMs + 1)).toEqual([]);
+    expect(runs.retiredReports(endMs + 1)).toMatchObject([{ id: A, begin: 1, goneBelow: 2 }]);
+  });
+
+  it("are retired early at the limit, the first one first, whose events can still be fetched", () => {
+    const all = Array.from({ length: SESSION_LIMIT + 1 }, (_, id) => runWith([1], id + 1));
+
+    expect(listing(...all).retiredReports(100)).toMatchObject([{ id: 1, goneBelow: 1 }]);
+  });
+
+  it.each([
+    { count: 16, first: 1, vague: [] },
+    { count: 20, first: 5, vague: [5] },
+  ])("name the last 16 retired ones, and say if there are more: %j", ({ count, first, vague }) => {
+    const runs = new SessionTable();
+    for (let id = 1; id <= count; id += 1) runs.retire(runWith([], id));
+
+    const reports = runs.retiredReports(100);
+
+    expect([reports.length, reports[0]?.id]).toEqual([16, first]);
+    expect(reports.filter(({ hasUncountedLoss }) => hasUncountedLoss).map(({ id }) => id)).toEqual(
+      vague,
+    );
+  });
+
+  it("have a sum for each bucket of ids", () => {
+    const sums = listing(runWith([], BUCKET_COUNT + 5)).checksums(0, 100);
+
+    expect([...new Uint16Array(sums.buffer)].map(Boolean)).toEqual(
+      Array.from({ length: BUCKET_COUNT }, (_, bucket) => bucket === 5),
+    );
+  });
+
+  it("have sums that depend on the salt, on each end and on the whole id", () => {
+    const sums = (salt: number, id: number, end: number): string =>
+      listing(runWith([end - 1], id))
+        .checksums(salt, 100)
+        .join();
+    const ids = [A, A + BUCKET_COUNT, A + 2 ** 40];
+
+    expect(new Set([sums(1, A, 2), sums(0, A, 3), ...ids.map((id) => sums(0, id, 2))]).size).toBe(
+      5,
+    );
+  });
+});
+
+it("a report of an earlier release, which ends before the age of the past, tells of no past", () => {
+  const writer = new MsgpackWriter();
+  writer.writeArrayHeader(1);
+  writer.writeArrayHeader(11);
+  for (let field = 0; field < 10; field += 1) writer.writeUnsigned(5);
+  writer.writeBoolean(false);
+
+  const reports = sessionReports.read(new MsgpackReader(writer.finish()));
+
+  expect(reports).toMatchObject([{ begin: 5, skippedAgeMs: Infinity }]);
+});
+
+describe("the past of a run", () => {
+  it.each([
+    { sinceMs: 100, skippedAgeMs: Infinity },
+    { sinceMs: 199, skippedAgeMs: Infinity },
+    { sinceMs: 200, skippedAgeMs: 800 },
+    { sinceMs: 300, skippedAgeMs: 700 },
+    { sinceMs: 601, skippedAgeMs: 400 },
+  ])(
+    "is as old as the event before the beginning, if that is sure: %j",
+    ({ skippedAgeMs, sinceMs }) => {
+      const run = runWith([1, 2, 3, 4, 6]);
+      for (const number of [1, 2]) run.evict(number, { isGone: false });
+
+      expect(run.report(sinceMs, 1_000).skippedAgeMs).toBe(skippedAgeMs);
+    },
+  );
+
+  it("is sure if that event is remembered, whatever else is forgotten", () => {
+    const run = runWith([1, 2]);
+    run.evict(2, { isGone: false });
+    run.add(4, loggedEvent(event(A, 4), 50), 99n);
+    run.skipGap(4);
+    run.takeNext();
+
+    expect(run.report(150, 1_000).hasUncountedLoss).toBe(false);
+  });
+
+  it.each([true, false])(
+    "is left to others for a minute, if a forgotten event was sent before its sender's join: %s",
+    (isBeforeJoin) => {
+      const run = runWith([]);
+      run.add(
+        1,
+        loggedEvent({ ...event(A, 1), serial: { run: A, number: 1, isBeforeJoin } }, 70),
+        99n,
+      );
+
+      run.evict(1, { isGone: false });
+
+      const isLeftToOthers = (begin: number, nowMs: number): boolean =>
+        run.timestamps.shouldDeferToPeers(
+          { begin, isUnsure: false, skippedMs: 70 },
+          Infinity,
+          nowMs,
+        );
+      expect([isLeftToOthers(1, 100), isLeftToOthers(2, 60_070)]).toEqual([false, false]);
+      expect(isLeftToOthers(2, 60_069)).toBe(isBeforeJoin);
+    },
+  );
+
+  it.each([
+    { told: { skippedMs: 30 }, skippedAgeMs: 970 },
+    { told: {}, skippedAgeMs: 800 },
+  ])("is dropped at the beginning, however late it has come: %j", ({ told, skippedAgeMs }) => {
+    const run = new SenderSession(A, 100);
+    const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
+    for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
+
+    run.begin({ state: "resuming", number: 2, ...told });
+
+    expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
+    expect([run.event(1), run.isReportable]).toEqual([undefined, true]);
+    expect(run.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
+    run.markFollowing();
+    expect(run.state).toBe("following");
+  });
+
+  it("is not given up while the beginning is unknown", () => {
+    expect(new SenderSession(A, 100).skipGap(5)).toBe(0);
+  });
+
+  it("is not in doubt in a run of a snapshot", () => {
+    const run = SenderSession.fromSnapshot({ id: A, next: 1, lastTime: 0n }, 5, 100);
+
+    expect(run.report(-Infinity, 100).hasUncountedLoss).toBe(false);
+  });
+});

@@ -1,0 +1,269 @@
+import { describe, expect, it } from "vitest";
+import { SETTLE_MS } from "../../../src/events/start-offset/join-times.ts";
+import type { RecoveredState, RunPosition } from "../../../src/serf-context.ts";
+import type { PushPullStateMessage } from "../../../src/wire/message.ts";
+import { A, event, Listener } from "../../support/sequenced-events.ts";
+
+/** A member that starts anew, or from a snapshot whose last event has the time 5. */
+class Member extends Listener {
+  readonly arrival = this.userEvents.joinTimes;
+  /** What it has given to its snapshot. */
+  readonly saved: readonly string[];
+
+  constructor(snapshotHas?: Partial<RecoveredState>, eagerGossip = true) {
+    const saved: string[] = [];
+    const snapshot = {
+      recordArrival: (time: bigint) => void saved.push(`arrival ${time}`),
+      recordRun: ({ next }: RunPosition) => void saved.push(`next ${next}`),
+      recordCluster: (cluster: number) => void saved.push(`cluster ${cluster}`),
+    };
+    const recovered = snapshotHas && {
+      alive: new Map([
+        ["self", ""],
+        ["bar", ""],
+      ]),
+      failed: new Map([["down", ""]]),
+      lamportTime: 0n,
+      eventLamportTime: 5n,
+      queryLamportTime: 0n,
+      ...snapshotHas,
+    };
+    super({
+      environment: { snapshot, ...(recovered && { recovered }) },
+      options: { swim: { advertiseEndpoint: { address: "10.0.0.1", port: 7_946 }, eagerGossip } },
+    });
+    this.saved = saved;
+    if (recovered) this.userEvents.restore(recovered, this.nowMs);
+  }
+
+  /** Meets a member of a cluster that has become one with others so long ago. */
+  meet(cluster: number, { agesMs = [] as number[], name = "bar", namesRuns = true } = {}): this {
+    const others = agesMs.map((ageMs, index) => ({ cluster: 100 + index, ageMs }));
+    const clusters = [{ cluster, ageMs: Infinity }, ...others];
+    const acquaintance = { name, namesRuns, sinceMs: this.nowMs };
+    this.arrival.mergePeerLineage({ cluster, isNew: false, clusters }, acquaintance, this.nowMs);
+    return this;
+  }
+
+  /** Finds the members of a snapshot that names no cluster. */
+  comeBack(): this {
+    this.arrival.recogniseSnapshotCluster(state(["bar"]));
+    return this;
+  }
+}
+
+function state(names?: readonly string[], ids?: readonly number[]): PushPullStateMessage {
+  const clusters = ids?.map((cluster) => ({ cluster, ageMs: 0 }));
+  return {
+    statusTimes: names && new Map(names.map((name) => [name, 1n])),
+    standing: clusters && { lineage: { clusters } },
+  } as unknown as PushPullStateMessage;
+}
+
+describe("the arrival of a member", () => {
+  it("is its first meeting, and in another cluster their merger", () => {
+    const member = new Member();
+    const startMs = member.nowMs;
+    member.context.firstSync.markSynced(startMs);
+
+    member.meet(5).advance(10).meet(6).advance(10);
+
+    expect([5, 6, 7].map((one) => member.arrival.sinceMs(one) - startMs)).toEqual([0, 10, 20]);
+  });
+
+  it("lies before a restart, if the snapshot names the cluster or its members are found", () => {
+    const members = [new Member({ cluster: 5 }), new Member({}).comeBack(), new Member({})];
+
+    expect(members.map(({ arrival, nowMs }) => nowMs - arrival.atMs)).toEqual([
+      Infinity,
+      Infinity,
+      0,
+    ]);
+  });
+
+  it("has the first Lamport time in its own cluster, and the latest in others", () => {
+    const { arrival, saved } = new Member().meet(5).meet(6, { namesRuns: false });
+    expect([arrival.lamportTimeIn(5), arrival.firstNewTime]).toEqual([0n, 0n]);
+
+    for (const time of [0n, 9n, 4n]) arrival.recordJoin(time);
+
+    expect([arrival.lamportTimeIn(5), arrival.lamportTimeIn(6), arrival.firstNewTime]).toEqual([
+      0n,
+      9n,
+      9n,
+    ]);
+    expect(saved).toEqual(["cluster 5", "arrival 8", "arrival 8"]);
+  });
+
+  it.each([
+    { has: { cluster: 5, arrivalTime: 2n }, times: [3n, 6n, 3n] },
+    { has: { cluster: 5, arrivalTime: 4n }, times: [5n, 6n, 5n] },
+    { has: { cluster: 5, arrivalTime: 7n }, times: [8n, 8n, 8n] },
+    { has: { cluster: 5 }, times: [6n, 6n, 6n] },
+    { has: { arrivalTime: 2n }, times: [6n, 6n, 20n] },
+  ])("comes from a snapshot only together with its cluster: %#", ({ has, times }) => {
+    const { arrival, context } = new Member(has);
+    const before = [arrival.lamportTimeIn(77), arrival.firstNewTime];
+
+    arrival.recordJoin(20n);
+
+    expect([...before, arrival.lamportTimeIn(context.lineage.cluster)]).toEqual(times);
+  });
+
+  it("is no merger with a member that a plain seed has named, unless that had left", () => {
+    const member = new Member().meet(5);
+    const startMs = member.nowMs;
+    member.context.firstSync.markSynced(startMs);
+    member.arrival.noteStandardSeed(state(), startMs);
+    member.arrival.noteStandardSeed(
+      { ...state(["named", "left"]), leftMembers: ["left"] },
+      startMs,
+    );
+
+    member.advance(10).meet(6, { name: "named" }).meet(7, { name: "left" });
+
+    expect([6, 7].map((one) => member.arrival.sinceMs(one) - startMs)).toEqual([0, 10]);
+  });
+});
+
+it.each([
+  { has: undefined, names: ["bar"], isKnown: false },
+  { has: {}, names: ["bar"], clusters: [6], isKnown: true },
+  { has: {}, names: ["down"], isKnown: true },
+  { has: {}, names: ["self", "stranger"], isKnown: false },
+  { has: {}, isKnown: false },
+  { has: { cluster: 5 }, names: ["bar"], isKnown: true },
+  { has: { cluster: 5 }, names: ["bar"], clusters: [6], isKnown: false },
+  { has: { cluster: 5 }, names: ["bar"], clusters: [6], isEager: false, isKnown: true },
+  { has: { cluster: 5 }, clusters: [6, 5], isKnown: true },
+])("a member knows its cluster again by the id, or else by a name: %j", (row) => {
+  const { arrival } = new Member(row.has, row.isEager);
+
+  expect(arrival.recogniseSnapshotCluster(state(row.names, row.clusters))).toBe(row.isKnown);
+});
+
+describe("a member is settled", () => {
+  it.each([
+    { met: { agesMs: [SETTLE_MS + 1] }, isSettled: true },
+    { met: { agesMs: [SETTLE_MS] }, isSettled: false },
+    { met: { namesRuns: false }, isSettled: false },
+  ])("at once if a settled member names all runs to it: %j", ({ isSettled, met }) => {
+    expect(new Member().meet(5, met).arrival.isSettled).toBe(isSettled);
+  });
+
+  it("30 s after a merger, and only then saves the cluster and a new arrival", () => {
+    const member = new Member()
+      .meet(5)
+      .meet(4)
+      .hear({ ...event(A, 1, 7n), serial: undefined });
+    expect(member.advance(SETTLE_MS).meet(4).saved).toEqual(["cluster 5"]);
+
+    member.advance(1).meet(4);
+
+    expect(member.saved).toEqual(["cluster 5", "arrival 7", "cluster 4"]);
+  });
+
+  it("also without a snapshot", () => {
+    const { nowMs, userEvents } = new Listener({ environment: { snapshot: undefined as never } });
+    const acquaintance = { name: "bar", namesRuns: true, sinceMs: nowMs };
+
+    userEvents.joinTimes.mergePeerLineage(
+      { cluster: 5, isNew: false, clusters: [] },
+      acquaintance,
+      nowMs,
+    );
+    userEvents.joinTimes.recordJoin(9n);
+
+    expect(userEvents.joinTimes.isSettled).toBe(true);
+  });
+});
+
+describe("a snapshot without a position in a run", () => {
+  it.each([
+    { has: { arrivalTime: 2n }, time: 5n },
+    { has: { arrivalTime: 2n, runs: [] }, time: 2n },
+    { has: { runs: [] }, time: 5n },
+    { has: { cluster: 5 }, time: undefined },
+  ])("has a time instead, for older runs of the members that it names: %#", ({ has, time }) => {
+    const member = new Member(has);
+    expect(member.arrival.savedTimeFor()).toBeUndefined();
+
+    const { arrival, nowMs } = member.comeBack();
+
+    expect([arrival.savedTimeFor(), arrival.savedTimeFor(nowMs)]).toEqual([time, undefined]);
+  });
+
+  const OLD = { beganAgeMs: 9_000 };
+
+  it("hides the events up to that time, and saves a position only after them", () => {
+    const member = new Member({}).comeBack().learn({ ...OLD, end: 4, lastTime: 7n });
+
+    member.hear(event(A, 1, 5n), event(A, 2, 6n), event(A, 3, 2n));
+
+    expect([member.delivered, member.advance(0).losses]).toEqual(["a2,a3", ""]);
+    expect(member.saved).toEqual(["next 3", "next 4"]);
+  });
+
+  it.each([
+    { lastTime: 5n, next: 4, state: "following" },
+    { lastTime: 6n, next: 1, state: "resuming" },
+    { lastTime: 0n, next: 1, state: "resuming" },
+  ])("skips a run whose last event is known to be no later: %#", ({ lastTime, ...expected }) => {
+    const member = new Member({}).comeBack().learn({ ...OLD, end: 4, lastTime });
+
+    const { state, window } = member.userEvents.runs.find(A) ?? {};
+
+    expect([{ next: window?.next, state }, member.advance(0).losses]).toEqual([expected, ""]);
+  });
+
+  it.each([
+    { goneBelow: 3, time: 7n, clock: 517n, losses: "" },
+    { goneBelow: 3, time: 7n, clock: 518n, losses: "missed 1+" },
+    { goneBelow: 3, time: 6n, clock: 518n, losses: "" },
+    { goneBelow: 1, time: 7n, clock: 518n, losses: "" },
+    { goneBelow: 2, time: 7n, clock: 518n, losses: "" },
+  ])(
+    "reports a gap only if it may hold a later event: %#",
+    ({ clock, goneBelow, losses, time }) => {
+      const member = new Member({}).comeBack().hear(event(0xc, 1, clock));
+      member.learn({ ...OLD, end: 4, goneBelow, lastTime: time });
+
+      if (goneBelow === 2) member.hear(event(A, 2, 5n));
+      member.hear(event(A, goneBelow === 1 ? 1 : 3, time));
+
+      expect(member.advance(0).losses).toBe(losses);
+    },
+  );
+
+  it.each([
+    { goneBelow: 3, losses: "missed 1+" },
+    { goneBelow: 2, losses: "" },
+  ])("reports it if the last event of the run does not come: %j", ({ goneBelow, losses }) => {
+    const member = new Member({}).comeBack().learn({ ...OLD, end: 3, goneBelow });
+
+    member.hear(event(A, 2, 4n), event(A, 3, 4n));
+
+    expect([member.delivered, member.advance(0).losses]).toEqual(["a3", losses]);
+  });
+});
+
+it("a snapshot without runs brings none", () => {
+  expect(new Member({}).userEvents.runs.retiredReports(0)).toEqual([]);
+});
+
+it("a plain event from before the arrival is remembered only if a join lists it", () => {
+  const { nowMs, userEvents } = new Member({});
+  const plain = { ...event(A, 1), serial: undefined };
+
+  const ways = (["gossip", "old"] as const).map((way) =>
+    userEvents.admit(plain, { way, ageMs: 0 }, nowMs),
+  );
+
+  expect(ways.map((one) => one?.plainCopy)).toEqual([undefined, "old"]);
+});
+
+it("a snapshot with an impossible time says nothing about older runs", () => {
+  const member = new Member({ eventLamportTime: 2n ** 63n, arrivalTime: 2n, runs: [] });
+
+  expect(member.comeBack().arrival.savedTimeFor()).toBeUndefined();
+});

@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import { eventBytes } from "../../src/core/event-bytes.ts";
+import { SLICE_BYTES, STATE_BYTES_LIMIT } from "../../src/inbound/push-pull-events.ts";
+import { decodeMessageOf } from "../../src/wire/message-codec.ts";
+import { A, event as numbered, Listener } from "../support/sequenced-events.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+const payload = new Uint8Array(9_000);
+const event = {
+  kind: "user-event",
+  lamportTime: 5n,
+  name: "1234",
+  payload,
+  coalesce: false,
+} as const;
+const large = Array.from({ length: 2_200 }, (_, index) => ({
+  ...event,
+  name: String(index).padStart(4),
+}));
+const fittingCount = Math.floor(STATE_BYTES_LIMIT / eventBytes(event));
+
+it("merges a large state in slices, takes only its latest 8 MiB, and says what it has dropped", () => {
+  const parts = new SerfParts().mergeEvents(large);
+
+  expect(parts.userEvents.log.bytes).toBeLessThan(SLICE_BYTES + 10_000);
+  parts.advance(1_000);
+
+  expect(parts.story()).toEqual(large.slice(-fittingCount).map(({ name }) => `user ${name}`));
+  expect(parts.reported("state-events-dropped")).toMatchObject([
+    { droppedCount: 2_200 - fittingCount },
+  ]);
+});
+
+it("writes only the last times, each in its slot of the ring (Serf specification §3.3), and at most 8 MiB", () => {
+  const parts = new SerfParts({ options: { eventBufferSlots: 4 } });
+  for (const one of large.slice(0, 1_000)) parts.receive(one);
+  for (const lamportTime of [1n, 2n, 6n]) parts.receive({ ...event, lamportTime });
+
+  const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events;
+
+  expect(slots?.map((slot) => slot?.lamportTime)).toEqual([undefined, 5n, 6n, undefined]);
+  expect(slots?.[1]?.events).toHaveLength(fittingCount - 1);
+});
+
+it("writes no event that this member has skipped, not even into the answer to a join", () => {
+  const parts = new Listener().hear(numbered(A, 2), numbered(A, 3)).learn({ begin: 3, end: 4 });
+  parts.userEvents.admit({ ...event, name: "old" }, { way: "old", ageMs: Infinity }, parts.nowMs);
+
+  const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events ?? [];
+
+  expect(slots.flatMap((slot) => slot?.events ?? []).map(({ name }) => name)).toEqual(["a3"]);
+});

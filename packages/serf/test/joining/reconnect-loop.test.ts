@@ -1,0 +1,117 @@
+import type { JoinTarget } from "@x/swim";
+import { describe, expect, it } from "vitest";
+import { startReconnectLoop } from "../../src/joining/reconnect-loop.ts";
+import { failedMemberSource } from "../../src/joining/reconnect-failed-members.ts";
+import { UnreachableSeeds } from "../../src/joining/unreachable-seeds.ts";
+import { SnapshotRejoin } from "../../src/joining/snapshot-rejoin.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+const ANSWERED = { joinedCount: 1, failures: [] };
+const UNANSWERED = { joinedCount: 0, failures: [] };
+
+function at(port: number, text = `seed:${port}`): JoinTarget {
+  return { endpoint: { address: "10.0.0.9", port }, text };
+}
+
+/** Lets seconds pass. @returns those in which a join began. */
+function secondsOfJoins(parts: SerfParts, length: number): number[] {
+  const seconds = Array.from({ length }, (_, index) => index + 1);
+  return seconds.filter(() => parts.advance(1_000).swim.joins.splice(0).length > 0);
+}
+
+it.each([
+  [2_000, [2, 4]],
+  [0, []],
+])("a failed member is tried once in each interval of %i ms", (reconnectIntervalMs, seconds) => {
+  const parts = new SerfParts({ options: { reconnectIntervalMs } }).joined("bar").departed("bar");
+
+  startReconnectLoop(parts.context, failedMemberSource(parts.context, parts.membership));
+
+  expect(secondsOfJoins(parts, 5)).toEqual(seconds);
+});
+
+describe("an address that did not answer a join", () => {
+  const silent = at(1);
+
+  /** The join ends half a round after the start. */
+  function afterJoin(answered: readonly JoinTarget[]): SerfParts {
+    const parts = new SerfParts({ options: { seedRetryMs: 1_000 } }).joined("bar");
+    const seeds = new UnreachableSeeds(parts.context, parts.membership);
+    startReconnectLoop(parts.context, seeds);
+    const outcome = { joinedCount: answered.length, failures: [{ target: silent, message: "" }] };
+    seeds.noteJoinOutcome([silent, ...answered], outcome, 500);
+    return parts;
+  }
+
+  it("is tried again with waits that double, up to 64 intervals", () => {
+    expect(secondsOfJoins(afterJoin([at(2)]), 200)).toEqual([2, 4, 8, 16, 32, 64, 128, 192]);
+  });
+
+  it.each([
+    ["no other has answered, so that the caller must join again", []],
+    ["another address of its host name has answered", [at(2, silent.text)]],
+  ])("is not tried if %s", (_, answered) => {
+    expect(secondsOfJoins(afterJoin(answered), 10)).toEqual([]);
+  });
+
+  it("is reported, and forgotten when it answers", () => {
+    const parts = afterJoin([at(2)]).advance(2_000);
+
+    parts.swim.joins.pop()?.settled(ANSWERED);
+
+    expect(secondsOfJoins(parts, 10)).toEqual([]);
+    expect(parts.reports.slice(-2)).toEqual(
+      ["rejoin-attempted", "rejoined"].map((kind) => ({ kind, name: "", address: "10.0.0.9:1" })),
+    );
+  });
+
+  it("is forgotten when a member has it", () => {
+    const parts = afterJoin([at(2)]).joined("found", { endpoint: silent.endpoint });
+
+    expect(secondsOfJoins(parts, 10)).toEqual([]);
+  });
+});
+
+describe("the members of a snapshot", () => {
+  function rejoining(...names: readonly string[]): [SerfParts, SnapshotRejoin] {
+    const parts = new SerfParts();
+    const alive = new Map(names.map((name, index) => [name, `10.0.0.9:${index + 1}`]));
+    const times = { lamportTime: 0n, eventLamportTime: 0n, queryLamportTime: 0n };
+    const members = new SnapshotRejoin(parts.context, parts.membership);
+    members.rejoin({ alive, failed: new Map(), ...times }, 0);
+    return [parts, members];
+  }
+
+  it("get an announcement with each answer, and are searched for no longer than one is missing", () => {
+    const [parts] = rejoining("a", "b");
+    const isAnnouncedAfter = (outcome: typeof ANSWERED): boolean => {
+      parts.context.queues.clear();
+      parts.swim.joins.shift()?.settled(outcome);
+      return parts.packet().some(({ kind }) => kind === "join");
+    };
+    parts.joined("a");
+
+    expect(isAnnouncedAfter(ANSWERED)).toBe(true);
+    parts.advance(2_000);
+    expect([UNANSWERED, ANSWERED].map(isAnnouncedAfter)).toEqual([false, true]);
+    expect(parts.joined("b").advance(60_000).context.timers.nextDueMs).toBe(Infinity);
+  });
+
+  it("are searched for by two members of the cluster at first, and then by up to 16", () => {
+    const [parts, members] = rejoining("a", "b");
+    parts.joined("a").swim.joins.shift()?.settled(ANSWERED);
+
+    expect(members.tryingMembers()).toBe(2);
+    parts.advance(600_000);
+    expect(members.tryingMembers()).toBe(16);
+  });
+
+  it("are not tried in another round if this member has left meanwhile", () => {
+    const [parts] = rejoining("a");
+    parts.swim.joins.shift()?.settled(UNANSWERED);
+
+    parts.context.state = "left";
+
+    expect(secondsOfJoins(parts, 10)).toEqual([]);
+  });
+});

@@ -1,0 +1,160 @@
+import { describe, expect, it } from "vitest";
+import { DIRECT_FLAGS } from "../../src/queries/direct-query.ts";
+import { JITTERED_REPLY_LIMIT } from "../../src/jittered-replies.ts";
+import { encodeFilters } from "../../src/wire/filter-codec.ts";
+import { QueryFlag, type QueryMessage } from "../../src/wire/message.ts";
+import { decodeSerfMessage } from "../../src/wire/message-codec.ts";
+import { swimMember } from "../support/scripted-swim.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+const ASKER = swimMember("asker");
+const AGAIN = QueryFlag.ack | QueryFlag.noBroadcast;
+
+/** A member that always draws nearly the longest wait. */
+function memberAmong(count: number): SerfParts {
+  const member = new SerfParts({ environment: { random: () => 0.999 } }).joined("asker");
+  for (let number = 2; number < count; number += 1) member.joined(`web-${number}`);
+  return member;
+}
+
+function query(overrides: Partial<QueryMessage> = {}): QueryMessage {
+  return {
+    kind: "query",
+    lamportTime: 7n,
+    id: 42,
+    address: ASKER.addressBytes,
+    port: ASKER.endpoint.port,
+    sourceNode: "asker",
+    filters: undefined,
+    flags: QueryFlag.ack,
+    relayFactor: 0,
+    timeoutNs: 10_000_000_000n,
+    name: "load",
+    payload: undefined,
+    ...overrides,
+  };
+}
+
+function respond(member: SerfParts): void {
+  const event = member.events.at(-1);
+  if (event?.kind !== "query") throw new Error("no query was delivered");
+  event.respond("0.42");
+}
+
+/** What has left since the last call. */
+function sentBy({ swim }: SerfParts): string[] {
+  return swim.sent.splice(0).map(({ isReliable, payload }) => {
+    const message = decodeSerfMessage(payload);
+    const what = message.kind === "query-response" && message.payload ? "answer" : "ack";
+    return isReliable ? `${what} by TCP` : what;
+  });
+}
+
+describe("replies to a query that many members get", () => {
+  it("wait for up to 0.2 ms for each member, and the ack goes first", () => {
+    const member = memberAmong(1_000).receive(query());
+    respond(member);
+
+    expect(sentBy(member.advance(190))).toEqual([]);
+    expect(sentBy(member.advance(10))).toEqual(["ack", "answer"]);
+  });
+
+  it("wait even if the handler was slow, since all handlers may be equally slow", () => {
+    const member = memberAmong(1_000).receive(query()).advance(3_000);
+    sentBy(member);
+
+    respond(member);
+
+    expect(sentBy(member)).toEqual([]);
+    expect(sentBy(member.advance(200))).toEqual(["answer"]);
+  });
+
+  it("wait longer if relays multiply them", () => {
+    const member = memberAmong(1_000).receive(query({ relayFactor: 2 }));
+
+    expect(sentBy(member.advance(590))).toEqual([]);
+    expect(sentBy(member.advance(10))).not.toEqual([]);
+  });
+
+  it("leave well before a short timeout", () => {
+    const member = memberAmong(1_000).receive(query({ timeoutNs: 100_000_000n }));
+    expect(sentBy(member.advance(25))).toEqual(["ack"]);
+
+    respond(member.advance(65));
+
+    expect(sentBy(member.advance(3))).toEqual(["answer"]);
+  });
+
+  it.each(["leaving", "shutdown"] as const)("leave at once when the member is %s", (state) => {
+    const member = memberAmong(1_000).receive(query());
+
+    member.context.state = state;
+    expect(sentBy(member)).toEqual(["ack"]);
+    respond(member);
+
+    expect(sentBy(member)).toEqual(["answer"]);
+    expect(sentBy(member.advance(1_000))).toEqual([]);
+  });
+
+  it("leave at once when too many wait", () => {
+    const member = memberAmong(100);
+
+    for (let id = 0; id <= JITTERED_REPLY_LIMIT; id += 1) member.receive(query({ id }));
+
+    expect(sentBy(member)).toHaveLength(1);
+    expect(sentBy(member.advance(20))).toHaveLength(JITTERED_REPLY_LIMIT);
+  });
+});
+
+describe("replies do not wait", () => {
+  it("in a small cluster", () => {
+    expect(sentBy(memberAmong(64).receive(query()))).toEqual(["ack"]);
+  });
+
+  it.each([
+    ["a direct query", { flags: QueryFlag.ack | DIRECT_FLAGS }],
+    ["a probe of the doctor", { flags: AGAIN, name: "_serf_ping" }],
+    ["a gossiped query that names its members", { filters: encodeFilters({ nodes: ["self"] }) }],
+  ])("for %s", (_, overrides) => {
+    expect(sentBy(memberAmong(1_000).receive(query(overrides)))).toEqual(["ack"]);
+  });
+});
+
+describe("asking again", () => {
+  function repeatAfter(flags: number): readonly string[][] {
+    const member = memberAmong(1_000).receive(query()).advance(4_000);
+    sentBy(member);
+    member.receive(query({ flags }));
+    return [sentBy(member), sentBy(member.advance(200))];
+  }
+
+  it("brings the answer of one of a few at once, by TCP too", () => {
+    expect(repeatAfter(AGAIN)).toEqual([["ack", "ack by TCP"], []]);
+  });
+
+  it("brings the answer of one of many after a wait, and by TCP only the last time", () => {
+    expect(repeatAfter(AGAIN | QueryFlag.askedMany | QueryFlag.notLast)).toEqual([[], ["ack"]]);
+    expect(repeatAfter(AGAIN | QueryFlag.askedMany)).toEqual([[], ["ack", "ack by TCP"]]);
+  });
+
+  it("reaches a quarter of a large cluster each time, and says which time is the last", () => {
+    const asker = memberAmong(1_024);
+    asker.queries.ask("load", undefined, { ack: true, timeoutMs: 10_000 }, {}, asker.nowMs);
+
+    const rounds = [4_000, 2_000, 2_000].map((passedMs) => {
+      const copies = asker.advance(passedMs).takeSent();
+      const flags = copies.map(({ message }) => (message.kind === "query" ? message.flags : 0));
+      return [copies.length, ...new Set(flags)];
+    });
+
+    const [last, earlier] = [
+      AGAIN | QueryFlag.askedMany,
+      AGAIN | QueryFlag.askedMany | QueryFlag.notLast,
+    ];
+    expect(rounds).toEqual([
+      [256, earlier],
+      [256, earlier],
+      [256, last],
+    ]);
+  });
+});

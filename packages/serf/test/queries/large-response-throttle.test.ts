@@ -1,0 +1,105 @@
+/** A short query must not bring megabytes, but honest readers get their answers. */
+import { describe, expect, it } from "vitest";
+import { BYTES_PER_SECOND, MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";
+import { DIRECT_FLAGS } from "../../src/queries/direct-query.ts";
+import {
+  WAITING_RESPONSE_LIMIT,
+  WAITING_BYTES_LIMIT,
+} from "../../src/queries/large-response-throttle.ts";
+import { swimMember } from "../support/scripted-swim.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+const ANSWER = new Uint8Array(60_000);
+
+class Answerer extends SerfParts {
+  /** Asks, and answers the query if it is new. */
+  ask(sourceNode: string, id: number, { name = "serf.document", seconds = 30n } = {}): this {
+    const { addressBytes: address, endpoint } = swimMember(sourceNode);
+    const asker = { sourceNode, address, port: endpoint.port };
+    const how = {
+      filters: undefined,
+      flags: DIRECT_FLAGS,
+      relayFactor: 0,
+      timeoutNs: seconds * 10n ** 9n,
+    };
+    this.events.length = 0;
+    this.receive({
+      kind: "query",
+      lamportTime: 1n,
+      id,
+      name,
+      payload: undefined,
+      ...asker,
+      ...how,
+    });
+    for (const event of this.events) if (event.kind === "query") event.respond(ANSWER);
+    return this.settle();
+  }
+
+  /** Who has got an answer since the last look. */
+  takeServed(): readonly (string | undefined)[] {
+    return this.swim.sent.splice(0).map(({ recipient }) => recipient.name);
+  }
+}
+
+function readers(count: number): { member: Answerer; names: readonly string[] } {
+  const member = new Answerer();
+  const names = Array.from({ length: count }, (_, index) => `web-${index}`);
+  for (const name of names) member.joined(name);
+  return { member, names };
+}
+
+describe("a long answer", () => {
+  it("goes to no stranger and no failed member, but to one that asks again when it is alive", () => {
+    const member = new Answerer().joined("failed").departed("failed");
+    for (let copy = 0; copy < 9; copy += 1) member.ask("stranger", 1).ask("failed", 1);
+    expect(member.advance(1_000).takeServed()).toEqual([]);
+
+    member.joined("failed").ask("failed", 1);
+
+    expect(member.takeServed()).toEqual(["failed"]);
+  });
+
+  it("stays within the budget of a member that floods, and another one does not wait for that", () => {
+    const member = new Answerer().joined("flood").joined("honest");
+    for (let id = 0; id < 2_000; id += 1) member.advance(5).ask("flood", id);
+
+    const served = member.ask("honest", 1).advance(50).takeServed();
+
+    expect((served.length * ANSWER.length) / MEMBER_BYTES_PER_SECOND).toBeCloseTo(10.3, 0);
+    expect(served).toContain("honest");
+    expect(member.advance(30_000).takeServed().length).toBeLessThanOrEqual(WAITING_RESPONSE_LIMIT);
+  });
+
+  it("reaches each of 500 readers once, in its turn, however often they ask", () => {
+    const { member, names } = readers(500);
+    for (const name of names) member.ask(name, 1);
+    const first = member.advance(1_000).takeServed();
+
+    member.ask("web-499", 1).ask("web-499", 1).advance(4_000);
+
+    expect((first.length * ANSWER.length) / BYTES_PER_SECOND).toBeCloseTo(1.2, 1);
+    expect([...first, ...member.takeServed()]).toEqual(names);
+  });
+
+  it("is refused when 32 MiB wait, and dropped at its deadline", () => {
+    const { member, names } = readers(700);
+    for (const name of names) member.ask(name, 1, { seconds: 1n });
+
+    const bytes = member.advance(30_000).takeServed().length * ANSWER.length;
+
+    expect(names.length * ANSWER.length).toBeGreaterThan(WAITING_BYTES_LIMIT);
+    expect(member.reported("answer-failed")[0]).toMatchObject({
+      message: "too many large responses are queued",
+    });
+    expect(bytes / BYTES_PER_SECOND).toBeCloseTo(1.2, 1);
+  });
+
+  it("of a program's own handler is not slowed", () => {
+    const member = new Answerer().joined("cache");
+
+    for (let id = 0; id < 200; id += 1) member.ask("cache", id, { name: "get" });
+
+    expect(member.takeServed()).toHaveLength(200);
+  });
+});

@@ -1,0 +1,110 @@
+import { describe, expect, it } from "vitest";
+import type { RelayMessage, SerfMessage } from "../../src/wire/message.ts";
+import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
+import type { Requester } from "../../src/queries/response-sender.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+import { swimMember } from "../support/scripted-swim.ts";
+
+const ANSWER: SerfMessage = {
+  kind: "query-response",
+  lamportTime: 1n,
+  id: 7,
+  from: "n2",
+  flags: 0,
+  payload: undefined,
+};
+
+function relay(overrides: Partial<RelayMessage> = {}): RelayMessage {
+  const { addressBytes, endpoint } = swimMember("bar");
+  return {
+    kind: "relay",
+    address: addressBytes,
+    port: endpoint.port,
+    zone: "",
+    node: "bar",
+    inner: encodeSerfMessage(ANSWER),
+    ...overrides,
+  };
+}
+
+describe("AnswerCourier, relaying for others", () => {
+  it("passes an answer on to a known member, unchanged", () => {
+    const parts = new SerfParts().joined("bar").receive(relay());
+    expect(parts.takeSent()).toEqual([{ to: "bar", message: ANSWER }]);
+  });
+
+  it("finds the member by address where an old sender names none", () => {
+    const parts = new SerfParts().joined("bar").receive(relay({ node: "" }));
+    expect(parts.takeSent().map(({ to }) => to)).toEqual(["bar"]);
+  });
+
+  it.each([
+    ["an address that is no member's", relay({ address: new Uint8Array([8, 8, 8, 8]) })],
+    ["another port of a member", relay({ port: 53 })],
+    ["a name that is not known", relay({ node: "stranger" })],
+    ["no address", relay({ address: undefined })],
+    ["an address of three bytes", relay({ address: new Uint8Array([1, 2, 3]) })],
+    [
+      "what is no answer",
+      relay({ inner: encodeSerfMessage({ kind: "join", lamportTime: 1n, node: "x" }) }),
+    ],
+    ["bytes that are no message", relay({ inner: new Uint8Array([5, 0xc1]) })],
+  ])("is no reflector: refuses %s", (_what, message) => {
+    const parts = new SerfParts().joined("bar").receive(message);
+
+    expect(parts.takeSent()).toEqual([]);
+    expect(parts.reported("relay-refused")).toHaveLength(1);
+  });
+
+  it("relays no more per second than the limit", () => {
+    const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
+    const flood = (): number => {
+      for (let index = 0; index < 10; index += 1) parts.receive(relay());
+      return parts.takeSent().length;
+    };
+
+    expect(flood()).toBe(3);
+    parts.advance(1_000);
+
+    expect(flood()).toBe(3);
+  });
+});
+
+describe("AnswerCourier, answering", () => {
+  const encoded = encodeSerfMessage(ANSWER);
+  const bar = swimMember("bar");
+  const member = { name: "bar", address: bar.addressBytes, endpoint: bar.endpoint };
+  const forged = { ...member, endpoint: { ...bar.endpoint, port: 53 } };
+
+  function answer(parts: SerfParts, asker: Requester, relayFactor = 0): readonly string[] {
+    for (let index = 0; index < 10; index += 1) {
+      parts.responseSender.send(asker, encoded, relayFactor, parts.nowMs);
+    }
+    return parts.takeSent().map(({ message }) => message.kind);
+  }
+
+  it("answers members as often as they ask", () => {
+    const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
+
+    expect(answer(parts, member)).toHaveLength(10);
+  });
+
+  it("answers an address that is no member's within the budget", () => {
+    const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
+
+    expect(answer(parts, forged)).toHaveLength(3);
+    expect(answer(parts, { ...member, name: "stranger" })).toHaveLength(0);
+    expect(parts.settle().reported("relay-refused")[0]).toMatchObject({ reason: "rate-limited" });
+    expect(answer(parts.advance(1_000), forged)).toHaveLength(3);
+  });
+
+  it("sends relayed copies of own answers within the same budget", () => {
+    const parts = new SerfParts({ options: { relaysPerSecond: 5 } }).joined("bar");
+    for (const name of ["n1", "n2", "n3"]) parts.joined(name);
+
+    const kinds = answer(parts, member, 2);
+
+    expect(kinds.filter((kind) => kind === "query-response")).toHaveLength(10);
+    expect(kinds.filter((kind) => kind === "relay")).toHaveLength(5);
+  });
+});

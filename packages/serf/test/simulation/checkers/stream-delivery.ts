@@ -1,0 +1,83 @@
+/** What the README promises about user events: complete, each once, and in order without faults. */
+import type { SerfEvent } from "@x/serf";
+
+/** The events of one sender at one receiver. */
+interface Received {
+  readonly numbers: Set<number>;
+  highest: number;
+  lateCount: number;
+  repeatedCount: number;
+}
+
+/** Names the events of a story, and watches who gets them. */
+export class StreamDeliveryChecker {
+  readonly #sentCounts = new Map<string, number>();
+  readonly #received = new Map<string, Received>();
+
+  /** The name for the next event of this sender. */
+  nextName(sender: string): string {
+    const number = this.#sentCounts.get(sender) ?? 0;
+    this.#sentCounts.set(sender, number + 1);
+    return `${sender} ${number}`;
+  }
+
+  hear(receiver: string, event: SerfEvent): void {
+    if (event.kind !== "user") return;
+    const [sender = "", numberText] = event.name.split(" ");
+    const number = Number(numberText);
+    const received = this.#at(receiver, sender);
+    if (received.numbers.has(number)) received.repeatedCount += 1;
+    if (number < received.highest) received.lateCount += 1;
+    received.numbers.add(number);
+    received.highest = Math.max(received.highest, number);
+  }
+
+  /** Which of these members lack events that these members have sent. */
+  missing(members: readonly string[]): string[] {
+    return this.#problems(
+      members,
+      members,
+      "lacks",
+      ({ numbers }, sentCount) => sentCount - numbers.size,
+    );
+  }
+
+  /** Which of these members have got an event twice. */
+  repeated(members: readonly string[]): string[] {
+    const senders = [...this.#sentCounts.keys()];
+    return this.#problems(members, senders, "repeats", ({ repeatedCount }) => repeatedCount);
+  }
+
+  /** Which of these members have got an event after a later one of the same sender. */
+  outOfOrder(members: readonly string[]): string[] {
+    return this.#problems(members, members, "reorders", ({ lateCount }) => lateCount);
+  }
+
+  #problems(
+    receivers: readonly string[],
+    senders: readonly string[],
+    verb: string,
+    countOf: (received: Received, sentCount: number) => number,
+  ): string[] {
+    return senders.flatMap((sender) => {
+      const sentCount = this.#sentCounts.get(sender);
+      if (sentCount === undefined) return [];
+      return receivers.flatMap((receiver) => {
+        const count = countOf(this.#at(receiver, sender), sentCount);
+        return count === 0 ? [] : [`${receiver} ${verb} ${count} of ${sentCount} from ${sender}`];
+      });
+    });
+  }
+
+  #at(receiver: string, sender: string): Received {
+    const key = `${receiver} ${sender}`;
+    const received = this.#received.get(key) ?? {
+      numbers: new Set(),
+      highest: -1,
+      lateCount: 0,
+      repeatedCount: 0,
+    };
+    this.#received.set(key, received);
+    return received;
+  }
+}

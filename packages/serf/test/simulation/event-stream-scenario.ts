@@ -1,0 +1,156 @@
+/** A story: members send a stream of user events while something happens to the others. */
+import { SeededRandom } from "@x/simulator";
+import { Cluster, type ClusterSetup } from "../support/cluster.ts";
+import { StreamDeliveryChecker } from "./checkers/stream-delivery.ts";
+
+/** A formed cluster with the checker of the promise. */
+export class StreamingCluster extends Cluster {
+  readonly promise: StreamDeliveryChecker;
+
+  constructor(setup: ClusterSetup, promise: StreamDeliveryChecker = new StreamDeliveryChecker()) {
+    super({
+      network: { latency: { kind: "uniform", minMs: 0.3, maxMs: 1.5 } },
+      ...setup,
+      onEvent: (name, event) => promise.hear(name, event),
+    });
+    this.promise = promise;
+    this.form().simulation.runFor(3_000);
+  }
+
+  /** Sends one event, unless the sender has stopped. @returns its name. */
+  send(sender: string, payloadBytes: number = 100): string | undefined {
+    if (!this.simulation.isRunning(sender)) return undefined;
+    const name = this.promise.nextName(sender);
+    this.call(sender, (core, nowMs) =>
+      core.userEvent(name, new Uint8Array(payloadBytes).fill(0x61), { coalesce: false }, nowMs),
+    );
+    return name;
+  }
+
+  /** @param nextSender - chooses who sends the next event. */
+  stream(nextSender: () => string, perSecond: number, forMs: number, payloadBytes?: number): void {
+    for (let count = 0; count < (perSecond * forMs) / 1_000; count += 1) {
+      this.send(nextSender(), payloadBytes);
+      this.simulation.runFor(1_000 / perSecond);
+    }
+  }
+
+  /** Runs until these members have all events of each other, or the time is over. @returns what they lack. */
+  settle(members: readonly string[], withinMs: number): readonly string[] {
+    for (let waitedMs = 0; waitedMs < withinMs; waitedMs += 250) {
+      if (this.promise.missing(members).length === 0) break;
+      this.simulation.runFor(250);
+    }
+    return this.promise.missing(members);
+  }
+
+  /** `member cause count` of each report of lost events. */
+  get losses(): readonly string[] {
+    return this.reports.flatMap(({ name, report }) =>
+      report.kind === "events-lost" ? [`${name} ${report.cause} ${report.count}`] : [],
+    );
+  }
+}
+
+interface Scene {
+  readonly cluster: StreamingCluster;
+  /** A member that sends no events. */
+  readonly victim: string;
+  /** The member that has sent the most datagrams during the stream. */
+  readonly collector: string;
+}
+
+/** Each begins in the middle of the stream. It returns the member that is gone for good, if there is one. */
+const FAULTS = {
+  nothing: () => undefined,
+  "a process crashes": ({ cluster, victim }) => crash(cluster, victim, "process"),
+  "a machine crashes": ({ cluster, victim }) => crash(cluster, victim, "machine"),
+  "the collector crashes": ({ cluster, collector }) => crash(cluster, collector, "machine"),
+  "a member pauses": ({ cluster, victim }) => void cluster.simulation.pause(victim).forMs(2_000),
+  "a member is cut off": ({ cluster, victim }) =>
+    void cluster.simulation.isolate(victim).forMs(15_000),
+  "a member leaves": ({ cluster, victim }) => {
+    const stop = (): void => cluster.simulation.after(0, () => cluster.simulation.crash(victim));
+    cluster.call(victim, (core, nowMs) => core.leave(nowMs, stop));
+    return victim;
+  },
+  "a member joins": ({ cluster, victim }) => {
+    cluster.add("newcomer");
+    cluster.join("newcomer", victim);
+    return undefined;
+  },
+  "5 % loss": ({ cluster }) => lose(cluster),
+  "5 % loss, and the collector crashes": ({ cluster, collector }) => {
+    lose(cluster);
+    return crash(cluster, collector, "process");
+  },
+} satisfies Record<string, (scene: Scene) => string | undefined>;
+
+/** What can happen during a stream. */
+export const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[];
+
+function crash(cluster: Cluster, name: string, scope: "process" | "machine"): string {
+  cluster.simulation.crash(name, scope);
+  return name;
+}
+
+function lose({ names, simulation }: Cluster): undefined {
+  simulation.impair({ from: names, to: names, lossRatio: 0.05 });
+  return undefined;
+}
+
+/** One case of the story. */
+export interface StreamCase {
+  readonly seed: number;
+  readonly memberCount: number;
+  readonly senderCount: number;
+  readonly perSecond: number;
+  readonly fault: (typeof faults)[number];
+}
+
+/** Any 60 seeds in a row have each fault with each size, with one sender and with several. */
+export function caseOf(seed: number): StreamCase {
+  const random = new SeededRandom(seed);
+  const memberCount = [4, 16, 100][seed % 3] ?? 0;
+  const severalCount = random.pick([2, 3, memberCount - 1]);
+  return {
+    seed,
+    memberCount,
+    senderCount: Math.floor(seed / 30) % 2 === 0 ? 1 : severalCount,
+    perSecond: random.pick([5, 20, 200, 1_000, 1_000]),
+    fault: faults[seed % faults.length] ?? "nothing",
+  };
+}
+
+/** Tells the story. @throws {Error} if the promise is broken. */
+export function streamThroughFault(streamCase: StreamCase): void {
+  const { fault, memberCount, perSecond, seed, senderCount } = streamCase;
+  const random = new SeededRandom(seed);
+  const cluster = new StreamingCluster({ seed, memberCount });
+  const { promise, simulation } = cluster;
+  const names = [...cluster.names];
+  const victim = random.pick(names);
+  const senders = names.filter((name) => name !== victim).slice(0, senderCount);
+  const sentCount = (name: string): number => simulation.traffic(name).datagramsSent;
+  const before = new Map(names.map((name) => [name, sentCount(name)]));
+  const busyness = (name: string): number => sentCount(name) - (before.get(name) ?? 0);
+
+  cluster.stream(() => random.pick(senders), perSecond, 1_000);
+  const [collector = ""] = names.toSorted((a, b) => busyness(b) - busyness(a));
+  const gone = FAULTS[fault]({ cluster, victim, collector });
+  cluster.stream(() => random.pick(senders), perSecond, 3_000);
+
+  const healthy = names.filter((name) => name !== gone);
+  const missing = cluster.settle(healthy, 30_000);
+  // Copies that are still on their way must not be delivered again.
+  simulation.runFor(2_000);
+  const reordered = fault === "nothing" ? promise.outOfOrder(healthy) : [];
+  const problems = [
+    ...missing,
+    ...promise.repeated(cluster.names),
+    ...reordered,
+    ...cluster.losses,
+  ];
+  if (problems.length > 0)
+    throw new Error(`${JSON.stringify(streamCase)}: ${problems.slice(0, 9).join("; ")}`);
+}

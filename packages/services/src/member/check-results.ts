@@ -1,0 +1,77 @@
+/** Brings the result of a run, or the report of a program, to its check. */
+import { quoteIfNeeded } from "../instance/instance-names.ts";
+import { isCheckState } from "../instance/service-tags.ts";
+import { type CheckResult, type CheckStatus, withReport, withResult } from "./check-status.ts";
+import { rejectProgramInstance } from "./merge-definitions.ts";
+import { notFound } from "./drain-targets.ts";
+import { NO_HOLD } from "./flap-damping.ts";
+import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-state.ts";
+import type { Now } from "./now.ts";
+import { type Heartbeat, ServiceError } from "./service-calls-api.ts";
+
+/** One run of a check. */
+export interface CheckRun extends CheckResult {
+  /** That of the check in the state. A result for any other key changes nothing. */
+  readonly key: string;
+  /** The earlier runs were worthless, so this one counts at once, and is no flapping. */
+  readonly isFirst?: boolean | undefined;
+}
+
+/** The state after a run. */
+export function withCheckRun(state: MemberState, run: CheckRun, now: Now): MemberState {
+  const check = checksOf(state).find(({ key }) => key === run.key);
+  if (check === undefined) return state;
+  const judged = withResult(run.isFirst ? { ...check, results: [] } : check, run, now);
+  const next = withCheck(state, judged);
+  if (run.isFirst !== true) return next;
+  const instances = next.instances.map((instance) =>
+    [...instance.checks, ...next.memberChecks].includes(judged)
+      ? { ...instance, hold: NO_HOLD, wasUsable: undefined }
+      : instance,
+  );
+  return { ...next, instances };
+}
+
+/** The state after a report. @throws {ServiceError} `not-found` or `refused`. */
+export function withHeartbeat(state: MemberState, heartbeat: Heartbeat, now: Now): MemberState {
+  const { state: said = "passing", output = "" } = heartbeat;
+  if (!isCheckState(said)) {
+    const text = `the state must be passing, warning or critical, got ${JSON.stringify(said)}`;
+    throw new ServiceError("refused", text);
+  }
+  const check = findTtlCheck(state, heartbeat);
+  return withCheck(state, withReport(check, { state: said, output, timeMs: now.unixMs }, now));
+}
+
+/** The state with this check in the place of the one that has its key. */
+function withCheck(state: MemberState, check: CheckStatus): MemberState {
+  const replaced = (checks: readonly CheckStatus[]): readonly CheckStatus[] => {
+    const at = checks.findIndex(({ key }) => key === check.key);
+    return at < 0 ? checks : checks.with(at, check);
+  };
+  const instances = state.instances.map((instance) => {
+    const checks = replaced(instance.checks);
+    return checks === instance.checks ? instance : { ...instance, checks };
+  });
+  return { ...state, instances, memberChecks: replaced(state.memberChecks) };
+}
+
+function findTtlCheck(state: MemberState, { id, check: checkId }: Heartbeat): CheckStatus {
+  const instance = id === undefined ? undefined : findInstance(state, id);
+  if (id !== undefined && instance === undefined) throw notFound("instance", id, fieldsOf(state));
+  const checks = (instance?.checks ?? checksOf(state)).filter(
+    ({ definition }) => definition.id === (checkId ?? (instance && definition.id)),
+  );
+  const name = quoteIfNeeded((checkId ?? id ?? "").slice(0, 200));
+  if (checks.length === 0 && (checkId !== undefined || id === undefined)) {
+    throw new ServiceError("not-found", `this member has no check ${name}`);
+  }
+  const [found, ...others] = checks.filter(({ definition }) => definition.kind === "ttl");
+  if (found === undefined)
+    throw new ServiceError("refused", `${name} has no TTL check to report to`);
+  const owner = state.instances.find((each) => each.checks.includes(found));
+  if (owner !== undefined) rejectProgramInstance(state, owner.definition.fields.id);
+  if (others.length === 0) return found;
+  const ids = [found, ...others].map(({ definition }) => quoteIfNeeded(definition.id)).join(", ");
+  throw new ServiceError("refused", `${name} has several TTL checks: specify one of ${ids}`);
+}

@@ -1,0 +1,42 @@
+import type { CheckState } from "@x/services/internal";
+import { describe, expect, it } from "vitest";
+import { hasFirstFailure, judge, type Judgement } from "../../src/member/check-thresholds.ts";
+
+const STATES: Readonly<Record<string, CheckState>> = { p: "passing", w: "warning", c: "critical" };
+
+/** Results and states by their first letters. */
+function statesAfter(results: string, counts = { rise: 2, fall: 2 }): string {
+  let judged: Judgement = { state: "critical", results: [] };
+  return results.replaceAll(/./g, (letter) => {
+    judged = judge(judged, STATES[letter] ?? "critical", counts);
+    return judged.state.charAt(0);
+  });
+}
+
+describe("the state of a check", () => {
+  it("follows its first result at once", () => {
+    expect(["p", "w", "c"].map((first) => statesAfter(first))).toEqual(["p", "w", "c"]);
+  });
+
+  it("changes after `fall` worse or `rise` better results in a row", () => {
+    expect(statesAfter("pcpccpcpp")).toBe("ppppccccp");
+    expect(statesAfter("pcccpcppp", { rise: 1, fall: 3 })).toBe("pppcppppp");
+    expect(statesAfter("pcppp", { rise: 3, fall: 1 })).toBe("pcccp");
+  });
+
+  it("changes only as far as all those results agree", () => {
+    expect(statesAfter("pwcc")).toBe("ppwc");
+    expect(statesAfter("cpwpp")).toBe("ccwwp");
+  });
+
+  it("asks to confirm only the first failure sooner", () => {
+    let judged: Judgement = { state: "critical", results: [] };
+
+    const asked = (["passing", "critical", "critical", "passing"] as const).map((result) => {
+      judged = judge(judged, result, { rise: 2, fall: 4 });
+      return hasFirstFailure(judged);
+    });
+
+    expect(asked).toEqual([false, true, false, false]);
+  });
+});

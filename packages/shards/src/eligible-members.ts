@@ -1,0 +1,55 @@
+/** Which members of a cluster may own keys. */
+import { instancesOf, isDrained, type TaggedMember } from "@x/serf/services";
+import { isSameService } from "@x/services/internal";
+
+/** A member as listed by `@x/swim`, or by `@x/serf`, which adds `status` and `tags`. */
+export interface ListedMember extends Partial<TaggedMember> {
+  readonly name: string;
+}
+
+/**
+ * Selects the members that are eligible to own keys. All members of the group must give the same
+ * values.
+ */
+export interface Selection<Member> {
+  /** Select only members whose tags have exactly these values. Requires `@x/serf`. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /**
+   * Select only members that offer this service, and consider only this service's health and drain
+   * state. If omitted, a member owns no keys while any of its services is critical or drained.
+   * Requires `@x/serf`.
+   */
+  readonly service?: string;
+  /** A predicate that selects members. It must be a pure function of the member. */
+  readonly where?: (member: Member) => boolean;
+  /**
+   * The number of selected members that must be alive before any key has an owner. This stops a
+   * member that has not joined yet, or is partitioned, from taking all keys. Members that are
+   * drained or have a critical service count as alive. Default 1.
+   */
+  readonly minMembers?: number;
+}
+
+/** The names of those who own keys. `@x/swim` lists suspects too, and `@x/serf` calls them alive. */
+export function eligibleMembers<Member extends ListedMember>(
+  members: readonly Member[],
+  selection: Selection<Member>,
+): string[] {
+  const { minMembers = 1, service, where } = selection;
+  const wanted = Object.entries(selection.tags ?? {});
+  const names: string[] = [];
+  let aliveCount = 0;
+  for (const member of members) {
+    const { name, status = "alive", tags = {} } = member;
+    if (status !== "alive" || wanted.some(([tag, value]) => tags[tag] !== value)) continue;
+    const instances = instancesOf({ name, status, tags }).filter(
+      (instance) => service === undefined || isSameService(instance.service, service),
+    );
+    if (service !== undefined && instances.length === 0) continue;
+    if (where !== undefined && !where(member)) continue;
+    aliveCount += 1;
+    const isUsable = instances.every((instance) => instance.isUsable);
+    if (isUsable && !isDrained({ tags })) names.push(name);
+  }
+  return aliveCount < minMembers ? [] : names;
+}

@@ -1,0 +1,91 @@
+/**
+ * Whether the members that two sides know have a common protocol version.
+ *
+ * Deviation: in the reference one record with other versions is enough to refuse the whole exchange, even
+ * if that member died long ago. This splits the cluster. Here only a live member with other versions has
+ * this effect. Records of dead or suspect members with other versions, and records without versions, are
+ * left out, and the exchange goes on.
+ *
+ * Source: behaviour specification §12, §19.9.
+ */
+import { hasAllVersions } from "./claim-validator.ts";
+import type { MemberTable } from "../members/member-table.ts";
+import { WireState, type PushPullNode } from "../wire/index.ts";
+
+/** `[pmin, pmax, pcur, dmin, dmax, dcur]`, as on the wire. */
+type Versions = Uint8Array;
+
+/** `[pmin, pmax, dmin, dmax]`: the versions that all live members understand. */
+type CommonRange = [number, number, number, number];
+
+export type VersionCompatibility =
+  | { readonly kind: "agreed"; readonly isLeftOut: (node: PushPullNode) => boolean }
+  | { readonly kind: "refused"; readonly name: string; readonly message: string };
+
+/** Compares received records with our own table. O(received), and allocates nothing per member. */
+export function checkVersionCompatibility(
+  remote: readonly PushPullNode[],
+  table: MemberTable,
+): VersionCompatibility {
+  const range = commonRange(remote, table);
+  for (const { name, state, versions } of remote) {
+    if (state !== WireState.alive || !hasAllVersions(versions)) continue;
+    if (!fits(versions, range)) return refusal(name, versions, range);
+  }
+  for (const versions of table.liveVersions()) {
+    if (!fits(versions, range)) return refusal(memberWith(versions, table), versions, range);
+  }
+  return {
+    kind: "agreed",
+    isLeftOut: ({ versions }) => !hasAllVersions(versions) || !fits(versions, range),
+  };
+}
+
+function commonRange(remote: readonly PushPullNode[], table: MemberTable): CommonRange {
+  const range: CommonRange = [0, 255, 0, 255];
+  for (const { state, versions } of remote) {
+    if (state === WireState.alive && hasAllVersions(versions)) narrow(range, versions);
+  }
+  for (const versions of table.liveVersions()) narrow(range, versions);
+  return range;
+}
+
+function narrow(range: CommonRange, versions: Versions): void {
+  range[0] = Math.max(range[0], versions[0] ?? 0);
+  range[1] = Math.min(range[1], versions[1] ?? 0);
+  range[2] = Math.max(range[2], versions[3] ?? 0);
+  range[3] = Math.min(range[3], versions[4] ?? 0);
+}
+
+function fits(
+  versions: Versions,
+  [protocolMin, protocolMax, delegateMin, delegateMax]: CommonRange,
+): boolean {
+  const protocolCurrent = versions[2] ?? 0;
+  const delegateCurrent = versions[5] ?? 0;
+  return (
+    protocolCurrent >= protocolMin &&
+    protocolCurrent <= protocolMax &&
+    delegateCurrent >= delegateMin &&
+    delegateCurrent <= delegateMax
+  );
+}
+
+/** The name of a live member that speaks these versions. */
+function memberWith(versions: Versions, table: MemberTable): string {
+  for (let row = 0; row < table.size; row += 1) {
+    const { name, versionBytes } = table.record(row);
+    if (table.state(row) === "alive" && versionBytes === versions) return name;
+  }
+  return "";
+}
+
+function refusal(name: string, versions: Versions, range: CommonRange): VersionCompatibility {
+  const spoken = `protocol ${versions[2]}, delegate protocol ${versions[5]}`;
+  const understood = `${range[0]} to ${range[1]}, ${range[2]} to ${range[3]}`;
+  return {
+    kind: "refused",
+    name,
+    message: `${name} speaks ${spoken}, but the versions that all members support are ${understood}`,
+  };
+}

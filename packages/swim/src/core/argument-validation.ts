@@ -1,0 +1,148 @@
+/**
+ * Checks the arguments that callers of this package give. In plain JavaScript no compiler finds their
+ * mistakes. A wrong argument throws a `TypeError` with its name and value.
+ */
+import { decodeName, encodeName } from "../wire/utf8.ts";
+import { warnOfMisspelling } from "./unknown-option.ts";
+
+/** The payload types that a caller can send. Text is sent as UTF-8. */
+export type Payload = string | Uint8Array;
+
+/** Which values an argument may have, and how an error message describes them. @internal */
+export interface ArgumentKind {
+  readonly expected: string;
+  /** The value may contain a key or a token, so an error shows only its type. */
+  readonly isSecret?: true;
+  accepts(value: unknown): boolean;
+}
+
+type KindName =
+  | "text"
+  | "number"
+  | "flag"
+  | "callback"
+  | "record"
+  | "texts"
+  | "textOrTexts"
+  | "signal"
+  | "unchecked";
+
+/** Kinds of arguments. `unchecked`: checked elsewhere. @internal */
+export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
+  text: { expected: "a string", accepts: (value) => typeof value === "string" },
+  number: { expected: "a number", accepts: (value) => typeof value === "number" },
+  flag: { expected: "true or false", accepts: (value) => typeof value === "boolean" },
+  callback: { expected: "a function", accepts: (value) => typeof value === "function" },
+  record: { expected: "an object", accepts: isRecord },
+  texts: { expected: "an array of strings", accepts: isStringArray },
+  textOrTexts: {
+    expected: "a string or an array of strings",
+    accepts: (value) => typeof value === "string" || isStringArray(value),
+  },
+  signal: {
+    expected: "an AbortSignal",
+    accepts: (value) => isRecord(value) && "aborted" in value && "addEventListener" in value,
+  },
+  unchecked: { expected: "anything", accepts: () => true },
+};
+
+/** @throws {TypeError} unless the value is of the kind. @internal */
+export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
+  if (kind.accepts(value)) return;
+  const shown = kind.isSecret ? describeType(value) : shownValue(value);
+  throw new TypeError(`${name} must be ${kind.expected}, got ${shown}`);
+}
+
+/**
+ * Unknown options are ignored, with one warning if they look misspelt.
+ *
+ * @internal
+ * @param call - what the options are for.
+ * @throws {TypeError} naming an option of the wrong type.
+ */
+export function checkOptions(
+  call: string,
+  options: unknown,
+  kinds: Readonly<Record<string, ArgumentKind>>,
+): void {
+  // The name is put together only for an error, since this runs for every event.
+  if (!isRecord(options)) {
+    checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
+  }
+  for (const name of Object.keys(options as object)) {
+    const value = (options as Record<string, unknown>)[name];
+    const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
+    if (kind === undefined) warnOfMisspelling(call, options as object, Object.keys(kinds));
+    else if (value !== undefined) checkArgument(name, value, kind);
+  }
+}
+
+/** @throws {TypeError} for anything but text, bytes or nothing. @internal */
+export function payloadBytes(
+  payload: Payload | null | undefined,
+  name: string = "payload",
+): Uint8Array | undefined {
+  if (payload === undefined || payload === null || isBytes(payload)) return payload ?? undefined;
+  if (typeof payload === "string") return encodeName(payload);
+  throw new TypeError(`${name} must be a string or a Uint8Array, got ${shownValue(payload)}`);
+}
+
+/**
+ * Decodes the payload of an event, query or response as a string. Sending that text gives the same
+ * bytes again, even if they are not UTF-8.
+ *
+ * @example
+ * payloadText({ payload: Uint8Array.of(104, 105) }); // => "hi"
+ */
+export function payloadText(received: Uint8Array | { readonly payload: Uint8Array }): string {
+  const bytes: unknown = isBytes(received) ? received : received?.payload;
+  if (isBytes(bytes)) return decodeName(bytes);
+  throw new TypeError(
+    `received must be a Uint8Array or an object with a payload, got ${shownValue(received)}`,
+  );
+}
+
+/** Also true for a `Uint8Array` of another realm, as in some test runners. @internal */
+export function isBytes(value: unknown): value is Uint8Array {
+  return value instanceof Uint8Array || tagOf(value) === "Uint8Array";
+}
+
+function isRecord(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function isStringArray(value: unknown): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item === "string");
+}
+
+/** Longest text quoted in a message. */
+const MAX_QUOTED_CHARACTERS = 60;
+/** Items of an array shown in a message. */
+const MAX_QUOTED_ITEMS = 4;
+
+/**
+ * A value in a message of an error: its beginning if it is text, its type if it is an object.
+ *
+ * @internal
+ */
+export function shownValue(value: unknown): string {
+  if (typeof value === "string") {
+    const start = value.slice(0, MAX_QUOTED_CHARACTERS);
+    return JSON.stringify(start) + (start === value ? "" : "…");
+  }
+  if (typeof value === "function") return "a function";
+  if (typeof value !== "object" || value === null) return String(value);
+  if (Array.isArray(value)) {
+    const items = value.slice(0, MAX_QUOTED_ITEMS).map(shownValue);
+    return `[${[...items, ...(items.length < value.length ? ["…"] : [])].join(", ")}]`;
+  }
+  return describeType(value);
+}
+
+function describeType(value: unknown): string {
+  return value === undefined || value === null ? String(value) : `a value of type ${tagOf(value)}`;
+}
+
+function tagOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}

@@ -1,0 +1,203 @@
+/**
+ * Answers pings, and pings other members on request. Both happen at once, before queued messages.
+ *
+ * Deviation: the reference sends answers to any address that a message names, up to 255 per datagram,
+ * and pings any target. Here a datagram gets at most one answer to a ping and one to an indirect ping;
+ * no member sends more than one of each. Packets to addresses that belong to no member are limited in
+ * rate, so that nobody can use a cluster to flood a third party. Members always get an answer.
+ *
+ * If a member pings us while we consider it suspect or dead, we tell it so (`claims/claim-notifier.ts`).
+ *
+ * Source: behaviour specification §5.4, §19.14.
+ */
+import type { AckTable } from "./ack-table.ts";
+import { ClaimNotifier } from "../claims/claim-notifier.ts";
+import { effectivePort, type CoreContext } from "../core-context.ts";
+import type { Dissemination } from "../gossip/dissemination.ts";
+import type { Pinger } from "../exchange/unknown-pinger-sync.ts";
+import type { Endpoint } from "../endpoint.ts";
+import type { SwimReport } from "../swim-report.ts";
+import { TokenBucket } from "../core/token-bucket.ts";
+import {
+  encodeMessage,
+  type IndirectPingMessage,
+  type PingMessage,
+  type SourceFields,
+} from "../wire/index.ts";
+import { addressText, isMemberAddress } from "../wire/ip.ts";
+
+type WithheldReason = Extract<SwimReport, { kind: "answer-withheld" }>["reason"];
+
+/** Hears of a sender that knows this member by name, but is not known itself. */
+type UnknownPingerListener = (pinger: Pinger, nowMs: number) => void;
+
+const NO_PAYLOAD = new Uint8Array(0);
+/**
+ * Answers per second to senders that we do not know as members. A member that has just joined is one of
+ * them until its news arrives. Each member is pinged about once a second, so there are few at a time.
+ */
+const UNKNOWN_SENDERS_PER_SECOND = 1_000;
+
+/** The answering side of the failure detector. */
+export class PingResponder {
+  readonly #context: CoreContext;
+  readonly #dissemination: Dissemination;
+  readonly #acks: AckTable;
+  readonly #onUnknownPinger: UnknownPingerListener;
+  /** Limits answers to addresses that only the message names. */
+  readonly #strangerTokens: TokenBucket;
+  /** Limits answers to unknown addresses that a datagram came from. */
+  readonly #senderTokens = new TokenBucket(UNKNOWN_SENDERS_PER_SECOND);
+  readonly #notifier: ClaimNotifier;
+  #relayCount = 0;
+  /** Whether the datagram that is being decoded had a ping, and an indirect one. */
+  #hasPing = false;
+  #hasIndirectPing = false;
+
+  constructor(
+    context: CoreContext,
+    dissemination: Dissemination,
+    acks: AckTable,
+    onUnknownPinger: UnknownPingerListener,
+  ) {
+    const { options } = context;
+    this.#context = context;
+    this.#dissemination = dissemination;
+    this.#acks = acks;
+    this.#onUnknownPinger = onUnknownPinger;
+    this.#notifier = new ClaimNotifier(context, dissemination);
+    this.#strangerTokens = new TokenBucket(options.strangerAnswersPerSecond);
+  }
+
+  /** The messages that follow came in a new datagram. */
+  beginDatagram(): void {
+    this.#hasPing = false;
+    this.#hasIndirectPing = false;
+  }
+
+  handlePing(message: PingMessage, source: Endpoint, nowMs: number): void {
+    const { delegate, options, outbox, table } = this.#context;
+    if (this.#hasPing) return this.#withhold(source, "one-per-datagram");
+    this.#hasPing = true;
+    if (message.node !== "" && message.node !== options.name) {
+      outbox.report({ kind: "ping-misaddressed", source, name: message.node });
+      return;
+    }
+    const row = this.#senderRow(message, source);
+    const target = this.#replyTarget(message, source, row, nowMs);
+    if (target === undefined) return;
+    const payload = delegate.ackPayload?.() ?? NO_PAYLOAD;
+    const { sequenceNumber } = message;
+    const ack = encodeMessage({ kind: "ack", sequenceNumber, payload });
+    this.#dissemination.sendAck(target, ack, { row, sequenceNumber }, nowMs);
+    if (row !== undefined) {
+      if (table.state(row) !== "left") this.#notifier.notifyAccused(row, nowMs);
+    } else if (message.node !== "" && message.sourceNode && target.address === source.address) {
+      this.#onUnknownPinger({ name: message.sourceNode, endpoint: target }, nowMs);
+    }
+  }
+
+  /** The row of the member that sent a ping, if name and address in the message are those of a member. */
+  #senderRow(message: SourceFields, source: Endpoint): number | undefined {
+    const { sourceAddress, sourceNode = "", sourcePort = 0 } = message;
+    const { table } = this.#context;
+    const row = sourceNode === "" ? undefined : table.find(sourceNode);
+    if (row === undefined) return undefined;
+    const record = table.record(row);
+    const isSender =
+      sourceAddress === undefined || sourceAddress.length === 0 || sourcePort === 0
+        ? record.port === source.port && record.endpoint.address === source.address
+        : record.port === sourcePort && record.hasAddress(sourceAddress);
+    return isSender ? row : undefined;
+  }
+
+  handleIndirectPing(message: IndirectPingMessage, source: Endpoint, nowMs: number): void {
+    const { options } = this.#context;
+    if (this.#hasIndirectPing) return this.#withhold(source, "one-per-datagram");
+    this.#hasIndirectPing = true;
+    if (this.#relayCount >= options.relayLimit) return this.#withhold(source, "relay-limit");
+    const requester = this.#replyTarget(message, source, this.#senderRow(message, source), nowMs);
+    if (requester === undefined) return;
+    const port = effectivePort(message.port, options);
+    const known = this.#memberEndpoint(message.node, message.target, port);
+    if (known === undefined && !this.#strangerTokens.take(nowMs)) {
+      return this.#withhold(source, "rate-limited");
+    }
+    this.#relay(message, known ?? { address: addressText(message.target), port }, requester, nowMs);
+  }
+
+  #relay(message: IndirectPingMessage, target: Endpoint, requester: Endpoint, nowMs: number): void {
+    const requested = message.sequenceNumber;
+    this.#relayCount += 1;
+    const sequenceNumber = this.#acks.expect(
+      {
+        expectsFrom: (address) => address === target.address,
+        handleAck: (_message, _source) => {
+          this.#relayCount -= 1;
+          const ack = { kind: "ack", sequenceNumber: requested, payload: NO_PAYLOAD } as const;
+          this.#dissemination.sendWithPiggyback(requester, encodeMessage(ack));
+        },
+        handleExpired: () => {
+          this.#relayCount -= 1;
+          if (!message.wantsNack) return;
+          const nack = { kind: "nack", sequenceNumber: requested } as const;
+          this.#dissemination.sendWithPiggyback(requester, encodeMessage(nack));
+        },
+      },
+      nowMs + this.#context.options.probeTimeoutMs,
+    );
+    const ping = {
+      kind: "ping",
+      sequenceNumber,
+      node: message.node,
+      ...this.#context.sourceFields,
+    } as const;
+    this.#dissemination.sendWithPiggyback(target, encodeMessage(ping));
+  }
+
+  /** @returns where the answer goes, or `undefined` if it may not be sent. */
+  #replyTarget(
+    message: SourceFields,
+    source: Endpoint,
+    senderRow: number | undefined,
+    nowMs: number,
+  ): Endpoint | undefined {
+    const { sourceAddress, sourceNode = "", sourcePort = 0 } = message;
+    const { options, table } = this.#context;
+    if (options.requireNames && sourceNode === "") {
+      this.#withhold(source, "name-required");
+      return undefined;
+    }
+    // A member bound to all addresses may name none, or one that cannot be reached, such as 0.0.0.0.
+    const isNamed =
+      sourceAddress !== undefined && sourcePort !== 0 && isMemberAddress(sourceAddress);
+    if (senderRow !== undefined) return isNamed ? table.record(senderRow).endpoint : source;
+    if (!isNamed) return this.#unknownSenderTarget(source, nowMs);
+    const claimed = { address: addressText(sourceAddress), port: sourcePort };
+    const isSender = claimed.address === source.address && claimed.port === source.port;
+    if (isSender) return this.#unknownSenderTarget(source, nowMs);
+    if (this.#strangerTokens.take(nowMs)) return claimed;
+    this.#withhold(source, "rate-limited");
+    return undefined;
+  }
+
+  /** Where to answer a sender that is no member; `undefined` if there were too many of them. */
+  #unknownSenderTarget(source: Endpoint, nowMs: number): Endpoint | undefined {
+    if (this.#senderTokens.take(nowMs)) return source;
+    this.#withhold(source, "rate-limited");
+    return undefined;
+  }
+
+  /** The endpoint of the member with this name, if it has this address. Allocates nothing. */
+  #memberEndpoint(name: string, address: Uint8Array, port: number): Endpoint | undefined {
+    const { table } = this.#context;
+    const row = name === "" ? undefined : table.find(name);
+    if (row === undefined) return undefined;
+    const record = table.record(row);
+    return record.port === port && record.hasAddress(address) ? record.endpoint : undefined;
+  }
+
+  #withhold(source: Endpoint, reason: WithheldReason): void {
+    this.#context.outbox.report({ kind: "answer-withheld", source, reason });
+  }
+}

@@ -1,0 +1,22 @@
+/** Creates the gossip of one member, with the spread policy that its options ask for. */
+import type { CoreContext } from "../../core-context.ts";
+import { Dissemination } from "../dissemination.ts";
+import { GossipQueue } from "../gossip-queue.ts";
+import { PacketSender } from "../packet-sender.ts";
+import { EagerPeers } from "../eager-peers.ts";
+import { EagerGossip } from "./eager-gossip.ts";
+import { StandardGossip } from "./standard-gossip.ts";
+
+/** @param catchUp - called when all members should catch up (`catch-up-trigger.ts`). */
+export function createGossip(
+  context: CoreContext,
+  catchUp: (nowMs: number) => void,
+): Dissemination {
+  const broadcasts = new GossipQueue(context);
+  const sender = new PacketSender(context);
+  const eagerPeers = new EagerPeers(context);
+  const strategy = eagerPeers.isLocalEager
+    ? new EagerGossip(context, { broadcasts, sender, eagerPeers }, catchUp)
+    : new StandardGossip();
+  return new Dissemination(context, { broadcasts, sender, eagerPeers, strategy });
+}

@@ -1,0 +1,47 @@
+/**
+ * Measures how late the event loop runs, with the timers that the driver sets anyway.
+ *
+ * A member that is slow itself must not suspect others. Lifeguard concludes that it is slow from missing
+ * answers. A busy event loop can be measured directly.
+ *
+ * Source: behaviour specification §14 ("measure loop delay").
+ */
+
+/** Event loop delay, measured as how many milliseconds late timers fire. */
+export interface LoopDelay {
+  readonly lastMs: number;
+  /** An exponentially weighted moving average, in which each new sample has a weight of 1/8. */
+  readonly meanMs: number;
+  /** The maximum delay since startup. */
+  readonly maxMs: number;
+  /** How many timers were measured. */
+  readonly sampleCount: number;
+}
+
+const EWMA_WEIGHT = 1 / 8;
+
+export class LoopDelayMeter {
+  #lastMs = 0;
+  #meanMs = 0;
+  #maxMs = 0;
+  #sampleCount = 0;
+
+  /** @param delayMs - below 0 counts as 0, because Node's timers may run slightly too early. */
+  observe(delayMs: number): void {
+    const delay = Math.max(0, delayMs);
+    this.#lastMs = delay;
+    this.#maxMs = Math.max(this.#maxMs, delay);
+    this.#meanMs =
+      this.#sampleCount === 0 ? delay : this.#meanMs + (delay - this.#meanMs) * EWMA_WEIGHT;
+    this.#sampleCount += 1;
+  }
+
+  get stats(): LoopDelay {
+    return {
+      lastMs: this.#lastMs,
+      meanMs: this.#meanMs,
+      maxMs: this.#maxMs,
+      sampleCount: this.#sampleCount,
+    };
+  }
+}

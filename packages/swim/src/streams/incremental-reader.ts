@@ -1,0 +1,99 @@
+/**
+ * Reads the message of a connection without blocking the event loop.
+ *
+ * To decode a push/pull of ten thousand members takes tens of milliseconds. So it is decoded in slices, and
+ * between two slices the driver can answer pings.
+ */
+import type { CoreContext } from "../core-context.ts";
+import type { Endpoint } from "../endpoint.ts";
+import type { Timer } from "../core/timer-table.ts";
+import { StreamReader, WireError, type StreamMessage, type StreamRole } from "../wire/index.ts";
+
+export interface ReaderOutcome {
+  completed(message: StreamMessage, nowMs: number): void;
+  rejected(error: WireError, nowMs: number): void;
+}
+
+/** A `StreamReader` with pauses. It calls exactly one of the two functions of the outcome, once. */
+export class IncrementalReader {
+  readonly #context: CoreContext;
+  readonly #remote: Endpoint;
+  readonly #reader: StreamReader;
+  readonly #outcome: ReaderOutcome;
+  #timer: Timer | undefined;
+  #receivedBytes = 0;
+  #hasEnded = false;
+  #isSettled = false;
+
+  constructor(context: CoreContext, role: StreamRole, remote: Endpoint, outcome: ReaderOutcome) {
+    this.#context = context;
+    this.#remote = remote;
+    this.#reader = new StreamReader(context.settings, role);
+    this.#outcome = outcome;
+  }
+
+  /** How many bytes the message has after decryption and decompression. */
+  get expandedBytes(): number {
+    return this.#reader.expandedBytes;
+  }
+
+  push(bytes: Uint8Array, nowMs: number): void {
+    this.#receivedBytes += bytes.length;
+    const slice = this.#context.options.mergeSliceLimit;
+    this.#attempt(() => this.#reader.push(bytes, slice), nowMs);
+  }
+
+  /** The other side will write nothing more. */
+  end(nowMs: number): void {
+    this.#hasEnded = true;
+    this.#attempt(() => {}, nowMs);
+  }
+
+  needsErrorReply(error: WireError): boolean {
+    return this.#reader.needsErrorReply(error);
+  }
+
+  /** Stops reading. The outcome is not called any more. */
+  cancel(): void {
+    this.#isSettled = true;
+    this.#context.timers.cancel(this.#timer);
+  }
+
+  #attempt(step: () => void, nowMs: number): void {
+    if (this.#isSettled) return;
+    try {
+      step();
+      const message = this.#reader.message();
+      if (message !== undefined) {
+        this.cancel();
+        this.#reportRefused();
+        if (message.kind === "push-pull") {
+          this.#context.measure("state-received-bytes", this.#receivedBytes);
+        }
+        this.#outcome.completed(message, nowMs);
+      } else if (this.#reader.hasMore) {
+        this.#continueSoon(nowMs);
+      } else if (this.#hasEnded) {
+        this.#reader.end();
+      }
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      this.cancel();
+      this.#outcome.rejected(error, nowMs);
+    }
+  }
+
+  #reportRefused(): void {
+    const count = this.#reader.rejectedNodeCount;
+    if (count === 0) return;
+    this.#context.outbox.report({ kind: "members-refused", endpoint: this.#remote, count });
+  }
+
+  #continueSoon(nowMs: number): void {
+    if (this.#timer?.isWaiting === true) return;
+    const slice = this.#context.options.mergeSliceLimit;
+    this.#timer = this.#context.timers.set(nowMs, (dueMs) => {
+      this.#attempt(() => void this.#reader.advance(slice), dueMs);
+    });
+  }
+}

@@ -1,0 +1,77 @@
+/** An IPv4 address has two forms on the wire, and members of the reference take them for two addresses. */
+import { WireState, addressBytes } from "@x/swim/wire";
+import { describe, expect, it } from "vitest";
+import { answerJoin, joined, state } from "../support/push-pull-helpers.ts";
+import { entryOf, CoreHarness } from "../support/core-harness.ts";
+
+const SHORT = addressBytes("10.0.0.1");
+const MAPPED = addressBytes("::ffff:10.0.0.1");
+const other = entryOf("other", 2);
+
+const formOf = (core: CoreHarness): Uint8Array => core.swim.localMember.addressBytes;
+
+describe("the form of a member's own address", () => {
+  it.each([
+    [false, SHORT],
+    [true, MAPPED],
+  ])("with mappedAddress %s stays as it is in a cluster that does not know it", (isSet, form) => {
+    expect(formOf(joined(3, { mappedAddress: isSet }))).toEqual(form);
+  });
+
+  describe.each([
+    [false, MAPPED],
+    [true, SHORT],
+  ])("with mappedAddress %s", (mappedAddress, address) => {
+    it.each([
+      ["alive", 1],
+      ["alive", 7],
+      ["suspect", 7],
+      ["dead", 7],
+      ["left", 7],
+    ] as const)("becomes that of its old record: %s, incarnation %i", (was, incarnation) => {
+      const core = new CoreHarness({ mappedAddress });
+
+      answerJoin(core, [
+        other,
+        entryOf("self", 1, { address, incarnation, state: WireState[was] }),
+      ]);
+
+      expect(formOf(core)).toEqual(address);
+      expect(core.swim.localMember.incarnation).toBeGreaterThan(incarnation);
+    });
+
+    it("is already right in the answer to a member that makes the contact", () => {
+      const core = new CoreHarness({ mappedAddress });
+
+      const { reply } = core.dialWith(state([other, entryOf("self", 1, { address })]));
+
+      expect(reply).toMatchObject({ nodes: [{ name: "self", address }] });
+    });
+
+    it("follows a live record later too, but not a dead one", () => {
+      const core = joined(3, { mappedAddress });
+
+      core.dialWith(state([entryOf("self", 1, { address, state: WireState.dead })]));
+      expect(formOf(core)).not.toEqual(address);
+      core.dialWith(state([entryOf("self", 1, { address })]));
+      expect(formOf(core)).toEqual(address);
+    });
+  });
+
+  it("stays when the member announces new metadata", () => {
+    const core = new CoreHarness();
+    answerJoin(core, [other, entryOf("self", 1, { address: MAPPED })]);
+
+    core.call(() => core.swim.updateMeta(Uint8Array.of(1), { timeoutMs: 0 }, core.nowMs, () => {}));
+
+    expect(formOf(core)).toEqual(MAPPED);
+  });
+
+  it("does not follow a namesake at another address", () => {
+    const core = new CoreHarness();
+
+    answerJoin(core, [other, entryOf("self", 1, { address: addressBytes("::ffff:10.0.0.9") })]);
+
+    expect(formOf(core)).toEqual(SHORT);
+  });
+});

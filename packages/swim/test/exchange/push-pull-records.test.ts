@@ -1,0 +1,42 @@
+/** What one side of a push/pull sends. */
+import { describe, expect, it } from "vitest";
+import { resolveSwimOptions, type MemberState } from "@x/swim";
+import { createContext, type CoreContext } from "../../src/core-context.ts";
+import { recordsToSend } from "../../src/exchange/push-pull-records.ts";
+import { aliveOf, endpoint, entryOf } from "../support/core-harness.ts";
+
+/** As much of a core as tells its state; members are added by hand. */
+function contextOf(name: string): CoreContext {
+  const environment = { random: (): number => 0, fillRandom: (): void => {} };
+  const options = resolveSwimOptions({ name, advertiseEndpoint: endpoint(1) });
+  return createContext(options, environment, {});
+}
+
+function add({ table }: CoreContext, name: string, state: MemberState, metaBytes = 0): void {
+  const row = table.add(name, aliveOf(name, 5, { meta: new Uint8Array(metaBytes) }));
+  table.setIncarnation(row, 7);
+  table.setState(row, state, 0);
+}
+
+const STATES = ["alive", "suspect", "dead", "left"] as const;
+
+/** The four states, in this order. */
+const ENTRIES = STATES.map((name, state) => entryOf(name, 5, { incarnation: 7, state }));
+
+describe("a member", () => {
+  it("sends the records of all members in order, with their states", () => {
+    const context = contextOf("alive");
+    for (const state of STATES) add(context, state, state);
+
+    expect(recordsToSend(context, "everybody")).toEqual(ENTRIES);
+  });
+
+  it("sends only its own record, at any row, and nothing from an empty table", () => {
+    const context = contextOf("suspect");
+    expect(recordsToSend(context, "self")).toEqual([]);
+
+    for (const state of STATES) add(context, state, state);
+
+    expect(recordsToSend(context, "self")).toEqual([ENTRIES[1]]);
+  });
+});

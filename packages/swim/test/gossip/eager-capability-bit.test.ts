@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest";
+import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
+
+describe("members that forward news at once", () => {
+  const PING = { kind: "ping", node: "self", sourcePort: 7_946 } as const;
+  const fromA = { ...PING, sourceNode: "a", sourceAddress: Uint8Array.of(10, 0, 0, 2) };
+
+  function pair(): CoreHarness {
+    const core = new CoreHarness({ gossipIntervalMs: 200 });
+    core.receive(aliveOf("a", 2));
+    return core;
+  }
+
+  it("are recognised by the sequence numbers of their pings", () => {
+    const core = pair();
+    const before = core.swim.isEveryonePrompt;
+
+    core.receive({ ...fromA, sequenceNumber: 0x8000_0001 }, endpoint(2));
+
+    expect(before).toBe(false);
+    expect(core.swim.isEveryonePrompt).toBe(true);
+  });
+
+  it("are recognised by the address of a ping if it has no source", () => {
+    const unnamed = { kind: "ping", node: "self", sourceNode: "a" } as const;
+    const core = pair();
+
+    core.receive({ ...unnamed, sequenceNumber: 0x8000_0001 }, endpoint(9));
+    const afterStranger = core.swim.isEveryonePrompt;
+    core.receive({ ...unnamed, sequenceNumber: 0x8000_0002 }, endpoint(2));
+
+    expect(afterStranger).toBe(false);
+    expect(core.swim.isEveryonePrompt).toBe(true);
+  });
+
+  it("are not those that count from 1, nor unknown senders with their names", () => {
+    const core = pair();
+
+    core.receive({ ...fromA, sequenceNumber: 7 }, endpoint(2));
+    core.receive(
+      { ...fromA, sourceAddress: Uint8Array.of(10, 0, 0, 9), sequenceNumber: 0x8000_0001 },
+      endpoint(9),
+    );
+
+    expect(core.swim.isEveryonePrompt).toBe(false);
+  });
+
+  it("must send a new ping after they were gone", () => {
+    const core = pair();
+    core.receive({ ...fromA, sequenceNumber: 0x8000_0001 }, endpoint(2));
+    core.advance(1);
+    core.receive({ kind: "dead", incarnation: 1, node: "a", from: "a" });
+    core.receive({ ...aliveOf("a", 2), incarnation: 2 });
+
+    expect(core.swim.isEveryonePrompt).toBe(false);
+  });
+});

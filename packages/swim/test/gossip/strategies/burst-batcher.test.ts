@@ -1,0 +1,58 @@
+import { describe, expect, it } from "vitest";
+import { TimerTable } from "../../../src/core/timer-table.ts";
+import { BurstBatcher } from "../../../src/gossip/strategies/burst-batcher.ts";
+import { MemberRecordPool, type MemberRecord } from "../../../src/members/member-record.ts";
+
+const pool = new MemberRecordPool();
+const none = new Uint8Array(0);
+const [near, far] = ["near", "far"].map((name) =>
+  pool.record(pool.hold(name), { address: none, port: 7_946, meta: none, versions: none }),
+) as [MemberRecord, MemberRecord];
+
+/** A packet has room for three events. */
+function forwarder() {
+  const timers = new TimerTable();
+  const sent: string[] = [];
+  const sendTo = ({ name }: MemberRecord, parts: readonly Uint8Array[]): void =>
+    void sent.push(`${name} ${parts.map(([mark]) => mark).join()}`);
+  const gathering = new BurstBatcher(
+    timers,
+    { packetBytes: 310 },
+    { sendTo, sendToAll: (targets, parts) => targets.forEach((each) => sendTo(each, parts)) },
+  );
+  const forward = (mark: number, nowMs: number, targets = [near]): void => {
+    timers.runDue(nowMs);
+    gathering.forward(targets, [new Uint8Array(100).fill(mark)], nowMs);
+  };
+  return { forward, sent, timers };
+}
+
+describe("Gathering", () => {
+  it("forwards each event of a steady stream at once", () => {
+    const { forward, sent } = forwarder();
+
+    for (let mark = 1; mark <= 100; mark += 1) {
+      forward(mark, 10 * mark);
+      expect(sent.at(-1)).toBe(`near ${mark}`);
+    }
+  });
+
+  it("lets a burst share packets, in order, and gives each target only its own events", () => {
+    const { forward, sent, timers } = forwarder();
+
+    for (let mark = 1; mark <= 7; mark += 1) forward(mark, 0, mark % 3 ? [near] : [near, far]);
+    expect(sent).toEqual(["near 1", "near 2", "near 3,4,5"]);
+    timers.runDue(10);
+
+    expect(sent.slice(3)).toEqual(["near 6,7", "far 3,6"]);
+  });
+
+  it("forwards at once again after a quiet time", () => {
+    const { forward, sent } = forwarder();
+    for (let mark = 1; mark <= 7; mark += 1) forward(mark, 0);
+
+    forward(8, 100);
+
+    expect(sent.at(-1)).toBe("near 8");
+  });
+});

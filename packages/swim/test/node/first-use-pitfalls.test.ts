@@ -1,0 +1,144 @@
+/** What programs do when they use this package for the first time. */
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { payloadText } from "@x/swim";
+import { endpointText, startSwim, type StartSwimOptions } from "@x/swim/node";
+import { createTestNetwork } from "@x/swim/testing";
+import { startSwimThread } from "@x/swim/thread";
+import { StubTransport } from "./support/stub-transport.ts";
+
+const bind = "127.0.0.1:0";
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("members that stop together", () => {
+  it.each([
+    [2, true],
+    [3, true],
+    [3, false],
+    [12, true],
+  ])("all leave without an error: %i of them, eagerGossip %s", async (count, eagerGossip) => {
+    for (let seed = 1; seed <= 5; seed += 1) {
+      await using network = createTestNetwork({ seed, latencyMs: 1 });
+      const names = Array.from({ length: count }, (_, index) => `worker-${index}`);
+      const members = await network.startCluster(names, { eagerGossip });
+      await network.advance(5_000);
+
+      const left = members.map((member) => member.leave().then(() => member.close()));
+
+      await expect(network.until(Promise.all(left))).resolves.toHaveLength(count);
+    }
+  });
+
+  it("do not keep an updateMeta waiting", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [ann, ben] = await network.startCluster(["ann", "ben"]);
+    await network.advance(5_000);
+
+    const calls = Promise.all([ann.updateMeta("busy"), ben.leave()]);
+
+    await expect(network.until(calls)).resolves.toHaveLength(2);
+  });
+
+  it("do not end the wait while one is left to tell", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [ann, ben, eve] = await network.startCluster(["ann", "ben", "eve"], {
+      retransmitMultiplier: 100,
+    });
+    await network.advance(5_000);
+
+    const left = Promise.allSettled([ann.leave({ timeoutMs: 500 }), ben.leave({ timeoutMs: 500 })]);
+
+    expect(await network.until(left)).toMatchObject([{ reason: { code: "timed-out" } }, {}]);
+    expect(eve.members).toHaveLength(1);
+  });
+});
+
+describe("the option meta", () => {
+  it.each([startSwim, startSwimThread])("takes text", async (start) => {
+    await using own = await start({ name: "own", bind, meta: '{"city":"Zürich"}' });
+    await using peer = await startSwim({
+      name: "peer",
+      bind,
+      join: endpointText(own.localEndpoint),
+    });
+
+    expect(payloadText(peer.member("own")?.meta as Uint8Array)).toBe('{"city":"Zürich"}');
+  });
+
+  it.each([
+    [{ role: "web" }, "meta must be a string or a Uint8Array, got a value of type Object"],
+    ["ü".repeat(257), "meta must be at most 512 bytes, got 514"],
+  ])("is named in the error for %o", async (meta, message) => {
+    await expect(startSwim({ bind, meta } as StartSwimOptions)).rejects.toThrow(message);
+  });
+});
+
+describe("advice", () => {
+  it.each([
+    ["port", 'bind: "ADDRESS:PORT"'],
+    ["seeds", "join"],
+    ["metadata", "meta"],
+    ["handleUserMessage", "delegate.handleUserMessage"],
+  ])("for the option %s names %s", async (name, meant) => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+
+    await (await startSwim({ bind, [name]: 7001 } as StartSwimOptions)).close();
+
+    expect(warned.mock.calls.map(([message]) => message)).toEqual([
+      `${name} is not an option of startSwim and is ignored: did you mean ${meant}?`,
+    ]);
+  });
+
+  const [key, otherKey] = [1, 2].map((byte) => Buffer.alloc(16, byte).toString("base64")) as [
+    string,
+    string,
+  ];
+  it.each<[StartSwimOptions, StartSwimOptions, string]>([
+    [{ label: "blue" }, { label: "green" }, "label"],
+    [{ label: "blue" }, {}, "label"],
+    [{}, { label: "green" }, "label"],
+    [{ label: "blue", encryptKey: key }, { label: "green", encryptKey: key }, "label"],
+    [{ encryptKey: key }, { encryptKey: otherKey }, "key"],
+    [{ encryptKey: key }, {}, "key"],
+    [{}, { encryptKey: key }, "key"],
+  ])("for a join of %o by %o names the %s", async (ofSeed, own, word) => {
+    await using seed = await startSwim({ name: "seed", bind, ...ofSeed });
+
+    const started = startSwim({
+      name: "own",
+      bind,
+      join: endpointText(seed.localEndpoint),
+      ...own,
+    });
+
+    await expect(started).rejects.toThrow(`: check that all members have the same ${word};`);
+  });
+});
+
+describe("an own transport", () => {
+  it.each([
+    [[1], true],
+    [[0, 1], true],
+    [[2, 2], true],
+    [[2, 4, 6], false],
+    [[1_000_001, 1_000_002], false],
+    [[-1, -2], false],
+  ])("that numbers accepted streams %j gets an error: %s", async (numbers, isRefused) => {
+    const transport = new StubTransport();
+    await using swim = await startSwim({ name: "own", transport });
+    const remote = swim.localEndpoint;
+
+    let message = "";
+    try {
+      for (const streamId of numbers) {
+        transport.handler?.handleStream({ kind: "accepted", streamId, remote }, performance.now());
+      }
+    } catch (error) {
+      message = String(error);
+    }
+
+    expect(message).toMatch(
+      isRefused ? /^RangeError: streamId .* must be an unused even number/ : /^$/,
+    );
+  });
+});

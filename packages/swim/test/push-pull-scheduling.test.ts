@@ -1,0 +1,421 @@
+/** Exchanges of state: with which members, when, how a new member catches up, and what is refused. */
+import { describe, expect, it } from "vitest";
+import type { PushPullNode } from "@x/swim/wire";
+import { scaledPushPullMs } from "../src/exchange/push-pull.ts";
+import { seededRandom } from "./support/cluster.ts";
+import {
+  answerJoin,
+  asked,
+  entries,
+  joined,
+  startJoin,
+  state,
+} from "./support/push-pull-helpers.ts";
+import { aliveOf, endpoint, entryOf, CoreHarness } from "./support/core-harness.ts";
+
+const HOUR_MS = 3_600_000;
+
+describe("scaledPushPullMs", () => {
+  it("is the plain interval up to 32 members, then one more with each doubling", () => {
+    const scaled = [1, 31, 32, 33, 64, 65, 128, 129].map((count) => scaledPushPullMs(10, count));
+
+    expect(scaled).toEqual([10, 10, 10, 20, 20, 30, 30, 40]);
+  });
+});
+
+describe("a regular exchange (behaviour specification §8)", () => {
+  /** Who is asked in fifty exchanges. */
+  function askedBy(core: CoreHarness): string[] {
+    core.advance(60_000);
+    const targets = core.dialled().map(({ target }) => target.address);
+    expect(targets.length === 0 || targets.length > 50).toBe(true);
+    return [...new Set(targets)].sort();
+  }
+  const QUICK = { pushPullIntervalMs: 1_000, streamTimeoutMs: 10, gossipToTheDeadMs: HOUR_MS };
+  const lost = [
+    { kind: "suspect", incarnation: 1, node: "suspect", from: "x" },
+    { kind: "dead", incarnation: 1, node: "dead", from: "x" },
+    { kind: "dead", incarnation: 1, node: "left", from: "left" },
+  ] as const;
+  // Long enough that the suspect stays one.
+  const PATIENT = { ...QUICK, suspicionMultiplier: 1_000 };
+
+  it("is with an alive member, if there is one", () => {
+    const core = new CoreHarness(PATIENT);
+    core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
+    core.receive([aliveOf("suspect", 4), aliveOf("dead", 5), aliveOf("left", 6)]);
+    core.receive(lost);
+
+    expect(askedBy(core)).toEqual(["10.0.0.2", "10.0.0.3"]);
+  });
+
+  it("is with a suspect if no other member is alive", () => {
+    const core = new CoreHarness(PATIENT);
+    core.receive([aliveOf("suspect", 4), aliveOf("dead", 5), aliveOf("left", 6)]);
+    core.receive(lost);
+
+    expect(askedBy(core)).toEqual(["10.0.0.4"]);
+  });
+
+  it("is never with a dead member, one that left, or itself", () => {
+    const core = new CoreHarness(PATIENT);
+    core.receive([aliveOf("dead", 5), aliveOf("left", 6)]);
+    core.receive(lost.slice(1));
+
+    expect(askedBy(core)).toEqual([]);
+  });
+
+  it("can be with any member, new or old", () => {
+    const core = joined(40, { pushPullIntervalMs: 1_000, streamTimeoutMs: 10 });
+    core.advance(5_000);
+    const dialledBefore = core.dialled().length;
+
+    core.advance(60_000);
+
+    const exchanges = core.dialled().slice(dialledBefore);
+    expect(exchanges.length).toBe(30);
+    expect(exchanges.filter(({ target }) => target.port > 30).length).toBeGreaterThan(3);
+  });
+
+  it("sends everything the member knows, and is never followed by another exchange", () => {
+    // With eager rounds so much news at once would make the member catch up.
+    const core = new CoreHarness({ pushPullIntervalMs: 60_000, eagerGossip: false });
+    core.dialWith(state(entries(40)));
+    while (core.dialled().length === 0) core.advance(1_000);
+    const { message, streamId } = asked(core);
+
+    core.answer(streamId, state(entries(45)));
+    core.advance(10_000);
+
+    expect(message.isJoin).toBe(false);
+    expect(message.nodes.length).toBe(41);
+    expect(core.swim.memberCount).toBe(46);
+    expect(core.dialled().length).toBe(1);
+  });
+});
+
+describe("a new member that catches up", () => {
+  it("does not exchange state again if a regular exchange comes sooner", () => {
+    const core = joined(40, { pushPullIntervalMs: 500, environment: { random: () => 0.5 } });
+
+    core.advance(250);
+    const { message } = asked(core);
+
+    expect(message.nodes.length).toBe(41);
+  });
+
+  it("exchanges state again if regular exchanges are more than 1.6 s apart", () => {
+    const toldIn = (pushPullIntervalMs: number): number => {
+      const core = joined(40, { pushPullIntervalMs, environment: { random: () => 0.999 } });
+      core.advance(2_000);
+      return asked(core).message.nodes.length;
+    };
+
+    // Above 32 members the interval is twice as long; to catch up, it tells of itself only.
+    expect([toldIn(800), toldIn(801)]).toEqual([41, 1]);
+  });
+
+  it("exchanges state until two exchanges in a row have brought nobody new", () => {
+    const core = joined(40, { pushPullIntervalMs: HOUR_MS });
+    const answer = (nodes: readonly PushPullNode[]): void => {
+      core.advance(2_000);
+      core.answer(asked(core).streamId, state(nodes));
+    };
+
+    answer([entryOf("m1", 2, { port: 2, incarnation: 2 })]);
+    answer([entryOf("stranger", 3)]);
+    answer([]);
+    answer([]);
+    core.advance(60_000);
+
+    expect(core.swim.member("m1")?.incarnation).toBe(2);
+    expect(core.swim.member("stranger")?.state).toBe("alive");
+    // The join, and these four.
+    expect(core.dialled().length).toBe(5);
+  });
+
+  /** Hears news of five members every so often for a while. */
+  function busyFor(core: CoreHarness, durationMs: number, everyMs: number): void {
+    const endMs = core.nowMs + durationMs;
+    while (core.nowMs < endMs) {
+      const incarnation = core.nowMs;
+      const news = [1, 2, 3, 4, 5].map((port) => aliveOf(`busy${port}`, 3, { port, incarnation }));
+      core.receive(news);
+      core.advance(Math.min(everyMs, endMs - core.nowMs));
+    }
+  }
+  const BUSY = {
+    pushPullIntervalMs: HOUR_MS,
+    gossipIntervalMs: 60_000,
+    eagerGossip: true,
+    compress: false,
+  } as const;
+
+  it("does so 300 to 700 ms after the last of many joins", () => {
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const core = joined(40, { ...BUSY, environment: { random: seededRandom(seed) } });
+      busyFor(core, 3_000, 50);
+      const lastMs = core.nowMs - 50;
+      while (core.dialled().length === 1) core.advance(1);
+
+      expect(core.nowMs - lastMs).toBeGreaterThanOrEqual(300);
+      expect(core.nowMs - lastMs).toBeLessThanOrEqual(701);
+    }
+  });
+
+  it("waits while many members join, and catches up within a second after the last", () => {
+    const core = joined(80, BUSY);
+    const exchanges = (): number => core.dialled().length - 1;
+
+    // It was due after 1.6 s at the latest; the last news comes after 1.85 s.
+    busyFor(core, 1_900, 50);
+    core.advance(249);
+    expect(exchanges()).toBe(0);
+    core.advance(1_000);
+
+    expect(exchanges()).toBe(1);
+    expect(asked(core).message.nodes.map(({ name }) => name)).toEqual(["self"]);
+  });
+
+  it("waits at most half a minute, however many members join", () => {
+    const core = joined(80, { ...BUSY, retransmitMultiplier: 1 });
+
+    busyFor(core, 29_500, 250);
+    expect(core.dialled().length).toBe(1);
+    busyFor(core, 1_000, 250);
+
+    expect(core.dialled().length).toBe(2);
+  });
+
+  it("is not the only one if many join at once: then all members catch up afterwards", () => {
+    const core = new CoreHarness(BUSY);
+    core.dialWith(state(entries(80)));
+    core.advance(1_000);
+
+    busyFor(core, 200, 50);
+    core.advance(2_500);
+
+    expect(core.dialled().length).toBe(1);
+    expect(asked(core).message.nodes.length).toBe(1);
+  });
+
+  it("exchanges state again only in a cluster above 32 members", () => {
+    const exchangesAmong = (memberCount: number): number => {
+      const core = new CoreHarness(BUSY);
+      core.dialWith(state(entries(memberCount - 1)));
+      core.advance(5_000);
+      return core.dialled().length;
+    };
+
+    expect([exchangesAmong(32), exchangesAmong(33)]).toEqual([0, 1]);
+  });
+
+  it("exchanges state again if the cluster has grown above 32 members meanwhile", () => {
+    const core = new CoreHarness(BUSY);
+    core.dialWith(state(entries(20)));
+
+    core.dialWith(state(entries(11, 20)));
+    core.advance(100);
+    expect(core.swim.memberCount).toBe(32);
+    core.receive(aliveOf("last", 3, { port: 99 }));
+    core.advance(5_000);
+
+    expect(core.dialled().length).toBe(1);
+  });
+
+  it("does so if the small cluster that it has joined is large a moment later", () => {
+    const core = joined(20, { pushPullIntervalMs: HOUR_MS });
+
+    core.dialWith(state(entries(20, 20)));
+    core.advance(4_000);
+
+    expect(core.dialled().length).toBe(2);
+    expect(asked(core).message.nodes.length).toBe(1);
+  });
+
+  it("sends everything again in the next regular exchange", () => {
+    const core = joined(40, { pushPullIntervalMs: 40_000, environment: { random: () => 0.5 } });
+    for (let count = 0; count < 2; count += 1) {
+      core.advance(2_000);
+      core.answer(asked(core).streamId, state([]));
+    }
+
+    core.advance(20_000);
+
+    expect(core.dialled().length).toBe(4);
+    expect(asked(core).message.nodes.length).toBe(41);
+  });
+
+  it.each([
+    [1_600, 1, 0],
+    [1_601, 1, 1],
+    [1_601, 2, 1],
+  ])(
+    "in a small cluster, with an interval of %i ms and %i joins among many, adds %i exchanges",
+    (pushPullIntervalMs, joinCount, extraCount) => {
+      const environment = { random: () => 0.5 };
+      const core = new CoreHarness({ ...BUSY, pushPullIntervalMs, environment });
+      for (let count = 0; count < joinCount; count += 1) answerJoin(core, entries(25));
+
+      core.advance(5_000);
+
+      // Three are regular.
+      expect(core.dialled().length).toBe(joinCount + 3 + extraCount);
+    },
+  );
+
+  it("does not begin because an exchange with a suspect has brought a new member", () => {
+    const core = new CoreHarness({
+      pushPullIntervalMs: HOUR_MS,
+      environment: { random: () => 0.5 },
+    });
+    core.dialWith(state(entries(40)));
+    core.receive({ kind: "suspect", incarnation: 1, node: "m0", from: "m1" });
+    while (core.dialled().length === 0) core.advance(1_000);
+
+    core.answer(asked(core).streamId, state(entries(41)));
+    core.advance(5_000);
+
+    expect(core.swim.member("m40")?.state).toBe("alive");
+    expect(core.dialled().length).toBe(1);
+  });
+
+  it("does not delay an exchange that is due", () => {
+    const core = new CoreHarness({ ...BUSY, pushPullIntervalMs: 1_000, streamTimeoutMs: 100 });
+    core.dialWith(state(entries(80)));
+
+    busyFor(core, 10_000, 250);
+
+    // Three seconds each: 82 members and more stretch the interval by three.
+    expect(core.dialled().length).toBeGreaterThanOrEqual(3);
+  });
+});
+
+describe("a join that fails", () => {
+  it("says so when the answer is no state", () => {
+    const core = new CoreHarness();
+    const { outcome, streamId } = startJoin(core);
+    core.opened(streamId);
+
+    const payload = new Uint8Array(0);
+    core.answer(streamId, { kind: "ack", sequenceNumber: 1, payload });
+
+    expect(outcome()).toMatchObject({
+      joinedCount: 0,
+      failures: [{ message: "the reply is not a push/pull" }],
+    });
+    expect(core.reportsOf("push-pull-failed")).toMatchObject([
+      { name: "", endpoint: endpoint(2), code: "malformed" },
+    ]);
+  });
+
+  it("says so when the versions do not fit, and names the member", () => {
+    const core = new CoreHarness();
+    const { outcome, streamId } = startJoin(core);
+    core.opened(streamId);
+    const versions = Uint8Array.of(6, 9, 6, 0, 0, 0);
+
+    core.answer(streamId, state([entryOf("a", 2, { versions })], { isJoin: true }));
+
+    expect(outcome()).toMatchObject({ joinedCount: 0 });
+    expect(core.reportsOf("version-mismatch")).toMatchObject([
+      { endpoint: endpoint(2), name: "a", scope: "exchange" },
+    ]);
+    expect(core.reportsOf("push-pull-failed")).toMatchObject([{ code: "version-mismatch" }]);
+  });
+
+  it("says so when the layer above vetoes it, and why", () => {
+    const core = new CoreHarness({ delegate: { vetoMerge: () => "not them" } });
+    const { outcome, streamId } = startJoin(core);
+    core.opened(streamId);
+
+    core.answer(streamId, state([entryOf("a", 2)], { isJoin: true }));
+
+    expect(outcome()).toMatchObject({ failures: [{ message: "not them" }] });
+    expect(core.reportsOf("push-pull-failed")).toMatchObject([{ code: "merge-vetoed" }]);
+    expect(core.reportsOf("merge-vetoed")).toEqual([
+      { kind: "merge-vetoed", endpoint: endpoint(2), reason: "not them" },
+    ]);
+  });
+
+  it("needs no name where one is given", () => {
+    const core = new CoreHarness({ requireNames: true });
+    const target = { endpoint: endpoint(2), text: "a/10.0.0.2", name: "a" };
+
+    core.call(() => core.swim.join([target], core.nowMs, () => {}));
+
+    expect(core.dialled().length).toBe(1);
+    expect(core.reportsOf("push-pull-failed")).toEqual([]);
+  });
+});
+
+describe("the veto on a merge", () => {
+  it("is shown each member with its state and the port it can be reached at", () => {
+    const shown: string[] = [];
+    const core = new CoreHarness({
+      bindPort: 9_000,
+      delegate: {
+        vetoMerge: (members) => {
+          for (const { endpoint: at, name, state: is } of members) {
+            shown.push(`${name} ${is} ${at.port}`);
+          }
+          return undefined;
+        },
+      },
+    });
+    const nodes = [0, 1, 2, 3].map((number) => entryOf(`m${number}`, 2, { state: number }));
+
+    core.dialWith(state([...nodes, entryOf("m4", 2, { port: 0 })], { isJoin: true }));
+
+    expect(shown).toEqual([
+      "m0 alive 7946",
+      "m1 suspect 7946",
+      "m2 dead 7946",
+      "m3 left 7946",
+      "m4 alive 9000",
+    ]);
+  });
+});
+
+describe("a state that arrives while another is merged", () => {
+  it("is accepted if all states together have no more members than one message may have", () => {
+    const core = new CoreHarness({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
+    const first = core.dialWith(
+      state([2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number))),
+    );
+    while (core.written(first.id, "dialler") === undefined) {
+      core.call(() => core.swim.handleTimeout(core.nowMs));
+    }
+
+    const { reply } = core.dialWith(state([entryOf("d", 9)]));
+    core.advance(0);
+
+    expect(reply?.kind).toBe("push-pull");
+    expect(core.reportsOf("stream-rejected")).toEqual([]);
+    expect(core.swim.memberCount).toBe(7);
+  });
+});
+
+describe("a request with state of the layer above", () => {
+  it.each([
+    ["members gets all that we know", [entryOf("a", 2)], ["self", "a"]],
+    ["no members gets only our own record", [], ["self"]],
+  ])("and %s", (_what, nodes, names) => {
+    const core = new CoreHarness();
+    core.receive(aliveOf("a", 2));
+
+    const { reply } = core.dialWith(state(nodes, { userState: Uint8Array.of(1) }));
+
+    expect(reply).toMatchObject({ isJoin: false, nodes: names.map((name) => ({ name })) });
+  });
+});
+
+describe("a record of a state that is refused", () => {
+  it("is reported with the member that has sent it", () => {
+    const core = new CoreHarness({ delegate: { vetoAlive: () => "not this one" } });
+
+    core.dialWith(state([entryOf("a", 2)]), endpoint(7));
+
+    expect(core.reportsOf("claim-refused")).toMatchObject([{ name: "a", source: endpoint(7) }]);
+  });
+});

@@ -1,0 +1,49 @@
+/**
+ * No timer is lost: each core asks to be woken at least once per probe interval (gossip rounds pause
+ * while there is nothing to tell), and goes on probing.
+ */
+import type { Checker } from "@x/simulator";
+import type { Swim, SwimOptions } from "@x/swim";
+import type { GroundTruth } from "../../support/ground-truth.ts";
+
+/** How often the traffic of a member is read. */
+const SAMPLE_MS = 2_000;
+/** For rounding errors. */
+const TOLERANCE_MS = 0.001;
+
+interface Sample {
+  readonly atMs: number;
+  readonly sentCount: number;
+  /** When it was last seen to have sent something. */
+  readonly sentMs: number;
+}
+
+/** @param sentCount - datagrams a member has sent. */
+export function noLostTimers(
+  truth: GroundTruth,
+  options: SwimOptions,
+  sentCount: (name: string) => number,
+): Checker<Swim> {
+  const { awarenessMaxMultiplier, probeIntervalMs } = options;
+  const silenceMs = (awarenessMaxMultiplier + 2) * probeIntervalMs + SAMPLE_MS;
+  const samples = new WeakMap<Swim, Sample>();
+  return {
+    name: "timers are kept",
+    observe({ name, core, nowMs }) {
+      const waitMs = core.nextDeadlineMs() - nowMs;
+      const isLocalTime = truth.hasDrifted;
+      if (!isLocalTime && !(waitMs <= probeIntervalMs + TOLERANCE_MS)) {
+        return `${name} wants to be woken in ${waitMs} ms only`;
+      }
+      const last = samples.get(core);
+      if (last !== undefined && nowMs - last.atMs < SAMPLE_MS) return undefined;
+      const sent = sentCount(name);
+      const hasReason = core.memberCount > 1 && truth.calmSinceMs(nowMs) < (last?.atMs ?? nowMs);
+      const isSilent = last !== undefined && hasReason && last.sentCount === sent;
+      const sentMs = isSilent ? last.sentMs : nowMs;
+      samples.set(core, { atMs: nowMs, sentCount: sent, sentMs });
+      if (nowMs - sentMs <= silenceMs) return undefined;
+      return `${name} has sent nothing since ${sentMs} ms`;
+    },
+  };
+}

@@ -1,0 +1,223 @@
+/** The dead stay dead, and a member that has really restarted comes back. */
+import { describe, expect, it } from "vitest";
+import { WireState, type PushPullNode } from "@x/swim/wire";
+import { TOMBSTONE_LIMIT, Tombstones } from "../src/members/tombstones.ts";
+import { state } from "./support/push-pull-helpers.ts";
+import {
+  aliveOf,
+  endpoint,
+  entryOf,
+  CoreHarness,
+  type CoreHarnessSettings,
+} from "./support/core-harness.ts";
+
+/** It knows b. It has reaped a, which ended with this incarnation. */
+function afterReaping(
+  from: "a" | "b",
+  settings: CoreHarnessSettings = {},
+  incarnation = 5,
+): CoreHarness {
+  const core = new CoreHarness({ lostMemberRetryMs: 0, ...settings });
+  core.receive([aliveOf("a", 2, { incarnation }), aliveOf("b", 3)]);
+  core.receive({ kind: "dead", incarnation, node: "a", from });
+  core.advance(40_000);
+  expect(core.swim.member("a")).toBeUndefined();
+  core.takeSent();
+  core.events.length = 0;
+  return core;
+}
+
+function answerTo(core: CoreHarness, nodes: readonly PushPullNode[]): readonly PushPullNode[] {
+  const { reply } = core.dialWith(state(nodes));
+  return reply?.kind === "push-pull" ? reply.nodes : [];
+}
+
+describe.each([
+  ["left", "a"],
+  ["died", "b"],
+] as const)("a member that %s and was reaped", (_how, from) => {
+  it.each([2, 7])(
+    "is not brought back by an old claim, which gets a reminder (host %i)",
+    (host) => {
+      const core = afterReaping(from);
+
+      core.receive(aliveOf("a", host, { incarnation: 5 }));
+
+      expect(core.events).toEqual([]);
+      expect(core.takeSent()).toMatchObject([
+        { target: endpoint(host), messages: [{ kind: "dead", node: "a", incarnation: 5 }] },
+      ]);
+    },
+  );
+
+  it.each([true, false])(
+    "comes back with a refutation (acceptNewAddress %s)",
+    (acceptNewAddress) => {
+      const core = afterReaping(from, { acceptNewAddress });
+
+      core.receive(aliveOf("a", 7));
+      core.receive(aliveOf("a", 7, { incarnation: 6 }));
+
+      expect(core.eventNames()).toEqual(["member-joined a"]);
+      expect(core.swim.member("a")).toMatchObject({ state: "alive", endpoint: endpoint(7) });
+    },
+  );
+
+  it("is in the answer to a state that calls it alive, and in no other", () => {
+    const ofA = (nodes: readonly PushPullNode[]): unknown =>
+      answerTo(afterReaping(from), nodes).filter(({ name }) => name === "a");
+
+    expect(ofA([entryOf("a", 2)])).toMatchObject([{ incarnation: 5, state: WireState.dead }]);
+    expect(ofA([entryOf("a", 2, { incarnation: 6 })])).toEqual([]);
+    expect(ofA([entryOf("a", 2, { state: WireState.dead })])).toEqual([]);
+    expect(ofA([entryOf("b", 3)])).toEqual([]);
+  });
+});
+
+describe("the memory of a death", () => {
+  it("ends after deathMemoryMs, however often old claims come", () => {
+    const core = afterReaping("a", { deathMemoryMs: 300_000 });
+
+    for (let count = 0; count < 5; count += 1) {
+      core.receive(aliveOf("a", 2));
+      core.advance(50_000);
+    }
+    expect(core.events).toEqual([]);
+    core.advance(60_000);
+    core.receive(aliveOf("a", 2));
+
+    expect(core.eventNames()).toEqual(["member-joined a"]);
+  });
+
+  it("is not kept with an incarnation that a new process could not refute", () => {
+    const core = afterReaping("a", {}, 4_000_000_000);
+
+    core.receive(aliveOf("a", 2));
+
+    expect(core.eventNames()).toEqual(["member-joined a"]);
+  });
+
+  it("makes room by forgetting the oldest", () => {
+    const reaped = new Tombstones();
+
+    for (let index = 0; index <= TOMBSTONE_LIMIT; index += 1) {
+      reaped.remember(`m${index}`, { incarnation: 1, untilMs: Infinity });
+    }
+
+    expect([reaped.size, reaped.has("m0"), reaped.has("m1")]).toEqual([
+      TOMBSTONE_LIMIT,
+      false,
+      true,
+    ]);
+  });
+});
+
+describe("a member that is said to be back", () => {
+  it("is called over TCP until it has refuted", () => {
+    const core = afterReaping("a");
+
+    answerTo(core, [entryOf("a", 7)]);
+    for (const incarnation of [1, 6]) {
+      core.advance(200);
+      const { streamId = 0 } = core.dialled().at(-1) ?? {};
+      core.opened(streamId);
+      expect(core.written(streamId, "acceptor")).toMatchObject({
+        nodes: expect.arrayContaining([expect.objectContaining({ name: "a", incarnation: 5 })]),
+      });
+      core.answer(streamId, state([entryOf("a", 7, { incarnation })]));
+    }
+    core.advance(10_000);
+
+    expect(core.dialled()).toMatchObject([{ target: endpoint(7) }, { target: endpoint(7) }]);
+    expect(core.swim.member("a")?.state).toBe("alive");
+  });
+
+  it("is not called if its refutation comes in a datagram", () => {
+    const core = afterReaping("a");
+
+    answerTo(core, [entryOf("a", 2)]);
+    core.receive(aliveOf("a", 2, { incarnation: 6 }));
+    core.advance(10_000);
+
+    expect(core.dialled()).toEqual([]);
+  });
+
+  it("is called at its new address, shortly after its leave", () => {
+    const core = new CoreHarness();
+    core.receive(aliveOf("a", 2));
+    core.receive({ kind: "dead", incarnation: 1, node: "a", from: "a" });
+
+    core.receive(aliveOf("a", 7));
+    core.advance(1_000);
+
+    expect(core.swim.member("a")).toMatchObject({ state: "left", endpoint: endpoint(2) });
+    expect(core.dialled()).toMatchObject([{ target: endpoint(7) }]);
+  });
+
+  it("is one of a few that are called, if a state has old claims about many", () => {
+    const core = new CoreHarness();
+    const names = Array.from({ length: 100 }, (_, index) => `m${index}`);
+    for (const node of names) {
+      core.receive(aliveOf(node, 2));
+      core.receive({ kind: "dead", incarnation: 1, node, from: node });
+    }
+    core.advance(40_000);
+
+    answerTo(
+      core,
+      names.map((name) => entryOf(name, 2)),
+    );
+    core.advance(10_000);
+
+    expect(core.dialled()).toHaveLength(5);
+  });
+});
+
+describe("a claim with the incarnation of a living member", () => {
+  it.each([
+    { incarnation: 2, meta: [7], count: 1 },
+    { incarnation: 2, meta: [], count: 0 },
+    { incarnation: 1, meta: [7], count: 0 },
+  ])("is shown to that member if it has other metadata: %j", ({ count, incarnation, meta }) => {
+    const core = new CoreHarness();
+    core.receive(aliveOf("a", 2, { incarnation: 2 }));
+    core.takeSent();
+    const claim = aliveOf("a", 2, { incarnation, meta: Uint8Array.from(meta) });
+
+    core.receive(claim);
+
+    const shown = { target: endpoint(2), messages: [claim] };
+    expect(core.takeSent()).toMatchObject(Array.from({ length: count }, () => shown));
+  });
+});
+
+describe("a death that is announced by a member that was cut off", () => {
+  function stateAfterDeath(accuserBackForMs: number | undefined): string | undefined {
+    const core = new CoreHarness();
+    core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
+    core.receive({ kind: "dead", incarnation: 1, node: "b", from: "c" });
+    if (accuserBackForMs !== undefined) core.receive(aliveOf("b", 3, { incarnation: 2 }));
+    core.advance(accuserBackForMs ?? 0);
+    core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
+    return core.swim.member("a")?.state;
+  }
+
+  it("is only a suspicion, until that member has been back for a while", () => {
+    expect([undefined, 1_000, 31_000].map(stateAfterDeath)).toEqual(["suspect", "suspect", "dead"]);
+  });
+
+  const later = aliveOf("b", 3, { incarnation: 7 });
+  const leave = { kind: "dead", incarnation: 1, node: "b", from: "b" } as const;
+
+  it.each([
+    ["was first met with a later incarnation", [later]],
+    ["has changed its metadata since it joined", [aliveOf("b", 3), later]],
+    ["has left and joined again", [aliveOf("b", 3), leave, later]],
+  ])("is believed at once if that member only %s", (_, history) => {
+    const core = new CoreHarness();
+    core.receive([aliveOf("a", 2), ...history]);
+    core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
+
+    expect(core.swim.member("a")?.state).toBe("dead");
+  });
+});

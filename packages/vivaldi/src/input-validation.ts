@@ -1,0 +1,59 @@
+/**
+ * Checks coordinates and RTTs before they are used. No other code checks them again.
+ *
+ * Source: coordinates specification §4 step 1 and §10 numbers 1 to 3.
+ */
+import type { Coordinate } from "./coordinate.ts";
+import { isFiniteCoordinate, isList } from "./coordinate.ts";
+import type { RejectionReason } from "./errors.ts";
+import { magnitude } from "./euclidean.ts";
+import type { VivaldiOptionsInput } from "./vivaldi-options.ts";
+import { defaultVivaldiOptions, withDefaults } from "./vivaldi-options.ts";
+
+/** The longest RTT that counts, both ends of `[0, 10]` included (coordinates specification §4). */
+export const RTT_MAX_SECONDS = 10;
+
+/**
+ * Checks whether a value, such as JSON received from a peer, is a coordinate that a client would
+ * accept. It never throws.
+ *
+ * @param options - those of the client. Default: `defaultVivaldiOptions`.
+ *
+ * @example
+ * isCoordinate(JSON.parse('{ "vector": [0, 0] }')); // => false
+ */
+export function isCoordinate(value: unknown, options?: VivaldiOptionsInput): value is Coordinate {
+  // `list.filter(isCoordinate)` gives an index here.
+  const { dimensionality, defence } =
+    typeof options === "object" && options !== null ? withDefaults(options) : defaultVivaldiOptions;
+  const boundSeconds = defence?.coordinateBoundSeconds;
+  return validateCoordinate(value as Coordinate, dimensionality, boundSeconds) === undefined;
+}
+
+/** @returns why to refuse the coordinate. Without a bound all finite numbers pass, as in the reference. */
+export function validateCoordinate(
+  coordinate: Coordinate,
+  dimensionality: number,
+  coordinateBoundSeconds: number | undefined,
+): RejectionReason | undefined {
+  if (!isList(coordinate?.vector) || coordinate.vector.length !== dimensionality) {
+    return "dimension-mismatch";
+  }
+  if (!isFiniteCoordinate(coordinate)) return "not-finite";
+  if (coordinateBoundSeconds === undefined) return undefined;
+  return isWithinBounds(coordinate, coordinateBoundSeconds) ? undefined : "out-of-bounds";
+}
+
+function isWithinBounds(coordinate: Coordinate, boundSeconds: number): boolean {
+  return (
+    coordinate.height >= 0 &&
+    coordinate.height <= boundSeconds &&
+    Math.abs(coordinate.adjustment) <= boundSeconds &&
+    magnitude(coordinate.vector) <= boundSeconds
+  );
+}
+
+/** Whether a measured RTT is valid. NaN is not. */
+export function isPlausibleRtt(rttSeconds: number): boolean {
+  return typeof rttSeconds === "number" && rttSeconds >= 0 && rttSeconds <= RTT_MAX_SECONDS;
+}

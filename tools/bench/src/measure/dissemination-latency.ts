@@ -1,0 +1,86 @@
+/** Measures how soon a single piece of news reaches all members of a quiet cluster. */
+import { BenchCluster } from "../bench-cluster.ts";
+import { NEWS_LIMIT_MS } from "../metric-definitions.ts";
+import { startEventClock } from "./event-latency.ts";
+import { wait, type Measurement } from "./measurement.ts";
+
+/** For this time after the join, news about the members still goes around. */
+const SETTLE_MS = 5_000;
+/** The first news runs code for the first time, so it is not counted, for either program. */
+const WARM_UP_COUNT = 2;
+/** The interval of gossip rounds in the profile `lan`. */
+const ROUND_MS = 200;
+const COUNTS = { events: 25, queries: 12, tags: 6 };
+
+export const spread: Measurement = {
+  name: "spread",
+  runs: 2,
+  runSeconds:
+    2 * (2 + SETTLE_MS / 1_000) + newsSeconds(COUNTS.events + COUNTS.queries + COUNTS.tags, 0.4),
+  measure: ({ program, scaled }) =>
+    BenchCluster.during({ program, memberCount: 16 }, async (cluster) => {
+      await wait(scaled(SETTLE_MS));
+      return {
+        event: await oneByOne(scaled(COUNTS.events), await startEventClock(cluster)),
+        query: await oneByOne(scaled(COUNTS.queries), (index) => queryMs(cluster, index)),
+        tags: await oneByOne(scaled(COUNTS.tags), (index) => newTagMs(cluster, index)),
+      };
+    }),
+};
+
+export const spreadOf100: Measurement = {
+  name: "spread-100",
+  runs: 1,
+  runSeconds: 2 * (25 + (2 * SETTLE_MS) / 1_000) + newsSeconds(COUNTS.events, 0.7),
+  measure: ({ program, scaled }) =>
+    BenchCluster.during({ program, memberCount: scaled(100) }, async (cluster) => {
+      await wait(scaled(2 * SETTLE_MS));
+      return {
+        "event-of-100": await oneByOne(scaled(COUNTS.events), await startEventClock(cluster)),
+      };
+    }),
+};
+
+/** @param bothS - about how long one piece takes with both programs together. */
+function newsSeconds(count: number, bothS: number): number {
+  return (count + 3 * WARM_UP_COUNT) * (bothS + (3 * ROUND_MS) / 1_000);
+}
+
+async function oneByOne(
+  count: number,
+  time: (index: number) => Promise<number>,
+): Promise<number[]> {
+  const times: number[] = [];
+  for (let index = 0; index < WARM_UP_COUNT + count; index += 1) {
+    // Each piece travels alone, and starts at a random moment between two rounds.
+    await wait(ROUND_MS * (1 + Math.random()));
+    times.push(await time(index));
+  }
+  return times.slice(WARM_UP_COUNT);
+}
+
+async function queryMs(cluster: BenchCluster, index: number): Promise<number> {
+  const { client } = cluster.memberAt(index);
+  const startMs = performance.now();
+  const stop = new AbortController();
+  const question = { name: "bench", ack: true, timeoutMs: NEWS_LIMIT_MS };
+  const acked = new Set<string>();
+  try {
+    for await (const answer of client.query(question, { signal: stop.signal })) {
+      acked.add(answer.from);
+      if (acked.size === cluster.members.length) return performance.now() - startMs;
+    }
+  } finally {
+    stop.abort();
+  }
+  return NEWS_LIMIT_MS;
+}
+
+/** Read from the logs, since agents coalesce the events about members. */
+function newTagMs(cluster: BenchCluster, index: number): Promise<number> {
+  const { agent, client } = cluster.memberAt(index);
+  const mark = new RegExp(`EventMemberUpdate: ${agent.node}\\s`);
+  return cluster.untilLogged(mark, cluster.members.length, NEWS_LIMIT_MS, () =>
+    client.updateTags({ set: { round: String(index) } }),
+  );
+}

@@ -1,0 +1,76 @@
+/** Measures a single agent: its start, one short command, and its memory when it is idle. */
+import { connect } from "node:net";
+import { connectRpc } from "@x/agent/rpc-client";
+import { freePort } from "@x/test-support";
+import { AgentProcess } from "../../../interop/src/agent-process.ts";
+import { residentMib } from "../resource-usage.ts";
+import { type Figures, type Measurement, waitTimeoutMs, type Turn, wait } from "./measurement.ts";
+
+const subjects = ["ours", "reference", "one-file", "node"] as const;
+/** Lets the agent finish its start before a command competes with it. */
+const BEFORE_COMMAND_MS = 300;
+/** How long an agent rests before its memory is measured. */
+const IDLE_MS = 5_000;
+
+export const start: Measurement = {
+  name: "start",
+  runs: 15,
+  runSeconds: subjects.length * (0.25 + BEFORE_COMMAND_MS / 1_000),
+  subjects,
+  measure: (turn) =>
+    withAgent(turn, async (agent, readyMs) => {
+      await wait(BEFORE_COMMAND_MS);
+      const startMs = performance.now();
+      const { exitCode, stderr } = await agent.command(turn.program, ["members"]);
+      if (exitCode !== 0) throw new Error(`serf members failed: ${stderr}`);
+      return { start: [readyMs], command: [performance.now() - startMs] };
+    }),
+};
+
+export const memory: Measurement = {
+  name: "memory",
+  runs: 2,
+  runSeconds: subjects.length * (0.25 + IDLE_MS / 1_000),
+  subjects,
+  measure: (turn) =>
+    withAgent(turn, async (agent) => {
+      await wait(turn.scaled(IDLE_MS));
+      return { memory: [residentMib(agent.pid)] };
+    }),
+};
+
+/** Starts an agent, and calls `use` when it has answered its first call. */
+async function withAgent(
+  { program, subject }: Turn,
+  use: (agent: AgentProcess, readyMs: number) => Promise<Figures>,
+): Promise<Figures> {
+  const [bindPort, rpcPort] = [await freePort(), await freePort()];
+  const startMs = performance.now();
+  const agent = await AgentProcess.launch(program, { node: "one", bindPort, rpcPort });
+  try {
+    while (!(await isListening(rpcPort))) {
+      if (agent.exitCode !== undefined || performance.now() - startMs > waitTimeoutMs) {
+        throw new Error(`the agent does not listen: ${agent.output}`);
+      }
+      await wait(1);
+    }
+    if (subject !== "node") {
+      await using client = await connectRpc({ address: agent.rpc });
+      await client.members();
+    }
+    return await use(agent, performance.now() - startMs);
+  } finally {
+    await agent.kill();
+  }
+}
+
+function isListening(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(port, "127.0.0.1");
+    socket.once("connect", () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once("error", () => resolve(false));
+  });
+}

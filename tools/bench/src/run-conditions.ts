@@ -1,0 +1,33 @@
+/** Records the conditions of a benchmark run: commit, date, machine, load and peer version. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { realpathSync } from "node:fs";
+import { getPriority } from "node:os";
+import type { Program } from "../../interop/src/programs.ts";
+import { machine, root, today } from "./update-docs.ts";
+import { busyPercent } from "./resource-usage.ts";
+import type { Results } from "./results.ts";
+
+export async function currentConditions(reference: Program): Promise<Omit<Results, "values">> {
+  return {
+    commit: outputOf("git", "rev-parse", "--short=8", "HEAD"),
+    date: today(),
+    machine: machine(),
+    busyPercent: await busyPercent(),
+    niceness: getPriority(),
+    reference: referenceVersion(reference),
+  };
+}
+
+/** The version of its Debian package, if it has one: several releases call themselves 0.8.2-dev. */
+function referenceVersion({ executable }: Program): string {
+  const query = (...words: string[]): string =>
+    spawnSync("dpkg-query", words, { encoding: "utf8" }).stdout ?? "";
+  const [owner = ""] = query("--search", realpathSync(executable)).split(":");
+  const packaged = owner && query("--show", "--showformat=${source:Upstream-Version}", owner);
+  // Debian marks sources that it has repacked, as in 0.9.4~ds1.
+  return packaged.replace(/[~+].*/, "") || (outputOf(executable, "version").split("\n")[0] ?? "");
+}
+
+function outputOf(executable: string, ...words: readonly string[]): string {
+  return execFileSync(executable, words, { cwd: root, encoding: "utf8" }).trim();
+}

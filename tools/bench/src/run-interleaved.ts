@@ -1,0 +1,40 @@
+/** Runs one measurement, in which the programs take turns. */
+import type { Program } from "../../interop/src/programs.ts";
+import type { FigureName } from "./metric-definitions.ts";
+import type { Measurement } from "./measure/measurement.ts";
+import type { Subject, Values } from "./results.ts";
+
+/** A subject without a program is left out. */
+export type Programs = Readonly<Partial<Record<Subject, Program>>>;
+
+/**
+ * @param isShort - makes one run with a tenth of the sizes, only to see that it works.
+ * @throws {Error} if a turn fails twice.
+ */
+export async function runInterleaved(
+  measurement: Measurement,
+  programs: Programs,
+  isShort: boolean,
+): Promise<Values> {
+  const { subjects = ["ours", "reference"] } = measurement;
+  const scaled = (amount: number): number => (isShort ? Math.ceil(amount / 10) : amount);
+  const values: Values = {};
+  for (let run = 0; run < (isShort ? 1 : measurement.runs); run += 1) {
+    // The order changes, so that a slow change of the machine affects all programs equally.
+    for (const subject of run % 2 === 0 ? subjects : subjects.toReversed()) {
+      const program = programs[subject];
+      if (program === undefined) continue;
+      const turn = { subject, program, run, scaled };
+      const figures = await measurement.measure(turn).catch((error: unknown) => {
+        process.stderr.write(`${measurement.name}, ${subject}, is tried again: ${String(error)}\n`);
+        return measurement.measure(turn);
+      });
+      for (const [name, measured] of Object.entries(figures)) {
+        const row = (values[name as FigureName] ??= {});
+        const rounded = measured.map((value) => Number(value.toPrecision(5)));
+        row[subject] = [...(row[subject] ?? []), ...rounded];
+      }
+    }
+  }
+  return values;
+}

@@ -1,0 +1,128 @@
+/** The promise about user events, with real agents. `packages/serf/test/simulation` has many more cases. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
+import { BenchCluster } from "../src/bench-cluster.ts";
+import { streamEvents } from "../src/measure/throughput-during-crash.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "event-promise-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const reference = referenceProgram();
+const quietMs = 30_000;
+
+async function start(
+  memberCount: number,
+  config: object = {},
+  mixedWith?: Program,
+): Promise<BenchCluster> {
+  const file = join(mkdtempSync(join(folder, "cluster-")), "agent.json");
+  writeFileSync(file, JSON.stringify({ log_level: "WARN", ...config }));
+  const flags = [`-config-file=${file}`];
+  const cluster = await BenchCluster.start({
+    program: ourProgram(),
+    memberCount,
+    flags,
+    ...(mixedWith && { mixedWith }),
+  });
+  onTestFinished(() => cluster.close());
+  return cluster;
+}
+
+const numbersUpTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
+
+describe("every healthy one of four agents gets every event once", { timeout: 120_000 }, () => {
+  it.each([
+    { perSecond: 100, victim: 1 },
+    { perSecond: 200, victim: 2 },
+    { perSecond: 1_000, victim: 1 },
+    { perSecond: 1_000, victim: 2 },
+    { perSecond: 1_000, victim: 3 },
+  ])("at $perSecond a second, if m$victim crashes", async ({ perSecond, victim }) => {
+    const cluster = await start(4);
+    const count = 4 * perSecond;
+    const fault = (): void => cluster.memberAt(victim).agent.signal("SIGKILL");
+
+    const outcome = await streamEvents(cluster, { perSecond, count, victim, fault, quietMs });
+
+    expect(outcome.reachedAllCount).toBe(count);
+    expect(outcome.received.map(({ length }) => length)).toEqual([count, count, count]);
+  });
+
+  it.each([1, 2])("at 1,000 a second, if m%i pauses for 2 s, and that one too", async (index) => {
+    const cluster = await start(4);
+    const { agent } = cluster.memberAt(index);
+    const fault = (): void => {
+      agent.signal("SIGSTOP");
+      setTimeout(() => agent.signal("SIGCONT"), 2_000);
+    };
+
+    const outcome = await streamEvents(cluster, { perSecond: 1_000, count: 4_000, fault, quietMs });
+
+    expect(outcome.reachedAllCount).toBe(4_000);
+    expect(outcome.received.map(({ length }) => length)).toEqual(Array(4).fill(4_000));
+  });
+});
+
+it("six events in a row arrive in their order", async () => {
+  const cluster = await start(4);
+
+  const { received } = await streamEvents(cluster, { perSecond: 1e6, count: 6, quietMs });
+
+  expect(received).toEqual(Array(4).fill(numbersUpTo(6)));
+});
+
+it("a client that sends 1,000 events of 5 kB a second is slowed, and all arrive", async () => {
+  const cluster = await start(2, { user_event_size_limit: 9_216 });
+  const stream = { perSecond: 1_000, count: 1_500, payloadBytes: 5_000, quietMs };
+
+  const { reachedAllCount, sendingMs } = await streamEvents(cluster, stream);
+
+  expect(reachedAllCount).toBe(1_500);
+  expect(sendingMs).toBeGreaterThan(3_000);
+});
+
+it("with disable_eager_gossip an event waits for the next round", async () => {
+  const timeToAll = async (config: object): Promise<number> => {
+    const cluster = await start(2, config);
+    let arrived = (): void => {};
+    await cluster.watchEvents("user", (index) => index === 1 && arrived());
+    const times: number[] = [];
+    for (const name of numbersUpTo(9).map(String)) {
+      const startMs = performance.now();
+      const arrival = new Promise<void>((resolve) => (arrived = resolve));
+      await Promise.all([
+        arrival,
+        cluster.first.client.userEvent(name, undefined, { coalesce: false }),
+      ]);
+      times.push(performance.now() - startMs);
+    }
+    return times.toSorted((a, b) => a - b)[4] ?? Number.NaN;
+  };
+
+  const plainMs = await timeToAll({ disable_eager_gossip: true });
+
+  // Rounds are 200 ms apart. An event that waits for none takes a few milliseconds.
+  expect(plainMs).toBeGreaterThan(25);
+  expect(await timeToAll({})).toBeLessThan(plainMs);
+});
+
+it.skipIf(reference === undefined)(
+  "HashiCorp's agents get our events, and no unknown message",
+  async () => {
+    const cluster = await start(4, {}, reference);
+    const lines: string[] = [];
+    await cluster.watchLog((_index, line) => lines.push(line));
+
+    const { reachedAllCount } = await streamEvents(cluster, {
+      perSecond: 100,
+      count: 400,
+      quietMs: 70_000,
+    });
+
+    expect(reachedAllCount).toBe(400);
+    expect(lines.filter((line) => /unknown|\[ERR/i.test(line))).toEqual([]);
+  },
+  120_000,
+);

@@ -1,0 +1,276 @@
+/**
+ * Three hosts with an agent each, and an operator who runs `serf doctor` and types what it says.
+ *
+ * Must run in a network namespace of its own: see `namespace-network.ts`.
+ */
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { until } from "@x/test-support";
+import { createHosts, type TestHost } from "./namespace-network.ts";
+
+/** The executables, and who runs which. */
+export interface TestbedSetup {
+  /** With the words that come before a command. */
+  readonly ours: readonly string[];
+  readonly reference?: string;
+  /** The machines whose agent is HashiCorp's. */
+  readonly theirs?: readonly MachineName[];
+  readonly isIpv6?: boolean;
+}
+
+/** `sick` gets the fault, and `seed` is the address that all join. */
+export type MachineName = "seed" | "other" | "sick" | "idle";
+
+/** What `serf doctor -format=json` prints. */
+export interface DoctorReport {
+  readonly findings: readonly Readonly<
+    Record<"kind" | "member" | "problem" | "evidence" | "fix", string>
+  >[];
+  readonly unchecked: readonly string[];
+}
+
+/** What an operator puts in for the capitals in a remedy. */
+export const CLUSTER_KEY = Buffer.alloc(32, 1).toString("base64");
+export const CLUSTER_LABEL = "production";
+
+/** A scene may wait for a failure and then for a reconnect. */
+export const WAIT_TIMEOUT_MS = 120_000;
+
+/** A host and its agent. */
+export class Machine {
+  readonly role: MachineName;
+  readonly name: string;
+  address: string;
+  /** The flags of its agent at the next start. */
+  flags: string[] = [];
+  /** Words before those of its agent, such as a program that changes its limits. */
+  prefix: readonly string[] = [];
+  /** All that its agents have printed. */
+  output = "";
+  readonly #host: TestHost;
+  readonly #setup: TestbedSetup;
+  #agent: ChildProcess | undefined;
+
+  constructor(role: MachineName, host: TestHost, setup: TestbedSetup) {
+    this.role = role;
+    this.name = `ip-${host.address.replaceAll(".", "-")}.eu-west-1.compute.internal`;
+    this.address =
+      setup.isIpv6 === true ? host.address.replace("10.77.0.", "fd77::") : host.address;
+    this.#host = host;
+    this.#setup = setup;
+  }
+
+  /** `ip:port` of its agent. */
+  get endpoint(): string {
+    return this.address.includes(":") ? `[${this.address}]:7946` : `${this.address}:7946`;
+  }
+
+  /** Runs a line in a shell in which `serf` is our program. @returns its output and exit code. */
+  async tryShell(line: string): Promise<{ readonly output: string; readonly code: unknown }> {
+    const script = `ours=("$@"); serf() { "\${ours[@]}" "$@"; }; exec 2>&1; ${line}`;
+    const child = this.#host.spawn("bash", ["-c", script, "bash", ...this.#setup.ours], {
+      stdio: ["ignore", "pipe", "ignore"],
+    });
+    const [output, [code]] = await Promise.all([
+      child.stdout === null ? "" : text(child.stdout),
+      once(child, "exit"),
+    ]);
+    return { output, code };
+  }
+
+  /** @throws if the line fails. */
+  async shell(line: string): Promise<string> {
+    const { output, code } = await this.tryShell(line);
+    if (code !== 0) throw new Error(`'${line}' has failed on ${this.role}: ${output}`);
+    return output;
+  }
+
+  /** Drops packets with a firewall that has the layout of Debian's. */
+  async drop(hook: "input" | "output", match: string, table = "filter"): Promise<void> {
+    const chains = ["input", "output"].map(
+      (name) =>
+        `chain ${name} { type filter hook ${name} priority 0; ${name === "input" ? "iif" : "oif"} lo accept; }`,
+    );
+    await this.shell(
+      `nft 'table inet ${table} { ${chains.join("; ")}; }' && nft 'add rule inet ${table} ${hook} ${match} drop'`,
+    );
+  }
+
+  /** Starts its agent, in place of one that runs, and waits until that answers. */
+  async start(...moreFlags: readonly string[]): Promise<void> {
+    await this.kill();
+    this.flags.push(...moreFlags);
+    const { ours, reference = "", theirs = [] } = this.#setup;
+    const [executable = "", ...words] = [
+      ...this.prefix,
+      ...(theirs.includes(this.role) ? [reference] : ours),
+      "agent",
+      `-node=${this.name}`,
+      ...this.flags,
+    ];
+    const agent = this.#host.spawn(executable, words, { stdio: ["ignore", "pipe", "inherit"] });
+    this.#agent = agent;
+    const start = this.output.length;
+    agent.stdout?.on("data", (chunk: Buffer) => (this.output += chunk.toString()));
+    await until(
+      `the agent of ${this.role} runs`,
+      () => {
+        if (agent.exitCode !== null)
+          throw new Error(`the agent of ${this.role} has ended: ${this.output.slice(start)}`);
+        return this.output.includes("Log data will now stream in", start);
+      },
+      WAIT_TIMEOUT_MS,
+    );
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#agent?.kill(signal);
+  }
+
+  /** Ends its agent. With INT it leaves first. */
+  async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+    const agent = this.#agent;
+    this.#agent = undefined;
+    if (agent === undefined || agent.exitCode !== null || agent.signalCode !== null) return;
+    agent.kill(signal);
+    await once(agent, "exit");
+  }
+
+  get isRunning(): boolean {
+    return this.#agent?.exitCode === null;
+  }
+
+  /** Waits until its agent has so many members of a status. */
+  sees(count: number, status = "alive"): Promise<void> {
+    return until(
+      `${this.role} has ${count} members that are ${status}`,
+      async () => {
+        return (
+          (await this.shell(`serf members -status=${status}`)).split("\n").filter(Boolean)
+            .length === count
+        );
+      },
+      WAIT_TIMEOUT_MS,
+    );
+  }
+
+  /** Waits until its agent has printed a text. */
+  prints(wanted: string): Promise<void> {
+    return until(
+      `${this.role} prints ${wanted}`,
+      () => this.output.includes(wanted),
+      WAIT_TIMEOUT_MS,
+    );
+  }
+
+  /** @throws if the exit code does not fit the findings. */
+  async doctor(): Promise<DoctorReport> {
+    const { output, code } = await this.tryShell("serf doctor -format=json");
+    const report = output.startsWith("{") ? (JSON.parse(output) as DoctorReport) : undefined;
+    if (report === undefined || code !== Number(report.findings.length > 0)) {
+      throw new Error(`serf doctor on ${this.role} has ended with ${String(code)}: ${output}`);
+    }
+    return report;
+  }
+
+  async close(): Promise<void> {
+    await this.kill();
+    this.#host.close();
+  }
+}
+
+/** The machines of one scene. */
+export class DoctorTestbed {
+  readonly seed: Machine;
+  readonly other: Machine;
+  readonly sick: Machine;
+  /** It has no agent. */
+  readonly idle: Machine;
+  readonly folder: string = mkdtempSync(join(tmpdir(), "doctor-lab-"));
+  readonly setup: TestbedSetup;
+
+  constructor(setup: TestbedSetup) {
+    const [first, second, third, fourth] = createHosts(4) as [
+      TestHost,
+      TestHost,
+      TestHost,
+      TestHost,
+    ];
+    this.seed = new Machine("seed", first, setup);
+    this.other = new Machine("other", second, setup);
+    this.sick = new Machine("sick", third, setup);
+    this.idle = new Machine("idle", fourth, setup);
+    this.setup = setup;
+    chmodSync(this.folder, 0o755);
+  }
+
+  get machines(): readonly Machine[] {
+    return [this.seed, this.other, this.sick];
+  }
+
+  /** Gives each machine its address, and its agent the flags to join the seed. */
+  async prepare(): Promise<void> {
+    for (const machine of [...this.machines, this.idle]) {
+      if (this.setup.isIpv6 === true) {
+        await machine.shell(
+          `ip -4 address flush dev eth0 && ip address add ${machine.address}/64 dev eth0 nodad`,
+        );
+      }
+      machine.flags.push(`-bind=${machine.endpoint}`, "-retry-interval=1s");
+      if (machine !== this.seed) machine.flags.push(`-retry-join=${this.seed.endpoint}`);
+    }
+  }
+
+  /** Starts some agents with the same further flags, and waits until they know each other. */
+  async start(
+    machines: readonly Machine[] = this.machines,
+    ...flags: readonly string[]
+  ): Promise<void> {
+    await Promise.all(machines.map((machine) => machine.start(...flags)));
+    await Promise.all(machines.map((machine) => machine.sees(machines.length)));
+  }
+
+  /** @returns the path of a new file. */
+  file(name: string, content: unknown): string {
+    const path = join(this.folder, name);
+    writeFileSync(path, JSON.stringify(content));
+    return path;
+  }
+
+  /** Types a remedy where its comment says, with the right values for its capitals. */
+  async apply(fix: string, here: Machine): Promise<void> {
+    const [given = "", comment = ""] = fix.split("    # ");
+    const command = given
+      .replaceAll("=KEY", `=${CLUSTER_KEY}`)
+      .replaceAll("=LABEL", `=${CLUSTER_LABEL}`)
+      .replaceAll("=ADDRESS", `=${this.sick.endpoint}`)
+      .replaceAll(" ADDRESS", ` ${this.seed.endpoint}`);
+    const place = /^on (?:every member|\S+?(?=[,;]|: |$))/.exec(comment)?.[0].slice(3);
+    const places = this.machines.filter((machine) =>
+      place === undefined
+        ? machine === here
+        : ["every member", machine.name, machine.address, machine.endpoint].includes(place),
+    );
+    if (places.length === 0) throw new Error(`no machine is meant by '${fix}'`);
+    const [, first, flags] = /^(?:(.*) && )?serf agent (.*)\.\.\.$/.exec(command) ?? [];
+    for (const machine of places) {
+      if (first !== undefined) await machine.shell(first);
+      if (flags === undefined) await machine.shell(command);
+      else
+        await machine.start(
+          ...(await machine.shell(`printf '%s\\n' ${flags}`)).split("\n").filter(Boolean),
+        );
+    }
+  }
+
+  async close(): Promise<void> {
+    // A scene may have mounted a disk there.
+    await this.sick.tryShell(`umount --lazy ${this.folder}/state`);
+    await Promise.all([...this.machines, this.idle].map((machine) => machine.close()));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,161 @@
+/** Three web servers, and a machine with HAProxy and a DNS server that follow them. */
+import { Resolver } from "node:dns/promises";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { recipes } from "../../../interop/src/recipe-cluster.ts";
+import { timeUntil } from "../cluster.ts";
+import type { Machine } from "./machine.ts";
+import { DNS_PORT, type Machines, type Product, serf } from "./discovery-products.ts";
+import { serverCountInTraefik, startTraefik, traefikOn } from "./traefik.ts";
+import { answers, type Routes, type Target } from "./load-generator.ts";
+import { type CheckAnswer, WEB_SERVER } from "./web-server.ts";
+
+/** As in the recipe's template. */
+const HAPROXY_PORT = 8080;
+
+/** A site that one product keeps current. */
+export class Site {
+  readonly product: Product;
+  readonly webs: readonly Machine[];
+  readonly balancer: Machine;
+  readonly server: Machine;
+  /** The DNS client asks for the port too. */
+  usesSrv = false;
+  readonly #resolver = new Resolver({ timeout: 1_000, tries: 1 });
+
+  constructor(product: Product, { webs, balancer, server }: Machines) {
+    this.product = product;
+    this.webs = webs;
+    this.balancer = balancer;
+    this.server = server;
+    this.#resolver.setServers([`${balancer.host.address}:${DNS_PORT}`]);
+  }
+
+  /** The ways of a client to a web server. The DNS client takes the first address, and tries once. */
+  get routes(): Routes {
+    const haproxy = { host: this.balancer.host.address, port: HAPROXY_PORT };
+    return {
+      ...(this.product.hasHaproxy && { haproxy: () => Promise.resolve(haproxy) }),
+      ...(this.product.hasTraefik && { traefik: () => Promise.resolve(traefikOn(this.balancer)) }),
+      dns: async () => {
+        if (this.usesSrv) return this.#lookUpSrv().catch(() => undefined);
+        const [host] = (await this.lookUp("web")) ?? [];
+        return host === undefined ? undefined : { host, port: 80 };
+      },
+    };
+  }
+
+  /** How often HAProxy has been reloaded. */
+  get reloadCount(): number {
+    return this.#read("reloads").length;
+  }
+
+  async start(): Promise<void> {
+    await Promise.all(this.webs.map((web) => this.boot(web)));
+    this.product.startCompanions(this.balancer);
+    await this.startAgent(this.balancer);
+    await this.#until("DNS has all servers", () => this.#hasAllInDns());
+    if (this.product.hasHaproxy) await this.#startHaproxy();
+    if (this.product.hasTraefik) {
+      startTraefik(this.balancer);
+      await this.#until("Traefik answers", () => answers(traefikOn(this.balancer)));
+    }
+  }
+
+  /** Starts everything that runs on a web server. */
+  async boot(web: Machine): Promise<void> {
+    await this.startService(web);
+    this.product.startCompanions(web);
+    await this.startAgent(web);
+  }
+
+  async startService(web: Machine, title = "web", port = 80): Promise<void> {
+    web.start(title, [process.execPath, "--input-type=commonjs", "-e", WEB_SERVER, String(port)]);
+    await this.#until(`${web.name} answers`, () => answers({ host: web.host.address, port }));
+  }
+
+  /** Changes what every web server answers to its check, but not to clients. */
+  async answerChecks(answer: CheckAnswer): Promise<void> {
+    for (const { host } of this.webs) {
+      await (await fetch(`http://${host.address}/answer-checks/${answer}`)).text();
+    }
+  }
+
+  async startAgent(machine: Machine): Promise<void> {
+    this.product.startAgent(machine);
+    await this.#until(`the agent of ${machine.name} runs`, () =>
+      machine.succeeds(this.product.probe),
+    );
+  }
+
+  /** @returns the addresses of a service; `undefined` if the DNS server has failed to answer. */
+  async lookUp(service: string): Promise<readonly string[] | undefined> {
+    try {
+      return await this.#resolver.resolve4(`${service}.service.${this.product.domain}`);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      return code === "ENOTFOUND" || code === "ENODATA" ? [] : undefined;
+    }
+  }
+
+  /** Waits until DNS and the proxies have all three servers. */
+  async recovery(): Promise<void> {
+    const inHaproxy = (): boolean =>
+      !this.product.hasHaproxy ||
+      this.webs.every(({ name }) => this.#read("haproxy.cfg").includes(`server ${name} `));
+    const inTraefik = async (): Promise<boolean> =>
+      !this.product.hasTraefik || (await serverCountInTraefik(this.balancer)) === this.webs.length;
+    await this.#until(
+      "all servers are in use",
+      async () => (await this.#hasAllInDns()) && inHaproxy() && inTraefik(),
+    );
+  }
+
+  /** Waits until the balancer's agent lists every web server as alive. A last resort hides that in DNS. */
+  async reunion(): Promise<void> {
+    for (const { name } of this.webs) {
+      const listed = ["sh", "-c", '"$@" | grep "^$0 .* alive"', name, ...this.product.probe];
+      await this.#until(`${name} is alive`, () => this.balancer.succeeds(listed));
+    }
+  }
+
+  async close(): Promise<void> {
+    // Its workers would survive a SIGKILL.
+    await this.balancer.stop("haproxy", "SIGTERM");
+    await Promise.all([...this.webs, this.balancer, this.server].map((each) => each.killAll()));
+    for (const { host } of this.webs) host.setLink("up");
+  }
+
+  async #startHaproxy(): Promise<void> {
+    const { balancer } = this;
+    const template = `-template=${recipes}/haproxy/haproxy.cfg.liquid:haproxy.cfg`;
+    writeFileSync(join(balancer.folder, "reloads"), "");
+    await balancer.run(serf("render", "-once", template));
+    const { pid } = balancer.start("haproxy", ["haproxy", "-W", "-db", "-f", "haproxy.cfg"]);
+    const reload = `echo >> reloads; kill -USR2 ${pid}`;
+    balancer.start("render", serf("render", `${template}:${reload}`, "-check=haproxy -c -f {}"));
+    await this.#until("HAProxy answers", () => {
+      return answers({ host: balancer.host.address, port: HAPROXY_PORT });
+    });
+  }
+
+  async #lookUpSrv(): Promise<Target | undefined> {
+    const [record] = await this.#resolver.resolveSrv(`web.service.${this.product.domain}`);
+    const [host] = record === undefined ? [] : await this.#resolver.resolve4(record.name);
+    return record && host !== undefined ? { host, port: record.port } : undefined;
+  }
+
+  async #hasAllInDns(): Promise<boolean> {
+    const lists = await Promise.all([this.lookUp("web"), this.lookUp("quick")]);
+    return lists.every((list) => list?.length === this.webs.length);
+  }
+
+  #read(file: string): string {
+    return this.product.hasHaproxy ? readFileSync(join(this.balancer.folder, file), "utf8") : "";
+  }
+
+  async #until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    if ((await timeUntil(holds)) !== undefined) return;
+    throw new Error(`${this.product.title}: never true: ${what}. See ${this.balancer.folder}/..`);
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Plays one scene of `doctor-scenarios.ts`: causes the fault, runs `serf doctor` once on the sick and on
+ * a healthy host, types the remedy of one of them, and waits until both find nothing. It prints what
+ * they found, as JSON.
+ *
+ *     unshare --net node --import tsx run-doctor-scenario.ts \
+ *       '{"scene":"paused","by":"seed","at":["seed"],"ours":["./serf"]}'
+ */
+import { until } from "@x/test-support";
+import {
+  DoctorTestbed,
+  type DoctorReport,
+  type TestbedSetup,
+  type Machine,
+  WAIT_TIMEOUT_MS,
+} from "./doctor-testbed.ts";
+import { doctorScenarios } from "./doctor-scenarios.ts";
+
+/** What to play. */
+export interface ScenarioRun extends TestbedSetup {
+  readonly scene: string;
+  /** Whose first remedy is typed. */
+  readonly by: "seed" | "sick";
+  /** The machines on which the doctor runs. */
+  readonly at: readonly ("seed" | "sick")[];
+}
+
+/** The reports before the remedy, by the role of the machine. Members' names are replaced by roles. */
+export type ScenarioResult = Readonly<Record<string, DoctorReport>>;
+
+const play = JSON.parse(process.argv[2] ?? "") as ScenarioRun;
+const scene = doctorScenarios[play.scene];
+if (scene === undefined) throw new Error(`there is no scene '${play.scene}'`);
+const lab = new DoctorTestbed(play);
+
+async function examine(machines: readonly Machine[]): Promise<ScenarioResult> {
+  return Object.fromEntries(
+    await Promise.all(
+      machines.map(async (machine) => [machine.role, await machine.doctor()] as const),
+    ),
+  );
+}
+
+let reports: ScenarioResult = {};
+try {
+  await lab.prepare();
+  await scene.cause(lab);
+  reports = await examine(play.at.map((role) => lab[role]));
+  const json = lab.machines.reduce(
+    (text, { name, role }) => text.replaceAll(name, role),
+    JSON.stringify(reports),
+  );
+  process.stdout.write(`${json}\n`);
+  await scene.repair?.(lab);
+  const fix = reports[play.by]?.findings[0]?.fix;
+  if (fix !== undefined) {
+    await lab.apply(fix, lab[play.by]);
+    await until(
+      "the doctor finds nothing",
+      async () => {
+        reports = await examine([lab.seed, lab.sick].filter(({ isRunning }) => isRunning));
+        return Object.values(reports).every(({ findings }) => findings.length === 0);
+      },
+      WAIT_TIMEOUT_MS,
+    );
+  }
+} catch (error) {
+  process.stderr.write(`The last reports: ${JSON.stringify(reports, null, 2)}\n`);
+  throw error;
+} finally {
+  await lab.close();
+}

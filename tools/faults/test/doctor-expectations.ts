@@ -1,0 +1,113 @@
+/** What `serf doctor` must find in each scene, and a way to play one. */
+import { execFile, execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { ourProgram, referenceProgram } from "../../interop/src/programs.ts";
+import type { ScenarioRun, ScenarioResult } from "../src/run-doctor-scenario.ts";
+
+/** The findings, as kind and member, for each host on which the doctor runs. */
+export type Found = Readonly<Partial<Record<ScenarioRun["by"], readonly string[]>>>;
+
+const STRANGER = "an agent at sick's address";
+
+/** By the name of the scene. */
+export const expected: Readonly<Record<string, Found>> = {
+  healthy: { sick: [], seed: [] },
+  "no UDP in": both("udp-blocked sick"),
+  "no UDP out": both("udp-blocked sick"),
+  "no UDP in, in another table": { sick: ["udp-blocked sick"] },
+  "no UDP from the seed": { sick: ["not-heard seed"], seed: ["cannot-reach sick"] },
+  "nothing from the seed": { sick: ["not-heard seed"], seed: ["cannot-reach sick"] },
+  "nothing to or from the seed": { sick: ["cannot-reach seed"], seed: ["cannot-reach sick"] },
+  "no TCP in": both("tcp-blocked sick"),
+  "MTU 900": both("large-packets-lost sick"),
+  "MTU 1100": both("large-packets-lost sick"),
+  "MTU 1280": both("large-packets-lost sick"),
+  "MTU 1400": both("large-packets-lost sick"),
+  "MTU 1100, repaired": both("large-packets-lost sick"),
+  "own MTU 1100": both("large-packets-lost sick"),
+  "large packets dropped": both("large-packets-lost sick"),
+  "large packets dropped, and no TCP in": { sick: ["tcp-blocked sick", "large-packets-lost sick"] },
+  "wrong key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
+  "no key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
+  "wrong keyring": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
+  "needless key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
+  "wrong label": { sick: ["other-label sick"], seed: [`other-label ${STRANGER}`] },
+  "back with a wrong key": both("other-key sick"),
+  "seed refuses": { sick: ["split sick"] },
+  "seed's file missing": { sick: ["split sick"] },
+  "nobody discovered": { sick: ["split sick"] },
+  // A seed without addresses of its own cannot know that it had a cluster. It says that it is alone.
+  "seed restarted": { sick: ["split seed"], seed: [] },
+  "wrong address": both("unreachable-address sick"),
+  "IPv4 announced to IPv6": {
+    sick: ["unreachable-address sick"],
+    seed: ["unreachable-address seed"],
+  },
+  "loopback address": { sick: ["unreachable-address sick"], seed: ["private-address sick"] },
+  "vanished address": both("unreachable-address sick"),
+  "agent killed": { seed: ["unreachable-address sick"] },
+  "link down": { seed: ["unreachable-address sick"] },
+  "cut off": { sick: ["split sick"], seed: ["unreachable-address sick"] },
+  paused: { seed: ["not-responding sick"] },
+  "failed while the seed was down": { seed: ["unreachable-address sick"] },
+  "same name": { sick: ["duplicate-name other"], seed: ["duplicate-name other"] },
+  "folder gone in its own mounts": { sick: ["file-not-writable sick"], seed: [] },
+  "folder not writable": { sick: ["file-not-writable sick"] },
+  "disk read-only": { sick: ["file-not-writable sick"] },
+  "disk full": { sick: ["file-not-writable sick"] },
+  "folder in place of a file": { sick: ["file-not-writable sick"] },
+  "service down": both("not-responding sick"),
+  "service drained": both("not-responding sick"),
+  "few open files": { sick: ["system-limit sick"], seed: [] },
+};
+
+function both(finding: string): Found {
+  return { sick: [finding], seed: [finding] };
+}
+
+/** Whether this machine can play the scenes. If not, it says why. */
+export function canRunScenarios(): boolean {
+  try {
+    execFileSync("unshare", ["--net", "nft", "list", "ruleset"], { stdio: "ignore" });
+    return referenceProgram() !== undefined;
+  } catch {
+    console.warn("SKIPPED: network namespaces need Linux, root, and the programs unshare and nft");
+    return false;
+  }
+}
+
+/** The time limit of one scene. */
+export const SCENARIO_TIMEOUT_MS = 300_000;
+
+/**
+ * @returns what was found before the remedy.
+ * @throws if the doctor still finds something after it.
+ */
+export async function runScenario(
+  scene: string,
+  by: ScenarioRun["by"],
+  setup: Pick<ScenarioRun, "theirs" | "isIpv6"> = {},
+): Promise<Found> {
+  const { executable, words } = ourProgram();
+  const at = Object.keys(expected[scene] ?? {}) as ScenarioRun["at"];
+  const reference = referenceProgram()?.executable ?? "";
+  const order: ScenarioRun = { scene, by, at, ours: [executable, ...words], reference, ...setup };
+  const script = fileURLToPath(new URL("../src/run-doctor-scenario.ts", import.meta.url));
+  // With its own processes, nothing of a scene outlives it.
+  const own = ["--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
+  const { stdout } = await promisify(execFile)(
+    "unshare",
+    [...own, process.execPath, "--import=tsx", script, JSON.stringify(order)],
+    { timeout: SCENARIO_TIMEOUT_MS, killSignal: "SIGKILL" },
+  );
+  return Object.fromEntries(
+    Object.entries(JSON.parse(stdout) as ScenarioResult).map(([role, { findings }]) => [
+      role,
+      findings.map(
+        ({ kind, member }) =>
+          `${kind} ${member.replace(/^an agent at (?:10\.77\.0\.|fd77::)3$/, STRANGER)}`,
+      ),
+    ]),
+  );
+}

@@ -1,0 +1,177 @@
+/** Runs the container of `packaging/kubernetes/serf.yaml` in pods, with its flags and files. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseAllDocuments } from "yaml";
+import type { Pod, PodNetwork, PodProcess } from "./pod-network.ts";
+import { ourProgram } from "./programs.ts";
+
+interface Probe {
+  readonly httpGet: { readonly path: string };
+}
+
+interface Container {
+  readonly args: readonly string[];
+  readonly livenessProbe: Probe;
+  readonly readinessProbe: Probe;
+}
+
+/** The parts of the manifests that are used here. */
+interface Manifest {
+  readonly data?: Readonly<Record<string, string>>;
+  readonly spec?: {
+    readonly template?: { readonly spec: { readonly containers: readonly Container[] } };
+  };
+}
+
+/** Which pod to start. */
+export interface MemberPlan {
+  readonly name: string;
+  /** Of its address. */
+  readonly number: number;
+  readonly role: "balancer" | "web";
+  /** Default `prod`. */
+  readonly namespace?: string;
+}
+
+/** A pod and its agent. */
+export interface PodMember extends MemberPlan {
+  readonly pod: Pod;
+  readonly agent: PodProcess;
+}
+
+const TOKEN = "c2VjcmV0LXRva2Vu";
+const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+const TEMPLATE =
+  '{% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}{{ m.name }} {% endif %}{% endfor %}';
+
+/** Clusters of agents in one network. They all have the same key. Beside a balancer runs `serf render`. */
+export class KubernetesCluster {
+  readonly #network: PodNetwork;
+  readonly #container: Container;
+  readonly #members = new Set<PodMember>();
+
+  constructor(network: PodNetwork) {
+    this.#network = network;
+    const text = readFileSync(
+      new URL("../../../packaging/kubernetes/serf.yaml", import.meta.url),
+      "utf8",
+    );
+    const manifests = parseAllDocuments(text).map((document) => document.toJS() as Manifest);
+    const [container] = manifests.flatMap(({ spec }) => spec?.template?.spec.containers ?? []);
+    if (container === undefined) throw new Error("the manifests have no container");
+    this.#container = container;
+    const config = manifests.flatMap(({ data = {} }) => Object.entries(data));
+    for (const folder of ["config", "secret"]) mkdirSync(this.#path(folder));
+    for (const [name, content] of config) writeFileSync(this.#path(`config/${name}`), content);
+    writeFileSync(this.#path("secret/keyring"), JSON.stringify([KEY]), { mode: 0o440 });
+    writeFileSync(this.#path("secret/token"), TOKEN, { mode: 0o440 });
+    writeFileSync(this.#path("servers.liquid"), TEMPLATE);
+    writeFileSync(this.#path("rendered"), "");
+  }
+
+  /** Every list that a `serf render` has written so far. */
+  get renderedLists(): readonly string[] {
+    return readFileSync(this.#path("rendered"), "utf8")
+      .split("\n")
+      .slice(0, -1)
+      .map((list) => list.trim());
+  }
+
+  /** The end of the log of each running agent. */
+  get logs(): string {
+    return [...this.#members]
+      .map(({ name, agent }) => `--- ${name}\n${agent.output().slice(-3_000)}`)
+      .join("\n");
+  }
+
+  /** Starts an agent in a new pod. As in Kubernetes, its address is published only afterwards. */
+  async add(plan: MemberPlan): Promise<PodMember> {
+    return this.#run(plan, await this.#network.addPod(plan.number));
+  }
+
+  /** Kills the programs of a pod, and starts them again. */
+  async restart(member: PodMember): Promise<PodMember> {
+    await member.pod.stop("SIGKILL");
+    this.#members.delete(member);
+    return this.#run(member, member.pod);
+  }
+
+  async remove(member: PodMember, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    await member.pod.stop(signal);
+    await this.#network.removePod(member.pod);
+    this.#members.delete(member);
+    this.#publish();
+  }
+
+  /** Whether each of these passes both probes, and sees exactly these alive, at their addresses. */
+  async agree(members: readonly PodMember[]): Promise<boolean> {
+    const { livenessProbe, readinessProbe } = this.#container;
+    const wanted = members
+      .map(({ name, number }) => `${name} ${this.#host(number)}:7946`)
+      .toSorted()
+      .join();
+    const curl = "curl --silent --fail --globoff --noproxy '*' --max-time 1";
+    for (const { number } of members) {
+      const url = `http://${this.#host(number)}:8373`;
+      const probes = [livenessProbe, readinessProbe].map(
+        ({ httpGet }) => `${curl} ${url}${httpGet.path} >&2`,
+      );
+      const list = `${curl} -H 'Authorization: Bearer ${TOKEN}' '${url}/v1/members?status=alive'`;
+      const json = await this.#network.switch.shell(
+        `${[...probes, list].join(" && ")} || echo '{"members":[]}'`,
+      );
+      const seen = (JSON.parse(json) as { members: { name: string; addr: string }[] }).members;
+      if (
+        seen
+          .map(({ name, addr }) => `${name} ${addr}`)
+          .toSorted()
+          .join() !== wanted
+      )
+        return false;
+    }
+    return true;
+  }
+
+  #run(plan: MemberPlan, pod: Pod): PodMember {
+    const { name, namespace = "prod", number, role } = plan;
+    const words = this.#container.args.map((word) =>
+      word
+        .replace("$(POD_NAME)", name)
+        .replace("$(POD_NAMESPACE)", namespace)
+        .replace("$(POD_IP)", this.#network.address(number))
+        .replace("/etc/serf", this.#network.folder),
+    );
+    const member = {
+      ...plan,
+      pod,
+      agent: pod.start(ourProgram(), [...words, `-tag=role=${role}`]),
+    };
+    if (role === "balancer") {
+      const [template, list, rendered] = ["servers.liquid", "servers", "rendered"].map((file) =>
+        this.#path(file),
+      );
+      const rule = `-template=${template}:${list}:echo "$(cat ${list})" >>${rendered}`;
+      pod.start(ourProgram(), ["render", rule], { SERF_RPC_AUTH: TOKEN });
+    }
+    this.#members.add(member);
+    this.#publish();
+    return member;
+  }
+
+  #publish(): void {
+    const names: Record<string, number[]> = {};
+    for (const { namespace = "prod", number } of this.#members) {
+      (names[`serf.${namespace}.svc.cluster.local`] ??= []).push(number);
+    }
+    this.#network.publish(names);
+  }
+
+  #host(number: number): string {
+    const address = this.#network.address(number);
+    return address.includes(":") ? `[${address}]` : address;
+  }
+
+  #path(name: string): string {
+    return join(this.#network.folder, name);
+  }
+}

@@ -1,0 +1,59 @@
+/** A network and a list of mounts of their own, in which a test may use any port and address. Linux, as root. */
+import { spawnSync } from "node:child_process";
+import { outputOf, RunningProgram } from "./running-program.ts";
+
+/** Absent, the tests that need one are skipped loudly; under `CI` that is an error. */
+export function canCreateNamespaces(): boolean {
+  if (spawnSync("unshare", ["--net", "--mount", "true"]).status === 0) return true;
+  if (process.env["CI"]) throw new Error("CI must be able to make network namespaces");
+  console.warn("SKIPPED: this account cannot make a network of its own");
+  return false;
+}
+
+/** It has only a loopback interface at first. */
+export class NetworkNamespace {
+  /** The process that keeps the namespaces alive. */
+  readonly #holder: RunningProgram;
+  readonly #programs: RunningProgram[] = [];
+
+  private constructor(holder: RunningProgram) {
+    this.#holder = holder;
+  }
+
+  static async open(): Promise<NetworkNamespace> {
+    const script = "ip link set lo up && echo ready && exec sleep 3600";
+    const holder = new RunningProgram("unshare", ["--net", "--mount", "sh", "-c", script]);
+    await holder.sees("ready");
+    return new NetworkNamespace(holder);
+  }
+
+  /** Connects two networks by a link that is called `eth0` in both. */
+  async link(other: NetworkNamespace): Promise<void> {
+    await this.shell(`ip link add eth0 type veth peer name eth0 netns ${other.#holder.pid}`);
+    for (const network of [this, other]) await network.shell("ip link set eth0 up");
+  }
+
+  /** Runs a program to its end. @returns what it printed. */
+  run(...words: readonly string[]): Promise<string> {
+    return outputOf("nsenter", this.#enter(words));
+  }
+
+  shell(script: string): Promise<string> {
+    return this.run("sh", "-ec", script);
+  }
+
+  /** Starts a program, which ends with the network. */
+  start(...words: readonly string[]): RunningProgram {
+    const program = new RunningProgram("nsenter", this.#enter(words));
+    this.#programs.push(program);
+    return program;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#programs, this.#holder].map((program) => program.kill()));
+  }
+
+  #enter(words: readonly string[]): readonly string[] {
+    return [`--target=${this.#holder.pid}`, "--net", "--mount", "--", ...words];
+  }
+}

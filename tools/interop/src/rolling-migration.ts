@@ -1,0 +1,106 @@
+/** The steps of docs/migration.md: one agent is replaced by another program, among HashiCorp's agents. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { waitTimeoutMs, until } from "@x/test-support";
+import { PodNetwork, type Family, type Pod, type PodProcess } from "./pod-network.ts";
+import type { Program } from "./programs.ts";
+
+const NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
+const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+/** Well below the 30 s after which a push/pull or the reaper would hide a refused claim. */
+const AT_ONCE_MS = 15_000;
+
+/** A way to give an agent its address. */
+export interface Addressing {
+  readonly family: Family;
+  /** @param host - the pod's address, in brackets if it is IPv6. */
+  readonly flags: (host: string) => readonly string[];
+}
+
+/** Every way that both programs have. */
+export const ADDRESSINGS: Readonly<Record<string, Addressing>> = {
+  "no flag": { family: "IPv4", flags: () => [] },
+  "-bind": { family: "IPv4", flags: (host) => [`-bind=${host}`] },
+  "-advertise": { family: "IPv4", flags: (host) => [`-advertise=${host}`] },
+  "-iface": { family: "IPv4", flags: () => ["-iface=eth0"] },
+  "IPv6 -bind": { family: "IPv6", flags: (host) => [`-bind=${host}:7946`] },
+  "IPv6 -advertise": {
+    family: "IPv6",
+    flags: (host) => ["-bind=[::]:7946", `-advertise=${host}:7946`],
+  },
+};
+
+/** What the replaced member's handler got, and what the reference's agent beside it logged. */
+export interface ReplacementOutcome {
+  readonly handled: readonly string[];
+  readonly neighbourLog: string;
+}
+
+/**
+ * Runs the programs one after the other as the same member, with the same flags and files. Each
+ * changes a tag, which the neighbour must see at once, and gets one event from it.
+ *
+ * @param options.awaitsFailure - each program starts only when the neighbour has seen the last one fail.
+ * @throws {Error} naming the step that the neighbour did not follow.
+ */
+export async function replaceInTurn(
+  reference: Program,
+  programs: readonly Program[],
+  { family, flags }: Addressing,
+  { awaitsFailure = false, hasKeyringFile = true } = {},
+): Promise<ReplacementOutcome> {
+  await using network = await PodNetwork.start(family);
+  const [watcher, pod] = [await network.addPod(1), await network.addPod(2)];
+  const file = (name: string): string => join(network.folder, name);
+  const host = (number: number): string =>
+    family === "IPv6" ? `[${network.address(number)}]` : network.address(number);
+  const ask = (where: Pod, words: string): Promise<string> =>
+    where.shell(`${reference.executable} ${words}`).catch(() => "");
+  const handled = (): string[] => readFileSync(file("handled"), "utf8").split("\n").slice(0, -1);
+  writeFileSync(file("handled"), "");
+  writeFileSync(file("keyring"), JSON.stringify([KEY]));
+
+  const words = ["agent", "-node=lb", `-encrypt=${KEY}`, ...flags(host(1))];
+  const neighbour = watcher.start(reference, words);
+  await hasStarted(neighbour);
+  const lists = (filter: string, withinMs = AT_ONCE_MS): Promise<void> =>
+    until(
+      `the neighbour lists ${filter}`,
+      async () => (await ask(watcher, `members -name=${NAME} ${filter}`)).includes(NAME),
+      withinMs,
+    );
+
+  for (const [step, program] of programs.entries()) {
+    const agent = pod.start(program, [
+      "agent",
+      `-node=${NAME}`,
+      ...flags(host(2)),
+      `-join=${host(1)}:7946`,
+      `-snapshot=${file("snapshot")}`,
+      `-tags-file=${file("tags")}`,
+      hasKeyringFile ? `-keyring-file=${file("keyring")}` : `-encrypt=${KEY}`,
+      `-event-handler=user=echo "$SERF_USER_EVENT $SERF_TAG_STEP" >>${file("handled")}`,
+    ]);
+    if (step > 0 && !awaitsFailure) {
+      await until("the agent listens", async () => (await pod.shell("ss -Hlun")).includes("7946"));
+      neighbour.child.kill("SIGCONT");
+    }
+    await hasStarted(agent);
+    await ask(pod, `tags -set step=${step}`);
+    await lists(`-status=alive -tag step=${step}`);
+    await ask(watcher, `event -coalesce=false event-${step}`);
+    await until("the handler runs", () => handled().includes(`event-${step} ${step}`));
+    // Paused, the neighbour cannot notice the gap between the two programs.
+    if (!awaitsFailure) neighbour.child.kill("SIGSTOP");
+    await pod.stop("SIGTERM");
+    if (awaitsFailure) await lists("-status=failed", waitTimeoutMs);
+  }
+  return { handled: handled(), neighbourLog: neighbour.output() };
+}
+
+function hasStarted({ output }: PodProcess): Promise<void> {
+  const isUp = (): boolean => output().includes("Log data will now stream in");
+  return until("the agent has started", isUp).catch((cause: unknown) => {
+    throw new Error(`the agent has not started: ${output()}`, { cause });
+  });
+}

@@ -1,0 +1,189 @@
+/**
+ * The recipe for autoscaling groups. Two balancers and Prometheus are real programs. The machines
+ * are real agents in this process, which saves most of the time.
+ */
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { AgentLog, loadConfig } from "@x/agent";
+import { freePort, until } from "@x/test-support";
+import { expect } from "vitest";
+import { runCli } from "../../../../packages/cli/src/main.ts";
+import { FakeTerminal } from "../../../../packages/cli/test/support/fake-terminal.ts";
+import { type RunningNode, startNode } from "../../../../packages/gateway/src/node/index.ts";
+import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
+import { ourProgram } from "../../src/programs.ts";
+import { commandsOf, recipes, root } from "../../src/recipe-cluster.ts";
+import { RunningProgram } from "../../src/running-program.ts";
+
+/** So many machines start at once, while the previous ones die. */
+const WAVE_SIZE = 8;
+const RECIPE = "examples/recipes/autoscaling/README.md";
+const SETTINGS = /```json\n(.*?)```/s.exec(readFileSync(join(root, RECIPE), "utf8"))?.[1] ?? "";
+const [CLEANING = ""] = commandsOf(RECIPE);
+const DEPLOYMENT = commandsOf("docs/services.md").find((text) => text.includes("green.json")) ?? "";
+const GROUP = ".eu-west-1.compute.internal";
+
+const folder = mkdtempSync(join(tmpdir(), "serf-autoscaling-"));
+const agents = new AgentGroup();
+const machines = new Set<RunningNode>();
+const web = createServer((_, answer) => answer.end());
+let prometheus: RunningProgram | undefined;
+
+/** Ends all that `comeAndGo` has started. */
+export async function closeGroup(): Promise<void> {
+  await Promise.all([agents.close(), prometheus?.kill(), kill([...machines])]);
+  web.close();
+  rmSync(folder, { recursive: true });
+}
+
+interface Balancer {
+  readonly node: string;
+  readonly bindPort: number;
+  readonly httpPort: number;
+}
+
+function siteFlags(disk: string): string[] {
+  mkdirSync(join(folder, disk), { recursive: true });
+  return [`-config-file=${folder}/site.json`, `-snapshot=${folder}/${disk}/snapshot`];
+}
+
+function startBalancer({ node, bindPort, httpPort }: Balancer): Promise<AgentProcess> {
+  const flags = [...siteFlags(node), `-http-addr=127.0.0.1:${httpPort}`];
+  return agents.start(ourProgram(), { node, bindPort, flags });
+}
+
+async function startMachine(name: string, image?: string): Promise<RunningNode> {
+  if (image !== undefined) cpSync(join(folder, image), join(folder, name), { recursive: true });
+  const words = [...siteFlags(name), "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
+  const { config } = loadConfig(words, () => name);
+  const now = (): Date => new Date();
+  const log = new AgentLog({ level: "ERR", format: "text", writeTerminal: () => {}, now });
+  const machine = await startNode({ config, log });
+  machines.add(machine);
+  await machine.ready;
+  return machine;
+}
+
+/** They do not leave. */
+async function kill(doomed: readonly RunningNode[]): Promise<void> {
+  for (const machine of doomed) machines.delete(machine);
+  await Promise.all(doomed.map((machine) => machine.close()));
+}
+
+/** Registers blue, and runs the commands of the manual, without the wait for requests. */
+async function deploy({ rpcAddress = "" }: RunningNode): Promise<void> {
+  const { port } = web.address() as AddressInfo;
+  const lines = [...DEPLOYMENT.matchAll(/^serf ([^#\n]*)/gm)].map(([, line = ""]) =>
+    line.replace("green.json", `${folder}/green.json`).replace(/^drain/, "drain -wait=0s"),
+  );
+  for (const line of [`register -wait=30s -service=web:${port}:/ -id=blue`, ...lines]) {
+    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+    const exitCode = await runCli(line.trim().split(" "), terminal);
+    expect(exitCode, `serf ${line}: ${terminal.stdout}${terminal.stderr}`).toBe(0);
+    if (line.startsWith("drain")) expect(terminal.stdout).toContain("Confirmed by lb-1, lb-2\n");
+  }
+}
+
+/** @returns a function that asks it. Every alert fires at once. */
+async function startPrometheus(
+  balancers: readonly Balancer[],
+): Promise<(query: string) => Promise<readonly Record<string, string>[]>> {
+  const rules = readFileSync(join(recipes, "../alerts/serf.rules.yml"), "utf8");
+  writeFileSync(join(folder, "rules.yml"), rules.replaceAll(/^ +for: .*\n/gm, ""));
+  const targets = balancers.map(({ httpPort }) => `127.0.0.1:${httpPort}`);
+  const settings = {
+    global: { scrape_interval: "1s", evaluation_interval: "1s" },
+    rule_files: ["rules.yml"],
+    scrape_configs: [{ job_name: "serf", static_configs: [{ targets }] }],
+  };
+  writeFileSync(join(folder, "prometheus.yml"), JSON.stringify(settings));
+  const address = `127.0.0.1:${await freePort()}`;
+  prometheus = new RunningProgram("prometheus", [
+    `--config.file=${folder}/prometheus.yml`,
+    `--storage.tsdb.path=${folder}/data`,
+    `--web.listen-address=${address}`,
+  ]);
+  await prometheus.sees("ready to receive");
+  return async (query) => {
+    const answer = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
+    const { data } = (await answer.json()) as {
+      data: { result: { metric: Record<string, string> }[] };
+    };
+    return data.result.map(({ metric }) => metric);
+  };
+}
+
+/** Lets machines start from one image, deploy and die. Then no alert and no trace of them may stay. */
+export async function runChurn(machineCount: number): Promise<void> {
+  const waveCount = machineCount / WAVE_SIZE;
+  await new Promise<void>((resolve) => void web.listen(0, "127.0.0.1", resolve));
+  const green = /<<'END'\n(.*?)END/s.exec(DEPLOYMENT)?.[1] ?? "";
+  const { port } = web.address() as AddressInfo;
+  writeFileSync(join(folder, "green.json"), green.replace("8081", String(port)));
+  const first = { node: "lb-1", bindPort: await freePort(), httpPort: await freePort() };
+  const second = { node: "lb-2", bindPort: await freePort(), httpPort: await freePort() };
+  const site = {
+    // A minute of the recipe is a tenth of a second here.
+    ...(JSON.parse(SETTINGS.replace('"1h"', '"6s"')) as object),
+    profile: "local",
+    label: "prod",
+    encrypt_key: "BsR2BNqtUt1BRwYVNnc6fw==",
+    retry_join: [first, second].map(({ bindPort }) => `127.0.0.1:${bindPort}`),
+  };
+  writeFileSync(join(folder, "site.json"), JSON.stringify(site));
+  const [steady, restarted] = await Promise.all([startBalancer(first), startBalancer(second)]);
+
+  // The image remembers a member that is dead when it is used. Half of the machines get it cleaned.
+  const early = [await startMachine(`early${GROUP}`), await startMachine("builder")];
+  await kill(early.toReversed());
+  expect(readFileSync(join(folder, "builder/snapshot"), "utf8")).toContain(`early${GROUP}`);
+  cpSync(join(folder, "builder"), join(folder, "cleaned"), { recursive: true });
+  execFileSync("sh", [
+    "-ec",
+    CLEANING.replaceAll(/\/(?:var\/lib|etc)\/serf/g, `${folder}/cleaned`),
+  ]);
+  const survivor = await startMachine("survivor", "builder");
+  await deploy(survivor);
+  const ask = await startPrometheus([first, second]);
+
+  let previous: readonly RunningNode[] = [];
+  let restarting: Promise<unknown> | undefined;
+  for (let wave = 0; wave < waveCount; wave += 1) {
+    const started = await Promise.all(
+      Array.from({ length: WAVE_SIZE }, (_, at) =>
+        startMachine(`ip-10-0-${wave}-${at}${GROUP}`, at % 2 === 0 ? "builder" : "cleaned"),
+      ),
+    );
+    if (wave === waveCount >> 1) restarting = restarted.kill().then(() => startBalancer(second));
+    await Promise.all([...started.map(deploy), kill(previous)]);
+    previous = started;
+  }
+  await Promise.all([restarting, kill(previous)]);
+
+  const hasAlerted = 'last_over_time(ALERTS{alertname="SerfMemberFailed"}[1h])';
+  await until("a dead machine raises the alert", async () => (await ask(hasAlerted)).length > 0);
+  expect(await ask('last_over_time(ALERTS{alertname="SerfServiceUnusable"}[1h])')).toEqual([]);
+  const fileOf = (node: string): string =>
+    readFileSync(join(folder, node, "snapshot.catalogue"), "utf8");
+  const nodes = ["lb-1", "lb-2", "survivor"];
+  await until(
+    "all are forgotten",
+    () => !nodes.some((node) => fileOf(node).includes(GROUP)),
+    120_000,
+  );
+  await expect.poll(() => ask("ALERTS"), { timeout: 45_000 }).toEqual([]);
+  expect(await ask("up == 1")).toHaveLength(2);
+  expect(survivor.agent.readiness.missingMembers).toEqual([]);
+  for (const node of nodes) expect(fileOf(node).length).toBeLessThan(4_000);
+
+  // The snapshot is a log, which is written anew at 128 KiB. A restart shows what it still holds.
+  expect(readFileSync(join(folder, "lb-1/snapshot")).length).toBeLessThan(140_000);
+  await steady.kill("SIGTERM");
+  const again = await startBalancer(first);
+  await again.lists(Object.fromEntries(nodes.map((node) => [node, "alive"])));
+  expect((await again.command(ourProgram(), ["doctor"])).stdout).toContain("No problems found");
+}

@@ -1,0 +1,92 @@
+/**
+ * Walks the program's own tables (keys and flags of the agent, commands and their flags, commands of
+ * the RPC port) and fails for every entry that no test has seen doing its job in the running
+ * program: `scenarios.long.test.ts` plays the scenes, `../command-line.long.test.ts` runs the lines.
+ *
+ * A new entry needs a line in a scene (`*-scenes.ts`), a line in
+ * `../../src/cli-cases.ts`, or the name of its test in `tested-elsewhere.ts`.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { agentFlags } from "../../../../packages/agent/src/config/agent-flags.ts";
+import { configKeys } from "../../../../packages/agent/src/config/config-keys.ts";
+import { commandCodecs } from "../../../../packages/agent/src/rpc/commands/command.ts";
+import { commandTable } from "../../../../packages/cli/src/command-table.ts";
+import { lines } from "../../src/cli-cases.ts";
+import { bothForms, scenarios } from "./all-scenarios.ts";
+import { flagOfKey, type Form } from "./scenario-harness.ts";
+import { testedElsewhere } from "./tested-elsewhere.ts";
+
+const root = fileURLToPath(new URL("../../../../", import.meta.url));
+
+/** Entries with a test, by name. */
+function seenEntries(): ReadonlySet<string> {
+  const seen = new Set<string>();
+  const see = (entry: string, forms: readonly Form[]): void => {
+    const flag = entry.startsWith("key ") ? flagOfKey(entry.slice(4)) : undefined;
+    if (flag === undefined || forms.includes("file")) seen.add(entry);
+    if (flag !== undefined && forms.includes("flags")) seen.add(`flag -${flag}`);
+  };
+  for (const entry of Object.keys(testedElsewhere)) see(entry, bothForms);
+  for (const { expected, forms = bothForms } of scenarios) {
+    for (const entry of Object.keys(expected)) see(entry, forms);
+  }
+  // The stage starts every agent with one of them.
+  seen.add("flag -config-file").add("flag -config-dir");
+  for (const { to, words } of lines) {
+    const [command = "", ...rest] = words;
+    if (to === "none") continue;
+    seen.add(`command ${command}`).add(`command ${command} -rpc-addr`);
+    for (const word of rest) {
+      const flag = /^-+([^=]+)/.exec(word)?.[1];
+      if (flag !== undefined) seen.add(`command ${command} -${flag}`);
+    }
+  }
+  return seen;
+}
+
+/** These flags are one table for all commands: what one command does with them, all do. */
+const connectionFlags: ReadonlySet<string> = new Set(["rpc-addr", "rpc-auth", "rpc-auth-file"]);
+
+async function allEntries(): Promise<readonly string[]> {
+  const commands = await Promise.all(
+    commandTable.map(async ({ name, load }) => {
+      const { flags } = await load();
+      return [
+        `command ${name}`,
+        ...flags
+          .filter((flag) => name === "query" || !connectionFlags.has(flag.name))
+          .map((flag) => `command ${name} -${flag.name}`),
+      ];
+    }),
+  );
+  return [
+    ...configKeys.map(({ key }) => `key ${key}`),
+    ...agentFlags.map(({ name }) => `flag -${name}`),
+    ...commands.flat(),
+    ...Object.keys(commandCodecs).map((name) => `rpc ${name}`),
+  ];
+}
+
+describe("every entry of the program's tables", () => {
+  it("has a test in which it does its job", async () => {
+    const seen = seenEntries();
+
+    expect((await allEntries()).filter((entry) => !seen.has(entry))).toEqual([]);
+  });
+
+  it("is still there if it has a test, and so is a test that is named", async () => {
+    const entries = new Set(await allEntries());
+    const tested = [...scenarios.map(({ expected }) => expected), testedElsewhere].flatMap(
+      Object.keys,
+    );
+    const named = Object.values(testedElsewhere).filter(
+      ([file, title]) => !readFileSync(join(root, file), "utf8").includes(`"${title}"`),
+    );
+
+    expect(tested.filter((entry) => !entries.has(entry))).toEqual([]);
+    expect(named).toEqual([]);
+  });
+});

@@ -1,0 +1,155 @@
+/**
+ * Where the scenes play: starts agents of one program with settings that are given by their key,
+ * and puts them into a file or on the command line.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import { freePort } from "@x/test-support";
+import { configKeys } from "../../../../packages/agent/src/config/config-keys.ts";
+import { flagName } from "../../../../packages/agent/src/config/settings/setting.ts";
+import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
+import type { Program } from "../../src/programs.ts";
+
+/** How settings are given: by their keys in a file, or by flags where there are some. */
+export type Form = "file" | "flags";
+
+/** Values by their key in a configuration file; those of `mdns` as `mdns.interface`. */
+export type Settings = Readonly<Record<string, unknown>>;
+
+/** Agents and files of one run of one scene. */
+export class ScenarioHarness {
+  readonly program: Program;
+  readonly form: Form;
+  readonly #folder = mkdtempSync(join(tmpdir(), "every-entry-"));
+  readonly #group = new AgentGroup();
+  readonly #children: ChildProcess[] = [];
+  readonly #clients: RpcClient[] = [];
+  #fileCount = 0;
+
+  constructor(program: Program, form: Form) {
+    this.program = program;
+    this.form = form;
+  }
+
+  path(name: string): string {
+    return join(this.#folder, name);
+  }
+
+  write(name: string, content: string): string {
+    const path = this.path(name);
+    writeFileSync(path, content);
+    return path;
+  }
+
+  /** @returns nothing for a file that is not there yet. */
+  read(name: string): string {
+    try {
+      return readFileSync(this.path(name), "utf8");
+    } catch {
+      return "";
+    }
+  }
+
+  /** Starts an agent and waits until it runs. */
+  async start(settings: Settings): Promise<AgentProcess> {
+    const agent = await this.launch(settings);
+    await agent.sees("Log data will now stream in");
+    return agent;
+  }
+
+  /** Starts an agent; what is not set is a name, free ports and the quickest profile. */
+  async launch(settings: Settings): Promise<AgentProcess> {
+    const [bindPort, rpcPort] = [await freePort(), await freePort()];
+    const all: Settings = {
+      node_name: "one",
+      bind: `127.0.0.1:${bindPort}`,
+      rpc_addr: `127.0.0.1:${rpcPort}`,
+      profile: "local",
+      ...settings,
+    };
+    const portOf = (key: string): number => Number(/\d+$/.exec(String(all[key]))?.[0]);
+    return this.#group.launch(this.program, {
+      node: String(all["node_name"]),
+      isBare: true,
+      bindPort: portOf("bind"),
+      rpcPort: portOf("rpc_addr"),
+      flags: this.#words(all),
+    });
+  }
+
+  /** A client of the agent, until the scene is over: it costs less than a command. */
+  async client(agent: AgentProcess, authKey?: string): Promise<RpcClient> {
+    const client = await connectRpc({
+      address: agent.rpc,
+      ...(authKey === undefined ? {} : { authKey }),
+    });
+    this.#clients.push(client);
+    return client;
+  }
+
+  /**
+   * Runs a command that goes on until the scene is over.
+   *
+   * @param executable - in place of the program.
+   * @returns what gives all that it has printed so far.
+   */
+  background(words: readonly string[], executable?: string): () => string {
+    const { program } = this;
+    const child =
+      executable === undefined
+        ? spawn(program.executable, [...program.words, ...words])
+        : spawn(executable, words);
+    let output = "";
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on("data", (chunk: Buffer) => void (output += chunk.toString()));
+    }
+    this.#children.push(child);
+    return () => output;
+  }
+
+  async close(): Promise<void> {
+    for (const child of this.#children) child.kill();
+    await Promise.all(this.#clients.map((client) => client.close()));
+    await this.#group.close();
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  #words(settings: Settings): readonly string[] {
+    const words: string[] = [];
+    const inFile: Record<string, unknown> = {};
+    for (const [key, value] of Object.entries(settings)) {
+      const flags = this.form === "flags" ? flagWords(key, value) : undefined;
+      const [group = "", inner] = key.split(".");
+      if (flags !== undefined) words.push(...flags);
+      else if (inner === undefined) inFile[key] = value;
+      else inFile[group] = { ...(inFile[group] as object | undefined), [inner]: value };
+    }
+    if (Object.keys(inFile).length === 0) return words;
+    this.#fileCount += 1;
+    const folder = `config-${this.#fileCount}`;
+    mkdirSync(this.path(folder));
+    const file = this.write(join(folder, "agent.json"), JSON.stringify(inFile));
+    // Each flag for files has its turn.
+    const flag = this.form === "file" ? `-config-file=${file}` : `-config-dir=${this.path(folder)}`;
+    return [flag, ...words];
+  }
+}
+
+/** The flag for a key of the configuration, without its dash. */
+export function flagOfKey(key: string): string | undefined {
+  const entry = configKeys.find((each) => each.key === key);
+  return entry && flagName(entry);
+}
+
+function flagWords(key: string, value: unknown): readonly string[] | undefined {
+  const flag = flagOfKey(key);
+  if (flag === undefined) return undefined;
+  if (key === "enable_compression") return value === false ? [`-${flag}`] : [];
+  if (value === true) return [`-${flag}`];
+  if (Array.isArray(value)) return value.map((item) => `-${flag}=${String(item)}`);
+  if (typeof value !== "object" || value === null) return [`-${flag}=${String(value)}`];
+  return Object.entries(value).map(([name, text]) => `-${flag}=${name}=${String(text)}`);
+}

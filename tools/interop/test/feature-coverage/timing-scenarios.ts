@@ -1,0 +1,166 @@
+/** What the keys and flags of `serf agent` do that say how long and how often. */
+import { until } from "@x/test-support";
+import { type AgentProcess } from "../../src/agent-process.ts";
+import { listen, worked } from "./scenario-helpers.ts";
+import type { Scenario } from "./scenario.ts";
+
+const forgetful: Scenario = {
+  title: "a member that forgets others soon, and is not asked about its name",
+  forms: ["file"],
+  expected: {
+    "key disable_name_resolution": "(Resolution enabled: false)",
+    "key reconnect_interval": "tries the dead member",
+    "key reconnect_timeout": "forgets the dead member",
+    "key tombstone_timeout": "forgets who left",
+  },
+  async play(harness) {
+    const agent = await harness.start({
+      disable_name_resolution: true,
+      reconnect_interval: "1s",
+      reconnect_timeout: "3s",
+      tombstone_timeout: "1s",
+    });
+    const start_join = [agent.bind];
+    const [dead, left, twin] = await Promise.all([
+      harness.start({ node_name: "dead", start_join }),
+      harness.start({ node_name: "left", start_join }),
+      harness.launch({ node_name: "one", start_join, disable_name_resolution: true }),
+    ]);
+    await agent.sees("EventMemberJoin: dead");
+    await agent.sees("EventMemberJoin: left");
+    await dead.kill();
+    // A failure is told sooner when a second member confirms it: so this one leaves later.
+    await agent.sees("EventMemberFailed: dead");
+    // While two members live, each tries only in half of its rounds, and may forget the dead one first.
+    left.signal("SIGINT");
+    await agent.sees("attempting reconnect to dead");
+    await agent.sees("EventMemberReap: left");
+    await agent.sees("EventMemberReap: dead");
+    await until("the conflict", () => /Resolution enabled/.test(agent.output + twin.output));
+    return {
+      "key disable_name_resolution": /\(Resolution enabled: \w+\)/.exec(
+        agent.output + twin.output,
+      )?.[0],
+      "key reconnect_interval": "tries the dead member",
+      "key reconnect_timeout": "forgets the dead member",
+      "key tombstone_timeout": "forgets who left",
+    };
+  },
+};
+
+const flapping: Scenario = {
+  title: "a member that is cut off again and again",
+  forms: ["file"],
+  referenceForms: [],
+  expected: { "key disable_flap_damping": ["held back", "shown each time"] },
+  async play(harness) {
+    const damping = await harness.start({ node_name: "damping" });
+    const start_join = [damping.bind];
+    const plain = await harness.start({
+      node_name: "plain",
+      start_join,
+      disable_flap_damping: true,
+    });
+    await harness.start({ node_name: "third", start_join });
+    const cut = await harness.start({ node_name: "cut", start_join });
+    const times = (agent: AgentProcess, text: string) => agent.output.split(text).length - 1;
+    await plain.sees("EventMemberJoin: cut");
+    for (const count of [1, 2]) {
+      cut.signal("SIGSTOP");
+      await until("both see the failure", () =>
+        [damping, plain].every((agent) => times(agent, "EventMemberFailed: cut") === count),
+      );
+      cut.signal("SIGCONT");
+      // A member that has missed the first return would see no second failure.
+      const showing = count === 1 ? [damping, plain] : [plain];
+      await until("it is back", () =>
+        showing.every((agent) => times(agent, "EventMemberJoin: cut") === count + 1),
+      );
+    }
+    await damping.sees(/WARN.*\bcut\b/);
+    const isHeld = times(damping, "EventMemberJoin: cut") < 3;
+    return { "key disable_flap_damping": [isHeld && "held back", "shown each time"] };
+  },
+};
+
+const refused: Scenario = {
+  title: "an agent whose neighbour is killed",
+  forms: ["file"],
+  referenceForms: [],
+  expected: { "key ignore_refusals": "waits for a whole suspicion" },
+  async play(harness) {
+    const watcher = await harness.start({ node_name: "watcher", ignore_refusals: true });
+    const victim = await harness.start({ node_name: "victim", start_join: [watcher.bind] });
+    // A victim that is still busy with its start may be suspected before it is killed.
+    await (await harness.client(victim)).members();
+    const killedMs = performance.now();
+    await victim.kill();
+    await watcher.sees("EventMemberFailed: victim");
+    // With the profile `local`, the probe takes 1 to 2 s, and the suspicion 3 s. A believed refusal halves the latter.
+    const hasWaited = performance.now() - killedMs > 3_500;
+    return { "key ignore_refusals": hasWaited && "waits for a whole suspicion" };
+  },
+};
+
+const hurried: Scenario = {
+  title: "members with a profile, and with little time for their news",
+  expected: {
+    "key profile": "gives up on a silent member within seconds",
+    "key broadcast_timeout": "timeout waiting for update broadcast",
+  },
+  // The reference sometimes tells its news within the second.
+  referenceForms: [],
+  async play(harness) {
+    const silent = await listen("tcp");
+    const local = await harness.start({ profile: "local" });
+    const startMs = performance.now();
+    await worked((await harness.client(local)).join([`127.0.0.1:${silent.port}`]));
+    const passedMs = performance.now() - startMs;
+    silent.close();
+    // Far members hear news every half second, and each piece is told four times.
+    const wan = await harness.start({ node_name: "wan", profile: "wan", broadcast_timeout: "1s" });
+    await harness.start({ node_name: "other", profile: "wan", start_join: [wan.bind] });
+    const client = await harness.client(wan);
+    // Pings carry news too, so that now and then a change is told within the second.
+    let fault: string | undefined;
+    for (let change = 0; change < 20 && fault === undefined; change += 1) {
+      fault = await client.updateTags({ set: { a: String(change) } }).then(
+        () => undefined,
+        (error: unknown) => (error as Error).message,
+      );
+    }
+    return {
+      // One second; it would be ten with the profile `lan`, and thirty with `wan`.
+      "key profile": passedMs < 9_000 && "gives up on a silent member within seconds",
+      "key broadcast_timeout": fault,
+    };
+  },
+};
+
+const lonely: Scenario = {
+  title: "a member that finds nobody",
+  expected: {
+    "key retry_interval": "a second between the tries",
+    "key retry_max_attempts": ["2 tries", "exit code 1"],
+  },
+  async play(harness) {
+    const startMs = performance.now();
+    const agent = await harness.launch({
+      retry_join: ["127.0.0.1:1"],
+      retry_interval: "1s",
+      retry_max_attempts: 1,
+    });
+    await agent.sees("Join failed");
+    const exitCode = await agent.ends();
+    const passedMs = performance.now() - startMs;
+    const tries = agent.output.split("Joining cluster...").length - 1;
+    return {
+      // The default is 30 s.
+      "key retry_interval": passedMs > 1_000 && passedMs < 25_000 && "a second between the tries",
+      "key retry_max_attempts": [`${tries} tries`, `exit code ${exitCode}`],
+    };
+  },
+};
+
+/** The longest first. */
+export const timingScenarios: readonly Scenario[] = [forgetful, flapping, refused, hurried, lonely];

@@ -1,0 +1,71 @@
+/**
+ * The memory of `serf ui` while 400 clients read none of their long answers. The 500 members with
+ * their 5,000 instances are only a list behind a real RPC server.
+ */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { startRpcServer } from "@x/agent";
+import { until } from "@x/test-support";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { member, ScriptedBackend } from "../../../packages/agent/test/support/scripted-backend.ts";
+import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
+import { ourProgram } from "../src/programs.ts";
+
+const ours = ourProgram();
+const tags = Object.fromEntries(
+  Array.from({ length: 10 }, (_, index) => [`service.s${index}`, `${8000 + index}:passing`]),
+);
+
+/** Ends when every answer has begun. `#` in the path becomes the number of the client. */
+const CLIENTS = `const [port, path] = process.argv.slice(1);
+  let left = 400;
+  for (let count = 0; count < 400; count += 1) {
+    const socket = require("node:net").connect(port, "127.0.0.1").on("error", () => {});
+    socket.once("readable", () => --left || process.exit());
+    socket.write("GET " + path.replace("#", count) + " HTTP/1.1\\r\\n\\r\\n");
+  }`;
+
+describe.skipIf(!canCreateNamespaces())("400 answers that nobody reads", () => {
+  // An answer that is made for each client also leaves garbage, whether it is read or not.
+  it.each([
+    [100, 8373, "/v1/services"],
+    [150, 8373, "/v1/services/s1"],
+    [150, 8373, "/v1/members"],
+    [200, 8373, "/v1/prometheus-targets?port=1#"],
+    [100, 8500, "/v1/health/state/any"],
+    [200, 8500, "/v1/health/state/any?near=nobody-#"],
+  ])(
+    "take less than %i MB: port %i, %s",
+    async (limitMb, port, path) => {
+      const folder = mkdtempSync(join(tmpdir(), "serf-unread-"));
+      const backend = new ScriptedBackend();
+      backend.memberList = Array.from({ length: 500 }, (_, index) => member(`m${index}`, { tags }));
+      const unix = { path: join(folder, "rpc"), mode: 0o600 };
+      const rpc = await startRpcServer({ host: "", port: 0, unix, backend });
+      const network = await NetworkNamespace.open();
+      onTestFinished(async () => {
+        await Promise.all([network.close(), rpc.close()]);
+        rmSync(folder, { recursive: true, force: true });
+      });
+      // Otherwise the system takes whole answers into its own buffers.
+      await network.shell(
+        "for way in r w; do echo 4096 16384 32768 > /proc/sys/net/ipv4/tcp_${way}mem; done",
+      );
+      const flags = [`-rpc-addr=unix:${unix.path}`, "-consul-addr=127.0.0.1:8500"];
+      const { pid } = network.start(ours.executable, ...ours.words, "ui", ...flags);
+      const url = `127.0.0.1:${port}${path.replace("#", "")}`;
+      const ask = (): Promise<string> => network.shell(`curl -s '${url}' | grep -c m499`);
+      await until("it has the list", () => ask().then(Boolean, () => false));
+      const peakMb = (): number =>
+        Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_000;
+      const before = peakMb();
+
+      const clients = network.start(process.execPath, "-e", CLIENTS, String(port), path);
+
+      expect(await clients.ends(150_000)).toBe(0);
+      expect(peakMb() - before).toBeLessThan(limitMb);
+    },
+    180_000,
+  );
+});

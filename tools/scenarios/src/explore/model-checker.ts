@@ -1,0 +1,105 @@
+/**
+ * Visits every state that three members can reach in a number of steps, breadth first.
+ */
+import { ThreeMemberModel, type Budget, type Choice } from "./three-member-model.ts";
+
+export interface ExhaustiveResult {
+  /** How many different states were visited. */
+  readonly stateCount: number;
+  /** How many steps were made, also those that led to a known state. */
+  readonly transitionCount: number;
+  /** All states that can be reached in this many steps were visited. */
+  readonly completeDepth: number;
+  readonly sightings: {
+    readonly suspicions: number;
+    readonly deaths: number;
+    readonly refutations: number;
+  };
+  /** The first error, and the shortest way to it. */
+  readonly violation: { readonly what: string; readonly path: readonly Choice[] } | undefined;
+}
+
+/** A state, stored as the last step to it and the state before. */
+interface Visit {
+  readonly choice: Choice | undefined;
+  readonly before: Visit | undefined;
+  /** The world after this step, if it was kept. */
+  world: ThreeMemberModel | undefined;
+}
+
+/** How many worlds of a level are kept in memory. For the others, all steps are repeated. */
+const KEPT_WORLDS = 1_500;
+
+/** @param stateLimit - the most states to visit. */
+export function exploreAll(
+  budget: Budget,
+  {
+    forbid,
+    maxDepth,
+    progress,
+    stateLimit,
+  }: {
+    readonly maxDepth: number;
+    readonly stateLimit: number;
+    /** Returns an error for states that must not be reached; for tests of the search itself. */
+    readonly forbid?: (world: ThreeMemberModel) => string | undefined;
+    readonly progress?: (stateCount: number, depth: number) => void;
+  },
+): ExhaustiveResult {
+  const first = new ThreeMemberModel(budget);
+  const seen = new Set<string>([first.key()]);
+  const sightings = { suspicions: 0, deaths: 0, refutations: 0 };
+  let level: Visit[] = [{ choice: undefined, before: undefined, world: undefined }];
+  let transitionCount = 0;
+  const result = (
+    completeDepth: number,
+    violation?: ExhaustiveResult["violation"],
+  ): ExhaustiveResult => {
+    return { stateCount: seen.size, transitionCount, completeDepth, sightings, violation };
+  };
+  if (first.violation !== undefined) return result(0, { what: first.violation, path: [] });
+  for (let depth = 0; depth < maxDepth && level.length > 0; depth += 1) {
+    const next: Visit[] = [];
+    for (const visit of level) {
+      const path = pathTo(visit);
+      let fresh: ThreeMemberModel | undefined = visit.world ?? reached(budget, path);
+      visit.world = undefined;
+      for (const choice of fresh.choices()) {
+        const world = fresh ?? reached(budget, path);
+        fresh = undefined;
+        const before = { ...world.sightings };
+        world.apply(choice);
+        transitionCount += 1;
+        for (const what of ["suspicions", "deaths", "refutations"] as const) {
+          sightings[what] += world.sightings[what] - before[what];
+        }
+        const what = world.violation ?? forbid?.(world);
+        if (what !== undefined) {
+          return result(depth, { what, path: [...path, choice] });
+        }
+        const key = world.key();
+        if (seen.has(key)) continue;
+        seen.add(key);
+        next.push({ choice, before: visit, world: next.length < KEPT_WORLDS ? world : undefined });
+        if (seen.size % 1_000 === 0) progress?.(seen.size, depth + 1);
+        if (seen.size >= stateLimit) return result(depth);
+      }
+    }
+    level = next;
+    if (level.length === 0) return result(Infinity);
+  }
+  return result(maxDepth);
+}
+
+function reached(budget: Budget, path: readonly Choice[]): ThreeMemberModel {
+  const world = new ThreeMemberModel(budget);
+  for (const choice of path) world.apply(choice);
+  return world;
+}
+
+function pathTo(visit: Visit): Choice[] {
+  const path: Choice[] = [];
+  for (let at: Visit | undefined = visit; at?.choice !== undefined; at = at.before)
+    path.push(at.choice);
+  return path.reverse();
+}

@@ -1,0 +1,60 @@
+/** All doors, the share of test cases that each gets, and the recorded inputs that are changed at random. */
+import {
+  datagramTarget,
+  encryptedDatagramTarget,
+  encryptedStreamTarget,
+  streamTarget,
+} from "./core-targets.ts";
+import { dnsTarget, dnsQueries } from "./dns-target.ts";
+import type { FuzzTarget } from "./fuzz-target.ts";
+import {
+  configTarget,
+  keyringTarget,
+  mdnsTarget,
+  snapshotTarget,
+  tagsFileTarget,
+} from "./file-targets.ts";
+import { HTTP_REQUESTS, httpTarget } from "./http-target.ts";
+import {
+  CONFIGS,
+  datagrams,
+  KEYRINGS,
+  mdnsPackets,
+  rpcBytes,
+  snapshots,
+  streams,
+  TAGS_FILES,
+} from "./seed-corpus.ts";
+import { rpcResponseTarget, rpcRequestTarget } from "./rpc-targets.ts";
+
+export interface TargetPlan {
+  readonly make: () => FuzzTarget;
+  /** How many of a hundred cases it gets: more if its input is complex, or if many people can reach it. */
+  readonly percent: number;
+  readonly recorded: () => readonly Uint8Array[];
+}
+
+const DOORS = {
+  datagram: { make: datagramTarget, percent: 20, recorded: datagrams },
+  "sealed-datagram": { make: encryptedDatagramTarget, percent: 13, recorded: datagrams },
+  stream: { make: streamTarget, percent: 16, recorded: streams },
+  "sealed-stream": { make: encryptedStreamTarget, percent: 9, recorded: streams },
+  mdns: { make: () => mdnsTarget, percent: 3, recorded: mdnsPackets },
+  dns: { make: dnsTarget, percent: 3, recorded: dnsQueries },
+  "rpc-request": { make: rpcRequestTarget, percent: 12, recorded: () => rpcBytes("client") },
+  "rpc-answer": { make: rpcResponseTarget, percent: 5, recorded: () => rpcBytes("server") },
+  http: { make: httpTarget, percent: 4, recorded: () => HTTP_REQUESTS },
+  snapshot: { make: () => snapshotTarget, percent: 5, recorded: snapshots },
+  "tags-file": { make: () => tagsFileTarget, percent: 3, recorded: () => TAGS_FILES },
+  keyring: { make: () => keyringTarget, percent: 3, recorded: () => KEYRINGS },
+  config: { make: () => configTarget, percent: 4, recorded: () => CONFIGS },
+} as const satisfies Readonly<Record<string, TargetPlan>>;
+
+export type TargetName = keyof typeof DOORS;
+export const allTargets: Readonly<Record<TargetName, TargetPlan>> = DOORS;
+export const targetNames: readonly TargetName[] = Object.keys(DOORS) as TargetName[];
+
+/** How many of `caseCount` cases a door gets. */
+export function shareOf(door: TargetName, caseCount: number): number {
+  return Math.ceil((caseCount * allTargets[door].percent) / 100);
+}

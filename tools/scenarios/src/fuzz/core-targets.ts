@@ -1,0 +1,107 @@
+/** Doors for network data to a member: datagrams and streams, encrypted or not. */
+import { resolveSerfOptions, Serf } from "@x/serf";
+import { SeededRandom } from "@x/simulator";
+import { Keyring, type SwimOptionsInput } from "@x/swim";
+import { nodeAead } from "@x/swim/internal";
+import { sealPacket } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
+import { sealFrame } from "../../../../packages/swim/src/wire/stream-frame.ts";
+import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+import { pieces, type FuzzTarget } from "./fuzz-target.ts";
+
+const KEY = new Uint8Array(32).fill(7);
+const LABEL = "blue";
+const STRANGER = { address: "10.0.0.9", port: 7_946 };
+/** Virtual time between two inputs, in which gossip and probes continue. */
+const PAUSE_MS = 7;
+
+/** A Serf core with its own virtual time. */
+class OpenCore {
+  readonly #core: Serf;
+  #nowMs = 1_000;
+  #streamId = 0;
+
+  constructor(swim: Partial<SwimOptionsInput>) {
+    const random = new SeededRandom(1);
+    this.#core = new Serf(
+      resolveSerfOptions({
+        name: "self",
+        swim: { ...swim, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } },
+      }),
+      {
+        random: random.toFunction(),
+        fillRandom: (bytes) => random.fill(bytes),
+        aead: nodeAead,
+      },
+    );
+    this.#core.start(this.#nowMs);
+  }
+
+  datagram(bytes: Uint8Array): void {
+    this.#core.handleDatagram({ bytes, source: STRANGER }, this.#nowMs);
+    this.#rest();
+  }
+
+  stream(bytes: Uint8Array, random: SeededRandom): void {
+    const streamId = (this.#streamId += 2);
+    const remote = { address: `10.0.${streamId & 255}.9`, port: 40_000 };
+    this.#core.handleStream({ kind: "accepted", streamId, remote }, this.#nowMs);
+    for (const piece of pieces(bytes, random)) {
+      this.#core.handleStream({ kind: "data", streamId, bytes: piece }, this.#nowMs);
+    }
+    this.#core.handleStream({ kind: "ended", streamId }, this.#nowMs);
+    this.#rest();
+  }
+
+  #rest(): void {
+    this.#nowMs += PAUSE_MS;
+    this.#core.handleTimeout(this.#nowMs);
+    this.#core.takeDirectives();
+    const { state } = this.#core.swim.localMember;
+    if (state !== "alive") throw new Error(`believes itself ${state}`);
+  }
+}
+
+export function datagramTarget(): FuzzTarget {
+  const core = new OpenCore({});
+  return (bytes) => core.datagram(bytes);
+}
+
+/**
+ * Encrypted datagrams with the right key and hostile content. Sometimes the encrypted bytes are hostile
+ * too.
+ */
+export function encryptedDatagramTarget(): FuzzTarget {
+  const settings = packetSettings({ label: LABEL, keys: [KEY] });
+  const core = new OpenCore({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
+  return (bytes, random) => {
+    if (bytes.length === 0 || bytes.length > 60_000) return core.datagram(bytes);
+    const compress = random.chance(0.5);
+    const packet = sealPacket([bytes], settings, { compress, checksum: random.chance(0.5) });
+    core.datagram(spoilt(packet, random));
+  };
+}
+
+export function streamTarget(): FuzzTarget {
+  const core = new OpenCore({});
+  return (bytes, random) => core.stream(bytes, random);
+}
+
+/** The same on a stream. */
+export function encryptedStreamTarget(): FuzzTarget {
+  const settings = packetSettings({ label: LABEL, keys: [KEY] });
+  const core = new OpenCore({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
+  const label = Uint8Array.of(244, LABEL.length, ...encodeName(LABEL));
+  return (bytes, random) => {
+    const frame = sealFrame(bytes, KEY, settings);
+    const stream = Uint8Array.from(Buffer.concat([label, frame]));
+    core.stream(spoilt(stream, random), random);
+  };
+}
+
+function spoilt(bytes: Uint8Array, random: SeededRandom): Uint8Array {
+  if (random.chance(0.9)) return bytes;
+  const copy = bytes.slice(0, random.chance(0.5) ? bytes.length : random.below(bytes.length + 1));
+  if (copy.length > 0) copy[random.below(copy.length)] = random.below(256);
+  return copy;
+}

@@ -1,0 +1,103 @@
+/**
+ * Lets every simulated member read services, with the fetcher that agents use.
+ *
+ * A reader's catalogue has only the announcer: one with all members for each reader would not fit into memory.
+ */
+import { setImmediate as promisesSettled } from "node:timers/promises";
+import type { QueryAnswer } from "@x/serf/node";
+import { DocumentFetcher } from "@x/services/node/internal";
+import { announcement, Catalogue, documentAnswer, instanceFields } from "@x/services/internal";
+import { hashedDocument } from "@x/services/node";
+import type { Clock } from "@x/swim/node";
+import type { InstrumentedCluster } from "./instrumented-cluster.ts";
+
+const FIELDS = ["web", "metrics", "admin"].map((service, index) =>
+  instanceFields({ service, port: 8_080 + index, serviceTags: ["v2.4.1", "eu-west-1a", "canary"] }),
+);
+const DOCUMENT = hashedDocument(FIELDS);
+/** The fetchers wait for promises, which settle only between two steps of virtual time. */
+const STEP_MS = 1;
+
+/** How many readers have a document, and when the last of them got it. */
+export interface Readers {
+  readonly served: number;
+  readonly lastMs: number;
+}
+
+/** A member announces a new document, and the others read it for `withinMs`. */
+export async function readNewDocument(
+  storm: InstrumentedCluster,
+  announcer: string,
+  withinMs: number,
+): Promise<Readers> {
+  const { simulation } = storm;
+  const startMs = simulation.nowMs;
+  const fetchers: { close(): void }[] = [];
+  const servedMs = new Map<string, number>();
+  storm.listener = (name, event, nowMs) => {
+    if (event.kind === "query") {
+      const answer = documentAnswer(event.payload, DOCUMENT, Infinity);
+      if (answer !== undefined) event.respond(answer);
+    }
+    if (event.kind !== "member-update" || name === announcer) return;
+    const catalogue = new Catalogue({ fetchesDocuments: true });
+    catalogue.update({ self: name, members: event.members }, nowMs);
+    const fetcher = fetcherOf(storm, name, catalogue);
+    catalogue.subscribe(() => {
+      const isNew = !servedMs.has(name) && catalogue.documentBytes(DOCUMENT.hash).length > 0;
+      if (isNew) servedMs.set(name, simulation.nowMs - startMs);
+    });
+    fetchers.push(fetcher);
+    fetcher.startDueFetches();
+  };
+  const instances = FIELDS.map((fields) => ({ fields, state: "passing" as const }));
+  const { tags } = announcement({ instances, hash: DOCUMENT.hash, otherTags: {} });
+  storm.cluster.setTags(announcer, tags);
+  for (let passedMs = 0; passedMs < withinMs; passedMs += STEP_MS) {
+    simulation.runFor(STEP_MS);
+    await promisesSettled();
+  }
+  storm.listener = () => {};
+  for (const fetcher of fetchers) fetcher.close();
+  return { served: servedMs.size, lastMs: Math.max(...servedMs.values()) };
+}
+
+function fetcherOf(storm: InstrumentedCluster, reader: string, catalogue: Catalogue) {
+  return new DocumentFetcher(catalogue, {
+    clock: clockOf(storm),
+    memberCount: () => storm.memberCount,
+    random: storm.simulation.randomFor(`reader ${reader}`).toFunction(),
+    isDirect: () => true,
+    async ask({ name, payload, ...parameters }) {
+      const answer = new Promise<QueryAnswer | undefined>((resolve) => {
+        const listener = {
+          handleResponse: (from: string, bytes: Uint8Array) =>
+            resolve({ kind: "response", from, payload: bytes }),
+          handleEnd: () => resolve(undefined),
+        };
+        storm.call(reader, (serf, nowMs) => serf.query(name, payload, parameters, listener, nowMs));
+      });
+      return {
+        async *[Symbol.asyncIterator]() {
+          const first = await answer;
+          if (first !== undefined) yield first;
+        },
+        // The query ends by itself with its only answer.
+        close() {},
+      };
+    },
+    warn: () => {},
+    onProgress: () => {},
+  });
+}
+
+function clockOf({ simulation }: InstrumentedCluster): Clock {
+  return {
+    nowMs: () => simulation.nowMs,
+    startTimer(callback, delayMs) {
+      let isCancelled = false;
+      simulation.after(delayMs, () => isCancelled || callback());
+      return { cancel: () => void (isCancelled = true) };
+    },
+  };
+}

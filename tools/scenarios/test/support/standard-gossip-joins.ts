@@ -1,0 +1,19 @@
+import { Cluster } from "../../src/cluster.ts";
+
+/**
+ * Lets many members join one at nearly the same moment, with the plain spread of news.
+ *
+ * @returns after how many milliseconds all agree.
+ */
+export function standardGossipConvergenceMs(seed: number, memberCount: number): number {
+  const swim = { eagerGossip: false };
+  const cluster = new Cluster({ seed, layer: "swim", digest: false, keepEvents: 8, swim });
+  cluster.addMany(memberCount);
+  cluster.simulation.runFor(500);
+  const startMs = cluster.nowMs;
+  for (let index = 1; index < memberCount; index += 1) {
+    cluster.simulation.after(index, () => cluster.join(`m${index}`, "m0"));
+  }
+  cluster.simulation.runUntil(() => cluster.views.allAgree, { withinMs: 60_000, everyMs: 10 });
+  return cluster.nowMs - startMs;
+}

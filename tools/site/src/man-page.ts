@@ -1,0 +1,82 @@
+/** The manual page `serf(1)`, in the language of man(7), read from the tables that `serf` itself uses. */
+import type { FlagSpec } from "@x/agent/flags";
+import { agentFlags, programVersion } from "@x/agent/flags/internal";
+import { commandTable } from "@x/cli";
+import { sharedFlags } from "./commands-page.ts";
+
+/** The whole page. @param date - such as `2026-12-26`. */
+export async function manPage(date: string): Promise<string> {
+  const commands = await Promise.all(commandTable.map((entry) => entry.load()));
+  const shared = sharedFlags(commands);
+  return [
+    `.TH SERF 1 ${date} "serf ${programVersion}"`,
+    // Flags and addresses must not be split at the end of a line.
+    ".nh",
+    ".ad l",
+    ".SH NAME",
+    String.raw`serf \- cluster membership, failure detection, service discovery, events and queries`,
+    ".SH SYNOPSIS",
+    String.raw`\fBserf\fR \fIcommand\fR [\fIflags\fR] [\fIarguments\fR]`,
+    ".SH DESCRIPTION",
+    roff(
+      "Every machine in a cluster runs `serf agent`. Most other commands talk to a running agent.",
+    ),
+    roff(
+      "Flags must come before positional arguments. You can write either `-flag=value` or `-flag value`.",
+    ),
+    ".SH COMMANDS",
+    ...section("agent [options]", "Runs an agent.", agentFlags),
+    ...section(
+      "validate [options]",
+      "Checks a configuration and reports all its errors without starting an agent. It accepts the same flags as `serf agent`.",
+      [],
+    ),
+    ...commands.flatMap(({ name, usageWords, description, flags }) =>
+      section(
+        `${name} ${usageWords}`,
+        description,
+        flags.filter((flag) => !shared.includes(flag)),
+      ),
+    ),
+    ".SH COMMON FLAGS",
+    "Every command that connects to an agent accepts these flags.",
+    ...shared.flatMap(flagLines),
+    ".SH EXIT STATUS",
+    "0 for success, 1 for an error, 127 for an unknown command.",
+    ".SH FILES",
+    ".TP",
+    ".I /etc/serf/*.json",
+    roff("Configuration files of the `serf` system service."),
+    ".TP",
+    ".I /var/lib/serf",
+    "The snapshot and other state files of the service.",
+    "",
+  ].join("\n");
+}
+
+function section(usage: string, description: string, flags: readonly FlagSpec[]): string[] {
+  return [".SS", roff(`serf ${usage}`), roff(description), ...flags.flatMap(flagLines)];
+}
+
+function flagLines({ name, placeholder, help, choices, shownDefault }: FlagSpec): string[] {
+  const value = placeholder === undefined ? "" : `=${placeholder.toUpperCase()}`;
+  return [
+    ".TP",
+    roff(`\`-${name}\`${value}`),
+    roff(help),
+    ...(choices === undefined ? [] : [roff(`One of ${choices.join(", ")}.`)]),
+    ...(shownDefault === undefined ? [] : [roff(`Default: ${shownDefault}.`)]),
+  ];
+}
+
+/** A text as one line that is no request. Words between backticks become bold. */
+export function roff(text: string): string {
+  const line = text
+    .trim()
+    .replaceAll(/\s+/g, " ")
+    .replaceAll("\\", String.raw`\e`)
+    .replaceAll("-", String.raw`\-`)
+    .replaceAll("'", String.raw`\(aq`)
+    .replaceAll(/`([^`]*)`/g, String.raw`\fB$1\fR`);
+  return line.startsWith(".") ? String.raw`\&` + line : line;
+}

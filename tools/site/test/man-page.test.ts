@@ -1,0 +1,18 @@
+import { agentFlags } from "@x/agent/flags";
+import { commandTable } from "@x/cli";
+import { expect, it } from "vitest";
+import { manPage, roff } from "../src/man-page.ts";
+
+it("has every command and every flag", async () => {
+  const commands = await Promise.all(commandTable.map((entry) => entry.load()));
+  const flags = [...agentFlags, ...commands.flatMap((command) => command.flags)];
+
+  const page = (await manPage("2026-12-26")).replaceAll("\\-", "-");
+
+  expect(commands.filter(({ name }) => !page.includes(`.SS\nserf ${name}`))).toEqual([]);
+  expect(flags.filter(({ name }) => !page.includes(`.TP\n\\fB-${name}\\fR`))).toEqual([]);
+});
+
+it("keeps text from becoming a request or an escape", () => {
+  expect(roff(".so C:\\a\n'b' `-c`")).toBe(String.raw`\&.so C:\ea \(aqb\(aq \fB\-c\fR`);
+});

@@ -1,0 +1,232 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join, posix, resolve } from "node:path";
+import { describe, expect, it } from "vitest";
+import { packageFolders, root } from "../../run/workspace.mjs";
+
+/**
+ * The folders of a package in order: each may import those before it. Files beside the folders are
+ * free, but no two files may import each other, not even for their types.
+ */
+interface FolderOrder {
+  readonly folders: readonly string[];
+  /** What still points the wrong way, as `from -> to`. Only ever remove lines here. */
+  readonly exceptions?: readonly string[];
+}
+
+const PACKAGES: Readonly<Record<string, FolderOrder>> = {
+  "packages/swim": {
+    folders: [
+      "wire",
+      "core",
+      "words",
+      "members",
+      "gossip",
+      "gossip/strategies",
+      "streams",
+      "claims",
+      "exchange",
+      "detector",
+      "calls",
+      "inbound",
+      "node/runtime",
+      "node/addresses",
+      "node/transport",
+      "node/lookup",
+      "node/joining",
+      "node/driver",
+      "node",
+      "node/testing",
+      "node/thread",
+      "node/internal",
+    ],
+  },
+  "packages/services": {
+    folders: [
+      "instance",
+      "announcement",
+      "definitions",
+      "member",
+      "reader",
+      "balancer",
+      "node",
+      "node/client",
+    ],
+  },
+  "packages/serf": {
+    folders: [
+      "wire",
+      "core",
+      "coalesce",
+      "events/start-offset",
+      "events",
+      "members",
+      "joining",
+      "queries",
+      "inbound",
+      "keys",
+      "snapshot",
+      "services",
+      "node",
+      "node/testing",
+      "node/services",
+      "node/thread",
+      "node/typed",
+    ],
+  },
+  "packages/agent": {
+    folders: [
+      "formats",
+      "rpc",
+      "log",
+      "shell",
+      "events",
+      "handler",
+      "config/settings",
+      "config",
+      "telemetry",
+      "discovery",
+      "joining",
+      "rpc/codec",
+      "rpc/commands",
+      "rpc/client",
+      "rpc/server/requests",
+      "rpc/server/streams",
+      "rpc/server/session",
+      "state",
+      "services",
+      "services/reader",
+      "services/checks",
+      "services/member",
+      "doctor/facts",
+      "doctor/rules",
+      "doctor/collect",
+      "doctor",
+      "start",
+      "backend",
+    ],
+  },
+  "packages/gateway": {
+    folders: [
+      "records",
+      "agent",
+      "metrics",
+      "dns",
+      "templates",
+      "http",
+      "http/routes",
+      "http/server",
+      "consul",
+      "node",
+    ],
+  },
+  "packages/cli": { folders: ["format", "commands"] },
+  "apps/dashboard": { folders: ["style", "source", "source/http", "model", "map", "view"] },
+};
+
+/** Beside the entries in `package.json`: the files with public calls that take old shapes. */
+const DOORS: Readonly<Record<string, readonly string[]>> = {
+  "packages/serf": ["serf.ts"],
+  "packages/agent": ["backend/agent-backend.ts", "rpc/server/session/rpc-server.ts"],
+  "packages/gateway": [
+    "agent/local-agent.ts",
+    "agent/remote-agent.ts",
+    "consul-api.ts",
+    "dns/dns-server.ts",
+    "http/server/http-server.ts",
+    "templates/template-job.ts",
+    "templates/template-runner.ts",
+  ],
+};
+
+/** Which files each file of a package imports, as paths below its `src`. */
+function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
+  const src = join(root, name, "src");
+  const files = readdirSync(src, { recursive: true, encoding: "utf8" })
+    .map((path) => path.replaceAll("\\", "/"))
+    .filter((path) => /\.tsx?$/.test(path));
+  return new Map(
+    files.map((path) => {
+      const text = readFileSync(resolve(src, path), "utf8");
+      const targets = [...text.matchAll(/(?:from|import\()\s*"(\.[^"]+)"/g)].map(
+        ([, target = ""]) => posix.join(posix.dirname(path), target),
+      );
+      return [path, targets];
+    }),
+  );
+}
+
+/** `compat` stands outside the order: see the last test. */
+function folderOf(path: string): string {
+  return dirname(path) === "." || isCompat(path) ? "" : posix.dirname(path);
+}
+
+function isCompat(path: string): boolean {
+  return path.startsWith("compat/");
+}
+
+/** Files that import each other in a circle; empty if there is none. */
+function findCycle(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
+  const done = new Set<string>();
+  const path: string[] = [];
+  const visit = (file: string): readonly string[] => {
+    if (path.includes(file)) return [...path.slice(path.indexOf(file)), file];
+    if (done.has(file)) return [];
+    path.push(file);
+    for (const target of imports.get(file) ?? []) {
+      const cycle = visit(target);
+      if (cycle.length > 0) return cycle;
+    }
+    path.pop();
+    done.add(file);
+    return [];
+  };
+  for (const file of imports.keys()) {
+    const cycle = visit(file);
+    if (cycle.length > 0) return cycle;
+  }
+  return [];
+}
+
+describe.each(Object.entries(PACKAGES))(
+  "the folders of %s",
+  (name, { folders, exceptions = [] }) => {
+    const imports = importsOf(name);
+
+    it("are all in the table, and no others", () => {
+      const found = new Set([...imports.keys()].map(folderOf).filter((folder) => folder !== ""));
+
+      expect([...found].toSorted()).toEqual(folders.toSorted());
+    });
+
+    it("import each other in one direction", () => {
+      const backwards = new Set<string>();
+      for (const [file, targets] of imports) {
+        // An entry point only hands on what the folders below it have.
+        const from = /(^|\/)(index|internal)\.ts$/.test(file) ? "" : folderOf(file);
+        for (const to of targets.map(folderOf)) {
+          if (from === "" || to === "") continue;
+          if (folders.indexOf(to) > folders.indexOf(from)) backwards.add(`${from} -> ${to}`);
+        }
+      }
+
+      expect([...backwards].toSorted()).toEqual(exceptions);
+    });
+  },
+);
+
+const withSources = packageFolders(["packages", "apps"]);
+
+it.each(withSources)("no files of %s import each other in a circle", (name) => {
+  expect(findCycle(importsOf(name))).toEqual([]);
+});
+
+it.each(withSources)("only the entry points of %s import its folder compat", (name) => {
+  const manifest = readFileSync(join(root, name, "package.json"), "utf8");
+  const isDoor = (file: string): boolean =>
+    manifest.includes(`"./src/${file}"`) || DOORS[name]?.includes(file) === true;
+  const importers = [...importsOf(name)]
+    .filter(([file, targets]) => !isCompat(file) && targets.some(isCompat))
+    .map(([file]) => file);
+
+  expect(importers.filter((file) => !isDoor(file))).toEqual([]);
+});
