@@ -111,6 +111,13 @@ export default defineConfig({
     ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
     // Simulations run with a hundred seeds under CI, and with a thousand every night.
     env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "3" },
+    // Agents that tests spawn are not measured, so an uncovered line is not necessarily dead.
+    coverage: {
+      provider: "v8",
+      include: ["{packages,apps}/*/src/**/*.{ts,tsx}"],
+      reporter: ["text-summary", "html", "json"],
+      reportOnFailure: true,
+    },
     pool: "forks",
     maxWorkers: 2,
     testTimeout: 60_000,

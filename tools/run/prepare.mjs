@@ -94,7 +94,7 @@ function install(log) {
 }
 
 /** How to start turbo: the arguments for Node, and the environment. It finds pnpm on the path. */
-export function turboCommand(args, variables = {}) {
+export function turboCommand(args, variables = {}, subcommand = "run") {
   const path = Object.keys(process.env).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
   const env = {
     ...process.env,
@@ -103,7 +103,7 @@ export function turboCommand(args, variables = {}) {
     TURBO_TELEMETRY_DISABLED: "1",
   };
   return {
-    words: [toolScript("turbo", "turbo"), "run", "--output-logs=errors-only", ...args],
+    words: [toolScript("turbo", "turbo"), subcommand, "--output-logs=errors-only", ...args],
     env,
   };
 }
