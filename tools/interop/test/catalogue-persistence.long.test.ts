@@ -116,38 +116,41 @@ it("an agent with a snapshot restarts without its cluster, and all its readers k
   await expect.poll(() => ports("web"), soon).toBe("ENOTFOUND");
 });
 
-it("the last release and today's open each other's catalogue files", async () => {
-  const last = await releasedProgram("afed908c");
-  const web = await WebService.start("web");
-  onTestFinished(() => web.close());
-  const server = await start(ours, HOST, [
-    offering("both-ways", { name: "web", id: "blue", port: web.port }),
-  ]);
-  const { ports, ...lb } = await views();
-  const snapshot = join(folder, "both-ways.snapshot");
-  const flags = [...lb.flags, `-snapshot=${snapshot}`, `-retry-join=${server.bind}`];
-  let agent = await start(last, "lb", flags);
-  await expect.poll(() => ports("web"), soon).toEqual([web.port]);
-  await agent.kill("SIGTERM");
-  await server.kill();
-
-  for (const program of [ours, last, ours]) {
-    agent = await start(program, "lb", flags, agent);
-    expect(await ports("web")).toEqual([web.port]);
-    // Each command beside the agent of the other.
-    const { stdout, stderr } = await agent.command(program === ours ? last : ours, [
-      "services",
-      "web",
+it.each(["afed908c", "6c579021"])(
+  "%s and the current version open each other's catalogue files",
+  async (release) => {
+    const last = await releasedProgram(release);
+    const web = await WebService.start("web");
+    onTestFinished(() => web.close());
+    const server = await start(ours, HOST, [
+      offering("both-ways", { name: "web", id: "blue", port: web.port }),
     ]);
-    expect([stdout, stderr]).toEqual([
-      expect.stringContaining("blue"),
-      expect.stringContaining(HOST),
-    ]);
+    const { ports, ...lb } = await views();
+    const snapshot = join(folder, `both-ways-${release}.snapshot`);
+    const flags = [...lb.flags, `-snapshot=${snapshot}`, `-retry-join=${server.bind}`];
+    let agent = await start(last, "lb", flags);
+    await expect.poll(() => ports("web"), soon).toEqual([web.port]);
     await agent.kill("SIGTERM");
-    const hasName = readFileSync(`${snapshot}.catalogue`, "utf8").includes('"node":"lb"');
-    expect(hasName).toBe(program === ours);
-  }
-});
+    await server.kill();
+
+    for (const program of [ours, last, ours]) {
+      agent = await start(program, "lb", flags, agent);
+      expect(await ports("web")).toEqual([web.port]);
+      // Each command beside the agent of the other.
+      const { stdout, stderr } = await agent.command(program === ours ? last : ours, [
+        "services",
+        "web",
+      ]);
+      expect([stdout, stderr]).toEqual([
+        expect.stringContaining("blue"),
+        expect.stringContaining(HOST),
+      ]);
+      await agent.kill("SIGTERM");
+      const hasName = readFileSync(`${snapshot}.catalogue`, "utf8").includes('"node":"lb"');
+      expect(hasName).toBe(program === ours || release !== "afed908c");
+    }
+  },
+);
 
 it("an agent without a memory says nowhere that a service is empty, until it has heard from its cluster", async () => {
   const seedPort = await freePort();
@@ -240,34 +243,44 @@ it("agents of three releases see each other's services, and today's opens the fi
   );
 });
 
-it("an agent of afed908c is upgraded and taken back, and keeps its cluster, tags, keys, instances and drains", async () => {
-  const last = await releasedProgram("afed908c");
-  const { ports, ...lb } = await views();
-  const balancer = await start(ours, "lb", lb.flags);
-  const config = { rpc_auth: TOKEN, profile: "local", keyring_file: fileWith("kept.keys", [key]) };
-  const flags = [
-    `-config-file=${fileWith("kept.json", config)}`,
-    `-snapshot=${join(folder, "kept.snapshot")}`,
-    `-tags-file=${join(folder, "kept.tags")}`,
-  ];
-  const options = { node: HOST, token: TOKEN, flags };
-  let agent = await group.start(last, { ...options, flags: [...flags, `-join=${balancer.bind}`] });
-  const services = [8001, 8002].map((port) => ({ name: "web", id: `web-${port}`, port }));
-  const otherKey = Buffer.alloc(32, 8).toString("base64");
-  await agent.command(last, ["register", fileWith("kept-web.json", { services })]);
-  await agent.command(last, ["drain", "-id=web-8001", "-reason=release 2", "-wait=0s"]);
-  await agent.command(last, ["tags", "-set=zone=eu-west-1a"]);
-  await agent.command(last, ["keys", `-install=${otherKey}`]);
+it.each(["afed908c", "6c579021"])(
+  "an agent of %s keeps its cluster, tags, keys, instances and drains across an upgrade and a rollback",
+  async (release) => {
+    const last = await releasedProgram(release);
+    const { ports, ...lb } = await views();
+    const balancer = await start(ours, "lb", lb.flags);
+    const config = {
+      rpc_auth: TOKEN,
+      profile: "local",
+      keyring_file: fileWith(`${release}.keys`, [key]),
+    };
+    const flags = [
+      `-config-file=${fileWith(`${release}.json`, config)}`,
+      `-snapshot=${join(folder, `${release}.snapshot`)}`,
+      `-tags-file=${join(folder, `${release}.tags`)}`,
+    ];
+    const options = { node: HOST, token: TOKEN, flags };
+    let agent = await group.start(last, {
+      ...options,
+      flags: [...flags, `-join=${balancer.bind}`],
+    });
+    const services = [8001, 8002].map((port) => ({ name: "web", id: `web-${port}`, port }));
+    const otherKey = Buffer.alloc(32, 8).toString("base64");
+    await agent.command(last, ["register", fileWith("kept-web.json", { services })]);
+    await agent.command(last, ["drain", "-id=web-8001", "-reason=release 2", "-wait=0s"]);
+    await agent.command(last, ["tags", "-set=zone=eu-west-1a"]);
+    await agent.command(last, ["keys", `-install=${otherKey}`]);
 
-  for (const program of [ours, last]) {
-    await agent.kill("SIGTERM");
-    agent = await group.start(program, { ...options, bindPort: agent.bindPort });
+    for (const program of [ours, last]) {
+      await agent.kill("SIGTERM");
+      agent = await group.start(program, { ...options, bindPort: agent.bindPort });
 
-    const says = async (...words: string[]) => (await agent.command(program, words)).stdout;
-    await agent.lists({ [HOST]: "alive", lb: "alive" });
-    await expect.poll(() => ports("web"), soon).toEqual([8002]);
-    expect(await says("members")).toContain("zone=eu-west-1a");
-    expect(await says("services", "web")).toMatch(/web-8001 .*release 2/);
-    expect(await says("keys", "-list")).toContain(`${otherKey}  [2/2]`);
-  }
-});
+      const says = async (...words: string[]) => (await agent.command(program, words)).stdout;
+      await agent.lists({ [HOST]: "alive", lb: "alive" });
+      await expect.poll(() => ports("web"), soon).toEqual([8002]);
+      expect(await says("members")).toContain("zone=eu-west-1a");
+      expect(await says("services", "web")).toMatch(/web-8001 .*release 2/);
+      expect(await says("keys", "-list")).toContain(`${otherKey}  [2/2]`);
+    }
+  },
+);

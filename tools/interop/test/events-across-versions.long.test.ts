@@ -39,6 +39,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     "e206de5",
     "a1f1912c",
     "afed908c",
+    "6c579021",
     ...(reference === undefined ? [] : ["HashiCorp"]),
   ];
 
