@@ -251,7 +251,6 @@ export class Membership {
     const verdict = judgeAlive(this.#knownState(row), {
       incarnation: claim.incarnation,
       isSelf: claim.node === options.name,
-      isBootstrap: false,
       isSameDescription: record.hasMeta(claim.meta) && record.hasVersions(claim.versions),
       isSameAddress: record.port === claim.port && record.hasAddress(claim.address),
       isReclaimable:

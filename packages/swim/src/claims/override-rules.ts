@@ -19,8 +19,6 @@ export interface KnownState {
 export interface AliveClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
-  /** Our own announcement. */
-  readonly isBootstrap: boolean;
   /** Metadata and versions are equal to those in the record. */
   readonly isSameDescription: boolean;
   readonly isSameAddress: boolean;
@@ -49,7 +47,6 @@ export function judgeAlive(known: KnownState, claim: AliveClaimFacts): AliveVerd
   const isReplacement = !claim.isSameAddress && !(known.state === "left" && claim.keepsDeaths);
   if (claim.isSelf) {
     if (claim.incarnation < known.incarnation) return "stale";
-    if (claim.isBootstrap) return "accept";
     const isEcho = claim.incarnation === known.incarnation && claim.isSameDescription;
     return isEcho ? "echo" : "refute";
   }

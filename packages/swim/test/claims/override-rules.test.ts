@@ -21,7 +21,6 @@ function alive(state: MemberState, circumstances: Partial<AliveClaimFacts> = {})
       {
         incarnation,
         isSelf: false,
-        isBootstrap: false,
         isSameDescription: true,
         isSameAddress: true,
         isReclaimable: false,
@@ -94,14 +93,6 @@ describe("judgeAlive (behaviour specification §3.4)", () => {
       "conflict",
       "conflict",
       "conflict",
-    ]);
-  });
-
-  it("is accepted as our own announcement", () => {
-    expect(alive("alive", { isSelf: true, isBootstrap: true })).toEqual([
-      "stale",
-      "accept",
-      "accept",
     ]);
   });
 });
