@@ -38,6 +38,15 @@ export interface Readiness {
   readonly suspects: readonly string[];
 }
 
+/**
+ * Whether the agent expects peers but has not reached any. The released field for this is `isInDoubt`.
+ *
+ * @param readiness - `undefined` for an agent that does not report readiness, such as HashiCorp Serf.
+ */
+export function hasReachedNoPeer(readiness: Pick<Readiness, "isInDoubt"> | undefined): boolean {
+  return readiness?.isInDoubt === true;
+}
+
 /** What an agent's catalogue needs of that. */
 export interface AgentKnowledge extends Pick<Readiness, "isReady" | "isInDoubt" | "reason"> {
   /** It has exchanged its state with another member, or has none to look for. Default: it is ready, and in no doubt. */

@@ -4,6 +4,7 @@
  * Deviation: the reference says nothing. Warnings go to standard error, and change no exit code unless
  * `-strict` is given.
  */
+import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import type { FlagSpec } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
@@ -45,7 +46,7 @@ export async function findUnreachable(client: RpcClient): Promise<string | undef
   ]);
   if (states.size > 0)
     return formatNameList([...states].map(([name, state]) => `${name} (${state})`));
-  return readiness?.isInDoubt === true ? "the cluster that it is configured to join" : undefined;
+  return hasReachedNoPeer(readiness) ? "the cluster that it is configured to join" : undefined;
 }
 
 /**

@@ -93,13 +93,13 @@ export class MemorySnapshot {
 
   #append(bytes: Uint8Array): boolean {
     if (bytes.length === 0) return true;
-    const isWhole = this.error === undefined || this.error === "rename";
-    if (!isWhole) this.failureCount += 1;
+    const writesAllBytes = this.error === undefined || this.error === "rename";
+    if (!writesAllBytes) this.failureCount += 1;
     const half = this.error === "full" ? bytes.length >> 1 : 0;
-    const written = isWhole ? bytes : bytes.subarray(0, half);
+    const written = writesAllBytes ? bytes : bytes.subarray(0, half);
     this.#pieces.push(written);
     this.#byteCount += written.length;
-    return isWhole;
+    return writesAllBytes;
   }
 
   #writeAnew(content: Uint8Array): boolean {

@@ -45,7 +45,7 @@ describe("scenarios with every kind of fault, of members of every kind", () => {
     expect(other).not.toEqual(first);
   });
 
-  it.runIf(campaign.isWhole)("all occurred, and had effects", () => {
+  it.runIf(campaign.runsAllSeeds)("all occurred, and had effects", () => {
     const kinds = [
       ...FAULT_KINDS,
       ...["kept", "lost", "torn"].map((snapshot) => `crash, snapshot ${snapshot}`),

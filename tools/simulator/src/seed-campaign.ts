@@ -33,7 +33,7 @@ export interface CampaignOptions {
 export class Campaign {
   readonly batches: readonly SeedBatch[];
   /** Whether all seeds run. Otherwise the counts mean little. */
-  readonly isWhole: boolean;
+  readonly runsAllSeeds: boolean;
   /** How many seeds run. */
   readonly seedCount: number;
   readonly #file: string;
@@ -48,7 +48,7 @@ export class Campaign {
     const all = only === undefined ? [...new Set([...seeds(count), ...keptSeeds])] : [only];
     this.#file = file;
     this.seedCount = all.length;
-    this.isWhole = only === undefined && count >= seedCount;
+    this.runsAllSeeds = only === undefined && count >= seedCount;
     this.batches = Array.from({ length: Math.ceil(all.length / BATCH_SIZE) }, (_, index) => {
       const part = all.slice(index * BATCH_SIZE, (index + 1) * BATCH_SIZE);
       const [first, last] = [part.at(0), part.at(-1)];

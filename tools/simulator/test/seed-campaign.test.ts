@@ -5,7 +5,7 @@ const file = "packages/x/test/story.sim.test.ts";
 
 describe("Campaign", () => {
   it("splits its seeds into batches, kept seeds last and once", () => {
-    const { batches, isWhole } = new Campaign({
+    const { batches, runsAllSeeds } = new Campaign({
       file,
       seedCount: 11,
       keptSeeds: [3, 99],
@@ -15,7 +15,7 @@ describe("Campaign", () => {
       { title: "seeds 1 to 10", seeds: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] },
       { title: "seeds 11 to 99", seeds: [11, 99] },
     ]);
-    expect(isWhole).toBe(true);
+    expect(runsAllSeeds).toBe(true);
   });
 
   it.each([
@@ -23,10 +23,10 @@ describe("Campaign", () => {
     [{ SIM_SEEDS: "30" }, 3, true],
     [{ SIM_SEEDS: "10" }, 1, false],
     [{ SIM_SEED: "" }, 2, true],
-  ])("obeys %o", (environment, batchCount, isWhole) => {
+  ])("obeys %o", (environment, batchCount, runsAllSeeds) => {
     const campaign = new Campaign({ file, seedCount: 20, environment });
 
-    expect([campaign.batches.length, campaign.isWhole]).toEqual([batchCount, isWhole]);
+    expect([campaign.batches.length, campaign.runsAllSeeds]).toEqual([batchCount, runsAllSeeds]);
   });
 
   it("refuses a seed that is none", () => {

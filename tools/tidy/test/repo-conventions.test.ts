@@ -122,8 +122,9 @@ describe("sources", () => {
   it("of the libraries recognise values of another realm, as Jest makes them", () => {
     const inLibrary = /^packages\/(?:swim|serf|shards)\/src\/|\/rpc\/client\//;
     const byClass = /instanceof (?:Error|AggregateError|Map|Set|Date|Promise|Uint8Array)\b/;
-    // These look at the tag too, or only catch what our own code has thrown.
-    const isAllowed = /(?:thrown|swim\/src\/core\/arguments|re2-expression|rpc-session)\.ts$/;
+    // These look at the tag too, or only catch what our own code has error-inspection.
+    const isAllowed =
+      /(?:error-inspection|swim\/src\/core\/argument-validation|re2-expression|rpc-session)\.ts$/;
     const checked = sources.filter((path) => inLibrary.test(path) && !isAllowed.test(path));
 
     expect(checked.filter((path) => byClass.test(read(path)))).toEqual([]);

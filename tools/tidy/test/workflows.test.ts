@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { packageFolders } from "../../run/workspace.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const folder = join(root, ".github/workflows");
@@ -37,6 +38,16 @@ describe("workflows", () => {
     );
     expect(called.filter((word) => !(word in scripts))).toEqual([]);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+  });
+
+  it("select only nightly tests that exist", () => {
+    const testFiles = packageFolders()
+      .map((name) => join(root, name, "test"))
+      .filter((directory) => existsSync(directory))
+      .flatMap((directory) => readdirSync(directory, { recursive: true, encoding: "utf8" }));
+    const filters = readFileSync(join(folder, "nightly.yml"), "utf8").match(/[\w.-]+\.nightly/g);
+
+    expect(filters?.filter((name) => !testFiles.some((path) => path.includes(name)))).toEqual([]);
   });
 
   it("of a change tests the versions of Node the packages promise", () => {

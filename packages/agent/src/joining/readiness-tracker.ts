@@ -57,7 +57,7 @@ export class ReadinessTracker {
   readonly #knowledgeListeners = new Set<() => void>();
   readonly #hasJoinTargets: boolean;
   #hasMetOthers: boolean;
-  #wasInDoubt: boolean;
+  #hadReachedNoPeer: boolean;
   #wasWaiting: boolean;
   #hasExchanged = false;
 
@@ -70,8 +70,8 @@ export class ReadinessTracker {
     this.#hasMetOthers = serf.members.length > 1;
     this.#hasJoinTargets =
       this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
-    this.#wasInDoubt = this.#hasJoinTargets && !this.#hasMetOthers;
-    this.#wasWaiting = this.#wasInDoubt;
+    this.#hadReachedNoPeer = this.#hasJoinTargets && !this.#hasMetOthers;
+    this.#wasWaiting = this.#hadReachedNoPeer;
     // Its snapshot may have had nobody but its former name.
     if (!this.#hasJoinTargets) serf.noteSeeds?.([]);
     // It rejects when the agent stops.
@@ -87,7 +87,7 @@ export class ReadinessTracker {
       reason: this.#reason(),
       isToldWhereToJoin: this.#hasJoinTargets,
       hasMetOthers: this.#hasMetOthers,
-      isInDoubt: this.#isInDoubt(),
+      isInDoubt: this.#hasReachedNoPeer(),
       joinAddresses: this.#joinAddresses(),
       missingMembers: this.#missing,
       suspects: [...this.#suspects],
@@ -99,7 +99,7 @@ export class ReadinessTracker {
     // Nothing tells whether discovery has no more to find.
     this.#hasExchanged ||= this.#options.config.discover === "" && !this.#expectsPeers();
     const [isReady, hasExchanged] = [this.#options.serf.isReady, this.#hasExchanged];
-    return { isReady, isInDoubt: this.#isInDoubt(), reason: this.#reason(), hasExchanged };
+    return { isReady, isInDoubt: this.#hasReachedNoPeer(), reason: this.#reason(), hasExchanged };
   }
 
   /** Calls the listener when `knowledge` may have changed. */
@@ -198,13 +198,13 @@ export class ReadinessTracker {
     const hasTriedAll = [...this.#outcomes.values()].every((known) => known.size > 0);
     if (!serf.isReady && hasTriedAll && config.discover === "")
       serf.noteSeeds?.(this.#joinAddresses());
-    if (this.#isInDoubt() !== this.#wasInDoubt) this.#notify();
+    if (this.#hasReachedNoPeer() !== this.#hadReachedNoPeer) this.#notify();
     else if (!this.#hasExchanged) this.#notifyKnowledge();
   }
 
   #notify(): void {
     this.#wasWaiting = !this.#options.serf.isReady;
-    this.#wasInDoubt = this.#isInDoubt();
+    this.#hadReachedNoPeer = this.#hasReachedNoPeer();
     for (const listener of this.#listeners) listener();
     this.#notifyKnowledge();
   }
@@ -214,7 +214,7 @@ export class ReadinessTracker {
     for (const listener of this.#knowledgeListeners) queueMicrotask(listener);
   }
 
-  #isInDoubt(): boolean {
+  #hasReachedNoPeer(): boolean {
     if (this.#hasMetOthers || !this.#hasJoinTargets) return false;
     return !this.#options.serf.isReady || this.#expectsPeers();
   }

@@ -61,7 +61,7 @@ export class PersistentCatalogue {
     if (found === undefined) return;
     const file = new CatalogueFile(found.path, {
       parts: () => catalogue.parts(),
-      isWhole: () => catalogue.isWhole,
+      hasFullList: () => catalogue.hasFullList,
       nodeName: config.nodeName,
       log,
     });

@@ -23,7 +23,7 @@ beforeEach(async () => {
   const members = [{ member }, { member: { ...member, name: "gone", status: "left" } }];
   await new CatalogueFile(path, {
     parts: () => [{ members, documents: [] }],
-    isWhole: () => true,
+    hasFullList: () => true,
     ...own,
   }).close();
   return () => rm(folder, { recursive: true });
@@ -32,7 +32,7 @@ beforeEach(async () => {
 it("gives back the members that had not left, as failed", async () => {
   const saved = await readCatalogueFile(path, own);
 
-  expect(saved?.isWhole).toBe(true);
+  expect(saved?.hasFullList).toBe(true);
   expect(saved?.parts.flatMap(({ members }) => members)).toMatchObject([
     { member: { ...member, status: "failed" }, isAbsent: true },
   ]);

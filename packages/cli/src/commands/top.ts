@@ -1,4 +1,5 @@
 /** Shows an overview of the cluster in a terminal, and updates it. */
+import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/formats";
 import type { Readiness, RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
@@ -174,7 +175,7 @@ function staleViewWarning(
   healthScore: number,
 ): string | undefined {
   if (readiness?.isReady === false) return `not ready: ${readiness.reason}`;
-  if (readiness?.isInDoubt === true) return `incomplete view: ${readiness.reason}`;
+  if (readiness && hasReachedNoPeer(readiness)) return `incomplete view: ${readiness.reason}`;
   return healthScore === 0 ? undefined : `degraded (health score ${healthScore})`;
 }
 

@@ -78,9 +78,9 @@ export class OpenApiCheckedClient {
       },
     });
     const { status, body: content = "" } = answer;
-    const isWhole = typeof content === "string" || content instanceof Uint8Array;
-    if (!isWhole) content.release();
-    const text = isWhole ? Buffer.from(content).toString() : "";
+    const isBuffered = typeof content === "string" || content instanceof Uint8Array;
+    if (!isBuffered) content.release();
+    const text = isBuffered ? Buffer.from(content).toString() : "";
     return { status, text, headers: new Headers(answer.headers) };
   }
 

@@ -96,10 +96,10 @@ async function recoverCompacted(filesystem: SnapshotFilesystem, path: string): P
   const compactPath = path + COMPACT_SUFFIX;
   const compacted = await filesystem.read(compactPath);
   if (compacted === undefined) return;
-  const isWhole = await isComplete(compacted);
+  const isCompactionComplete = await isComplete(compacted);
   const current = await filesystem.read(path);
   const isCurrentUseful = current !== undefined && (await hasLine(current));
-  if (isCurrentUseful || !isWhole) {
+  if (isCurrentUseful || !isCompactionComplete) {
     await filesystem.remove(compactPath);
     return;
   }

@@ -237,7 +237,7 @@ describe("disks that fail", () => {
     },
   );
 
-  it.runIf(campaign.isWhole)("failed in every way", () => {
+  it.runIf(campaign.runsAllSeeds)("failed in every way", () => {
     const ways = [...DISK_FAULTS, "crash", "power"].map((way) => [way, campaign.counted(way)]);
     const reports = ["append-failed", "compaction-failed", "compacted", "sync-failed"];
 

@@ -109,7 +109,7 @@ describe("a flapping member", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("was seen in all three ways", () => {
+  it.runIf(campaign.runsAllSeeds)("was seen in all three ways", () => {
     expect(campaign.counted("flaps")).toBe(3 * campaign.seedCount);
     expect(campaign.counted("lives")).toBe(3 * campaign.seedCount);
     expect(campaign.counted("healings")).toBe(campaign.seedCount / 4);

@@ -75,7 +75,7 @@ describe("a change of keys", () => {
     },
   );
 
-  it.runIf(campaign.isWhole)("was hindered, and came about", () => {
+  it.runIf(campaign.runsAllSeeds)("was hindered, and came about", () => {
     expect(campaign.counted("changes")).toBe(2 * campaign.seedCount);
     expect(campaign.counted("installed everywhere")).toBe(2 * campaign.seedCount);
     expect(campaign.counted("asked again")).toBeGreaterThan(100);

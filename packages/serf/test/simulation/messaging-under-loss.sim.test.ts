@@ -71,7 +71,7 @@ describe("under ten per cent loss", () => {
     expect(digestOf(77)).not.toBe(digestOf(78));
   });
 
-  it.runIf(campaign.isWhole)("packets were lost, and everything was delivered", () => {
+  it.runIf(campaign.runsAllSeeds)("packets were lost, and everything was delivered", () => {
     // Five events and a query to six members.
     expect(campaign.counted("deliveries")).toBe(36 * campaign.seedCount);
     expect(campaign.counted("lost packets")).toBeGreaterThan(2_000);

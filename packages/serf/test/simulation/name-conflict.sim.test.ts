@@ -35,7 +35,7 @@ describe("a name conflict", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("was seen", () => {
+  it.runIf(campaign.runsAllSeeds)("was seen", () => {
     expect(campaign.counted("conflicts")).toBeGreaterThanOrEqual(campaign.seedCount);
   });
 });

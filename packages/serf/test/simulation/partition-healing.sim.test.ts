@@ -71,7 +71,7 @@ describe("two halves that lived apart", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("were seen in many shapes, with departures", () => {
+  it.runIf(campaign.runsAllSeeds)("were seen in many shapes, with departures", () => {
     expect(campaign.counted("partitions")).toBeGreaterThan(15);
     // Each stayer is told of both; the leavers of one or two.
     expect(campaign.counted("departures")).toBeGreaterThanOrEqual(8 * campaign.seedCount);

@@ -46,7 +46,7 @@ describe("a restart from a snapshot", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("was seen after a failure and before one was noticed", () => {
+  it.runIf(campaign.runsAllSeeds)("was seen after a failure and before one was noticed", () => {
     expect(campaign.counted("failures seen")).toBeGreaterThan(20);
     expect(campaign.counted("failures seen")).toBeLessThan(campaign.seedCount);
     // Two events and a query to four members.

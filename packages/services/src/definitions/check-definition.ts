@@ -261,9 +261,9 @@ function readCount(fields: FieldReader, keys: Record<EntryForm, string>, usual: 
 
 function readHttp(fields: FieldReader, defaults: CheckDefaults): HttpProbe | undefined {
   const url = fields.keep("http", fields.text("http")?.trim().replace(BRACKETED_IPV4, "$1$2"));
-  const isWhole = (text: string): boolean =>
+  const isAbsoluteUrl = (text: string): boolean =>
     /^https?:\/\//i.test(text) && URL.canParse(withHost(text, "localhost"));
-  if (url?.startsWith("/") === false && !isWhole(url)) {
+  if (url?.startsWith("/") === false && !isAbsoluteUrl(url)) {
     const advice = /\[[^\]]*%/.test(url)
       ? "an IPv6 address in a URL cannot have a zone; use a tcp or script check"
       : "it must start with http://, https:// or /";

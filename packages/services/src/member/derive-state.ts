@@ -120,8 +120,8 @@ function deriveTags(state: MemberState): MemberState {
   const announced = announcementOf(state, others);
   requireDrainRoom(announced);
   const kept = tagsWhere(others, (tag) => !Object.hasOwn(announced.tags, tag));
-  const isWhole = Object.keys(kept).length === Object.keys(state.otherTags).length;
-  const otherTags = isWhole ? state.otherTags : kept;
+  const keepsAllTags = Object.keys(kept).length === Object.keys(state.otherTags).length;
+  const otherTags = keepsAllTags ? state.otherTags : kept;
   return { ...state, otherTags, tags: { ...otherTags, ...announced.tags } };
 }
 

@@ -28,8 +28,11 @@ export interface AgentFacts {
    */
   readonly exchange: "done" | "no-exchange" | "only-itself";
   readonly isReady: boolean;
-  /** It has met nobody. If it is ready all the same, it has done the waiting for its readers. */
-  readonly isInDoubt: boolean;
+  /**
+   * The agent expects peers but has not reached any. If it is ready anyway, its own timeout has
+   * expired, so its consumers do not wait a second time.
+   */
+  readonly hasReachedNoPeer: boolean;
   /** Why it has met nobody, for people; may be empty. */
   readonly reason: string;
 }
@@ -69,7 +72,7 @@ export function listStatus(facts: ListFacts, nowMs: number): ListStatus {
   const expectsNobody = reason === "only-itself" && !hasMemory;
   const isReady =
     agent?.isReady === true &&
-    (reason === undefined || hasWaited || agent.isInDoubt || expectsNobody);
+    (reason === undefined || hasWaited || agent.hasReachedNoPeer || expectsNobody);
   const isPending =
     state === "remembered"
       ? nowMs < startMs + RESTART_GRACE_MS

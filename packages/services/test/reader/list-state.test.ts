@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
 import { type AgentFacts, listStatus } from "../../src/reader/list-state.ts";
 
-const ready = { isReady: true, isInDoubt: false, reason: "" };
+const ready = { isReady: true, hasReachedNoPeer: false, reason: "" };
 const AGENTS: Readonly<Record<string, AgentFacts | undefined>> = {
   silent: undefined,
   waiting: {
     exchange: "no-exchange",
     isReady: false,
-    isInDoubt: true,
+    hasReachedNoPeer: true,
     reason: "it has met nobody",
   },
-  "timed out": { ...ready, exchange: "no-exchange", isInDoubt: true },
+  "timed out": { ...ready, exchange: "no-exchange", hasReachedNoPeer: true },
   "heard gossip": { ...ready, exchange: "no-exchange" },
   "only itself": { ...ready, exchange: "only-itself" },
   exchanged: { ...ready, exchange: "done" },

@@ -172,7 +172,7 @@ export class StreamReader {
   /** The compress envelope that is being decompressed. */
   #envelope: CompressEnvelope | undefined;
   /** Whether no more bytes will come: an envelope was opened, or the stream has ended. */
-  #isWhole = false;
+  #isFullyRead = false;
   #expandedBytes = 0;
   #hasMore = false;
   #failure: WireError | undefined;
@@ -196,7 +196,7 @@ export class StreamReader {
    */
   push(bytes: Uint8Array, maxNodes: number = Infinity): void {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#body.message !== undefined || this.#isWhole) return;
+    if (this.#body.message !== undefined || this.#isFullyRead) return;
     this.#buffer.append(bytes);
     this.#run(maxNodes);
   }
@@ -227,7 +227,7 @@ export class StreamReader {
     if (this.#body.message !== undefined) return;
     const isEmpty =
       this.#buffer.length === 0 && (this.#phase === "label" || this.#phase === "frame");
-    this.#isWhole = true;
+    this.#isFullyRead = true;
     if (this.#hasMore) return;
     this.#failure = isEmpty
       ? new WireError("empty", "the stream ended before a message began")
@@ -266,7 +266,7 @@ export class StreamReader {
       this.#hasMore =
         this.#envelope !== undefined || (isOpen && this.#body.read(this.#buffer, maxNodes));
       if (this.#body.message !== undefined) this.#buffer.release();
-      else if (this.#isWhole && !this.#hasMore) throw endedEarly();
+      else if (this.#isFullyRead && !this.#hasMore) throw endedEarly();
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.#failure = error;
@@ -349,7 +349,7 @@ export class StreamReader {
       if (!this.#scanner.isComplete) return false;
       const envelope = this.#buffer.view(this.#scannedBytes);
       this.#envelope = new CompressEnvelope(envelope, limits.decompressedBytes);
-      this.#isWhole = true;
+      this.#isFullyRead = true;
     }
     if (this.#envelope !== undefined) {
       const before = this.#envelope.expandedBytes;
@@ -366,7 +366,7 @@ export class StreamReader {
   /** Replaces the buffer by the content of an envelope. No more bytes follow. */
   #holdWhole(content: Uint8Array): void {
     this.#buffer.replace(content);
-    this.#isWhole = true;
+    this.#isFullyRead = true;
     this.#expandedBytes += content.length;
   }
 }

@@ -51,7 +51,7 @@ describe("a crash", () => {
     expect(digestOf(3)).not.toBe(digestOf(4));
   });
 
-  it.runIf(campaign.isWhole)("led to suspicions, deaths and reaped members", () => {
+  it.runIf(campaign.runsAllSeeds)("led to suspicions, deaths and reaped members", () => {
     expect(campaign.counted("suspicions")).toBeGreaterThan(500);
     expect(campaign.counted("deaths")).toBeGreaterThan(500);
     expect(campaign.counted("reaped")).toBeGreaterThan(500);

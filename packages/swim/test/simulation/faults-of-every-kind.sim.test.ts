@@ -86,7 +86,7 @@ describe("faults of every kind", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("all occurred, and had effects", () => {
+  it.runIf(campaign.runsAllSeeds)("all occurred, and had effects", () => {
     const kinds = ["crash", "pause", "slow", "drift", "partition", "impair", "flap"];
     const leastSeen = Math.min(...kinds.map((kind) => campaign.counted(kind)));
     expect(leastSeen).toBeGreaterThan(40);

@@ -60,7 +60,7 @@ describe("a flapping member", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("was suspected and declared dead, and refuted it", () => {
+  it.runIf(campaign.runsAllSeeds)("was suspected and declared dead, and refuted it", () => {
     expect(campaign.counted("lives")).toBeGreaterThan(499);
     expect(campaign.counted("suspicions")).toBeGreaterThan(1_000);
     expect(campaign.counted("deaths")).toBeGreaterThan(500);

@@ -37,7 +37,7 @@ describe("a mass join", () => {
     },
   );
 
-  it.runIf(campaign.isWhole)(
+  it.runIf(campaign.runsAllSeeds)(
     "was told once to every member about everybody, itself included",
     () => {
       expect(campaign.counted("joins")).toBe(20 * 20 * campaign.seedCount);

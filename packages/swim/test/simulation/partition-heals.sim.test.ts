@@ -48,7 +48,7 @@ describe("a partition", () => {
     });
   });
 
-  it.runIf(campaign.isWhole)("occurred in many forms, with deaths and refutations", () => {
+  it.runIf(campaign.runsAllSeeds)("occurred in many forms, with deaths and refutations", () => {
     expect(campaign.counted("partitions")).toBeGreaterThan(40);
     expect(campaign.counted("deaths")).toBeGreaterThan(1_000);
     expect(campaign.counted("refutations")).toBeGreaterThan(150);

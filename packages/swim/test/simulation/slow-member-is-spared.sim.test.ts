@@ -73,7 +73,7 @@ describe("a slow member", () => {
     },
   );
 
-  it.runIf(campaign.isWhole)("was suspected thousands of times, and refuted it", () => {
+  it.runIf(campaign.runsAllSeeds)("was suspected thousands of times, and refuted it", () => {
     expect(campaign.counted("suspicions")).toBeGreaterThan(1_000);
     expect(campaign.counted("refutations")).toBeGreaterThan(300);
   });

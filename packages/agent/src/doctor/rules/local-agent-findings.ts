@@ -2,6 +2,7 @@
  * Finds the faults of the agent itself that keep it from the whole cluster: its address, its key, and
  * joins that fail. Each of them also breaks the paths to all members, so it is looked for first.
  */
+import { hasReachedNoPeer } from "../../readiness.ts";
 import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
 import { isUnencryptedResponse } from "../facts/log-parser.ts";
 import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
@@ -172,7 +173,7 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
         : `, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
     );
   }
-  if (readiness?.isInDoubt !== true || paths.length > 0) return [];
+  if (readiness === undefined || !hasReachedNoPeer(readiness) || paths.length > 0) return [];
   return make(
     `This agent has not contacted any other member${notReady}.`,
     `The agent reports ${quoted(readiness.reason)}.`,

@@ -1,4 +1,5 @@
 /** Findings about services on alive members. A member that is down has its own finding. */
+import { hasReachedNoPeer } from "../../readiness.ts";
 import { drainReason, type InstanceJson, type ServiceJson, shownState } from "@x/serf/services";
 import type { Examination } from "../facts/examination.ts";
 import { quoted, quoteIfNeeded, formatNameList } from "../facts/quoting.ts";
@@ -108,11 +109,11 @@ function when(word: string, time: string | undefined): string {
 
 /** A member that this agent cannot reach may have the active instance, and clients. */
 function promotion({ members, paths, readiness }: Examination): string {
-  const isWhole =
-    readiness?.isInDoubt !== true &&
+  const seesAllMembers =
+    !hasReachedNoPeer(readiness) &&
     members.every(({ status }) => status !== "failed") &&
     paths.every(({ member, udp }) => member.status === "left" || udp === "works");
-  return isWhole
+  return seesAllMembers
     ? "promote one of the standby instances"
     : "do not promote a standby while members are unreachable: one of them may be running the active instance";
 }

@@ -12,3 +12,4 @@ export {
   type CallWith,
   type Permission,
 } from "../commands/calls.ts";
+export { hasReachedNoPeer } from "../../readiness.ts";

@@ -27,7 +27,7 @@ const REFRESH_MS = 300_000;
 export interface SavedCatalogue {
   readonly parts: readonly Memories<RpcMember>[];
   /** Whether it was a complete or remembered list. */
-  readonly isWhole: boolean;
+  readonly hasFullList: boolean;
   /** The node name that has written it, if that is another one. Earlier releases wrote none. */
   readonly formerName?: string | undefined;
 }
@@ -56,7 +56,7 @@ export async function readCatalogueFile(
     const parts = lines.map((line) =>
       afterRestart(withAddressBytes(JSON.parse(line) as Memories<RpcMember>), restart),
     );
-    return { parts, isWhole: isWhole === true, formerName };
+    return { parts, hasFullList: isWhole === true, formerName };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== "ENOENT")
@@ -69,7 +69,7 @@ export async function readCatalogueFile(
 export interface CatalogueSource {
   /** All members, in parts that each take a moment. */
   readonly parts: () => Iterable<Memories<RpcMember>>;
-  readonly isWhole: () => boolean;
+  readonly hasFullList: () => boolean;
   readonly nodeName: string;
   readonly log: WriteLine;
 }
@@ -121,9 +121,9 @@ export class CatalogueFile {
 
   /** @returns about how many bytes it has. */
   async #write(): Promise<number> {
-    const { parts, isWhole, nodeName, log } = this.#source;
+    const { parts, hasFullList, nodeName, log } = this.#source;
     this.#isDirty = false;
-    const head = { version: VERSION, savedMs: Date.now(), isWhole: isWhole(), node: nodeName };
+    const head = { version: VERSION, savedMs: Date.now(), isWhole: hasFullList(), node: nodeName };
     const lines: string[] = [];
     for (const part of parts()) {
       if (lines.push(membersJson(part)) > 1) await longDelay(1, this.#closing.signal);

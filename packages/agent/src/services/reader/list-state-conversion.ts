@@ -16,10 +16,15 @@ export interface ListVerdict {
 export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 0): AgentFacts {
   if (knowledge === undefined) {
     const exchange = memberCount > 1 ? "done" : "only-itself";
-    return { exchange, isReady: true, isInDoubt: false, reason: "" };
+    return { exchange, isReady: true, hasReachedNoPeer: false, reason: "" };
   }
-  const { isReady, isInDoubt, reason, hasExchanged = isReady && !isInDoubt } = knowledge;
-  return { exchange: hasExchanged ? "done" : "no-exchange", isReady, isInDoubt, reason };
+  const {
+    isReady,
+    isInDoubt: hasReachedNoPeer,
+    reason,
+    hasExchanged = isReady && !hasReachedNoPeer,
+  } = knowledge;
+  return { exchange: hasExchanged ? "done" : "no-exchange", isReady, hasReachedNoPeer, reason };
 }
 
 /** For the server. */
@@ -49,7 +54,7 @@ export function linkOf<Member extends TaggedMember>({
     isReady,
     isAnswering: true,
     fault: isReady ? "" : (fault ?? ""),
-    ...(agent?.isInDoubt === true && { doubt: agent.reason }),
+    ...(agent?.hasReachedNoPeer === true && { doubt: agent.reason }),
     ...(explanation !== "" && { incomplete: explanation }),
   };
 }

@@ -68,7 +68,7 @@ export class LocalCatalogue {
   }
 
   /** Whether what `parts` gives now would be a remembered list after a restart. */
-  get isWhole(): boolean {
+  get hasFullList(): boolean {
     if (this.#reader === undefined || this.#reader.state === "unknown") return false;
     // Without a reader nobody fetches the documents that it lacks.
     return this.#hasReaders || !this.#reader.core.isWaiting;
@@ -201,7 +201,7 @@ export class LocalCatalogue {
       this.#note([]);
     });
     reader.update({ absentMs: reconnectTimeoutMs });
-    if (saved?.isWhole === true) reader.noteMemory();
+    if (saved?.hasFullList === true) reader.noteMemory();
     for (const memories of saved?.parts ?? []) reader.update({ memories });
     const further = (serf.missingMembers ?? []).filter(
       ({ name }) => !reader.catalogue.member(name),

@@ -37,7 +37,7 @@ export const RETIRED = {
 export interface SavedFile {
   readonly lines: readonly string[];
   readonly savedMs: number;
-  readonly isWhole: boolean;
+  readonly hasFullList: boolean;
   readonly node: string;
 }
 
@@ -146,7 +146,7 @@ export class Machine {
           lines: Array.from(own.parts(), membersJson),
           savedMs: this.#calendar.nowMs(),
           node: this.name,
-          isWhole: own.isWhole,
+          hasFullList: own.hasFullList,
         };
       }),
     ];
@@ -164,10 +164,10 @@ export class Machine {
 
   #savedCatalogue() {
     if (this.#file === undefined) return undefined;
-    const { lines, savedMs, isWhole, node } = this.#file;
+    const { lines, savedMs, hasFullList, node } = this.#file;
     const ageMs = this.#calendar.nowMs() - savedMs;
     return {
-      isWhole,
+      hasFullList,
       parts: lines.map((line) =>
         afterRestart(withAddressBytes(JSON.parse(line)), {
           ageMs,

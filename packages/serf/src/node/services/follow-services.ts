@@ -44,7 +44,7 @@ export async function followServices(
   });
   const observe = (news: MemberNews<Member>): void => {
     const exchange = serf.isReady === false ? "only-itself" : "done";
-    reader.observe(news, { exchange, isReady: true, isInDoubt: false, reason: "" });
+    reader.observe(news, { exchange, isReady: true, hasReachedNoPeer: false, reason: "" });
   };
   const feed = new MemberNewsFeed(serf, clock, observe);
   const noteReady = (): void => {

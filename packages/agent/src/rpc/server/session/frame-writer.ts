@@ -48,9 +48,9 @@ export class FrameWriter {
   }
 
   #write(bytes: Uint8Array): void {
-    const isWhole = bytes.length <= CHUNK_BYTES;
+    const fitsOneChunk = bytes.length <= CHUNK_BYTES;
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
-      this.#socket.write(isWhole ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
+      this.#socket.write(fitsOneChunk ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
       // Only a piece that has to wait gets a callback, since Node needs an extra turn for it.
       if (this.#socket.writableLength > 0) this.#socket.write(NO_BYTES, this.#onProgress);
     }
