@@ -25,7 +25,7 @@ export const validateCommand: Command = {
       const position = words.length - positional.length + 1;
       say(
         "ERR",
-        `Argument ${position} is not a flag. Specify files with -config-file or -config-dir.`,
+        `Argument ${position} is not a flag. Specify files with -config-file or -config-dir, and write boolean values as in -rejoin=true.`,
       );
       return 1;
     }

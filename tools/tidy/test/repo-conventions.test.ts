@@ -122,7 +122,7 @@ describe("sources", () => {
   it("of the libraries recognise values of another realm, as Jest makes them", () => {
     const inLibrary = /^packages\/(?:swim|serf|shards)\/src\/|\/rpc\/client\//;
     const byClass = /instanceof (?:Error|AggregateError|Map|Set|Date|Promise|Uint8Array)\b/;
-    // These look at the tag too, or only catch what our own code has error-inspection.
+    // These look at the tag too, or only catch what our own code has thrown.
     const isAllowed =
       /(?:error-inspection|swim\/src\/core\/argument-validation|re2-expression|rpc-session)\.ts$/;
     const checked = sources.filter((path) => inLibrary.test(path) && !isAllowed.test(path));

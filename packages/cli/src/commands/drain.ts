@@ -6,7 +6,7 @@ import { harmless } from "@x/agent/formats/internal";
 import { emptyServices } from "@x/agent/readers/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { type DrainTarget, type FollowedServices, followServices } from "@x/agent/services";
-import { DEFAULT_DRAIN_REASON } from "@x/services/internal";
+import { DEFAULT_DRAIN_REASON, targetFlag } from "@x/services/internal";
 import { describeTarget, quoteIfNeeded } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
@@ -34,7 +34,6 @@ const MAX_WAIT_MS = 24 * 3_600_000;
 /** How long the documents of other members may delay the warning about a last instance. */
 const DOCUMENT_WAIT_MS = 2_000;
 const STRICT_STOP = "Error: -strict treats warnings as errors.";
-const GOES_ON = "The drain stays active until you run serf drain -off";
 const ENDED =
   "the drain ended while this command was waiting, so traffic may have resumed. Check for a " +
   "short -for, another 'serf drain -off' or an agent restart, and drain again.";
@@ -143,14 +142,15 @@ async function start(
   });
   if (mindsAll) warnings.push(...lastInstanceWarnings(services, target));
   warn(terminal, warnings);
-  if (isStrict && warnings.length > 0) return fail(terminal, `${STRICT_STOP} ${GOES_ON}`);
+  if (isStrict && warnings.length > 0)
+    return fail(terminal, `${STRICT_STOP} ${stillActiveNotice(target)}`);
   const hasSeenEnd = watchDrain(services, target);
   // The catalogue lags slightly behind the agent, so it would miss a -for that is as long as -wait.
   const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
   if (confirmers !== undefined) {
     const faults = await confirm(client, { services, target, confirmers }, terminal);
     if (hasEnded()) return fail(terminal, `Error: ${ENDED}`);
-    if (faults.length > 0) return stop(terminal, faults);
+    if (faults.length > 0) return stop(terminal, target, faults);
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   if (waitMs === 0) return 0;
@@ -162,16 +162,22 @@ async function start(
   }
   // The other instances may have died meanwhile, or been drained by another deployment.
   const emptied = confirmers === undefined ? [] : knownToBeEmpty(services, target);
-  if (emptied.length > 0) return stop(terminal, emptied);
+  if (emptied.length > 0) return stop(terminal, target, emptied);
   if (!mindsAll) return 0;
   const later = (await warningsAfterWait(client)).filter((text) => !warnings.includes(text));
   warn(terminal, later);
-  return isStrict && later.length > 0 ? fail(terminal, `${STRICT_STOP} ${GOES_ON}`) : 0;
+  return isStrict && later.length > 0
+    ? fail(terminal, `${STRICT_STOP} ${stillActiveNotice(target)}`)
+    : 0;
 }
 
-function stop(terminal: Terminal, faults: readonly string[]): number {
+function stillActiveNotice(target: DrainTarget): string {
+  return `The drain stays active until you run serf drain -off${harmless(targetFlag(target))}`;
+}
+
+function stop(terminal: Terminal, target: DrainTarget, faults: readonly string[]): number {
   const lines = faults.map((text) => `Error: ${harmless(text)}\n`);
-  return fail(terminal, `${lines.join("")}${GOES_ON}`);
+  return fail(terminal, `${lines.join("")}${stillActiveNotice(target)}`);
 }
 
 async function announce(

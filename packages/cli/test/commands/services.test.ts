@@ -123,6 +123,21 @@ describe("serf drain", () => {
     expect(agent.asked.filter(([method]) => method === "updateTags")).toEqual([]);
   });
 
+  it("prints the command that ends this particular drain if it is not confirmed", async () => {
+    agent.statsGroups = { tags: { "service.web": "80:passing" } };
+
+    const { exitCode, stdout } = await agent.serf([
+      "drain",
+      "-service=web",
+      "-confirm-tag=role=lb",
+    ]);
+
+    expect([exitCode, stdout]).toEqual([
+      1,
+      expect.stringContaining("serf drain -off -service=web"),
+    ]);
+  });
+
   it("warns if a restart would end the drain", async () => {
     agent.statsGroups = { agent: { drain_survives_restart: "false" } };
 
