@@ -1,21 +1,22 @@
 /**
- * The rules of service discovery without a server. It opens no socket and reads no clock, so it also
- * runs in a browser.
+ * The sans-I/O core of decentralised service discovery. It opens no sockets and reads no clock, so
+ * it also runs in a browser.
  *
- * Reading order: `instance/instance.ts`; `announcement/announcement.ts`; then the member's side in
- * `member/apply-change.ts`, or the reader's in `reader/catalogue.ts`.
+ * To read the source, start with `instance/instance.ts` and `announcement/announcement.ts`. The
+ * provider side continues in `member/apply-change.ts`, and the consumer side in
+ * `reader/catalogue.ts`.
  *
  * @packageDocumentation
  */
 
-// The member's side.
+// Provider side: announcing the local member's services.
 export { applyChange } from "./member/apply-change.ts";
 export type { ChangeOutcome, MemberChange } from "./member/member-change.ts";
 export { checksOf, emptyMember, type MemberState, waitMsOf } from "./member/member-state.ts";
 export { readSaved, savedText } from "./member/saved-services.ts";
 export type { InstanceEntry } from "./definitions/service-entry.ts";
 
-// The reader's side.
+// Consumer side: discovering the cluster's services.
 export { Catalogue } from "./reader/catalogue.ts";
 export type { CatalogueView } from "./reader/catalogue-view.ts";
 export type { ListState } from "./reader/list-state.ts";

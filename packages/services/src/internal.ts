@@ -1,5 +1,6 @@
 /**
- * `@x/services/internal`: all of this package, for our own drivers and views. Any version may change it.
+ * `@x/services/internal`: exports for the other packages in this repository. They may change in any
+ * release.
  *
  * @internal
  * @packageDocumentation

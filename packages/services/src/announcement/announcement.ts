@@ -1,8 +1,9 @@
 /**
- * Chooses the tags with which a member announces its instances.
+ * Encodes a member's service instances as Serf tags, within the 512-byte limit on tags.
  *
- * If port tags can say everything, they are all that is sent. Otherwise the member names its
- * document, and the room that is left goes to port tags for readers who have no document.
+ * If port tags (`service.NAME=PORT:STATE`) describe every instance completely, the member needs no
+ * service document. Otherwise the member announces the hash of its document, and fills the
+ * remaining space with port tags for consumers that do not fetch documents.
  */
 import { nameByteLength } from "@x/swim/wire/internal";
 import {
@@ -19,63 +20,75 @@ import { type AnnouncedInstance, toCheckState, isUsableState } from "../instance
 import { nonDefaultFields } from "./service-document.ts";
 import { documentTag, reasonTagName, withheldTag } from "./state-tags.ts";
 
-/** Source: Serf specification §8.1. */
+/** The maximum encoded size of a member's tags. Source: Serf specification §8.1. */
 export const TAG_BYTES_LIMIT = 512;
-/** The length of a drain's reason for which room is kept. */
+/** The number of tag bytes reserved for a drain reason. */
 export const REASON_BYTES = 31;
 
-/** What a member has to announce. */
+/** The input to {@link announcement}. */
 export interface AnnouncementInput {
-  /** In the order of the document. */
+  /** The instances, in the same order as in the service document. */
   readonly instances: readonly (AnnouncedInstance | undefined)[];
   /** The `documentHash` of these instances. */
   readonly hash: string;
-  /** The member's other tags, with its drains. */
+  /** The member's remaining tags, including its drain tags. */
   readonly otherTags: Tags;
 }
 
-/** The tags of a member's instances. */
+/** The tags that announce a member's instances. */
 export interface Announcement {
-  /** They fit beside the other tags, whatever states the instances get later. */
+  /** These tags fit alongside the member's other tags, even if instance states change later. */
   readonly tags: Tags;
-  /** Whether a drain of the member or of any service fits too. A start should insist on it. */
+  /**
+   * Whether there is still space to drain the member or any one service. Startup should fail if
+   * there is not.
+   */
   readonly hasRoomForDrain: boolean;
 }
 
-/** @throws {RangeError} if the other tags leave no room for the states of the instances. */
+/**
+ * Builds the tags that announce a member's instances.
+ *
+ * @throws {RangeError} if the member's other tags leave no space for the instance states.
+ */
 export function announcement(input: AnnouncementInput): Announcement {
   const { otherTags, hash } = input;
   const instances = input.instances.filter((instance) => instance !== undefined);
   if (instances.length === 0) return { tags: {}, hasRoomForDrain: true };
-  const shown = selectForPortTags(instances, otherTags);
+  const portTagCandidates = selectForPortTags(instances, otherTags);
   const states = input.instances.map((instance) => instance?.state);
-  const named = documentTag({ hash, states });
-  const fitsPortTags = shown.length === instances.length && instances.every(fitsPortTag);
-  const forms = fitsPortTags ? [longestTags(shown), named] : [named];
+  const documentTags = documentTag({ hash, states });
+  const fitsPortTags =
+    portTagCandidates.length === instances.length && instances.every(fitsPortTag);
+  const encodings = fitsPortTags ? [longestTags(portTagCandidates), documentTags] : [documentTags];
   const drained = withLongestDrain(otherTags, instances);
   for (const others of [drained, otherTags]) {
-    const form = forms.find((tags) => fits({ ...others, ...tags }));
-    if (form === undefined) continue;
-    const room = new TagBudget({ ...others, ...form });
-    const given = shown.filter((each) => room.take(longestTags([each])));
+    const encoding = encodings.find((tags) => fits({ ...others, ...tags }));
+    if (encoding === undefined) continue;
+    const budget = new TagBudget({ ...others, ...encoding });
+    const included = portTagCandidates.filter((each) => budget.take(longestTags([each])));
     const extras = [
-      withheldTag(form === named ? [] : given.map(({ fields, state }) => [fields.service, state])),
+      withheldTag(
+        encoding === documentTags
+          ? []
+          : included.map(({ fields, state }) => [fields.service, state]),
+      ),
       ...input.instances.map(reasonTag),
-    ].filter((tags) => room.take(tags));
-    const parts = [form, serviceTags(given.map(portTagService)), ...extras];
+    ].filter((tags) => budget.take(tags));
+    const parts = [encoding, serviceTags(included.map(portTagService)), ...extras];
     return {
       tags: Object.fromEntries(parts.flatMap((tags) => Object.entries(tags))),
       hasRoomForDrain: others === drained,
     };
   }
-  const byteCount = Math.min(...forms.map((tags) => encodedLength({ ...otherTags, ...tags })));
+  const byteCount = Math.min(...encodings.map((tags) => encodedLength({ ...otherTags, ...tags })));
   throw new RangeError(
     `Tags and services do not fit into the limit of ${TAG_BYTES_LIMIT} bytes: including the service ` +
       `states, they need ${byteCount} bytes. Use fewer or shorter tags or services`,
   );
 }
 
-/** Tags that are known to fit. */
+/** Accumulates tags up to the size limit. */
 class TagBudget {
   #tags: Tags;
 
@@ -83,7 +96,7 @@ class TagBudget {
     this.#tags = tags;
   }
 
-  /** @returns whether these fit too. */
+  /** Adds the tags if they fit, and returns whether they were added. */
   take(tags: Tags): boolean {
     const all = { ...this.#tags, ...tags };
     if (fits(all)) this.#tags = all;
@@ -95,7 +108,10 @@ function fitsPortTag({ fields, state }: AnnouncedInstance): boolean {
   return state !== "drained" && nonDefaultFields(fields).join() === "port";
 }
 
-/** For each name the first usable instance that a port tag can describe, or else the first. */
+/**
+ * Selects one instance per service from the instances that a port tag can describe. The first
+ * usable instance is preferred, and the first instance is the fallback.
+ */
 function selectForPortTags(
   instances: readonly AnnouncedInstance[],
   { role = "" }: Tags,
@@ -109,7 +125,8 @@ function selectForPortTags(
       first === undefined || (!isUsableState(first.state) && isUsableState(instance.state));
     if (isBetter) byName.set(service.toLowerCase(), instance);
   }
-  // Without its tag, a service with the name of the tag `role` would always seem to pass.
+  // Give priority to the service named by the `role` tag. Without a port tag, consumers would
+  // always treat that service as passing.
   const rank = ({ fields }: AnnouncedInstance): number => +!isSameService(fields.service, role);
   return [...byName.values()].sort((left, right) => rank(left) - rank(right));
 }
@@ -130,7 +147,10 @@ function reasonTag(instance: AnnouncedInstance | undefined, position: number): T
   return reason === undefined ? {} : { [reasonTagName(position)]: reason };
 }
 
-/** The tags with the longest drain for which room is kept, unless their own drains are longer. */
+/**
+ * Reserves space for a drain by replacing the current drain tags with a worst-case placeholder. If
+ * the current drain tags are longer than the placeholder, they are kept.
+ */
 function withLongestDrain(tags: Tags, instances: readonly AnnouncedInstance[]): Tags {
   const names = instances.map(({ fields }) => fields.service);
   const [longest] = names.sort((left, right) => right.length - left.length);
@@ -143,7 +163,7 @@ function fits(tags: Tags): boolean {
   return encodedLength(tags) <= TAG_BYTES_LIMIT;
 }
 
-/** The bytes of tags: a marker, the header of a msgpack map, and each text with its header. */
+/** Returns the encoded size of tags in bytes, including the magic byte and msgpack headers. */
 export function encodedLength(tags: Tags): number {
   const lengths = Object.entries(tags).flat().map(nameByteLength);
   const start = 1 + (lengths.length / 2 < 16 ? 1 : 3);

@@ -1,23 +1,25 @@
 /**
- * The query that fetches a document. It comes in pages, because an answer through HashiCorp's agent
- * has at most 1,024 bytes.
+ * The wire format of the query that fetches a service document. Documents are paginated because
+ * HashiCorp Serf limits query responses to 1,024 bytes.
  *
- *     question: HASH OFFSET          answer: HASH OFFSET TOTAL, a line feed, bytes from OFFSET on
+ *     request:  HASH OFFSET
+ *     response: HASH OFFSET TOTAL, a line feed, and the document's bytes starting at OFFSET
  *
- * Its name does not start with `_serf_`, since HashiCorp's agent would hide it from `serf check`.
+ * The query name avoids the `_serf_` prefix because HashiCorp Serf treats such queries as internal
+ * and would not deliver them to `serf check`.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 
-/** The name of the query. */
+/** The name of the query that fetches a service document. */
 export const DOCUMENT_QUERY = "serf.document";
 
-/** The bytes of a document, with their `documentHash`. */
+/** An encoded service document and its `documentHash`. */
 export interface HashedDocument {
   readonly hash: string;
   readonly bytes: Uint8Array;
 }
 
-/** A part of a document. */
+/** One page of a service document. */
 export interface DocumentPage {
   /** The size of the whole document. */
   readonly totalBytes: number;
@@ -25,49 +27,55 @@ export interface DocumentPage {
 }
 
 const LINE_FEED = 10;
-/** No question and no first line of an answer is longer, in bytes. */
+/** The maximum length of a request or of a response's header line, in bytes. */
 const LINE_LIMIT = 128;
 
-/** The payload that asks for a document from `offset` on. */
+/** Encodes a request for the page of a document that starts at `offset`. */
 export function documentRequest(hash: string, offset: number): Uint8Array {
   return encodeName(`${hash} ${offset}`);
 }
 
-/** The hash that a question asks for. */
-export function requestedHash(question: Uint8Array): string {
-  return decodeName(question.subarray(0, LINE_LIMIT)).split(" ")[0] ?? "";
+/** Extracts the document hash from a request. */
+export function requestedHash(request: Uint8Array): string {
+  return decodeName(request.subarray(0, LINE_LIMIT)).split(" ")[0] ?? "";
 }
 
 /**
- * The answer to a question, with as much of the document as fits into `byteLimit`.
+ * Encodes a response that contains as much of the document as fits into `byteLimit`.
  *
- * @returns `undefined` if it asks for something else. Do not answer then.
+ * @returns `undefined` if the request is invalid or is for another document. The caller should then
+ *   send no response.
  */
 export function documentAnswer(
-  question: Uint8Array,
+  request: Uint8Array,
   { hash, bytes }: HashedDocument,
   byteLimit: number,
 ): Uint8Array | undefined {
-  const [asked, offsetText = ""] = decodeName(question.subarray(0, LINE_LIMIT)).split(" ");
+  const [wantedHash, offsetText = ""] = decodeName(request.subarray(0, LINE_LIMIT)).split(" ");
   const offset = /^\d+$/.test(offsetText) ? Number(offsetText) : Number.POSITIVE_INFINITY;
   const line = encodeName(`${hash} ${offset} ${bytes.length}\n`);
-  if (asked !== hash || offset >= bytes.length || line.length >= byteLimit) return undefined;
+  if (wantedHash !== hash || offset >= bytes.length || line.length >= byteLimit) return undefined;
   const page = bytes.subarray(offset, offset + byteLimit - line.length);
-  const answer = new Uint8Array(line.length + page.length);
-  answer.set(line);
-  answer.set(page, line.length);
-  return answer;
+  const response = new Uint8Array(line.length + page.length);
+  response.set(line);
+  response.set(page, line.length);
+  return response;
 }
 
-/** @returns `undefined` for an answer to something else, as a handler for all queries gives. */
+/**
+ * Decodes a response to a page request.
+ *
+ * @returns `undefined` if the response is not the requested page, for example because it came from
+ *   a catch-all query handler.
+ */
 export function parseDocumentResponse(
-  answer: Uint8Array,
+  response: Uint8Array,
   hash: string,
   offset: number,
 ): DocumentPage | undefined {
-  const end = answer.subarray(0, LINE_LIMIT).indexOf(LINE_FEED);
-  const [given, start, total = ""] = decodeName(answer, 0, Math.max(end, 0)).split(" ");
-  const bytes = answer.subarray(end + 1);
-  const isPage = given === hash && start === String(offset) && /^\d+$/.test(total);
+  const end = response.subarray(0, LINE_LIMIT).indexOf(LINE_FEED);
+  const [responseHash, start, total = ""] = decodeName(response, 0, Math.max(end, 0)).split(" ");
+  const bytes = response.subarray(end + 1);
+  const isPage = responseHash === hash && start === String(offset) && /^\d+$/.test(total);
   return isPage && bytes.length > 0 ? { totalBytes: Number(total), bytes } : undefined;
 }

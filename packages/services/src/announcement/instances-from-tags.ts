@@ -1,4 +1,4 @@
-/** Reads the instances of a member from its tags, and from its document if that is at hand. */
+/** Decodes a member's instances from its tags and, if available, its service document. */
 import { withDefaults } from "../instance/instance-fields.ts";
 import {
   type AnnouncedInstance,
@@ -25,11 +25,11 @@ export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
 }
 
 /**
- * Returns the instances advertised in a member's port tags, sorted by name. A tag `role` is a
- * service without a check, at the port of the tag `port`, unless a tag `service.NAME` has the same
- * name.
+ * Returns the instances advertised in a member's port tags, sorted by service name. The `role` tag
+ * counts as a service with no health check, whose port comes from the `port` tag. A `service.NAME`
+ * tag with the same name overrides the role.
  *
- * Only a `Catalogue` also knows the instances in a member's document.
+ * Use a `Catalogue` to include the instances in the member's service document.
  */
 export function instancesOf<Member extends TaggedMember>(
   member: Member,
@@ -38,24 +38,27 @@ export function instancesOf<Member extends TaggedMember>(
 }
 
 /**
- * The instances in a member's document, and those of its port tags that have other names.
+ * Returns the instances in a member's service document, plus any services that appear only in its
+ * port tags.
  *
- * @param document - the one that the member's tags name, or an empty one.
+ * @param document - the document whose hash is in the member's tags, or an empty array.
  */
 export function listedInstances<Member extends TaggedMember>(
   member: Member,
   document: ServiceDocument,
 ): readonly Instance<Member>[] {
   const states = document.length === 0 ? [] : (readDocumentTag(member.tags)?.states ?? []);
-  const listed = document.flatMap((fields, position) => {
+  const fromDocument = document.flatMap((fields, position) => {
     const state = states[position];
     if (fields === undefined || state === undefined) return [];
     return [{ fields, state, drainReason: member.tags[reasonTagName(position)] }];
   });
-  const shown = portTagInstances(member).filter(({ fields: { service } }) =>
+  const fromPortTags = portTagInstances(member).filter(({ fields: { service } }) =>
     document.every((own) => !own || !(own.id === service || isSameService(own.service, service))),
   );
-  return [...listed, ...shown].map((announced) => instanceOn(member, announced)).sort(byName);
+  return [...fromDocument, ...fromPortTags]
+    .map((announced) => instanceOn(member, announced))
+    .sort(byName);
 }
 
 /** Orders instances by their service, then by id. */
@@ -65,12 +68,12 @@ export function byName(left: Instance, right: Instance): number {
   );
 }
 
-/** Orders texts by their code units, as `serf members` does. */
+/** Compares strings by UTF-16 code unit, which is the sort order of `serf members`. */
 export function compare(left: string, right: string): number {
   return Number(left > right) - Number(left < right);
 }
 
-/** What the tags `service.NAME` and `role` of a member say. */
+/** Decodes the instances in a member's `service.NAME` and `role` tags. */
 export function portTagInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
   const instances = Object.entries(tags).flatMap(([tag, value]): AnnouncedInstance[] => {
     const announced = readServiceTag(tag, value);

@@ -1,28 +1,30 @@
 /**
- * The document of a member: the fields of its instances, for which tags have no room.
+ * The service document: a content-addressed JSON description of a member's instances, used for the
+ * fields that do not fit into tags.
  *
  *     {"instances":[{"name":"web","id":"web-green","port":8081,"tags":["v2"]},…],"more_instances":[…]}
  *
- * It has no checks, which may hold secrets, and does not name its member, so that equal machines
- * have equal bytes. Defaults are left out. Readers skip keys that they do not know.
+ * The document omits health checks, which may contain secrets. It also omits the member's name, so
+ * that identically configured machines share one document. Fields with default values are omitted,
+ * and consumers ignore unknown keys.
  *
- * The first readers refuse a whole document for one entry of `instances` that they do not accept,
- * such as a name with a dot. Such entries stand in `more_instances`, whose positions follow those of
- * `instances`. There a reader skips only the entry.
+ * Older consumers reject the whole document if they cannot parse an entry of `instances`, such as a
+ * name with a dot. Such entries go into `more_instances`, where a consumer skips invalid entries
+ * individually. Position numbers continue from `instances` into `more_instances`.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { checkInstances, instanceFields, isWarningWeight } from "../instance/instance-fields.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 
-/** The instances by their positions; `undefined` where there is none that this reader knows. */
+/** A member's instances, indexed by position. Empty or unrecognised entries are `undefined`. */
 export type ServiceDocument = readonly (InstanceFields | undefined)[];
 
-/** The size of a document, in bytes. It has room for 64 KiB of fields with their keys and escapes. */
+/** The maximum document size, which allows for 64 KiB of values plus JSON keys and escapes. */
 export const DOCUMENT_BYTES_LIMIT = 262_144;
-/** Each position has a letter in a tag, so there cannot be more than tags have bytes. */
+/** Each position needs a one-byte state letter in the tags, which are limited to 512 bytes. */
 const POSITION_LIMIT = 512;
 
-/** How a field stands in the document. */
+/** The JSON key and the validator of a field. */
 interface FieldFormat {
   readonly key: string;
   readonly isValue: (value: unknown) => boolean;
@@ -52,19 +54,29 @@ const FORMATS: Readonly<Record<keyof InstanceFields, FieldFormat>> = {
 };
 const FIELDS = Object.keys(FORMATS) as readonly (keyof InstanceFields)[];
 
-/** @throws {RangeError} if one member cannot have all these instances. */
+/**
+ * Encodes a service document as JSON.
+ *
+ * @throws {RangeError} if the instances have duplicate IDs or exceed the per-member limits.
+ */
 export function encodeDocument(document: ServiceDocument): Uint8Array {
   checkInstances(document.filter((fields) => fields !== undefined));
   const used = document.slice(0, document.findLastIndex((fields) => fields !== undefined) + 1);
   const instances = used.map((fields) => fields && toEntry(fields));
-  const firstNew = used.findIndex((fields) => fields !== undefined && !isLegacyCompatible(fields));
-  const more = firstNew < 0 ? undefined : instances.splice(firstNew);
+  const firstIncompatible = used.findIndex(
+    (fields) => fields !== undefined && !isLegacyCompatible(fields),
+  );
+  const more = firstIncompatible < 0 ? undefined : instances.splice(firstIncompatible);
   const bytes = encodeName(JSON.stringify({ instances, more_instances: more }));
   checkDocumentSize(bytes.length);
   return bytes;
 }
 
-/** @throws {RangeError} that says what is wrong, for any bytes that are no valid document. */
+/**
+ * Parses and validates a service document.
+ *
+ * @throws {RangeError} if the document is invalid.
+ */
 export function decodeDocument(bytes: Uint8Array): ServiceDocument {
   checkDocumentSize(bytes.length);
   const json = parseJson(decodeName(bytes));
@@ -84,12 +96,15 @@ export function decodeDocument(bytes: Uint8Array): ServiceDocument {
   return document;
 }
 
-/** Whether it may stand in `instances`. A member puts the others last, so that they hide none. */
+/**
+ * Whether older consumers can parse this instance. Members sort incompatible instances last,
+ * because every entry after an incompatible instance also moves to `more_instances`.
+ */
 export function isLegacyCompatible({ service }: InstanceFields): boolean {
   return !service.includes(".");
 }
 
-/** @throws {RangeError} above {@link DOCUMENT_BYTES_LIMIT}. */
+/** @throws {RangeError} if the size exceeds {@link DOCUMENT_BYTES_LIMIT}. */
 export function checkDocumentSize(byteCount: number): void {
   if (byteCount <= DOCUMENT_BYTES_LIMIT) return;
   throw new RangeError(
@@ -99,8 +114,10 @@ export function checkDocumentSize(byteCount: number): void {
 
 /** The fields, other than the name of the service, that differ from their defaults. */
 export function nonDefaultFields(fields: InstanceFields): readonly (keyof InstanceFields)[] {
-  const usual = instanceFields({ service: fields.service });
-  return FIELDS.filter((field) => JSON.stringify(fields[field]) !== JSON.stringify(usual[field]));
+  const defaults = instanceFields({ service: fields.service });
+  return FIELDS.filter(
+    (field) => JSON.stringify(fields[field]) !== JSON.stringify(defaults[field]),
+  );
 }
 
 function toEntry(fields: InstanceFields): object {
@@ -142,7 +159,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Readers hand it on as it is, so it has no further key. */
+/** Extra keys are rejected because consumers pass this object on unchanged. */
 function isTaggedAddress(value: unknown): boolean {
   if (!isObject(value) || Object.keys(value).length !== 2) return false;
   return isString(value["address"]) && Number.isInteger(value["port"]);

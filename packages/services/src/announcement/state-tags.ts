@@ -1,58 +1,61 @@
 /**
- * The tags that say more of the states of instances than `service.NAME` can.
+ * Tags for the instance state that a `service.NAME` port tag cannot express.
  *
- *     serf.services=HASH:LETTERS           the member's document, and a letter for each position
- *     serf.drained.POSITION=REASON         why the instance with the letter `d` is drained
- *     serf.withheld=web:held,db:standby    why the tags `service.NAME` say `critical`
+ *     serf.services=HASH:LETTERS           the document hash, and one state letter per instance
+ *     serf.drained.POSITION=REASON         the drain reason of an instance with the letter `d`
+ *     serf.withheld=web:held,db:standby    the real states of port tags that show `critical`
  *
- * Readers accept further fields behind those they know.
+ * For forward compatibility, consumers ignore additional trailing fields.
  */
 import type { Tags } from "../instance/service-tags.ts";
 import { ANNOUNCED_STATES, type AnnouncedState } from "../instance/instance.ts";
 
-/** The name of the tag with the hash and the letters. */
+/** The name of the tag that holds the document hash and the state letters. */
 export const DOCUMENT_TAG = "serf.services";
-/** The name of the tag that says why port tags are `critical`. */
+/** The name of the tag that marks `critical` port tags as `held` or `standby`. */
 export const WITHHELD_TAG = "serf.withheld";
 
 const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
-/** The letter of a state is its first. With this one, earlier members keep the place of a removed instance. */
+/**
+ * Older members use this letter as a placeholder for a removed instance. Every other letter is the
+ * initial of a state's name.
+ */
 const REMOVED_LETTER = "g";
 
-/** The states by position; `undefined` where an instance is gone. */
+/** Instance states, indexed by document position. Removed instances are `undefined`. */
 export type PositionStates = readonly (AnnouncedState | undefined)[];
 
-/** What the tag `serf.services` says. */
+/** The decoded `serf.services` tag. */
 export interface DocumentTag {
   readonly hash: string;
   readonly states: PositionStates;
 }
 
-/** Whether a tag of this name is one of the three above. */
+/** Whether the tag is `serf.services`, `serf.withheld` or `serf.drained.POSITION`. */
 export function isStateTag(tag: string): boolean {
   return tag === DOCUMENT_TAG || tag === WITHHELD_TAG || tag.startsWith(REASON_PREFIX);
 }
 
-/** The tag `serf.services`. */
+/** Encodes the `serf.services` tag. */
 export function documentTag({ hash, states }: DocumentTag): Tags {
   return {
     [DOCUMENT_TAG]: `${hash}:${states.map((state) => state?.[0] ?? REMOVED_LETTER).join("")}`,
   };
 }
 
-/** @returns `undefined` if the member has no document. */
+/** Decodes the `serf.services` tag, or returns `undefined` if the member has no document. */
 export function readDocumentTag(tags: Tags): DocumentTag | undefined {
   const [, hash, letters = ""] = DOCUMENT_VALUE.exec(tags[DOCUMENT_TAG] ?? "") ?? [];
   return hash === undefined ? undefined : { hash, states: Array.from(letters, readLetter) };
 }
 
-/** The name of the tag with the reason why the instance at a position is drained. */
+/** Returns the name of the tag that holds the drain reason for the instance at `position`. */
 export function reasonTagName(position: number): string {
   return REASON_PREFIX + position;
 }
 
-/** The tag `serf.withheld` for these states by service; no tag if none is held or on standby. */
+/** Encodes the `serf.withheld` tag. The tag is omitted if no service is held or on standby. */
 export function withheldTag(states: readonly (readonly [string, AnnouncedState])[]): Tags {
   const withheld = states.filter(([, state]) => state === "held" || state === "standby");
   return withheld.length === 0
@@ -60,14 +63,14 @@ export function withheldTag(states: readonly (readonly [string, AnnouncedState])
     : { [WITHHELD_TAG]: withheld.map((pair) => pair.join(":")).join() };
 }
 
-/** Why the tag `service.NAME` of a service says `critical`, if the tag `serf.withheld` knows. */
+/** Looks up a service in the `serf.withheld` tag. */
 export function readWithheld(tags: Tags, service: string): "held" | "standby" | undefined {
   const entries = tags[WITHHELD_TAG]?.split(",").map((entry) => entry.split(":"));
   const state = entries?.find(([name]) => name === service)?.[1];
   return state === "held" || state === "standby" ? state : undefined;
 }
 
-/** A letter of a later version must not bring traffic, not even as a last resort. */
+/** Unknown letters from newer versions are read as `standby`, which never receives traffic. */
 function readLetter(letter: string): AnnouncedState | undefined {
   if (letter === REMOVED_LETTER) return undefined;
   return ANNOUNCED_STATES.find((state) => state[0] === letter) ?? "standby";

@@ -56,7 +56,10 @@ export class LoadBalancer<Member extends TaggedMember> {
   #serving: readonly Instance<Member>[] | undefined;
   #localTagValue: string | undefined;
   #backends = new Map<string, Backend<Member>>();
-  /** The candidates for first attempts. They change with the list, and when an ejection starts or ends. */
+  /**
+   * The candidates for first attempts. The pool is rebuilt when the instance list changes, and when
+   * an ejection starts or ends.
+   */
   #pool = new TwoChoices<Backend<Member>>([]);
   #poolExpiresMs = -Infinity;
 
@@ -115,7 +118,8 @@ export class LoadBalancer<Member extends TaggedMember> {
     const isFailover = isEjected(previous.backend, nowMs) && isHealthy(backend, nowMs);
     if (!isFailover && !this.#budget.withdraw(nowMs)) return undefined;
     backend.inFlight += 1;
-    // The retry limit contains a request that harms instances, which a refused request cannot do.
+    // The retry limit stops a poison request from reaching every instance. A refused connection
+    // never delivered the request, so this failover does not count towards the limit.
     const cost = isFailover && outcome === "refused" ? 0 : 1;
     return { backend, previous, retriesLeft: previous.retriesLeft - cost };
   }
@@ -147,7 +151,10 @@ export class LoadBalancer<Member extends TaggedMember> {
       .reduce((earliest, each) => Math.min(earliest, each.ejectedUntilMs), Infinity);
   }
 
-  /** Leaves out ejected backends and then applies `preferTag`. If all are ejected, it uses them all. */
+  /**
+   * Excludes ejected backends and then applies `preferTag`. If every backend is ejected, the pool
+   * contains all of them.
+   */
   #poolOf(backends: readonly Backend<Member>[], nowMs: number): TwoChoices<Backend<Member>> {
     const available = backends.filter((each) => !isEjected(each, nowMs));
     if (available.length === 0) return new TwoChoices(backends);

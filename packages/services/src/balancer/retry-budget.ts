@@ -4,7 +4,9 @@
  */
 
 const RETRIES_PER_CALL = 0.2;
-/** The balance may be overdrawn by this many retries, so that a client with few calls can retry too. */
+/**
+ * The balance may be overdrawn by this many retries, so that a client with few calls can retry too.
+ */
 const OVERDRAFT = 20;
 /** Credit and debt both decay exponentially with this time constant. */
 const DECAY_MS = 10_000;

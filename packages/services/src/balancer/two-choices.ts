@@ -1,6 +1,6 @@
 /**
- * Weighted power of two choices (Mitzenmacher 2001): draw two candidates at random, and take the one
- * with fewer requests in flight per unit of weight.
+ * Weighted power of two choices (Mitzenmacher 2001): draw two candidates at random, and take the
+ * one with fewer requests in flight per unit of weight.
  */
 
 interface Candidate {

@@ -1,7 +1,8 @@
 /**
- * The kinds of checks, and how each is written in a definition.
+ * Parses and validates health check definitions.
  *
- * To add a kind, add it to `CheckKind`. The compiler then names every place that must know it.
+ * To add a check type, extend `CheckKind`. The compiler then reports every place that must handle
+ * the new type.
  */
 import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address/internal";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
@@ -9,89 +10,92 @@ import { type CheckState, isCheckState, readPort } from "../instance/service-tag
 import { FieldReader, isObject, isStringArray, isUnset, type KnownKeys } from "./field-reader.ts";
 import { type EntryForm, FORM_DEFAULTS } from "./entry-form-defaults.ts";
 
-/** Every place where JavaScript runs has it, but the language's own types do not. */
+/** `URL` exists in every JavaScript runtime, but is not in the ECMAScript type definitions. */
 declare const URL: { canParse(text: string): boolean };
 
-/** How a check makes a TLS connection. */
+/** The TLS settings of a health check. */
 export interface TlsSettings {
   readonly skipsVerify: boolean;
   readonly serverName: string | undefined;
 }
 
-/** An HTTP request. */
+/** The request that an HTTP health check sends. */
 export interface HttpProbe extends TlsSettings {
   readonly kind: "http";
-  /** One that starts with `/` is a path at the instance's address and port. One without a host has its address. */
+  /**
+   * A URL that starts with `/` is resolved against the instance's address and port. A URL without a
+   * host uses the instance's address.
+   */
   readonly url: string;
   readonly method: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body: string;
   readonly followsRedirects: boolean;
-  /** The entry does not say whether to follow them. */
+  /** Whether `followsRedirects` has its default value because the definition did not set it. */
   readonly isRedirectDefault: boolean;
 }
 
-/** A call of gRPC's health service. */
+/** A health check that uses the gRPC health checking protocol. */
 export interface GrpcProbe extends TlsSettings {
   readonly kind: "grpc";
-  /** Empty = the instance's address. */
+  /** An empty host means the instance's address. */
   readonly host: string;
   readonly port: number;
-  /** Empty = the whole server. */
+  /** An empty service name checks the whole server. */
   readonly service: string;
   readonly usesTls: boolean;
 }
 
-/** What decides the state of a check. */
+/** The type of a health check, with the settings specific to that type. */
 export type CheckKind =
   | HttpProbe
   | GrpcProbe
-  /** An empty `host` is the instance's address. */
+  /** An empty `host` means the instance's address. */
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
-  /** A command for the shell, or a program with its arguments. */
+  /** `script` is a shell command, or an array of a program and its arguments. */
   | { readonly kind: "script"; readonly script: string | readonly string[] }
   | { readonly kind: "ttl"; readonly ttlMs: number };
 
-/** The kinds that the agent runs. The others wait for reports. */
+/** The check types that the agent runs actively. TTL checks wait for heartbeats instead. */
 export type Probe = Exclude<CheckKind, { readonly kind: "ttl" }>;
 
-/** What a check of any kind has. */
+/** The settings common to all check types. */
 export interface CheckSettings {
-  /** Unique on its member. */
+  /** The check ID, which is unique within the member. */
   readonly id: string;
   readonly name: string;
   readonly notes: string;
   readonly form: EntryForm;
   readonly intervalMs: number;
   readonly timeoutMs: number;
-  /** The entry has no `timeout`. */
+  /** Whether `timeoutMs` has its default value because the definition did not set it. */
   readonly isTimeoutDefault: boolean;
   readonly rise: number;
   readonly fall: number;
   /** The state before the first result. */
   readonly firstState: CheckState;
-  /** Its instance is removed when it has been critical for so long. */
+  /** The instance is deregistered once this check has been critical for this long. */
   readonly deregisterAfterMs: number | undefined;
 }
 
-/** A check with all its values. */
+/** A health check with all defaults applied. */
 export type CheckDefinition = CheckSettings & CheckKind;
 
-/** What a check takes from the definition around it. */
+/** The defaults that a check inherits from the enclosing service definition. */
 export interface CheckDefaults {
   readonly id: string;
   readonly name: string;
   readonly form: EntryForm;
 }
 
-/** A valid check. */
+/** A validated health check. */
 export interface DeclaredCheck {
   readonly check: CheckDefinition;
-  /** What was understood of its entry. */
+  /** The normalised input, containing only the recognised keys. */
   readonly understood: object;
 }
 
-/** How many checks an instance may have, and so may the member itself. */
+/** The maximum number of checks per instance. The same limit applies to member-level checks. */
 export const CHECK_LIMIT = 32;
 
 interface KindReader<Kind> {
@@ -104,13 +108,13 @@ const DAY_HOURS = 24;
 const YEAR_HOURS = 365 * DAY_HOURS;
 const DEFAULT_INTERVAL_MS = 1_000;
 const MAX_RESULT_COUNT = 100;
-/** A method, or the name of a header. Source: RFC 9110 §5.6.2. */
+/** Matches an HTTP method or header name. Source: RFC 9110 §5.6.2. */
 const HTTP_TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 
-/** Go takes these brackets, and Fabio writes them. */
+/** Matches a URL with an IPv4 address in brackets, which Go accepts and Fabio generates. */
 const BRACKETED_IPV4 = /^(https?:\/\/(?:[^/?#]*@)?)\[([\d.]+)\]/i;
 
-/** What stands before the port in `http://:8080/health`. */
+/** Matches the part before the port in a URL that has no host, such as `http://:8080/health`. */
 const WITHOUT_HOST = /^https?:\/\/(?:[^/?#]*@)?(?=:\d+(?:[/?#]|$))/i;
 
 const READERS: { readonly [Kind in CheckKind as Kind["kind"]]: KindReader<Kind> } = {
@@ -144,9 +148,9 @@ const KEYS: KnownKeys = {
     "failures_before_critical",
     "disable_redirects",
     "deregister_critical_service_after",
-    // Only for a check that stands by itself.
+    // This key applies only to standalone checks.
     "service_id",
-    // Consul's, accepted without effect.
+    // These keys are accepted for Consul compatibility, and ignored.
     "token",
     "failures_before_warning",
     "output_max_size",
@@ -165,30 +169,30 @@ const KEYS: KnownKeys = {
   ],
 };
 
-/** @returns the check. It only counts if there are no `faults`. */
+/** Parses a check and appends any errors to `errors`. Discard the result if there are errors. */
 export function readCheck(
   entry: unknown,
   defaults: CheckDefaults,
-  faults: string[],
+  errors: string[],
 ): DeclaredCheck | undefined {
   if (!isObject(entry)) {
-    faults.push(`a check must be an object with one of the keys ${KIND_KEYS.join(", ")}`);
+    errors.push(`a check must be an object with one of the keys ${KIND_KEYS.join(", ")}`);
     return undefined;
   }
-  const faultCount = faults.length;
-  const fields = new FieldReader("its check", entry, KEYS, faults);
+  const errorCount = errors.length;
+  const fields = new FieldReader("its check", entry, KEYS, errors);
   const given = KIND_KEYS.filter((each) => !isUnset(fields.value(each)));
-  // Consul takes these two together, and runs the first.
+  // Consul accepts `http` together with `tcp`, and runs only the HTTP check.
   const isHttp = defaults.form === "consul" && given.join() === "http,tcp";
   const [key = "", other] = isHttp ? ["http"] : given;
   const reader = Object.values(READERS).find(({ keys }) => keys.includes(key));
-  // A kind that was refused or misspelt is one fault, not two.
-  if (other !== undefined || (reader === undefined && faults.length === faultCount)) {
+  // Do not report a missing check type if an unsupported or misspelt key was already reported.
+  if (other !== undefined || (reader === undefined && errors.length === errorCount)) {
     fields.addError(`a check needs exactly one of the keys ${KIND_KEYS.join(", ")}`);
   }
   const kind = reader?.read(fields, defaults);
   const { form } = defaults;
-  const { resultCount, shortestRemovalMs, ...usual } = FORM_DEFAULTS[form];
+  const { resultCount, shortestRemovalMs, ...fallback } = FORM_DEFAULTS[form];
   const timeoutMs = fields.duration("timeout", DAY_HOURS);
   const removalMs = fields.duration("deregister_critical_service_after", YEAR_HOURS);
   const settings: CheckSettings = {
@@ -197,7 +201,8 @@ export function readCheck(
     notes: fields.text("notes") ?? "",
     form,
     intervalMs: fields.duration("interval", DAY_HOURS) ?? DEFAULT_INTERVAL_MS,
-    timeoutMs: timeoutMs ?? (kind?.kind === "script" ? usual.scriptTimeoutMs : usual.timeoutMs),
+    timeoutMs:
+      timeoutMs ?? (kind?.kind === "script" ? fallback.scriptTimeoutMs : fallback.timeoutMs),
     isTimeoutDefault: timeoutMs === undefined,
     rise: readCount(fields, { own: "rise", consul: "success_before_passing" }, resultCount),
     fall: readCount(fields, { own: "fall", consul: "failures_before_critical" }, resultCount),
@@ -208,9 +213,9 @@ export function readCheck(
 }
 
 /**
- * The check, with the instance's host and port where it names none.
+ * Fills in the instance's host and port wherever the check omits them.
  *
- * @throws {RangeError} if that gives no URL.
+ * @throws {RangeError} if the resulting URL is invalid.
  */
 export function withDefaultAddress(
   check: CheckDefinition,
@@ -237,7 +242,7 @@ export function withDefaultAddress(
   }
 }
 
-/** Whether an HTTP check goes to its instance's address, but names its own scheme and port. */
+/** Whether a URL has a scheme and a port but no host, as in `http://:8080/health`. */
 export function lacksHost(url: string): boolean {
   return WITHOUT_HOST.test(url);
 }
@@ -252,11 +257,11 @@ function readState(fields: FieldReader, key: string): CheckState | undefined {
   return fields.addInvalidValue(key, "passing, warning or critical");
 }
 
-/** In Consul, 0 means that the first result counts, as 1 does. */
-function readCount(fields: FieldReader, keys: Record<EntryForm, string>, usual: number): number {
+/** Reads the `rise` or `fall` threshold. As in Consul, 0 is equivalent to 1. */
+function readCount(fields: FieldReader, keys: Record<EntryForm, string>, fallback: number): number {
   const own = fields.integer(keys.own, 1, MAX_RESULT_COUNT);
   const consul = fields.integer(keys.consul, 0, MAX_RESULT_COUNT);
-  return Math.max(1, own ?? consul ?? usual);
+  return Math.max(1, own ?? consul ?? fallback);
 }
 
 function readHttp(fields: FieldReader, defaults: CheckDefaults): HttpProbe | undefined {
@@ -287,16 +292,16 @@ function readHttp(fields: FieldReader, defaults: CheckDefaults): HttpProbe | und
 
 function readHeaders(fields: FieldReader): HttpProbe["headers"] {
   const header = fields.value("header") ?? {};
-  const refuse = (why: string): [] =>
+  const reject = (why: string): [] =>
     fields.addError(`'header' ${why}, for example {"Host": ["shop.example.com"]}`) ?? [];
-  if (!isObject(header)) return refuse("must be an object");
+  if (!isObject(header)) return reject("must be an object");
   const lists = Object.entries(header).flatMap(([name, given]) => {
     const values = typeof given === "string" ? [given] : given;
-    if (!HTTP_TOKEN.test(name)) return refuse("must have valid HTTP header names");
+    if (!HTTP_TOKEN.test(name)) return reject("must have valid HTTP header names");
     if (!isStringArray(values))
-      return refuse(`must have a string or an array of strings for ${name}`);
+      return reject(`must have a string or an array of strings for ${name}`);
     if (values.some((value) => /[\0\r\n]/.test(value)))
-      return refuse(`must have a single-line value for ${name}`);
+      return reject(`must have a single-line value for ${name}`);
     return fields.areWellFormed("header", values) ? [[name, [...values]] as const] : [];
   });
   if (lists.length > 0) fields.keep("header", Object.fromEntries(lists));
@@ -337,8 +342,8 @@ function hostAndPort(text: string): { readonly host: string; readonly port: numb
 }
 
 function readScript(fields: FieldReader): Extract<CheckKind, { kind: "script" }> | undefined {
-  const words = fields.texts("args");
-  const script = words?.length ? words : fields.text("script")?.trim();
+  const args = fields.texts("args");
+  const script = args?.length ? args : fields.text("script")?.trim();
   if (script === "") return fields.addError("its script is empty");
   return script === undefined ? undefined : { kind: "script", script };
 }

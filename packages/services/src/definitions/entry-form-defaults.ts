@@ -1,26 +1,27 @@
 /**
- * The two forms of an entry. They have the same keys, but what stands in Consul's form means what it
- * means in Consul, so a missing key has another value.
+ * Detects whether a service definition is in the native format or in Consul's format. Both formats
+ * accept the same keys, but a definition in Consul's format gets Consul's defaults, so that it
+ * behaves as it would in Consul.
  *
  * Source: https://developer.hashicorp.com/consul/docs/reference/service/health-check
  */
 import { rawValue, isObject } from "./field-reader.ts";
 
-/** Whose defaults an entry has. */
+/** The format of a definition, which determines its defaults. `own` is the native format. */
 export type EntryForm = "own" | "consul";
 
 /** The defaults and bounds of a check. */
 export interface FormDefaults {
   readonly timeoutMs: number;
   readonly scriptTimeoutMs: number;
-  /** How many results in a row change the state. */
+  /** The number of consecutive results needed to change the check's state. */
   readonly resultCount: number;
   readonly followsRedirects: boolean;
-  /** A shorter `deregister_critical_service_after` is raised to this. */
+  /** The minimum `deregister_critical_service_after`. Shorter values are clamped. */
   readonly shortestRemovalMs: number;
 }
 
-/** Both sets of defaults. */
+/** The health check defaults for each format. */
 export const FORM_DEFAULTS: Readonly<Record<EntryForm, FormDefaults>> = {
   own: {
     timeoutMs: 1_000,
@@ -46,18 +47,21 @@ const CONSUL_CHECK_KEYS = [
   "disable_redirects",
 ];
 
-/** Consul's port and `.hcl` files put each of their entries under the key `service`. */
+/**
+ * Detects Consul's format by a `service` wrapper or by Consul-specific keys. Definitions from the
+ * Consul API and from `.hcl` files always have the wrapper.
+ */
 export function formOf(entry: unknown): EntryForm {
   const has = (object: unknown, key: string): boolean => rawValue(object, key) !== undefined;
   const checks = [rawValue(entry, "check"), rawValue(entry, "checks")].flat();
-  const isConsuls =
+  const isConsulFormat =
     valueUnder("service", entry) !== undefined ||
     has(entry, "weights") ||
     checks.some((check) => CONSUL_CHECK_KEYS.some((key) => has(check, key)));
-  return isConsuls ? "consul" : "own";
+  return isConsulFormat ? "consul" : "own";
 }
 
-/** The value of an entry that has only this key. */
+/** Unwraps `{ [key]: value }`, or returns `undefined` if the entry has any other shape. */
 export function valueUnder(key: "service" | "check", entry: unknown): unknown {
   return isObject(entry) && Object.keys(entry).join() === key ? entry[key] : undefined;
 }

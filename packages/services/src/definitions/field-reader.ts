@@ -1,61 +1,60 @@
-/** Reads the values of one object of a definition, and collects all their faults. */
+/** Validates the fields of a service or check definition, collecting all errors in one pass. */
 import { didYouMean, DurationError, parseDuration } from "@x/swim/words/internal";
 import { isWellFormed } from "../instance/strings.ts";
 
-/** The keys of one kind of object. */
+/** The keys that are recognised in one type of object. */
 export interface KnownKeys {
   readonly own: readonly string[];
-  /** Other spellings that Consul takes, with the key that each stands for. */
+  /** Maps Consul's alternative key names to the canonical names. */
   readonly aliases?: Readonly<Record<string, string>>;
-  /** Keys of Consul for things that we cannot do. */
+  /** Consul keys for unsupported features, which are rejected if they are set. */
   readonly refused?: readonly string[];
 }
 
-/** Consul's programs write this for a duration that they do not use. */
+/** Consul clients send a zero duration to mean that the field is unset. */
 const ZERO_DURATION = /^\s*0+(?:ns|ms|s|m|h)?\s*$/;
 
-/** The shortest duration of any key. */
 const MIN_DURATION_MS = 10;
-/** More than any object can have, with all of Consul's keys. */
+/** No valid object has this many keys, even if it uses every Consul key. */
 const KEY_LIMIT = 64;
-/** No value of Consul's is nested more deeply. */
+/** No valid Consul definition is nested deeper than this. */
 const DEPTH_LIMIT = 6;
-/** A longer value is cut in a fault. */
+/** Values are truncated to this length in error messages. */
 const QUOTED_LENGTH = 60;
 
-/** Each method gives `undefined` for a value that is absent, or has a fault. */
+/** Reads typed fields from an object. Missing and invalid values are returned as `undefined`. */
 export class FieldReader {
-  /** Copies of the values that were read, by their own keys. They mean the same as the object. */
+  /** A normalised copy of the input, with the values read so far under their canonical keys. */
   readonly understood: Record<string, unknown> = {};
   readonly #values = new Map<string, unknown>();
   readonly #errors: string[];
 
   /**
-   * As in Consul, capitals and underscores make no difference to a key, and `null` or an empty text
-   * means absent.
+   * As in Consul, keys are matched ignoring case and underscores, and `null` or an empty string
+   * counts as unset.
    *
-   * @param what - names the object in faults.
-   * @param faults - gets one text for each fault.
+   * @param what - describes the object in error messages.
+   * @param errors - the array to which error messages are appended.
    */
-  constructor(what: string, object: object, keys: KnownKeys, faults: string[]) {
-    this.#errors = faults;
+  constructor(what: string, object: object, keys: KnownKeys, errors: string[]) {
+    this.#errors = errors;
     const { own, aliases = {}, refused = [] } = keys;
     const pairs = Object.entries(object);
     if (pairs.length > KEY_LIMIT) this.addError(`${what} has more than ${KEY_LIMIT} keys`);
     for (const [given, value] of pairs.slice(0, KEY_LIMIT)) {
       const spelling = given.slice(0, QUOTED_LENGTH);
       if (isAbsent(value)) continue;
-      const isMeant = (key: string): boolean => normaliseKey(key) === normaliseKey(spelling);
-      const key = own.find(isMeant) ?? aliases[Object.keys(aliases).find(isMeant) ?? ""];
+      const matchesKey = (key: string): boolean => normaliseKey(key) === normaliseKey(spelling);
+      const key = own.find(matchesKey) ?? aliases[Object.keys(aliases).find(matchesKey) ?? ""];
       const quoted = JSON.stringify(spelling);
       if (key !== undefined) {
         if (this.has(key) && this.value(key) !== value) {
           this.addError(`${what} has '${key}' twice, once as ${quoted}`);
         }
         this.#values.set(key, value);
-      } else if (refused.some(isMeant)) {
-        // Without namespaces and partitions, Consul has one of each with this name.
-        if (isUnset(value) || (value === "default" && ["namespace", "partition"].some(isMeant)))
+      } else if (refused.some(matchesKey)) {
+        // Accept "default", the only namespace and partition in a Consul without these features.
+        if (isUnset(value) || (value === "default" && ["namespace", "partition"].some(matchesKey)))
           continue;
         this.addError(`${what} uses the Consul key ${quoted}, which Serf does not support`);
       } else {
@@ -72,18 +71,18 @@ export class FieldReader {
     return this.#values.has(key);
   }
 
-  /** The value as it is. The caller checks it, and gives a copy to `keep`. */
+  /** Returns the raw value. The caller must validate it and pass a copy to `keep`. */
   value(key: string): unknown {
     return this.#values.get(key);
   }
 
-  /** Adds a value to `understood`. */
+  /** Records a validated value in the normalised copy, `understood`. */
   keep<Value>(key: string, value: Value): Value {
     if (value !== undefined) this.understood[key] = value;
     return value;
   }
 
-  /** Refuses texts that other members and the next start would read as other ones. */
+  /** Rejects invalid Unicode, which would be altered when it is gossiped or persisted. */
   areWellFormed(key: string, texts: readonly string[]): boolean {
     if (texts.every(isWellFormed)) return true;
     return this.addError(`'${key}' contains invalid Unicode: encode it as UTF-8`) ?? false;
@@ -94,11 +93,11 @@ export class FieldReader {
     return undefined;
   }
 
-  /** A fault that quotes the value. Not for values that may hold a secret. */
+  /** Adds an error that quotes the value. Do not use this for values that may contain secrets. */
   addInvalidValue(key: string, expected: string): undefined {
-    const shown = shownValue(this.value(key));
-    const cut = shown.length > QUOTED_LENGTH ? `${shown.slice(0, QUOTED_LENGTH)}…` : shown;
-    return this.addError(`'${key}' must be ${expected}, got ${cut}`);
+    const shown = describeValue(this.value(key));
+    const truncated = shown.length > QUOTED_LENGTH ? `${shown.slice(0, QUOTED_LENGTH)}…` : shown;
+    return this.addError(`'${key}' must be ${expected}, got ${truncated}`);
   }
 
   text(key: string): string | undefined {
@@ -121,7 +120,7 @@ export class FieldReader {
     return this.areWellFormed(key, value) ? this.keep(key, [...value]) : undefined;
   }
 
-  /** The values of an object within this one. */
+  /** Returns a reader for the nested object at `key`. */
   inner(key: string, keys: KnownKeys): FieldReader | undefined {
     const value = this.value(key);
     if (value === undefined) return undefined;
@@ -132,7 +131,7 @@ export class FieldReader {
     return inner;
   }
 
-  /** The values of an object in a value of this one. The caller keeps what it reads of them. */
+  /** Returns a reader for any nested value. The caller must `keep` the fields that it reads. */
   readerFor(what: string, value: unknown, keys: KnownKeys): FieldReader | undefined {
     if (isObject(value)) return new FieldReader(what, value, keys, this.#errors);
     return this.addError(`${what} must be an object with the keys ${keys.own.join(", ")}`);
@@ -144,17 +143,20 @@ export class FieldReader {
     return this.addInvalidValue(key, "true or false");
   }
 
-  integer(key: string, least: number, largest: number): number | undefined {
+  integer(key: string, min: number, max: number): number | undefined {
     const value = this.value(key);
     if (value === undefined) return undefined;
     if (typeof value === "number" && Number.isInteger(value)) {
-      if (value >= least && value <= largest) return this.keep(key, value);
+      if (value >= min && value <= max) return this.keep(key, value);
     }
-    return this.addInvalidValue(key, `an integer from ${Math.max(1, least)} to ${largest}`);
+    return this.addInvalidValue(key, `an integer from ${Math.max(1, min)} to ${max}`);
   }
 
-  /** In milliseconds. As in Consul, 0 means absent, and a number counts nanoseconds. */
-  duration(key: string, longestHours: number): number | undefined {
+  /**
+   * Reads a duration and returns milliseconds. As in Consul, a plain number is in nanoseconds and 0
+   * means unset.
+   */
+  duration(key: string, maxHours: number): number | undefined {
     const value = this.value(key);
     if (value === undefined) return undefined;
     try {
@@ -162,21 +164,18 @@ export class FieldReader {
         typeof value === "number" ? `${value}ns` : typeof value === "string" ? value : "";
       const { ms } = parseDuration(text.trim());
       if (ZERO_DURATION.test(text)) return undefined;
-      if (ms >= MIN_DURATION_MS && ms <= longestHours * 3_600_000) {
+      if (ms >= MIN_DURATION_MS && ms <= maxHours * 3_600_000) {
         this.keep(key, value);
         return ms;
       }
     } catch (error) {
       if (!(error instanceof DurationError)) throw error;
     }
-    return this.addInvalidValue(
-      key,
-      `a duration from "${MIN_DURATION_MS}ms" to "${longestHours}h"`,
-    );
+    return this.addInvalidValue(key, `a duration from "${MIN_DURATION_MS}ms" to "${maxHours}h"`);
   }
 }
 
-/** Whether this is what JSON calls an object. */
+/** Whether the value is an object other than an array or `null`. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
@@ -185,7 +184,7 @@ export function isStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && Array.from(value).every((item) => typeof item === "string");
 }
 
-/** The value of a key in any spelling, as `EntryFields` would find it. It is not checked. */
+/** Looks up a key, ignoring case and underscores, without validating its value. */
 export function rawValue(object: unknown, key: string): unknown {
   const pairs = isObject(object) ? Object.entries(object).slice(0, KEY_LIMIT) : [];
   return pairs.find(
@@ -194,13 +193,13 @@ export function rawValue(object: unknown, key: string): unknown {
 }
 
 /**
- * Whether a value asks for nothing, as `{"Native": false}`. Programs that write Consul's definitions
- * also write the keys that they do not use.
+ * Whether a value consists only of zero values, such as `{"Native": false}`. Consul clients send
+ * such values for the fields that they do not use.
  */
 export function isUnset(value: unknown, depth = 0): boolean {
   if (typeof value === "string") return value === "" || ZERO_DURATION.test(value);
   if (typeof value !== "object" || value === null) return !value;
-  // Even an empty one asks for a proxy.
+  // `sidecar_service` requests a proxy even when it is empty, so it always counts as set.
   if (depth >= DEPTH_LIMIT || rawValue(value, "sidecar_service") !== undefined) return false;
   return Object.values(value).every((each) => isUnset(each, depth + 1));
 }
@@ -212,8 +211,8 @@ export function typeName(value: unknown): string {
   return isObject(value) ? "an object" : `a ${typeof value}`;
 }
 
-/** A list or an object is not quoted, since it may be nested without end. */
-function shownValue(value: unknown): string {
+/** Arrays and objects are described only by type, because they can be nested arbitrarily deep. */
+function describeValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   return Array.isArray(value) || isObject(value) ? typeName(value) : String(value ?? "nothing");
 }

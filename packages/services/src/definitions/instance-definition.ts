@@ -1,4 +1,7 @@
-/** Reads the entries of `services`, `-service` and `register`, and reports all their faults at once. */
+/**
+ * Parses service definitions from the `services` setting, the `-service` flag and `register` calls.
+ * All validation errors are reported together.
+ */
 import { withoutBrackets } from "@x/swim/address/internal";
 import {
   INSTANCE_LIMIT,
@@ -22,24 +25,24 @@ import {
 import { type EntryForm, formOf, valueUnder } from "./entry-form-defaults.ts";
 import { type LoneCheck, loneCheck, readLoneCheck } from "./lone-check-definition.ts";
 
-/** A valid entry. */
+/** A validated service definition. */
 export interface InstanceDefinition {
   readonly fields: InstanceFields;
   readonly checks: readonly CheckDefinition[];
   readonly form: EntryForm;
-  /** What was understood of the entry. It means the same, and can be stored or sent. */
+  /** The normalised input, which can be stored or sent and parses to the same definition. */
   readonly entry: InstanceEntry | { readonly service: InstanceEntry };
 }
 
-/** The valid entries of one list. */
+/** The instances and standalone checks parsed from a list of definitions. */
 export interface Declarations {
   readonly instances: readonly InstanceDefinition[];
   readonly loneChecks: readonly LoneCheck[];
 }
 
-/** One fault of an entry. Its text quotes no value that may hold a secret. */
+/** A validation error in a definition. The message never quotes a value that may be secret. */
 export class ServiceEntryError extends RangeError {
-  /** The very item of the list, so that the caller can find its file. */
+  /** The original input value, which lets the caller find the file that it came from. */
   readonly entry: unknown;
 
   constructor(message: string, entry: unknown) {
@@ -69,7 +72,7 @@ const KEYS: KnownKeys = {
     ...Object.values(FIELD_KEYS),
     "check",
     "checks",
-    // Consul's. It has no effect, since there is no server that could use it.
+    // Consul's ACL token is accepted and ignored, because there is no server to send it to.
     "token",
   ],
   refused: [
@@ -84,7 +87,11 @@ const KEYS: KnownKeys = {
   ],
 };
 
-/** @throws {AggregateError} with a `ServiceEntryError` for each fault. Its message has them all. */
+/**
+ * Parses a list of service definitions and standalone checks.
+ *
+ * @throws {AggregateError} with one `ServiceEntryError` per problem. Its message lists them all.
+ */
 export function readDeclarations(entries: readonly unknown[]): Declarations {
   const isCheck = (entry: unknown): boolean => valueUnder("check", entry) !== undefined;
   const errors: ServiceEntryError[] = [];
@@ -93,21 +100,25 @@ export function readDeclarations(entries: readonly unknown[]): Declarations {
     errors,
   );
   const ids = new Set<string>();
-  const loneChecks = readEach(entries.filter(isCheck), errors, (entry, faults) => {
-    const lone = readLoneCheck(valueUnder("check", entry), "consul", faults);
-    if (lone === undefined || faults.length > 0) return undefined;
+  const loneChecks = readEach(entries.filter(isCheck), errors, (entry, errorMessages) => {
+    const lone = readLoneCheck(valueUnder("check", entry), "consul", errorMessages);
+    if (lone === undefined || errorMessages.length > 0) return undefined;
     const { check } = lone;
-    if (ids.has(check.id)) faults.push(`two checks have the id ${quoteIfNeeded(check.id)}`);
+    if (ids.has(check.id)) errorMessages.push(`two checks have the id ${quoteIfNeeded(check.id)}`);
     ids.add(check.id);
     if (hasOnlyPath(check))
-      faults.push("a standalone check needs an absolute URL, not just a path");
+      errorMessages.push("a standalone check needs an absolute URL, not just a path");
     return lone;
   });
   throwIfErrors(errors);
   return { instances, loneChecks };
 }
 
-/** For a caller that takes no check by itself. @throws as {@link readDeclarations}. */
+/**
+ * Like {@link readDeclarations}, but does not accept standalone checks.
+ *
+ * @throws {AggregateError} if any definition is invalid.
+ */
 export function readDefinitions(entries: readonly unknown[]): readonly InstanceDefinition[] {
   const errors: ServiceEntryError[] = [];
   const instances = readInstances(entries, errors);
@@ -115,7 +126,6 @@ export function readDefinitions(entries: readonly unknown[]): readonly InstanceD
   return instances;
 }
 
-/** @throws {AggregateError} if there is an error. */
 function throwIfErrors(errors: readonly ServiceEntryError[]): void {
   if (errors.length === 0) return;
   throw new AggregateError(errors, errors.map(({ message }) => message).join("\n"));
@@ -131,18 +141,20 @@ function readInstances(
     return [];
   }
   const taken: TakenIds = { instances: [], checks: new Set() };
-  return readEach(entries, errors, (entry, faults) => readEntry(entry, taken, faults));
+  return readEach(entries, errors, (entry, errorMessages) =>
+    readEntry(entry, taken, errorMessages),
+  );
 }
 
 function readEach<Definition>(
   entries: readonly unknown[],
   errors: ServiceEntryError[],
-  read: (entry: unknown, faults: string[]) => Definition | undefined,
+  read: (entry: unknown, errorMessages: string[]) => Definition | undefined,
 ): Definition[] {
   return entries.flatMap((entry) => {
-    const faults: string[] = [];
-    const definition = read(entry, faults);
-    for (const text of faults) {
+    const errorMessages: string[] = [];
+    const definition = read(entry, errorMessages);
+    for (const text of errorMessages) {
       errors.push(new ServiceEntryError(`Invalid ${labelOf(entry)}: ${text}`, entry));
     }
     return definition === undefined ? [] : [definition];
@@ -153,7 +165,7 @@ function hasOnlyPath(check: CheckDefinition): boolean {
   return check.kind === "http" && check.url.startsWith("/");
 }
 
-/** The same instance without its checks, and each of them standing by itself. */
+/** Splits a definition into an instance without checks and the equivalent standalone checks. */
 export function detachChecks(definition: InstanceDefinition): {
   readonly bare: InstanceDefinition;
   readonly loneChecks: readonly LoneCheck[];
@@ -168,12 +180,15 @@ export function detachChecks(definition: InstanceDefinition): {
   };
 }
 
-/** The key that made an entry Consul's may be one that has no effect, and is not kept. */
+/**
+ * Wraps a Consul-format entry in `service` to preserve its format, because normalisation may have
+ * dropped the key by which the format was detected.
+ */
 function inForm(entry: InstanceEntry, form: EntryForm): InstanceDefinition["entry"] {
   return form === "consul" ? { service: entry } : entry;
 }
 
-/** The ids of the entries so far. */
+/** The instance and check IDs seen so far, for detecting duplicates. */
 interface TakenIds {
   readonly instances: InstanceFields[];
   readonly checks: Set<string>;
@@ -182,42 +197,45 @@ interface TakenIds {
 function readEntry(
   entry: unknown,
   taken: TakenIds,
-  faults: string[],
+  errorMessages: string[],
 ): InstanceDefinition | undefined {
   const object = typeof entry === "string" ? parseShorthand(entry) : unwrapped(entry);
   if (!isObject(object)) {
-    const isText = typeof entry === "string";
-    faults.push(isText ? "expected NAME:PORT or NAME:PORT:/PATH" : "a service must be an object");
+    const isShorthand = typeof entry === "string";
+    errorMessages.push(
+      isShorthand ? "expected NAME:PORT or NAME:PORT:/PATH" : "a service must be an object",
+    );
     return undefined;
   }
-  const values = new FieldReader("a service", object, KEYS, faults);
+  const values = new FieldReader("a service", object, KEYS, errorMessages);
   const fields = readFields(values);
   const { id, service, port } = fields ?? { id: "", service: "" };
   if (fields !== undefined) {
     if (findById(taken.instances, id) !== undefined) {
-      faults.push(
+      errorMessages.push(
         `the id ${quoteIfNeeded(id)} is declared twice: give each instance a unique 'id'`,
       );
     }
     taken.instances.push(fields);
   }
   const form = formOf(entry);
-  // In our form, `{"http": ""}` is more likely an empty variable than a wish for no check.
-  const isNone = (check: unknown): boolean =>
+  // The native format rejects `{"http": ""}` instead of ignoring it, because the likely cause is an
+  // unset template variable.
+  const isEmptyCheck = (check: unknown): boolean =>
     isUnset(check) && (form === "consul" || !isObject(check) || Object.keys(check).length === 0);
   const given = [values.value("check"), values.value("checks")]
     .flat()
-    .filter((each) => !isNone(each));
-  if (given.length > CHECK_LIMIT) faults.push(`it has more than ${CHECK_LIMIT} checks`);
+    .filter((each) => !isEmptyCheck(each));
+  if (given.length > CHECK_LIMIT) errorMessages.push(`it has more than ${CHECK_LIMIT} checks`);
   const read = given.slice(0, CHECK_LIMIT).flatMap((each, index) => {
     const defaults = {
       id: given.length === 1 ? `service:${id}` : `service:${id}:${index + 1}`,
       name: `Service '${service}' check`,
       form,
     };
-    return readCheck(each, defaults, faults) ?? [];
+    return readCheck(each, defaults, errorMessages) ?? [];
   });
-  if (faults.length > 0) return undefined;
+  if (errorMessages.length > 0) return undefined;
   const checks = read.map(({ check }) => check);
   if (read.length > 0)
     values.keep(
@@ -226,33 +244,33 @@ function readEntry(
     );
   for (const check of checks) {
     if (taken.checks.has(check.id))
-      faults.push(`two checks have the id ${quoteIfNeeded(check.id)}`);
+      errorMessages.push(`two checks have the id ${quoteIfNeeded(check.id)}`);
     taken.checks.add(check.id);
     if (hasOnlyPath(check) && port === undefined) {
-      faults.push("its check has only a path, so it needs a 'port'");
+      errorMessages.push("its check has only a path, so it needs a 'port'");
     }
   }
-  // Each of its values has been checked above.
+  // The cast is safe because every field was validated above.
   const understood = values.understood as unknown as InstanceEntry;
   return fields && { fields, checks, form, entry: inForm(understood, form) };
 }
 
-/** The instance under Consul's key `service`, or else the entry itself. */
+/** Removes Consul's `service` wrapper, if there is one. */
 function unwrapped(entry: unknown): unknown {
   return valueUnder("service", entry) ?? entry;
 }
 
-/** The object for `NAME:PORT` or `NAME:PORT:/PATH`; `undefined` for any other text. */
+/** Expands `NAME:PORT` or `NAME:PORT:/PATH`. Returns `undefined` for any other string. */
 export function parseShorthand(text: string): object | undefined {
   const [, name, port, path] = /^([^:]*):([^:]+)(?::(\/.*))?$/s.exec(text.trim()) ?? [];
   if (port === undefined) return undefined;
   const number = readPort(port);
-  // An invalid port is one fault, and not a second one of its check.
+  // Omit the check if the port is invalid, so that the error is reported only once.
   if (number === undefined) return { name, port };
   return { name, port: number, check: path === undefined ? { tcp: `:${number}` } : { http: path } };
 }
 
-/** What an entry is, with its id or name. The rest of it may hold secrets. */
+/** Labels an entry for error messages by ID or name, since other fields may contain secrets. */
 function labelOf(entry: unknown): string {
   if (typeof entry === "string") return `service ${JSON.stringify(entry.trim().split(/[:/?]/)[0])}`;
   const check = valueUnder("check", entry);
@@ -276,7 +294,7 @@ function readFields(values: FieldReader): InstanceFields | undefined {
   const input: Required<Omit<InstanceFieldsInput, "service">> = {
     id: values.text("id"),
     ownAddress: address && withoutBrackets(address),
-    // Consul's programs write 0 for none.
+    // Consul clients send 0 to mean that there is no port.
     port: values.integer("port", 0, LARGEST_NUMBER) || undefined,
     serviceTags: values.texts("tags"),
     meta: readMeta(values),
@@ -333,7 +351,10 @@ function readTaggedAddresses(values: FieldReader): InstanceFields["taggedAddress
   return values.keep("tagged_addresses", Object.fromEntries(pairs));
 }
 
-/** The weight for a warning has no effect, so a wrong one is no fault. Its default is Consul's. */
+/**
+ * The warning weight does not affect routing, so an invalid value is ignored. It defaults to 1, as
+ * in Consul.
+ */
 function readWeights(values: FieldReader): Record<"weight" | "warningWeight", number | undefined> {
   const own = values.integer("weight", 1, LARGEST_NUMBER);
   if (own !== undefined) return { weight: own, warningWeight: undefined };

@@ -1,38 +1,41 @@
-/** A check that is declared by itself: for an instance, or for the member and so for all its instances. */
+/**
+ * Parses standalone health checks, which are declared outside a service definition. A standalone
+ * check applies either to one instance or to all instances of the member.
+ */
 import { type CheckDefinition, type DeclaredCheck, readCheck } from "./check-definition.ts";
 import { rawValue, typeName } from "./field-reader.ts";
 import type { EntryForm } from "./entry-form-defaults.ts";
 import type { LoneCheckEntry } from "./service-entry.ts";
 
-/** A valid entry under the key `check`. */
+/** A validated standalone health check. */
 export interface LoneCheck {
-  /** The id of its instance; `undefined` = it is the member's. */
+  /** The ID of the checked instance, or `undefined` for a member-level check. */
   readonly owner: string | undefined;
   readonly check: CheckDefinition;
-  /** What was understood of the entry. In the check's form it means the same. */
+  /** The normalised input, which yields the same check when it is parsed with `check.form`. */
   readonly entry: { readonly check: LoneCheckEntry };
 }
 
-/** @returns the check. It only counts if there are no `faults`. */
+/** Parses a check and appends any errors to `errors`. Discard the result if there are errors. */
 export function readLoneCheck(
   entry: unknown,
   form: EntryForm,
-  faults: string[],
+  errors: string[],
 ): LoneCheck | undefined {
-  const declared = readCheck(entry, { id: "", name: "", form }, faults);
+  const declared = readCheck(entry, { id: "", name: "", form }, errors);
   if (declared === undefined) return undefined;
   const { id, name } = declared.check;
   const owner = rawValue(entry, "service_id");
-  if (id + name === "") faults.push("a standalone check needs a 'name'");
+  if (id + name === "") errors.push("a standalone check needs a 'name'");
   if (owner === undefined || typeof owner === "string") {
     const check = { ...declared.check, id: id || name, name: name || id };
     return loneCheck({ ...declared, check }, owner);
   }
-  faults.push(`'service_id' must be a string, got ${typeName(owner)}`);
+  errors.push(`'service_id' must be a string, got ${typeName(owner)}`);
   return undefined;
 }
 
-/** The same check, with an entry that needs no instance around it. */
+/** Converts a check to a standalone check by adding its ID, name and owner to its entry. */
 export function loneCheck(
   { check, understood }: DeclaredCheck,
   owner: string | undefined,

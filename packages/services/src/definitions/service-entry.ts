@@ -1,4 +1,4 @@
-/** An instance of a service as the key `services`, the flag `-service` and `register` declare it. */
+/** The input types for the `services` setting, the `-service` flag and `register` calls. */
 
 /**
  * A service definition: `NAME:PORT` or `NAME:PORT:/PATH` as on the command line, or an object as in
@@ -16,46 +16,49 @@ export type ServiceInput =
   | { readonly check: LoneCheckEntry };
 
 /**
- * A service definition with a port, as used in programmatic configuration. `register` takes all
- * forms.
+ * A service definition with a required port, as used in programmatic configuration. `register`
+ * accepts the broader `ServiceInput`.
  */
 export type ServiceEntry = string | (InstanceEntry & { readonly port: number });
 
 /** The definition of a service instance. */
 export interface InstanceEntry {
-  /** Letters, digits, `-`, `_` and inner dots. */
+  /** The service name: 1 to 63 letters, digits, `-` and `_`, optionally separated by dots. */
   readonly name: string;
   /** Any string of up to 128 bytes that is unique on the member. Default: the service name. */
   readonly id?: string;
   /** An IP address or a host name. Default: the member's address. */
   readonly address?: string;
+  /** The port that the instance listens on. Default none. */
   readonly port?: number;
+  /** Labels for the instance, separate from the member's tags. Default none. */
   readonly tags?: readonly string[];
+  /** Key-value metadata for the instance. Default none. */
   readonly meta?: Readonly<Record<string, string>>;
   /** Additional named addresses, exposed only through the Consul API. */
   readonly tagged_addresses?: Readonly<
     Record<string, { readonly address: string; readonly port?: number }>
   >;
-  /** 1 to 65,535. Default 1. */
+  /** The load-balancing weight, from 1 to 65,535. Default 1. */
   readonly weight?: number;
-  /** Consul's form of `weight`. Only `passing` has an effect. */
+  /** Consul's equivalent of `weight`. Only `passing` affects load balancing. */
   readonly weights?: { readonly passing?: number; readonly warning?: number };
-  /** Exposed only through the Consul API. */
+  /** Consul's `EnableTagOverride`, exposed only through the Consul API. Default `false`. */
   readonly enable_tag_override?: boolean;
   /**
    * Fail open: route traffic to this instance even when it is critical, if the service has no
-   * better instance.
+   * better instance. Default `false`.
    */
   readonly fail_open?: boolean;
-  /** Without a check the instance always passes. */
+  /** The health check. An instance without a check is always passing. */
   readonly check?: CheckEntry;
   /** Multiple health checks. The instance takes the worst of their states. */
   readonly checks?: readonly CheckEntry[];
 }
 
-/** A check that stands by itself. Its id is by default its name. */
+/** A standalone health check. Its ID defaults to its name. */
 export interface LoneCheckEntry extends CheckEntry {
-  /** The id of its instance. Without it, the check counts for all instances of the member. */
+  /** The ID of the instance to check. If omitted, the check applies to every local instance. */
   readonly service_id?: string;
 }
 
@@ -65,31 +68,35 @@ export interface LoneCheckEntry extends CheckEntry {
  * defaults (see docs/consul.md).
  */
 export interface CheckEntry {
-  /** A URL to request, or only a path, for the instance's address and port. */
+  /** The URL to request. A bare path is resolved against the instance's address and port. */
   readonly http?: string;
-  /** `host:port` to connect to. */
+  /** The `host:port` for a TCP health check. */
   readonly tcp?: string;
   /** The `host:port` or `host:port/service` for a gRPC health check. */
   readonly grpc?: string;
+  /** Use TLS for a gRPC check. Default `false`. */
   readonly grpc_use_tls?: boolean;
-  /** A command for the shell. */
+  /** A shell command to run. */
   readonly script?: string;
-  /** A program and its arguments. */
+  /** A program to run, followed by its arguments. */
   readonly args?: readonly string[];
   /** A duration. The check is critical unless it has received a heartbeat within this time. */
   readonly ttl?: string;
-  /** Default `GET`. */
+  /** The HTTP request method. Default `GET`. */
   readonly method?: string;
+  /** Additional HTTP request headers. Default none. */
   readonly header?: Readonly<Record<string, string | readonly string[]>>;
+  /** The HTTP request body. Default none. */
   readonly body?: string;
+  /** Follow HTTP redirects. Default `false`. */
   readonly follow_redirects?: boolean;
-  /** Accept any certificate in a check with TLS. */
+  /** Skip verification of the server's TLS certificate. Default `false`. */
   readonly tls_skip_verify?: boolean;
   /** The server name that a TLS check sends (SNI) and expects in the certificate. */
   readonly tls_server_name?: string;
-  /** A duration such as `2s`. Default `1s`. */
+  /** How often the check runs, as a duration such as `2s`. Default `1s`. */
   readonly interval?: string;
-  /** Default `1s`. */
+  /** The timeout of each run, as a duration. Default `1s`. */
   readonly timeout?: string;
   /** The number of consecutive better results needed to improve the state. Default 2. */
   readonly rise?: number;
@@ -101,10 +108,12 @@ export interface CheckEntry {
   readonly failures_before_critical?: number;
   /** The state before the first result. Default `critical`. */
   readonly status?: "passing" | "warning" | "critical";
-  /** A duration. The instance is removed when this check has been critical for so long. */
+  /** Deregister the instance once this check has been critical for this duration. */
   readonly deregister_critical_service_after?: string;
-  /** Default `service:ID`, or `service:ID:N` if the instance has several checks. */
+  /** The check ID. Default `service:ID`, or `service:ID:N` if the instance has several checks. */
   readonly id?: string;
+  /** A human-readable name. Setting it selects Consul's defaults for the whole definition. */
   readonly name?: string;
+  /** Free-form notes. Setting them selects Consul's defaults for the whole definition. */
   readonly notes?: string;
 }

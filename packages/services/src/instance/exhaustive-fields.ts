@@ -1,19 +1,19 @@
-/** Lets the compiler ask every output what it shows of each field of an instance. */
+/** A compile-time check that every output format handles every field of an instance. */
 import type { InstanceFields } from "./instance.ts";
 
-/** One type with the keys of all types in a union. */
-type Joined<Union> = (Union extends unknown ? (each: Union) => void : never) extends (
+/** Converts a union type to an intersection type. */
+type UnionToIntersection<Union> = (Union extends unknown ? (each: Union) => void : never) extends (
   all: infer All,
 ) => void
   ? All
   : never;
 
 /**
- * Joins what an output shows for each field. `{}` leaves a field out on purpose, so a new field
- * cannot be forgotten.
+ * Merges one object per instance field into a single output object. Every field is required, so
+ * forgetting a new field is a type error. Pass `{}` to omit a field deliberately.
  */
 export function exhaustiveFields<Parts extends Readonly<Record<keyof InstanceFields, object>>>(
   parts: Parts,
-): Joined<Parts[keyof Parts]> {
-  return Object.assign({}, ...Object.values(parts)) as Joined<Parts[keyof Parts]>;
+): UnionToIntersection<Parts[keyof Parts]> {
+  return Object.assign({}, ...Object.values(parts)) as UnionToIntersection<Parts[keyof Parts]>;
 }

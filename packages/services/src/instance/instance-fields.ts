@@ -1,33 +1,35 @@
-/** The defaults and limits of an instance's fields: the same where it is declared and where it is read. */
+/** Defaults and validation for instance fields, shared by providers and consumers. */
 import { addressBytes, nameByteLength } from "@x/swim/wire/internal";
 import type { InstanceFields } from "./instance.ts";
 import { exhaustiveFields } from "./exhaustive-fields.ts";
 
-/** How many instances a member may have. */
+/** The maximum number of instances per member. */
 export const INSTANCE_LIMIT = 256;
-/** How long the texts of all instances of a member may be together, in bytes. */
+/** The maximum total size of the string fields of a member's instances, in bytes. */
 export const FIELD_BYTES_LIMIT = 65_536;
 
 const ID_BYTES_LIMIT = 128;
 const NUMBER_LIMIT = 65_535;
 const NAME = /^(?=.{1,63}$)[\w-]+(?:\.[\w-]+)*$/;
-/** A last label of digits is a mistyped IPv4 address. Source: RFC 1123 §2.1. */
+/**
+ * Rejects an all-digit last label, which suggests a mistyped IPv4 address. Source: RFC 1123 §2.1.
+ */
 const HOST_NAME = /^(?=.{1,253}$)(?:[\w-]{1,63}\.)*(?!\d+\.?$)[\w-]{1,63}\.?$/;
 
-/** The fields of an instance, of which all but the name of the service have a default. */
+/** Instance fields before defaults are applied. Only the service name is required. */
 export type InstanceFieldsInput = Pick<InstanceFields, "service"> & {
   readonly [Key in keyof InstanceFields]?: InstanceFields[Key] | undefined;
 };
 
-/** Whether a service can have this name: 1 to 63 letters, digits, `-`, `_` and inner dots. */
+/** Validates a service name: 1 to 63 letters, digits, `-` and `_`, optionally dot-separated. */
 export function isInstanceName(name: string): boolean {
   return NAME.test(name);
 }
 
 /**
- * Checks the fields of an instance, and fills in the defaults.
+ * Validates the fields of an instance and applies the defaults.
  *
- * @throws {RangeError} that names the field and its bounds.
+ * @throws {RangeError} if a field is invalid.
  *
  * @example
  * instanceFields({ service: "web", port: 80 }).id; // => "web"
@@ -58,7 +60,7 @@ export function instanceFields(input: InstanceFieldsInput): InstanceFields {
   return fields;
 }
 
-/** As {@link instanceFields} without its checks: a tag `role` may have any text. */
+/** Applies the defaults without validation, because a `role` tag can contain any string. */
 export function withDefaults(input: InstanceFieldsInput): InstanceFields {
   const weight = input.weight ?? 1;
   const warningWeight = input.warningWeight ?? weight;
@@ -78,7 +80,7 @@ export function withDefaults(input: InstanceFieldsInput): InstanceFields {
   });
 }
 
-/** @throws {RangeError} if one member cannot have all these instances. */
+/** @throws {RangeError} if the instances have duplicate IDs or exceed the per-member limits. */
 export function checkInstances(instances: readonly InstanceFields[]): void {
   if (instances.length > INSTANCE_LIMIT) {
     throw new RangeError(
@@ -114,7 +116,7 @@ export function checkInstances(instances: readonly InstanceFields[]): void {
   );
 }
 
-/** Whether this is an IP address without a zone, and no host name. */
+/** Whether the string is an IP address with no IPv6 zone. */
 export function isIpAddress(text: string): boolean {
   try {
     return !text.includes("%") && addressBytes(text).length > 0;
@@ -124,7 +126,7 @@ export function isIpAddress(text: string): boolean {
   }
 }
 
-/** Unlike the weight itself, it may be 0. */
+/** Validates a warning weight. Unlike the normal weight, it may be 0. */
 export function isWarningWeight(value: unknown): value is number {
   return value === 0 || (typeof value === "number" && isInRange(value));
 }

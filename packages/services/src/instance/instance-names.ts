@@ -1,16 +1,19 @@
-/** How an instance is found by its id, and how a name is written for people. */
+/** Looks up instances by ID, and formats names for messages. */
 import type { InstanceFields } from "./instance.ts";
 import { isSameService } from "./service-tags.ts";
 
-/** An instance, as far as a call can name it. */
+/** The fields by which an API call can identify an instance. */
 export type NamedInstance = Pick<InstanceFields, "service" | "id">;
 
-/** A name as it is if it is one plain word, and in quotes otherwise. */
+/** Quotes a name if it contains spaces or special characters. */
 export function quoteIfNeeded(name: string): string {
   return /^[\w.:-]+$/.test(name) ? name : JSON.stringify(name);
 }
 
-/** An id that only repeats the name of its service is a name too, so capitals make no difference. */
+/**
+ * Finds an instance by ID. IDs are case-sensitive, except that an ID equal to the service name is
+ * matched case-insensitively, like the name itself.
+ */
 export function findById<Found extends NamedInstance>(
   instances: readonly Found[],
   id: string,

@@ -1,4 +1,6 @@
-/** What an instance of a service is: the fields that its member declares, and what readers add. */
+/**
+ * The data model of a service instance: its declared fields, and the state that consumers derive.
+ */
 import { joinHostPort } from "@x/swim/address/internal";
 import { type CheckState, drainReason, drainTagOf, type Tags } from "./service-tags.ts";
 
@@ -9,7 +11,7 @@ export interface TaggedMember {
   readonly tags: Tags;
 }
 
-/** Every state that an instance can show, from the best to the worst. */
+/** All instance states, ordered from best to worst. */
 export const INSTANCE_STATES = [
   "passing",
   "warning",
@@ -26,8 +28,9 @@ export const INSTANCE_STATES = [
 export type InstanceState = (typeof INSTANCE_STATES)[number];
 
 /**
- * What a member can say of an instance, from the most traffic to the least. `held`: it is held for
- * flapping, and its last check passed. `drained`: this instance alone is drained, not its name.
+ * The states that a member can announce, in decreasing order of routing preference. `held` means
+ * that the last check passed but flap damping is suppressing the instance. `drained` is used only
+ * for an instance that is drained individually, not for a service-wide or member-wide drain.
  */
 export const ANNOUNCED_STATES = [
   "passing",
@@ -42,15 +45,15 @@ export const ANNOUNCED_STATES = [
 export type AnnouncedState = (typeof ANNOUNCED_STATES)[number];
 
 /**
- * The fields that a member declares for an instance, excluding health checks. `instanceFields`
- * makes one.
+ * The fields that a member declares for an instance, excluding health checks. Use `instanceFields`
+ * to create this object.
  */
 export interface InstanceFields {
   /** The service name, which is case-insensitive. */
   readonly service: string;
-  /** Unique on its member. */
+  /** The instance ID, which is unique within the member. */
   readonly id: string;
-  /** An IP address or a host name; `undefined` = the address of the member. */
+  /** An IP address or host name, or `undefined` to use the member's address. */
   readonly ownAddress: string | undefined;
   readonly port: number | undefined;
   readonly serviceTags: readonly string[];
@@ -59,11 +62,11 @@ export interface InstanceFields {
   readonly taggedAddresses?:
     | Readonly<Record<string, { readonly address: string; readonly port: number }>>
     | undefined;
-  /** 1 to 65,535. */
+  /** The load-balancing weight, from 1 to 65,535. */
   readonly weight: number;
-  /** Consul's `Weights.Warning`, which only its API shows. Absent if it is the same as `weight`. */
+  /** `Weights.Warning`, exposed only through the Consul API. Absent if it equals `weight`. */
   readonly warningWeight?: number | undefined;
-  /** Consul's `EnableTagOverride`, which only its API shows. Absent unless it is set. */
+  /** `EnableTagOverride`, exposed only through the Consul API. Absent unless it is set. */
   readonly enablesTagOverride?: boolean | undefined;
   /**
    * Fail open: route traffic to this instance even when it is critical, if the service has no
@@ -76,7 +79,7 @@ export interface InstanceFields {
 export interface AnnouncedInstance {
   readonly fields: InstanceFields;
   readonly state: AnnouncedState;
-  /** For the state `drained`. */
+  /** The drain reason, if `state` is `drained`. */
   readonly drainReason?: string | undefined;
 }
 
@@ -89,18 +92,21 @@ export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
   readonly state: InstanceState;
   /** The latest health check result, even if `state` differs. */
   readonly check: CheckState;
-  /** Whether it may get new traffic: `state` is `passing` or `warning`. */
+  /** Whether the instance may receive new traffic, meaning that it is `passing` or `warning`. */
   readonly isUsable: boolean;
-  /** `undefined` if it is not drained. It may be empty. */
+  /** The drain reason, which may be empty, or `undefined` if the instance is not drained. */
   readonly drainReason: string | undefined;
 }
 
 /** A service instance, as seen by consumers. */
 export interface Instance<Member extends TaggedMember = TaggedMember>
   extends ServiceInstance<Member>, InstanceFields {
-  /** Where to connect: its own address, or else its member's. IPv6 has no brackets. */
+  /**
+   * The host to connect to, which is the instance's address if it has one and otherwise the
+   * member's. IPv6 addresses have no brackets.
+   */
   readonly host: string;
-  /** Why `check` is `critical` although the service may work. */
+  /** Set if `check` is `critical` because of flap damping or because the instance is a standby. */
   readonly withheld: "held" | "standby" | undefined;
   /** Like `drainReason`, but ignores a drain of the whole member. */
   readonly ownDrainReason: string | undefined;
@@ -112,21 +118,24 @@ export interface Instance<Member extends TaggedMember = TaggedMember>
   readonly doubt?: "suspected" | "outdated" | undefined;
 }
 
-/** Joins what a member announces with the member's status and drains. */
+/** Builds the consumer's view of an instance by applying its member's status and drain tags. */
 export function instanceOn<Member extends TaggedMember>(
   member: Member,
   announced: AnnouncedInstance,
 ): Instance<Member> {
-  const { fields, state: said } = announced;
-  const withheld = said === "held" || said === "standby" ? said : undefined;
-  const check = toCheckState(said);
+  const { fields, state: announcedState } = announced;
+  const withheld =
+    announcedState === "held" || announcedState === "standby" ? announcedState : undefined;
+  const check = toCheckState(announcedState);
   const ownDrainReason =
-    said === "drained" ? (announced.drainReason ?? "") : drainTagOf(member.tags, fields.service);
+    announcedState === "drained"
+      ? (announced.drainReason ?? "")
+      : drainTagOf(member.tags, fields.service);
   const reason = ownDrainReason ?? drainReason(member.tags);
   const state = absenceOf(member) ?? (reason === undefined ? check : "draining");
   const isUsable = isUsableState(state);
   const host = fields.ownAddress ?? memberHost(member);
-  // Copying into a literal takes a tenth of the time of spreading, and a catalogue makes very many.
+  // This is a hot path, and listing the fields is ten times faster than an object spread.
   const { service, id, ownAddress, port, serviceTags, meta, weight, failOpen } = fields;
   return {
     service,
@@ -178,7 +187,9 @@ export function instanceAddress({ host, port }: Pick<Instance, "host" | "port">)
   return port === undefined ? host : joinHostPort(host, port);
 }
 
-/** The IP address in a record of the library or of the RPC client; empty if it has none. */
+/**
+ * Returns the IP address from a library or RPC member record, or an empty string if it has none.
+ */
 export function memberHost(
   member: TaggedMember & {
     readonly address?: string;
@@ -188,17 +199,17 @@ export function memberHost(
   return member.address ?? member.endpoint?.address ?? "";
 }
 
-/** The port at which the member of such a record gossips. */
+/** Returns the gossip port from a library or RPC member record. */
 export function memberPort(
   member: TaggedMember & { readonly port?: number; readonly endpoint?: { readonly port: number } },
 ): number | undefined {
   return member.port ?? member.endpoint?.port;
 }
 
-/** The state for readers who know only those of a check. */
+/** Maps an announced state to `passing`, `warning` or `critical`. */
 export function toCheckState(state: AnnouncedState): CheckState {
   if (state === "held" || state === "standby") return "critical";
-  // The check of a drained instance is not announced.
+  // Members do not announce the health of a drained instance, so assume that it is passing.
   return state === "drained" ? "passing" : state;
 }
 
@@ -207,7 +218,10 @@ function absenceOf({ status }: TaggedMember): "failed" | "left" | undefined {
   return status === "leaving" || status === "left" ? "left" : "failed";
 }
 
-/** The instance count shown to people. It excludes members that have left, which stay listed for a day. */
+/**
+ * Counts instances for display. Instances on members that have left are excluded, because those
+ * members stay in the member list for a day.
+ */
 export function currentInstanceCount(instances: readonly { readonly state: string }[]): number {
   return instances.filter(({ state }) => state !== "left").length;
 }

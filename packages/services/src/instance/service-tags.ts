@@ -1,5 +1,6 @@
 /**
- * The tags with which a member announces a service, and with which its operator drains it.
+ * Encodes and decodes port tags, which announce a service, and drain tags, which take a member or a
+ * service out of rotation.
  *
  *     service.NAME=PORT:STATE     serf.drain=REASON     serf.drain.NAME=REASON
  */
@@ -10,7 +11,7 @@ export type Tags = Readonly<Record<string, string>>;
 /** The result of a health check. */
 export type CheckState = "passing" | "warning" | "critical";
 
-/** Whether this is the state of a check. */
+/** Whether the value is a valid health check state. */
 export function isCheckState(value: unknown): value is CheckState {
   return value === "passing" || value === "warning" || value === "critical";
 }
@@ -28,7 +29,7 @@ export interface TagChange {
   readonly deleted: readonly string[];
 }
 
-/** The reason of a drain for which none was given. */
+/** The drain reason used when the caller gives none. */
 export const DEFAULT_DRAIN_REASON = "maintenance";
 
 const SERVICE_PREFIX = "service.";
@@ -42,12 +43,12 @@ export function isServiceName(name: string): boolean {
   return DNS_LABEL.test(name);
 }
 
-/** Whether two names mean one service. As in DNS, capitals make no difference. */
+/** Compares service names case-insensitively, as DNS does. */
 export function isSameService(left: string, right: string): boolean {
   return left.toLowerCase() === right.toLowerCase();
 }
 
-/** @returns the port that a text names; `undefined` unless it is a number from 1 to 65535. */
+/** Parses a port, or returns `undefined` if the string is not an integer from 1 to 65535. */
 export function readPort(text: string): number | undefined {
   const port = /^\d{1,5}$/.test(text.trim()) ? Number(text) : 0;
   return port >= 1 && port <= 65_535 ? port : undefined;
@@ -59,9 +60,9 @@ export function serviceTagName(service: string): string {
 }
 
 /**
- * The tags that announce these services.
+ * Returns the port tags that announce the given services.
  *
- * @throws {RangeError} if a name is no DNS label, or a port is not from 1 to 65535.
+ * @throws {RangeError} if a name is not a DNS label, or a port is outside 1 to 65535.
  *
  * @example
  * serviceTags([{ name: "web", port: 80, check: "passing" }]); // => { "service.web": "80:passing" }
@@ -79,7 +80,7 @@ export function serviceTags(services: readonly AnnouncedService[]): Tags {
   );
 }
 
-/** @returns `undefined` for an ordinary tag, also if its name starts with `service.`. */
+/** Decodes a port tag. Returns `undefined` for other tags, including malformed `service.*` tags. */
 export function readServiceTag(tag: string, value: string): AnnouncedService | undefined {
   if (!tag.startsWith(SERVICE_PREFIX)) return undefined;
   const name = tag.slice(SERVICE_PREFIX.length);
@@ -89,7 +90,7 @@ export function readServiceTag(tag: string, value: string): AnnouncedService | u
   return { name, port, check: check as CheckState };
 }
 
-/** The name of the tag that drains one service, or without `service` the whole member. */
+/** Returns the drain tag name for a service, or for the whole member if `service` is omitted. */
 export function drainTagName(service?: string): string {
   return service === undefined ? DRAIN_TAG : `${DRAIN_TAG}.${service}`;
 }
@@ -101,7 +102,12 @@ export function isDrainTag(tag: string): boolean {
 
 /** Returns the tag change that drains a service, or the whole member if `service` is omitted. */
 export function startDrain(
-  drain: { readonly service?: string | undefined; readonly reason?: string | undefined } = {},
+  drain: {
+    /** The service to drain. Default: the whole member. */
+    readonly service?: string | undefined;
+    /** The reason to display. Default `maintenance`. */
+    readonly reason?: string | undefined;
+  } = {},
 ): TagChange {
   const reason = drain.reason || DEFAULT_DRAIN_REASON;
   return { set: { [drainTagName(drain.service)]: reason }, deleted: [] };
@@ -123,12 +129,12 @@ export function drainReason(tags: Tags, service?: string): string | undefined {
   return (service === undefined ? undefined : drainTagOf(tags, service)) ?? tags[DRAIN_TAG];
 }
 
-/** The tags that pass a test. */
+/** Filters tags with a predicate. */
 export function tagsWhere(tags: Tags, isKept: (tag: string, value: string) => boolean): Tags {
   return Object.fromEntries(Object.entries(tags).filter(([tag, value]) => isKept(tag, value)));
 }
 
-/** The value of the tag that drains this service alone. */
+/** Returns the value of a service's drain tag, ignoring any member-wide drain. */
 export function drainTagOf(tags: Tags, service: string): string | undefined {
   const wanted = drainTagName(service);
   const tag = Object.keys(tags).find((each) => isDrainTag(each) && isSameService(each, wanted));

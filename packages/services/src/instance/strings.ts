@@ -1,17 +1,20 @@
-/** Texts that a member stores or sends to others. */
+/** Validation, truncation and formatting of the strings that a member persists or sends. */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 
-/** The longest output of a check, in bytes of UTF-8. */
+/** The maximum size of a health check's output, in UTF-8 bytes. */
 export const OUTPUT_BYTES = 512;
 
 const LONE_SURROGATES = /\p{Surrogate}/gu;
 
-/** Whether UTF-8 can hold this text. Bytes that were no UTF-8 arrive as lone surrogates too. */
+/**
+ * Whether a string has no lone surrogates. This also detects invalid UTF-8 input, because the wire
+ * decoder turns invalid bytes into lone surrogates.
+ */
 export function isWellFormed(text: string): boolean {
   return text.search(LONE_SURROGATES) < 0;
 }
 
-/** The start of a text, in whole characters. What is ill-formed in it becomes U+FFFD. */
+/** Truncates a string at a UTF-8 character boundary, and replaces lone surrogates with U+FFFD. */
 export function truncateOutput(text: string, byteLimit: number = OUTPUT_BYTES): string {
   const limit = Math.max(0, byteLimit);
   const bytes = encodeName(text.slice(0, limit + 1).replaceAll(LONE_SURROGATES, "\u{FFFD}"));
@@ -20,12 +23,12 @@ export function truncateOutput(text: string, byteLimit: number = OUTPUT_BYTES): 
   return decodeName(bytes, 0, end);
 }
 
-/** Whether a critical check says that its instance waits on purpose, while another one is active. */
+/** Whether a critical check's output marks the instance as a standby rather than as broken. */
 export function isStandbyOutput(output: string): boolean {
   return /^standby\b/i.test(output);
 }
 
-/** A time in the form of RFC 3339, in UTC; `undefined` if no date has it. */
+/** Formats a time as RFC 3339 in UTC. Returns `undefined` if the time is absent or out of range. */
 export function formatTimestamp(unixMs: number | undefined): string | undefined {
   // oxlint-disable-next-line no-restricted-globals -- It formats a given time, and reads no clock.
   return unixMs === undefined ? undefined : (new Date(unixMs).toJSON() ?? undefined);

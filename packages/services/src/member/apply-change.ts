@@ -1,8 +1,8 @@
 /**
- * The one function through which a member's services change.
+ * The reducer through which every change to a member's services passes.
  *
- * It has no effect: the caller announces, stores and logs what it returns, or nothing at all. So any
- * change can be tried first, and each is all or nothing.
+ * The reducer is pure, and the caller gossips, persists and logs the result. This makes every
+ * change atomic, and lets the caller do a dry run by discarding the result.
  *
  * Read `member-state.ts` first, and `derive-state.ts` next.
  */
@@ -51,13 +51,15 @@ import { ServiceError } from "./service-calls-api.ts";
 import { type DeriveContext, deriveState } from "./derive-state.ts";
 import { assertRestartable, initialState } from "./initial-state.ts";
 
-/** A settled state, and what else there is to tell. */
+/** The fully derived next state, with any log lines, warnings and added instances. */
 type Step = Pick<AcceptedChange, "state"> & Partial<AcceptedChange>;
 
 /**
- * Applies a change to a member's services. What it accepts, the member's next start accepts too.
+ * Applies a change to a member's services. Changes that would make the member's next restart fail
+ * are rejected.
  *
- * @returns the faults, or the next state with its `tags`, its `document` and what is to be `saved`.
+ * @returns either validation errors in `faults`, or the next state. The caller should publish the
+ *   state's `tags`, serve its `document` and persist its `saved` field.
  */
 export function applyChange(before: MemberState, change: MemberChange, now: Now): ChangeOutcome {
   try {
@@ -86,106 +88,109 @@ export function applyChange(before: MemberState, change: MemberChange, now: Now)
   }
 }
 
-function reduceChange(before: MemberState, change: MemberChange, given: DeriveContext): Step {
-  const { now } = given;
+function reduceChange(before: MemberState, change: MemberChange, context: DeriveContext): Step {
+  const { now } = context;
   const host = ("host" in change ? change.host : undefined) ?? before.host;
-  const checked = (draft: MemberState): MemberState => {
-    const state = deriveState(before, { ...draft, host }, given);
+  const deriveAndValidate = (draft: MemberState): MemberState => {
+    const state = deriveState(before, { ...draft, host }, context);
     requireTagRoom(state);
-    assertRestartable(state, given);
+    assertRestartable(state, context);
     return state;
   };
   switch (change.kind) {
     case "start":
-      return initialState({ ...before, host }, change, given);
+      return initialState({ ...before, host }, change, context);
     case "reload":
-      return applyReload(before, change, checked);
+      return applyReload(before, change, deriveAndValidate);
     case "tags":
-      return { state: checked({ ...before, otherTags: change.tags }) };
+      return { state: deriveAndValidate({ ...before, otherTags: change.tags }) };
     case "register": {
       if (change.services.length === 0) throw new RangeError("there is no service to register");
       const read = readRegistered(change.services);
-      const [state, added] = [checked(withRegistered(before, read, change)), read.instances];
+      const [state, added] = [
+        deriveAndValidate(withRegistered(before, read, change)),
+        read.instances,
+      ];
       return { state, added, warnings: shadowingWarnings(before.configured, added) };
     }
     case "deregister": {
-      const state = checked(withoutInstance(before, change.id));
+      const state = deriveAndValidate(withoutInstance(before, change.id));
       return { state, warnings: unshadowedWarnings(before, state) };
     }
     case "deregister-check":
-      return { state: checked(withoutCheck(before, change.id)) };
+      return { state: deriveAndValidate(withoutCheck(before, change.id)) };
     case "announce":
-      return applyAnnouncement(before, change, checked, given);
+      return applyAnnouncement(before, change, deriveAndValidate, context);
     case "program-result":
-      return { state: deriveState(before, withProgramResult(before, change, now), given) };
+      return { state: deriveState(before, withProgramResult(before, change, now), context) };
     case "withdraw":
-      return { state: checked(withoutAnnounced(before, change.id)) };
+      return { state: deriveAndValidate(withoutAnnounced(before, change.id)) };
     case "drain":
-      return { state: checked(withDrain(before, change, now)) };
+      return { state: deriveAndValidate(withDrain(before, change, now)) };
     case "end-drain": {
       const { state, warnings } = withoutDrain(before, change);
-      return { state: deriveState(before, state, given), warnings };
+      return { state: deriveState(before, state, context), warnings };
     }
     case "heartbeat":
-      return { state: deriveState(before, withHeartbeat(before, change, now), given) };
+      return { state: deriveState(before, withHeartbeat(before, change, now), context) };
     case "result":
-      return { state: deriveState(before, withCheckRun(before, change, now), given) };
+      return { state: deriveState(before, withCheckRun(before, change, now), context) };
     case "time":
-      return applyElapsedTime(before, given);
+      return applyElapsedTime(before, context);
   }
 }
 
 function applyAnnouncement(
   before: MemberState,
   { service, first }: ProgramInstance,
-  checked: (draft: MemberState) => MemberState,
-  given: DeriveContext,
+  deriveAndValidate: (draft: MemberState) => MemberState,
+  context: DeriveContext,
 ): Step {
   const { state: draft, added } = withAnnounced(before, service);
   const id = added[0]?.fields.id ?? "";
-  let state = checked(draft);
+  let state = deriveAndValidate(draft);
   for (const source of PROGRAM_SOURCES) {
     const result = { id, source, state: first[source] ?? "passing", isFirst: true };
-    state = deriveState(state, withProgramResult(state, result, given.now), given);
+    state = deriveState(state, withProgramResult(state, result, context.now), context);
   }
   if (DOCUMENT_TAG in before.otherTags && !(DOCUMENT_TAG in state.otherTags)) {
     throw new RangeError(
       `this member's services are announced by another process: give ${JSON.stringify(id)} only a name and a port, or register it with that process`,
     );
   }
-  const shown = before.instances.map(({ definition }) => definition);
-  const ofAgent = shown.filter((each) => !before.announced.includes(each));
-  return { state, added, warnings: displacedWarnings(ofAgent, added) };
+  const active = before.instances.map(({ definition }) => definition);
+  const agentInstances = active.filter((each) => !before.announced.includes(each));
+  return { state, added, warnings: displacedWarnings(agentInstances, added) };
 }
 
 function applyReload(
   before: MemberState,
   { tags = {}, services }: MemberConfig,
-  checked: (draft: MemberState) => MemberState,
+  deriveAndValidate: (draft: MemberState) => MemberState,
 ): Step {
   const declared = readConfigured(services);
   const otherTags = tagsAfterReload(before, tags);
   const draft = { ...before, ...declared, configuredTags: tags, expired: [], otherTags };
   let state: MemberState;
   try {
-    state = checked(draft);
+    state = deriveAndValidate(draft);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // The operator sees only the configuration, which may be within the limits by itself.
+    // The configuration alone may be within the limits, so explain what else is using the space.
     const { length } = before.registered;
     const undrained = { ...draft, otherTags: withoutDrainTags(otherTags) };
-    const note = isAccepted(() => checked(undrained))
+    const note = isAccepted(() => deriveAndValidate(undrained))
       ? "This includes the member's drains: end them, or drain again with a shorter reason"
       : length > 0 && `This includes ${length} registered instances: 'serf services' lists them`;
     if (note === false) throw error;
     throw new RangeError(`${error.message}. ${note}`, { cause: error });
   }
   const warnings = discardWarnings(before, otherTags);
-  const hidden = [
+  const overrideWarnings = [
     ...shadowingWarnings(state.configured, state.registered),
     ...displacedWarnings(state.configured, state.announced),
   ];
-  const notes = [...hidden, ...warnings].map((text): MemberNote => ({
+  const notes = [...overrideWarnings, ...warnings].map((text): MemberNote => ({
     topic: "setup",
     level: "WARN",
     text,
@@ -203,13 +208,13 @@ function isAccepted(change: () => MemberState): boolean {
   }
 }
 
-function applyElapsedTime(before: MemberState, given: DeriveContext): Step {
-  const { now } = given;
+function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
+  const { now } = context;
   const draft = withoutExpiredDrains(before, now);
   const removed = before.instances
     .filter(({ checks }) => checks.some((check) => removalMs(check) <= now.monotonicMs))
     .map(({ definition }) => definition);
-  if (removed.length === 0) return { state: deriveState(before, draft, given) };
+  if (removed.length === 0) return { state: deriveState(before, draft, context) };
   const notes = removed.map(({ fields }): MemberNote => {
     const text = `Removing ${quoteIfNeeded(fields.id)}: critical for longer than its deregister_critical_service_after`;
     return { topic: "services", level: "WARN", text };
@@ -219,7 +224,7 @@ function applyElapsedTime(before: MemberState, given: DeriveContext): Step {
     .map(({ definition }) => definition)
     .filter((each) => !removed.includes(each));
   const without = (expired: MemberState["expired"]): Step => {
-    return { state: deriveState(before, { ...rest, expired }, given), notes };
+    return { state: deriveState(before, { ...rest, expired }, context), notes };
   };
   try {
     return without([
@@ -228,7 +233,8 @@ function applyElapsedTime(before: MemberState, given: DeriveContext): Step {
     ]);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // A configured instance would get its place back, and there is no room for it.
+    // The removal would restore an overridden configured instance that no longer fits. Expire the
+    // overridden instances too.
     return without(before.configured.filter((each) => !staying.includes(each)));
   }
 }

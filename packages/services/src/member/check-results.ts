@@ -1,4 +1,4 @@
-/** Brings the result of a run, or the report of a program, to its check. */
+/** Applies health check results and TTL heartbeats to the member's state. */
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { isCheckState } from "../instance/service-tags.ts";
 import { type CheckResult, type CheckStatus, withReport, withResult } from "./check-status.ts";
@@ -9,41 +9,47 @@ import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-sta
 import type { Now } from "./now.ts";
 import { type Heartbeat, ServiceError } from "./service-calls-api.ts";
 
-/** One run of a check. */
+/** The result of running a specific health check once. */
 export interface CheckRun extends CheckResult {
-  /** That of the check in the state. A result for any other key changes nothing. */
+  /** The `key` of the check's `CheckStatus`. Results with an unknown key are ignored. */
   readonly key: string;
-  /** The earlier runs were worthless, so this one counts at once, and is no flapping. */
+  /**
+   * Discard earlier results, so that this result applies immediately and is not counted as a flap.
+   */
   readonly isFirst?: boolean | undefined;
 }
 
-/** The state after a run. */
+/** Applies a health check result. */
 export function withCheckRun(state: MemberState, run: CheckRun, now: Now): MemberState {
   const check = checksOf(state).find(({ key }) => key === run.key);
   if (check === undefined) return state;
-  const judged = withResult(run.isFirst ? { ...check, results: [] } : check, run, now);
-  const next = withCheck(state, judged);
+  const updated = withResult(run.isFirst ? { ...check, results: [] } : check, run, now);
+  const next = withCheck(state, updated);
   if (run.isFirst !== true) return next;
   const instances = next.instances.map((instance) =>
-    [...instance.checks, ...next.memberChecks].includes(judged)
+    [...instance.checks, ...next.memberChecks].includes(updated)
       ? { ...instance, hold: NO_HOLD, wasUsable: undefined }
       : instance,
   );
   return { ...next, instances };
 }
 
-/** The state after a report. @throws {ServiceError} `not-found` or `refused`. */
+/**
+ * Applies a heartbeat to a TTL check.
+ *
+ * @throws {ServiceError} with the code `not-found` or `refused`.
+ */
 export function withHeartbeat(state: MemberState, heartbeat: Heartbeat, now: Now): MemberState {
-  const { state: said = "passing", output = "" } = heartbeat;
-  if (!isCheckState(said)) {
-    const text = `the state must be passing, warning or critical, got ${JSON.stringify(said)}`;
+  const { state: reported = "passing", output = "" } = heartbeat;
+  if (!isCheckState(reported)) {
+    const text = `the state must be passing, warning or critical, got ${JSON.stringify(reported)}`;
     throw new ServiceError("refused", text);
   }
   const check = findTtlCheck(state, heartbeat);
-  return withCheck(state, withReport(check, { state: said, output, timeMs: now.unixMs }, now));
+  return withCheck(state, withReport(check, { state: reported, output, timeMs: now.unixMs }, now));
 }
 
-/** The state with this check in the place of the one that has its key. */
+/** Replaces the check that has the same key. */
 function withCheck(state: MemberState, check: CheckStatus): MemberState {
   const replaced = (checks: readonly CheckStatus[]): readonly CheckStatus[] => {
     const at = checks.findIndex(({ key }) => key === check.key);

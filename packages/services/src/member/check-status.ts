@@ -1,4 +1,4 @@
-/** What is known of one check: its results or reports so far, and the state that follows. */
+/** The state machine of a single health check, driven by results, heartbeats and time. */
 import { exactDuration } from "@x/swim/words/internal";
 import type { CheckDefinition } from "../definitions/check-definition.ts";
 import type { CheckState } from "../instance/service-tags.ts";
@@ -6,22 +6,22 @@ import { truncateOutput, isStandbyOutput } from "../instance/strings.ts";
 import { judge, type Judgement } from "./check-thresholds.ts";
 import type { Now } from "./now.ts";
 
-/** The output of a `ttl` check to which no program has said anything. */
+/** The output of a TTL check that has not received a heartbeat yet. */
 const NO_REPORT = "no report yet";
 
-/** What one run of a check has found. */
+/** The result of running a health check once. */
 export interface CheckResult {
-  /** `undefined` if the run was not possible for a reason that says nothing of the service. */
+  /** `undefined` if the check could not run for a reason unrelated to the service's health. */
   readonly state: CheckState | undefined;
-  /** For people. Only the first 512 bytes are kept. */
+  /** Human-readable output, which is truncated to 512 bytes. */
   readonly output: string;
 }
 
-/** What a program has said to a `ttl` check. It becomes critical when it expires. */
+/** A heartbeat received by a TTL check. Its `state` is set to `critical` when it expires. */
 export interface TtlReport {
   readonly state: CheckState;
   readonly output: string;
-  /** Unix milliseconds. */
+  /** When the heartbeat was received, in Unix milliseconds. */
   readonly timeMs: number;
 }
 
@@ -31,29 +31,32 @@ export interface TtlReport {
  */
 export const NO_HEARTBEAT: TtlReport = { state: "critical", output: NO_REPORT, timeMs: 0 };
 
-/** One check of an instance. */
+/** The runtime state of a health check. */
 export interface CheckStatus extends Judgement {
-  /** Stays the same while the check, its instance's id and the checked address do. */
+  /**
+   * Identifies the check. The key changes if the settings, instance ID or target address change.
+   */
   readonly key: string;
-  /** With the address that it checks. */
+  /** The definition, with the target address filled in. */
   readonly definition: CheckDefinition;
   readonly output: string;
-  /** Since when it has this state, in Unix milliseconds. */
+  /** When the check entered its current state, in Unix milliseconds. */
   readonly sinceMs: number;
-  /** When the last result first differed from the one before, in Unix milliseconds. */
+  /** When the current streak of identical results began, in Unix milliseconds. */
   readonly resultSinceMs: number;
-  /** Since when it is critical, in monotonic milliseconds; `Infinity` if it is not. */
+  /** When the check became critical, in monotonic milliseconds, or `Infinity` if not critical. */
   readonly criticalSinceMs: number;
   readonly report: TtlReport | undefined;
-  /** When a `ttl` check needs its next report, in monotonic milliseconds; `Infinity` if never. */
+  /** When the last heartbeat expires, in monotonic milliseconds, or `Infinity` if none is valid. */
   readonly reportDueMs: number;
 }
 
 /**
- * The `status` of a `ttl` check counts as its first report, and never as a later one: a restart would
- * otherwise make a dead service pass.
+ * Creates the initial state of a check. A TTL check's configured `status` acts as its first
+ * heartbeat only if there is no earlier heartbeat. Otherwise, restarting the agent would mark a
+ * dead service as passing.
  *
- * @param earlier - the last report before a restart or a change of the check.
+ * @param earlier - the last heartbeat before the agent restarted or the check was redefined.
  */
 export function newCheck(
   { key, definition }: Pick<CheckStatus, "key" | "definition">,
@@ -82,10 +85,10 @@ export function newCheck(
 }
 
 /**
- * The check that was declared again with the same id. In Consul's form it keeps its state although
- * its settings change, and a registration gives it the whole time for its next report.
+ * Carries over the state of a check that is redeclared with the same ID. A Consul-format check
+ * keeps its state even if its settings change, and re-registering it restarts its TTL.
  *
- * @returns `undefined` if it starts anew.
+ * @returns `undefined` if the check must start from its initial state.
  */
 export function redeclaredCheck(
   old: CheckStatus,
@@ -95,51 +98,55 @@ export function redeclaredCheck(
   const same = old.key === key ? { ...old, definition } : undefined;
   if (definition.form !== "consul" || definition.kind !== old.definition.kind) return same;
   if (definition.kind !== "ttl") return same ?? { ...old, key, definition, results: [] };
-  // A check that the registration has not named is still the same object.
+  // Restart the TTL only if the registration included this check. A check that was merely retained
+  // still has the same definition object.
   if (!isRegistration || definition === old.definition) return same;
   const reportDueMs = old.reportDueMs === Infinity ? Infinity : now.monotonicMs + definition.ttlMs;
   return { ...old, key, definition, reportDueMs };
 }
 
-/** The check after one more run. */
+/** Records a result and applies the `rise` and `fall` thresholds. */
 export function withResult(check: CheckStatus, result: CheckResult, now: Now): CheckStatus {
   const output = truncateOutput(result.output);
   if (result.state === undefined) return { ...check, output };
-  // A standby is critical on purpose, so its failure begins only when it stops saying that.
-  const isOtherRole = isStandbyOutput(output) !== isStandbyOutput(check.output);
-  const isOther = isOtherRole || result.state !== check.results.at(-1);
-  const resultSinceMs = isOther ? now.unixMs : check.resultSinceMs;
+  // Standby and failure are both critical, but moving between them must reset the timestamps.
+  const hasStandbyChanged = isStandbyOutput(output) !== isStandbyOutput(check.output);
+  const startsStreak = hasStandbyChanged || result.state !== check.results.at(-1);
+  const resultSinceMs = startsStreak ? now.unixMs : check.resultSinceMs;
   const { state, results } = judge(check, result.state, check.definition);
-  const sinceMs = isOtherRole || state !== check.state ? resultSinceMs : check.sinceMs;
+  const sinceMs = hasStandbyChanged || state !== check.state ? resultSinceMs : check.sinceMs;
   return { ...inState(check, state, now), results, output, resultSinceMs, sinceMs };
 }
 
-/** A report counts at once. */
+/** Applies a heartbeat immediately, bypassing the `rise` and `fall` thresholds. */
 export function withReport(check: CheckStatus, given: TtlReport, now: Now): CheckStatus {
   const report = { state: given.state, output: truncateOutput(given.output), timeMs: given.timeMs };
-  // The clock may have been set back.
+  // Clamp the age in case the wall clock was set back.
   const ageMs = Math.max(0, now.unixMs - report.timeMs);
   const reportDueMs = now.monotonicMs + ttlOf(check) - ageMs;
   return { ...inState(check, report.state, now), output: report.output, report, reportDueMs };
 }
 
-/** A `ttl` check is critical when its report is overdue. */
+/** Marks a TTL check as critical if its heartbeat has expired. */
 export function checkAt(check: CheckStatus, now: Now): CheckStatus {
   if (now.monotonicMs < check.reportDueMs) return check;
-  const said = check.report?.output ?? "";
-  const last = said === "" || said === NO_REPORT ? "" : `; last output: ${said}`;
+  const lastOutput = check.report?.output ?? "";
+  const last = lastOutput === "" || lastOutput === NO_REPORT ? "" : `; last output: ${lastOutput}`;
   const output = truncateOutput(`no report within ${exactDuration(ttlOf(check))}${last}`);
-  // Neither a longer `ttl` nor a clock that was set back may make it count again.
+  // Store the expired heartbeat as critical, so that a longer TTL or a backwards clock jump cannot
+  // make it valid again.
   const report = check.report && { ...check.report, state: "critical" as const };
   return { ...inState(check, "critical", now), output, report, reportDueMs: Infinity };
 }
 
-/** When the check removes its instance, in monotonic milliseconds; `Infinity` if never. */
+/**
+ * Returns when the check will deregister its instance, in monotonic milliseconds, or `Infinity`.
+ */
 export function removalMs({ criticalSinceMs, definition }: CheckStatus): number {
   return criticalSinceMs + (definition.deregisterAfterMs ?? Infinity);
 }
 
-/** The check in this state, whatever its results are. */
+/** Sets the state of a check, regardless of its recent results. */
 export function inState(check: CheckStatus, state: CheckState, now: Now): CheckStatus {
   if (state === check.state) return check;
   const criticalSinceMs = state === "critical" ? now.monotonicMs : Infinity;

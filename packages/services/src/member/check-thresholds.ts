@@ -1,30 +1,31 @@
 /**
- * Decides from the results of a check which state it has. The first result counts at once. After
- * that, `fall` worse results in a row worsen the state, and `rise` better ones improve it.
+ * Hysteresis for health checks. The first result applies immediately. After that, it takes `fall`
+ * consecutive worse results to degrade the state, and `rise` consecutive better results to improve
+ * it.
  */
 import type { CheckState } from "../instance/service-tags.ts";
 
 const SEVERITY = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** How many results in a row change the state. Both are at least 1. */
+/** The numbers of consecutive results needed to change state. Both are at least 1. */
 export interface CheckThresholds {
   readonly rise: number;
   readonly fall: number;
 }
 
-/** The state of a check, with what the rules need to change it. */
+/** The state of a check and its recent results. */
 export interface Judgement {
   readonly state: CheckState;
-  /** The last results, as many as the rules can need. Empty before the first one. */
+  /** The most recent results, oldest first, limited to the larger of `rise` and `fall`. */
   readonly results: readonly CheckState[];
 }
 
-/** The worst of these states; `passing` if there is none. */
+/** Returns the worst state, or `passing` for an empty array. */
 export function worstState(states: readonly CheckState[]): CheckState {
   return states.reduce((a, b) => (SEVERITY[b] > SEVERITY[a] ? b : a), "passing");
 }
 
-/** The judgement after one more result. */
+/** Appends a result, and changes the state if a threshold is reached. */
 export function judge(before: Judgement, result: CheckState, counts: CheckThresholds): Judgement {
   const { rise, fall } = counts;
   const results = [...before.results, result].slice(-Math.max(rise, fall));
@@ -35,15 +36,15 @@ export function judge(before: Judgement, result: CheckState, counts: CheckThresh
   };
 }
 
-/** Whether the last result is worse than the state, and the one before it was not. */
+/** Whether the latest result starts a streak of results that are worse than the current state. */
 export function hasFirstFailure({ state, results }: Judgement): boolean {
   const [before, last] = results.slice(-2).map((result) => SEVERITY[result] > SEVERITY[state]);
   return last === true && before === false;
 }
 
 /**
- * If the last `count` results all differ from the state in one direction (1 = worse), returns the
- * one that is nearest to it.
+ * If the last `count` results are all worse (`direction` 1) or all better (-1) than the current
+ * state, returns the result that is closest to the current state.
  */
 function consecutiveResult(
   { state, results }: Judgement,

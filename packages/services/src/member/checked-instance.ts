@@ -1,4 +1,4 @@
-/** One instance of the own member: its checks, and the state that follows from them. */
+/** Derives the state of a local instance from its health checks and flap damping. */
 import { withDefaultAddress, type CheckDefinition } from "../definitions/check-definition.ts";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
@@ -21,45 +21,48 @@ import type { Now } from "./now.ts";
 import type { OwnInstance } from "./service-calls-api.ts";
 
 /**
- * Others learn at once that a held instance fails, but only this often that it passes again. So an
- * instance that flaps very fast cannot flood the cluster.
+ * The minimum interval between announcements that a held instance is passing again. This stops a
+ * rapidly flapping instance from flooding the cluster. Failures are announced immediately.
  */
 const HELD_UPDATE_INTERVAL_MS = 2_000;
 
-/** An instance with all that its member knows of it. Times are monotonic. */
+/** The runtime state of a local instance. Times are monotonic milliseconds. */
 export interface CheckedInstance {
   readonly definition: InstanceDefinition;
-  /** Its checks as they are declared: those of its definition, and those that stand by themselves. */
+  /** The definitions of the instance's checks, both inline and standalone. */
   readonly declared: readonly CheckDefinition[];
   readonly checks: readonly CheckStatus[];
-  /** The checks of the member, as they were when its state was last decided. */
+  /** The member-level checks from which `state` was last derived. */
   readonly memberChecks: readonly CheckStatus[];
   /** The state derived from health checks and flap damping, ignoring drains. */
   readonly state: OwnInstance["state"];
   readonly hold: FlapHold;
-  /** Whether its checks in our form passed or warned; `undefined` if the next result is no change. */
+  /**
+   * Whether all native-format checks were last `passing` or `warning`, for detecting flaps. If this
+   * is `undefined`, the next result does not count as a flap.
+   */
   readonly wasUsable: boolean | undefined;
-  /** From when on it may be announced as held again. */
+  /** The earliest time at which the instance may be announced as `held` again. */
   readonly heldNewsMs: number;
 }
 
-/** Where new checks start from. */
+/** The context needed to initialise new health checks. */
 export interface CheckStart {
   /** The host that health checks use for an instance without its own address. */
   readonly host: string;
   readonly isRegistration: boolean;
-  /** By the keys of checks. */
+  /** Initial results, indexed by check key. */
   readonly firstResults: ReadonlyMap<string, CheckResult> | undefined;
-  /** The last report from before a restart. */
+  /** Looks up the last heartbeat that was persisted before a restart. */
   readonly savedReport: (instanceId: string, checkId: string) => TtlReport | undefined;
   readonly now: Now;
 }
 
-/** What checks belong to: an instance, or the member with an empty id. */
+/** The instance that a check belongs to. An empty ID means the member itself. */
 export type CheckOwner = Pick<InstanceFields, "id"> &
   Partial<Pick<InstanceFields, "ownAddress" | "port">>;
 
-/** The checks of one owner. A check that has not changed keeps its state. */
+/** Builds the check states of an instance or of the member. Unchanged checks keep their state. */
 export function defineChecks(
   {
     owner,
@@ -80,7 +83,7 @@ export function defineChecks(
   });
 }
 
-/** The instance for a definition. Call `followChecks` next. */
+/** Creates or updates an instance from its definition. Call `deriveStateFromChecks` next. */
 export function defineInstance(
   { definition, declared }: Pick<CheckedInstance, "definition" | "declared">,
   before: CheckedInstance | undefined,
@@ -93,16 +96,17 @@ export function defineInstance(
     before.definition.fields.ownAddress === definition.fields.ownAddress &&
     before.definition.fields.port === definition.fields.port;
   const checks = isInPlace ? inheritCheckStates(defined, before.checks, start.now) : defined;
-  // With other checks than before, the past no longer counts towards a hold.
+  // Reset the flap history if none of the previous checks remains.
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
   if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
-  const past = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
-  return { definition, declared, checks, memberChecks: [], state: "critical", ...past };
+  const flapHistory = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
+  return { definition, declared, checks, memberChecks: [], state: "critical", ...flapHistory };
 }
 
 /**
- * A registration applies before its new checks have run. So that it disturbs no healthy server, they
- * have the state of the earlier ones until then. Consul's form has Consul's rule.
+ * Gives new checks the worst state of the previous checks until their first result, so that
+ * re-registering a healthy instance does not interrupt its traffic. Consul-format checks are
+ * excluded, to match Consul.
  */
 function inheritCheckStates(
   checks: readonly CheckStatus[],
@@ -115,24 +119,25 @@ function inheritCheckStates(
   return checks.map((check) => (isWaiting(check) ? inState(check, state, now) : check));
 }
 
-/** The instance with the state that its checks give it now. */
+/** Recomputes an instance's state from its health checks, and applies flap damping. */
 export function deriveStateFromChecks(
   instance: CheckedInstance,
-  around: Pick<CheckedInstance, "memberChecks"> & {
+  context: Pick<CheckedInstance, "memberChecks"> & {
     readonly isDrained: boolean;
     readonly now: Now;
   },
 ): CheckedInstance {
-  const { memberChecks, isDrained, now } = around;
+  const { memberChecks, isDrained, now } = context;
   const nowMs = now.monotonicMs;
   const checks = instance.checks.map((check) => checkAt(check, now));
   const worst = worstChecks([...checks, ...memberChecks]);
   const checked = worst[0]?.state ?? "passing";
-  // Consul has no hold, so nothing in its form counts towards one.
+  // Consul has no flap damping, so only native-format checks count towards flapping.
   const isUsable = !checks.some(
     (each) => each.state === "critical" && each.definition.form === "own",
   );
-  // A restart during a drain is what an operator should do, and disturbs nobody.
+  // State changes during a drain are not flaps, because restarts are expected and affect no
+  // traffic.
   const hasFlapped = instance.wasUsable === !isUsable && !isDrained;
   const counted = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
   const hold = instance.definition.form === "own" ? holdAt(counted, nowMs) : NO_HOLD;
@@ -146,21 +151,24 @@ export function deriveStateFromChecks(
   return { ...next, state: "held", heldNewsMs: nowMs + HELD_UPDATE_INTERVAL_MS };
 }
 
-/** When time alone changes the instance or removes it; `Infinity` if never. */
+/** Returns when the instance's next timer expires, or `Infinity` if it has no timer. */
 export function instanceDeadlineMs(instance: CheckedInstance): number {
   const { checks, memberChecks, hold, state, heldNewsMs } = instance;
-  const hasNews =
+  const hasPendingUpdate =
     hold.releaseMs !== undefined &&
     state !== "held" &&
     [...checks, ...memberChecks].every((check) => check.state !== "critical");
   return Math.min(
     hold.releaseMs ?? Infinity,
-    hasNews ? heldNewsMs : Infinity,
+    hasPendingUpdate ? heldNewsMs : Infinity,
     ...checks.map((check) => Math.min(check.reportDueMs, removalMs(check))),
   );
 }
 
-/** When its hold ends if it stays stable, in Unix milliseconds; `undefined` if it is not held. */
+/**
+ * Returns when flap damping will release the instance if it stays stable, in Unix milliseconds, or
+ * `undefined` if the instance is not held.
+ */
 export function heldUntilMs(
   { hold: { releaseMs } }: CheckedInstance,
   now: Now,
@@ -168,7 +176,10 @@ export function heldUntilMs(
   return releaseMs && Math.round(now.unixMs + releaseMs - now.monotonicMs);
 }
 
-/** Since when a check has not passed, in Unix milliseconds; `undefined` if all pass. */
+/**
+ * Returns the earliest time at which a non-passing check entered its state, in Unix milliseconds,
+ * or `undefined` if all checks pass.
+ */
 export function unhealthySinceMs({ checks, memberChecks }: CheckedInstance): number | undefined {
   const times = [...checks, ...memberChecks].flatMap((each) =>
     each.state === "passing" ? [] : each.sinceMs,
@@ -176,15 +187,15 @@ export function unhealthySinceMs({ checks, memberChecks }: CheckedInstance): num
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-/** What the checks in the worst state have said last. */
+/** Combines the latest output of the instance's worst checks into one message. */
 export function outputOf(instance: CheckedInstance, now: Now): string {
   const { checks, memberChecks } = instance;
-  const said = worstChecks([...checks, ...memberChecks]).map((check) =>
+  const outputs = worstChecks([...checks, ...memberChecks]).map((check) =>
     checks.includes(check)
       ? check.output
       : `the member's check ${quoteIfNeeded(truncateOutput(check.definition.id))}: ${check.output}`,
   );
-  const output = said.length === 0 ? "it has no check" : said.join("; ");
+  const output = outputs.length === 0 ? "it has no check" : outputs.join("; ");
   const until = formatTimestamp(heldUntilMs(instance, now))?.replace(/\.\d+/, "");
   if (until === undefined) return truncateOutput(output);
   const last = output === "" ? "" : `; last result: ${output}`;

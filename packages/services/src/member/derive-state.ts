@@ -1,6 +1,7 @@
 /**
- * Completes a state of which a change has replaced some parts: the instances follow their definitions
- * and checks, and the tags, the document and the file follow the instances.
+ * Recomputes the derived parts of a member's state after a change. Instances are derived from their
+ * definitions and checks. The tags, the service document and the persisted state are then derived
+ * from the instances.
  */
 import { encodeDocument } from "../announcement/service-document.ts";
 import { isSameService, serviceTagName, tagsWhere } from "../instance/service-tags.ts";
@@ -19,7 +20,7 @@ import { announcementOf, checkDeclared, requireDrainRoom } from "./limits.ts";
 import { fieldsOf, type MemberState } from "./member-state.ts";
 import type { SavedServices } from "./saved-services.ts";
 
-/** What the instances follow from. */
+/** The fields of the state from which the instances are derived. */
 const DEFINITION_KEYS = [
   "configured",
   "configuredChecks",
@@ -31,23 +32,23 @@ const DEFINITION_KEYS = [
   "host",
 ] as const;
 
-/** Where the checks of new instances start from. */
+/** The context needed to initialise the health checks of new instances. */
 export type DeriveContext = Omit<CheckStart, "host">;
 
 /**
- * Most changes are results of checks that change no state, so each step is skipped if what it reads
- * is as before.
+ * Recomputes the derived fields of `draft`. Each step is skipped if its inputs are unchanged,
+ * because most changes are check results that do not alter any state.
  *
- * @throws {RangeError} if no member can have this state.
+ * @throws {RangeError} if the new state is invalid or exceeds a limit.
  */
 export function deriveState(
   before: MemberState,
   draft: MemberState,
-  given: DeriveContext,
+  context: DeriveContext,
 ): MemberState {
-  const { now } = given;
+  const { now } = context;
   const isRedeclared = DEFINITION_KEYS.some((part) => draft[part] !== before[part]);
-  const declared = isRedeclared ? deriveInstances(before, draft, given) : draft;
+  const declared = isRedeclared ? deriveInstances(before, draft, context) : draft;
   const isRetagged =
     isRedeclared || draft.otherTags !== before.otherTags || draft.drains !== before.drains;
   const drains = isRetagged
@@ -58,11 +59,11 @@ export function deriveState(
     declared.memberChecks.map((check) => checkAt(check, now)),
   );
   const instances = declared.instances.map((instance, at) => {
-    const isAsBefore =
+    const isUnchanged =
       instance === before.instances[at] &&
       instance.memberChecks === memberChecks &&
       now.monotonicMs < instanceDeadlineMs(instance);
-    if (isAsBefore) return instance;
+    if (isUnchanged) return instance;
     const isDrained = drainOf(instance.definition.fields, drains) !== undefined;
     return deriveStateFromChecks(instance, { memberChecks, isDrained, now });
   });
@@ -75,7 +76,7 @@ export function deriveState(
 function deriveInstances(
   before: MemberState,
   draft: MemberState,
-  given: DeriveContext,
+  context: DeriveContext,
 ): MemberState {
   const definitions = declaredInstances(draft);
   const bytes = encodeDocument(definitions.map(({ fields }) => fields));
@@ -89,7 +90,7 @@ function deriveInstances(
     checks: declared,
   }));
   checkDeclared([...owned, { id: undefined, checks: ofMember }], draft);
-  const start = { ...given, host: draft.host };
+  const start = { ...context, host: draft.host };
   const byId = new Map(draft.instances.map((each) => [each.definition.fields.id, each]));
   const instances = all.map(({ definition, declared }) => {
     const old = byId.get(definition.fields.id);
@@ -103,14 +104,17 @@ function deriveInstances(
     draft.memberChecks,
     start,
   );
-  // A reload may have removed their instance.
+  // Drop registered checks whose instance no longer exists, for example after a reload.
   const owners = new Set([undefined, ...owned.map(({ id }) => id)]);
   const registeredChecks = draft.registeredChecks.filter(({ owner }) => owners.has(owner));
   const hash = definitions.length === 0 ? "" : draft.settings.hash(bytes);
   return { ...draft, instances, memberChecks, registeredChecks, document: { hash, bytes } };
 }
 
-/** The tags of the instances overrule all others, also where there is no room for a port tag. */
+/**
+ * Computes the member's tags. A manually set `service.NAME` tag is dropped if the member has an
+ * instance of that service, even if there is no space for the generated port tag.
+ */
 function deriveTags(state: MemberState): MemberState {
   const portTags = fieldsOf(state).map(({ service }) => serviceTagName(service));
   const others = tagsWhere(
@@ -150,7 +154,8 @@ function deriveSaved(state: MemberState, before: SavedServices): SavedServices {
         state.announced.includes(definition) ? [] : reportsOf(definition.fields.id, checks),
       ),
       ...reportsOf("", memberChecks),
-      // A restart restores the configured instances that were deregistered for being critical.
+      // Persist the TTL checks of expired instances as critical, because a restart restores those
+      // instances from the configuration.
       ...state.expired.flatMap((instance) =>
         reportsOf(
           instance.fields.id,

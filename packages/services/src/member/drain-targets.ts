@@ -1,13 +1,13 @@
-/** What a drain is about, how its tag reads, and how it is named to people. */
+/** Resolves and describes the target of a drain: the member, a service or a single instance. */
 import { didYouMean } from "@x/swim/words/internal";
 import { findById, type NamedInstance, quoteIfNeeded } from "../instance/instance-names.ts";
 import { drainTagName, isDrainTag, isSameService, type Tags } from "../instance/service-tags.ts";
 import { type Drain, type DrainTarget, ServiceError } from "./service-calls-api.ts";
 
-/** How many names an error lists. */
+/** The maximum number of available names listed in an error message. */
 const LISTED_COUNT = 10;
 
-/** The drains of a member and of its services. That of one instance is no tag of this kind. */
+/** Decodes the member-wide and service-wide drains. Per-instance drains do not use drain tags. */
 export function drainsInTags(tags: Tags): readonly Drain[] {
   return Object.entries(tags).flatMap(([tag, reason]) => {
     if (!isDrainTag(tag)) return [];
@@ -17,19 +17,19 @@ export function drainsInTags(tags: Tags): readonly Drain[] {
   });
 }
 
-/** Equal for equal targets. */
+/** Returns a string that identifies a target, for comparisons and map keys. */
 export function targetKey({ service, id }: DrainTarget): string {
   if (id !== undefined) return `id ${id}`;
   return service === undefined ? "member" : `service ${service.toLowerCase()}`;
 }
 
-/** Whether a drain of this target stops the traffic of an instance. */
+/** Whether a drain target includes the given instance. */
 export function covers({ service, id }: DrainTarget, instance: NamedInstance): boolean {
   if (id !== undefined) return id === instance.id;
   return service === undefined || isSameService(service, instance.service);
 }
 
-/** The drain that is shown for an instance: its own, else its service's, else its member's. */
+/** Returns the most specific drain that applies: instance, then service, then member. */
 export function drainOf(instance: NamedInstance, drains: readonly Drain[]): Drain | undefined {
   const covering = drains.filter((drain) => covers(drain, instance));
   return (
@@ -39,23 +39,24 @@ export function drainOf(instance: NamedInstance, drains: readonly Drain[]): Drai
   );
 }
 
-/** `this member`, `the service web`, `the instance web-blue`. */
+/** Formats a target as `this member`, `the service web` or `the instance web-blue`. */
 export function describeTarget({ service, id }: DrainTarget): string {
   if (id !== undefined) return `the instance ${quoteIfNeeded(id)}`;
   return service === undefined ? "this member" : `the service ${quoteIfNeeded(service)}`;
 }
 
-/** What `serf drain` needs behind it for this target, with its space. */
+/** Returns the `serf drain` flag that selects a target, with a leading space. */
 export function targetFlag({ service, id }: DrainTarget): string {
   if (id !== undefined) return ` -id=${quoteIfNeeded(id)}`;
   return service === undefined ? "" : ` -service=${quoteIfNeeded(service)}`;
 }
 
 /**
- * The target as the member spells it, which is the only spelling that earlier releases follow.
+ * Resolves a target to the capitalisation that the member announces, because older releases match
+ * drain tags case-sensitively.
  *
- * @throws {ServiceError} `not-found`, since after a typing error the operator would stop a service
- *   that still gets traffic.
+ * @throws {ServiceError} `not-found` for an unknown target. Accepting a typo would lead the
+ *   operator to stop a service that is still receiving traffic.
  */
 export function findTarget(target: DrainTarget, instances: readonly NamedInstance[]): DrainTarget {
   const { service, id } = target;
@@ -73,7 +74,7 @@ export function findTarget(target: DrainTarget, instances: readonly NamedInstanc
   throw notFound("service", service, instances);
 }
 
-/** The error for a name or an id that none of these instances has. */
+/** Builds the error for an unknown service or instance, with suggestions. */
 export function notFound(
   what: "service" | "instance",
   name: string,
@@ -90,10 +91,11 @@ export function notFound(
 }
 
 /**
- * What ending the drain of a target does.
+ * Works out the effect of ending a target's drain.
  *
- * @returns the drains that end, and a warning for each other one that still stops some of its traffic.
- * @throws as `findTarget`, unless there is such a drain: its service may be gone.
+ * @returns the drains to end, and a warning for each overlapping drain that remains active.
+ * @throws {ServiceError} if `findTarget` rejects the target. An existing drain can be ended even if
+ *   its service has been removed.
  */
 export function planDrainEnd(
   given: DrainTarget,

@@ -1,8 +1,9 @@
 /**
- * The drains of the own member, with their times and accounts.
+ * Tracks the local member's drains, with their timestamps and requesting users.
  *
- * A drain of the member or of a service is a tag, which any client can set or delete, so its record
- * only follows the tags. The drain of one instance is only a record.
+ * For member-wide and service-wide drains, the tags are the source of truth, because any client can
+ * set or delete a tag. The drain records are reconciled with those tags. For per-instance drains,
+ * the record is the source of truth.
  */
 import { nameByteLength } from "@x/swim/wire/internal";
 import { instancesOf } from "../announcement/instances-from-tags.ts";
@@ -23,12 +24,20 @@ const REASON_BYTES_LIMIT = 512;
 const USER_BYTES_LIMIT = 64;
 const MAX_DRAIN_MS = 365 * 24 * 3_600_000;
 
-/** The instances that another program has only in its document, such as those of `serf check`. */
+/**
+ * Additional drain targets from a service document that another process, such as `serf check`,
+ * publishes for this member.
+ */
 export interface Elsewhere {
   readonly elsewhere?: readonly NamedInstance[] | undefined;
 }
 
-/** A drain that is started again keeps its age. @throws as `findTarget`, or a `RangeError`. */
+/**
+ * Starts a drain. Repeating an active drain updates it but keeps its start time.
+ *
+ * @throws {ServiceError} if `findTarget` rejects the target.
+ * @throws {RangeError} if the reason or duration is invalid.
+ */
 export function withDrain(
   state: MemberState,
   request: DrainRequest & Elsewhere,
@@ -58,7 +67,11 @@ export function withDrain(
   return { ...state, otherTags: { ...otherTags, ...set }, drains: [...drains, drain] };
 }
 
-/** Ends the drain of a target, if there is one. @throws as `planEnd`. */
+/**
+ * Ends a target's drain, if it has one.
+ *
+ * @throws {ServiceError} if `planDrainEnd` rejects the target.
+ */
 export function withoutDrain(
   state: MemberState,
   target: DrainTarget & Elsewhere,
@@ -71,7 +84,7 @@ export function withoutDrain(
   return { state: without(state, ended), warnings };
 }
 
-/** Ends the drains whose time is over. */
+/** Ends the drains that have expired. */
 export function withoutExpiredDrains(state: MemberState, now: Now): MemberState {
   return without(
     state,
@@ -79,7 +92,7 @@ export function withoutExpiredDrains(state: MemberState, now: Now): MemberState 
   );
 }
 
-/** The records that fit the state's tags and instances. Those that stay are the same objects. */
+/** Reconciles the drain records with the tags and instances, reusing unchanged records. */
 export function reconcileDrains(state: MemberState, now: Now): readonly Drain[] {
   const known = new Map(state.drains.map((drain) => [targetKey(drain), drain]));
   const tagged = new Map(drainsInTags(state.otherTags).map((drain) => [targetKey(drain), drain]));
@@ -93,7 +106,7 @@ export function reconcileDrains(state: MemberState, now: Now): readonly Drain[] 
   ];
 }
 
-/** A name may be drained by several tags, which differ in their capitals. */
+/** Removes drains and their tags, including tags that differ only in the service name's case. */
 function without(state: MemberState, ended: readonly Drain[]): MemberState {
   if (ended.length === 0) return state;
   const keys = new Set(ended.map(targetKey));
@@ -116,7 +129,10 @@ function drainable(state: MemberState, { elsewhere = [] }: Elsewhere): readonly 
   return [...fieldsOf(state), ...inTags(state), ...elsewhere];
 }
 
-/** An instance that is only a tag has no letter, and is the only one of its name. */
+/**
+ * An instance declared only by a tag cannot be drained individually, so its service is drained
+ * instead. The effect is the same, because such a service has only one instance on the member.
+ */
 function normaliseTarget(state: MemberState, { id, service }: DrainTarget): DrainTarget {
   const isById = id !== undefined && service === undefined && !findById(fieldsOf(state), id);
   const found = isById ? findById(inTags(state), id) : undefined;

@@ -1,4 +1,4 @@
-/** The start of a member, from its configuration and from what it has saved. */
+/** Builds a member's state at startup from its configuration and its persisted state. */
 import { nameByteLength } from "@x/swim/wire/internal";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import {
@@ -20,15 +20,16 @@ import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
 import { type DeriveContext, deriveState } from "./derive-state.ts";
 
 /**
- * A saved entry that is refused is skipped with an error in the notes. Saved drains are shortened before
- * it comes to that: the entries are chosen beside their shortest form, and they get the room that is left.
+ * Restores as much persisted state as fits. Registrations take priority over drain reasons, so they
+ * are restored first with the drains in their shortest form. The drains then get the remaining tag
+ * space. A registration that cannot be restored is skipped and logged as an error.
  *
- * @throws for a fault of the configuration.
+ * @throws if the configuration is invalid.
  */
 export function initialState(
   empty: MemberState,
   start: MemberStart,
-  given: DeriveContext,
+  context: DeriveContext,
 ): Omit<AcceptedChange, "added"> {
   const { tags = {}, services, saved = NOTHING_SAVED } = start;
   const draft = { ...empty, configuredTags: tags, ...readConfigured(services) };
@@ -41,10 +42,12 @@ export function initialState(
     return deriveState(
       empty,
       { ...draft, registered, registeredChecks, heirs, drains: kept.drains, otherTags },
-      { ...given, savedReport: reportFinder(saved, skippedChecks) },
+      { ...context, savedReport: reportFinder(saved, skippedChecks) },
     );
   };
-  const restored = restoreRegistered(saved, (tried) => stateWith(tried, shorter.at(-1) ?? whole));
+  const restored = restoreRegistered(saved, (candidate) =>
+    stateWith(candidate, shorter.at(-1) ?? whole),
+  );
   const { state, warnings } = longestFittingDrains(whole, shorter, (kept) =>
     stateWith(restored, kept),
   );
@@ -54,7 +57,10 @@ export function initialState(
   return { state, notes: [...restored.notes, ...warned], warnings };
 }
 
-/** In the first files a report names only its check. That of a skipped entry must count for no other. */
+/**
+ * Returns a lookup for persisted heartbeats. Older files identify a heartbeat by check ID alone, so
+ * the heartbeats of skipped instances are ignored in case another check now has the same ID.
+ */
 function reportFinder(
   { reports }: SavedServices,
   skippedChecks: ReadonlySet<string>,
@@ -67,7 +73,12 @@ function reportFinder(
     );
 }
 
-/** @throws {RangeError} if not even the shortest drain fits. Only a member without instances keeps no room for one. */
+/**
+ * Restores the most detailed form of the drains that fits into the tags.
+ *
+ * @throws {RangeError} if no form fits. This happens only on a member without instances, which
+ *   reserves no space for a drain.
+ */
 function longestFittingDrains(
   whole: RestoredDrains,
   shorter: readonly RestoredDrains[],
@@ -90,15 +101,16 @@ function longestFittingDrains(
 }
 
 /**
- * A restart brings back the configuration's tags, and instances that their checks have removed or
- * that those of a program hide.
+ * Verifies that the member could restart from this state. A restart may need more tag space,
+ * because it restores the configured tags and any expired or application-overridden instances.
  *
- * @throws {RangeError} if they would not fit beside what it keeps of this state.
+ * @throws {RangeError} if the restored configuration and the persisted state would not fit.
  */
-export function assertRestartable(state: MemberState, given: DeriveContext): void {
+export function assertRestartable(state: MemberState, context: DeriveContext): void {
   const { keeps = "nothing" } = state.settings;
   if (keeps === "nothing") return;
-  // A drain may end at any time, and then the configuration's tag of that name counts again.
+  // Use the longer of the runtime and configured values of a drain tag, because the configured
+  // value applies again if the runtime drain ends.
   const isLonger = (tag: string, value: string): boolean =>
     nameByteLength(value) >= nameByteLength(state.configuredTags[tag] ?? "");
   const otherTags =
@@ -106,16 +118,17 @@ export function assertRestartable(state: MemberState, given: DeriveContext): voi
       ? state.otherTags
       : { ...state.configuredTags, ...tagsWhere(keptTags(state), isLonger) };
   const expired = state.expired.length === 0 ? state.expired : [];
-  // A check may remove a registered instance at any time, and then the tag that it overrules counts again.
-  const overrulesNoTag = ({ fields }: InstanceDefinition): boolean =>
+  // Also test without the registered instances that override a tag. A health check can deregister
+  // such an instance at any time, which brings the tag back.
+  const overridesNoTag = ({ fields }: InstanceDefinition): boolean =>
     !Object.keys(otherTags).some((tag) => isSameService(tag, serviceTagName(fields.service)));
-  const others = state.registered.filter(overrulesNoTag);
+  const others = state.registered.filter(overridesNoTag);
   const announced = state.announced.length === 0 ? state.announced : [];
   const draft = { ...state, otherTags, expired, announced };
   try {
-    requireTagRoom(deriveState(state, draft, given));
+    requireTagRoom(deriveState(state, draft, context));
     if (others.length < state.registered.length)
-      requireTagRoom(deriveState(state, { ...draft, registered: others }, given));
+      requireTagRoom(deriveState(state, { ...draft, registered: others }, context));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const text = `The next restart would fail when it restores the configured tags and services: ${error.message}`;

@@ -1,4 +1,4 @@
-/** What a member's state must keep to. Every change is refused that would break one of these rules. */
+/** The limits on a member's state. Any change that would exceed a limit is rejected. */
 import { nameByteLength } from "@x/swim/wire/internal";
 import {
   type Announcement,
@@ -13,13 +13,13 @@ import type { MemberState } from "./member-state.ts";
 
 /** The first protocol version that has tags. Source: Serf specification §8.1. */
 const TAGS_PROTOCOL = 3;
-/** The definitions of registered instances with their checks, in bytes of JSON. */
+/** The maximum total size of all registered instances and checks, in bytes of JSON. */
 const REGISTERED_BYTES_LIMIT = 1_048_576;
 
 /**
- * The tags of the instances beside these other tags.
+ * Builds the tags that announce the member's instances.
  *
- * @throws {RangeError} if those leave no room.
+ * @throws {RangeError} if `otherTags` leaves too little space.
  */
 export function announcementOf(
   state: Pick<MemberState, "instances" | "drains" | "document">,
@@ -33,7 +33,11 @@ export function announcementOf(
   return announcement({ instances, hash: state.document.hash, otherTags });
 }
 
-/** A member can always be drained. @throws {RangeError} if there is no room for that. */
+/**
+ * Guarantees that the member can always be drained.
+ *
+ * @throws {RangeError} if there is no space left for a drain tag.
+ */
 export function requireDrainRoom({ hasRoomForDrain }: Announcement): void {
   if (hasRoomForDrain) return;
   throw new RangeError(
@@ -42,7 +46,7 @@ export function requireDrainRoom({ hasRoomForDrain }: Announcement): void {
   );
 }
 
-/** @throws {RangeError} in the reference's words if no member can have these tags. */
+/** @throws {RangeError} if the tags are too large. The message matches HashiCorp Serf's. */
 export function requireTagRoom({ tags, settings }: MemberState): void {
   const { protocol = TAGS_PROTOCOL } = settings;
   const length =
@@ -53,12 +57,17 @@ export function requireTagRoom({ tags, settings }: MemberState): void {
 
 /** The checks of one instance, or of the member itself. */
 export interface OwnedChecks {
-  /** `undefined` for the member. */
+  /** The instance ID, or `undefined` for member-level checks. */
   readonly id: string | undefined;
   readonly checks: readonly CheckDefinition[];
 }
 
-/** The limits of the fields are those of the document. @throws {RangeError} for any other one. */
+/**
+ * Validates the protocol version, the size of the registrations, and the number and IDs of checks.
+ * Instance fields are validated separately by `encodeDocument`.
+ *
+ * @throws {RangeError} if validation fails.
+ */
 export function checkDeclared(
   all: readonly OwnedChecks[],
   { registered, registeredChecks, settings: { protocol = TAGS_PROTOCOL } }: MemberState,
@@ -73,7 +82,7 @@ export function checkDeclared(
       `the registered definitions would take ${byteCount} bytes: the limit is 1 MiB`,
     );
   }
-  // A heartbeat may name a check without its instance.
+  // Check IDs must be unique across the member, because a heartbeat may omit the instance ID.
   const owners = new Map<string, string>();
   for (const { id: ownerId, checks } of all) {
     const owner = ownerId === undefined ? "the member" : quoteIfNeeded(ownerId);

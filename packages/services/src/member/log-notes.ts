@@ -1,4 +1,4 @@
-/** What a change has done, as lines for the member's log. */
+/** Generates log lines by comparing the member's state before and after a change. */
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { truncateOutput, formatTimestamp } from "../instance/strings.ts";
 import { type CheckedInstance, outputOf } from "./checked-instance.ts";
@@ -7,15 +7,15 @@ import type { MemberState } from "./member-state.ts";
 import type { Now } from "./now.ts";
 import type { Drain } from "./service-calls-api.ts";
 
-/** One line. */
+/** A log line for the caller to write. */
 export interface MemberNote {
-  /** Each can have its own limit of lines, so that flapping services cannot hide a drain. */
+  /** Topics can be rate-limited separately, so that flapping does not crowd out drain messages. */
   readonly topic: "services" | "drains" | "setup";
   readonly level: "INFO" | "WARN" | "ERR";
   readonly text: string;
 }
 
-/** The instances that have come, gone, or got another state. */
+/** Returns log lines for instances that were added, were removed or changed state. */
 export function instanceNotes(before: MemberState, after: MemberState, now: Now): MemberNote[] {
   const gone = new Map(before.instances.map((each) => [each.definition.fields.id, each]));
   const notes = after.instances.flatMap((instance): MemberNote[] => {
@@ -38,7 +38,10 @@ export function instanceNotes(before: MemberState, after: MemberState, now: Now)
   return notes;
 }
 
-/** The member's own checks that have come or got another state. It may have no instance that shows this. */
+/**
+ * Returns log lines for member-level checks that were added or changed state. These checks are
+ * logged separately because the member may have no instances.
+ */
 export function memberCheckNotes(before: MemberState, after: MemberState): MemberNote[] {
   if (before.memberChecks === after.memberChecks) return [];
   const states = new Map(
@@ -52,7 +55,7 @@ export function memberCheckNotes(before: MemberState, after: MemberState): Membe
     });
 }
 
-/** The drains that have started or ended. */
+/** Returns log lines for drains that started or ended. */
 export function drainNotes(before: MemberState, after: MemberState): MemberNote[] {
   if (before.drains === after.drains) return [];
   const lasting = new Set(after.drains.map(targetKey));
@@ -64,7 +67,7 @@ export function drainNotes(before: MemberState, after: MemberState): MemberNote[
   ].map((text) => ({ topic: "drains", level: "INFO", text }));
 }
 
-/** The drains with which a member starts. Its operator may have forgotten them. */
+/** Returns warnings for drains that are active at startup, in case the operator forgot them. */
 export function startingDrainNotes({ drains }: MemberState): MemberNote[] {
   return drains.map((drain) => {
     const advice = `run 'serf drain -off${targetFlag(drain)}' to end the drain`;

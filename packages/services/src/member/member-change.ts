@@ -1,4 +1,4 @@
-/** What can happen to a member's services, and what comes of it. */
+/** The input and output types of `applyChange`. */
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import type { CheckState, Tags } from "../instance/service-tags.ts";
 import type { CheckResult } from "./check-status.ts";
@@ -16,36 +16,41 @@ import type {
   ServiceErrorCode,
 } from "./service-calls-api.ts";
 
-/** What a change that may bring new checks can say of them. */
+/** Options for changes that may add health checks. */
 export interface NewChecks {
-  /** Where they find an instance that has no address of its own. Default: as before. */
+  /** The host to check for instances without their own address. Default: the previous host. */
   readonly host?: string | undefined;
-  /** By the keys of checks. To get them, try the change, run its new checks, and apply it again. */
+  /**
+   * Initial results, indexed by check key. To obtain them, apply the change as a dry run and
+   * execute the new checks.
+   */
   readonly firstResults?: ReadonlyMap<string, CheckResult> | undefined;
 }
 
-/** What a configuration says. */
+/** The tags and services in a member's configuration. */
 export interface MemberConfig extends NewChecks {
   readonly tags?: Tags | undefined;
-  /** Entries as in an agent's configuration. Any value is checked. */
+  /**
+   * Service definitions in the format of the agent's configuration. `applyChange` validates them.
+   */
   readonly services: readonly unknown[];
 }
 
-/** The first change. */
+/** The change that initialises a member. It must be applied first. */
 export interface MemberStart extends MemberConfig {
   readonly kind: "start";
-  /** `saved` of the last state before a restart. */
+  /** The `saved` field of the last state before the restart. */
   readonly saved?: SavedServices | undefined;
-  /** Its `keptTags`. Default: the drains in `saved`. */
+  /** The result of `keptTags` before the restart. Default: the drains in `saved`. */
   readonly keptTags?: Tags | undefined;
 }
 
-/** Adds an instance of the program in which the member runs. */
+/** Adds an instance on behalf of the application that embeds the member. */
 export interface ProgramInstance extends Pick<NewChecks, "host"> {
   readonly kind: "announce";
-  /** An entry without checks. */
+  /** A service definition without health checks. */
   readonly service: object;
-  /** Its first results. A source without one passes. */
+  /** The initial state of each health source. An omitted source is `passing`. */
   readonly first: Readonly<Partial<Record<ProgramSource, CheckState | undefined>>>;
 }
 
@@ -53,7 +58,7 @@ export interface ProgramInstance extends Pick<NewChecks, "host"> {
 export type MemberChange =
   | MemberStart
   | ({ readonly kind: "reload" } & MemberConfig)
-  /** Replaces `otherTags`. */
+  /** Replaces the member's `otherTags`. */
   | { readonly kind: "tags"; readonly tags: Tags }
   | ({ readonly kind: "register"; readonly services: readonly unknown[] } & RegisterOptions &
       NewChecks)
@@ -72,23 +77,23 @@ export type MemberChange =
    */
   | { readonly kind: "time" };
 
-/** One reason why a change is refused. Its text quotes no value that may hold a secret. */
+/** A reason why a change was rejected. The message never quotes a value that may be secret. */
 export interface MemberFault {
   readonly code: ServiceErrorCode;
   readonly message: string;
-  /** The very item of `services` that is at fault, so that the caller can find its file. */
+  /** The invalid item of `services`, which lets the caller find the file that it came from. */
   readonly entry?: unknown;
 }
 
-/** A change that has succeeded. */
+/** The result of a successful change. */
 export interface AcceptedChange {
   readonly faults?: undefined;
   readonly state: MemberState;
-  /** For the log. */
+  /** Lines to write to the log. */
   readonly notes: readonly MemberNote[];
-  /** For the caller. */
+  /** Warnings to return to the client that requested the change. */
   readonly warnings: readonly string[];
-  /** The instances that a registration has added or replaced, in its order. */
+  /** The instances that a registration added or replaced, in input order. */
   readonly added: readonly InstanceDefinition[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * All that a member has to announce, as one value that never changes: its instances with the results
- * of their checks, its drains, and its other tags. `apply-change.ts` makes the next one.
+ * The immutable state of a member's services: its instances, health checks, drains and tags.
+ * `apply-change.ts` computes each new state.
  */
 import { encodeName } from "@x/swim/wire/internal";
 import type { HashedDocument } from "../announcement/document-query.ts";
@@ -17,10 +17,10 @@ import type { Now } from "./now.ts";
 import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
 import type { Drain, OwnCheck, OwnInstance } from "./service-calls-api.ts";
 
-/** How much of a check's id and name a list has. Of its notes it has as much as of an output. */
+/** Check IDs and names are truncated to this many bytes in listings. */
 const LISTED_NAME_BYTES = 256;
 
-/** What stays the same during a member's life. */
+/** Settings that are fixed for the lifetime of a member. */
 export interface MemberSettings {
   /** The hash function for service documents. Pass `documentHash` from `@x/services/node`. */
   readonly hash: (bytes: Uint8Array) => string;
@@ -34,7 +34,7 @@ export interface MemberSettings {
   readonly keeps?: "nothing" | "drains" | "tags" | undefined;
 }
 
-/** The state of a member's services. A part that a change leaves alone stays the same object. */
+/** The immutable state of a member's services. Unchanged parts keep their object identity. */
 export interface MemberState {
   readonly settings: MemberSettings;
   /** The host that health checks use for an instance without its own address. */
@@ -70,12 +70,12 @@ export interface MemberState {
    * The drains in `otherTags` with their times and users, plus the drains of individual instances.
    */
   readonly drains: readonly Drain[];
-  /** In the order of the document. */
+  /** The active instances, in the same order as in the service document. */
   readonly instances: readonly CheckedInstance[];
   /** Member-level health checks, which apply to all of the member's instances. */
   readonly memberChecks: readonly CheckStatus[];
 
-  /** All tags that the member should have now. */
+  /** The complete set of tags that the member should publish. */
   readonly tags: Tags;
   /** The service document that the member serves to consumers. */
   readonly document: HashedDocument;
@@ -101,7 +101,7 @@ export function emptyMember(settings: MemberSettings): MemberState {
     instances: [],
     memberChecks: [],
     tags: {},
-    // A member without instances names no document.
+    // A member without instances announces no document, so the hash is empty.
     document: { hash: "", bytes: encodeDocument([]) },
     saved: NOTHING_SAVED,
   };
@@ -119,7 +119,10 @@ export function waitMsOf({ instances, memberChecks, drains }: MemberState, now: 
   return Math.max(0, Math.min(...waitsMs));
 }
 
-/** The checks of all instances and of the member. The caller runs those that are not of the kind `ttl`. */
+/**
+ * Returns all instance-level and member-level health checks. The caller is responsible for running
+ * every check except the TTL checks.
+ */
 export function checksOf({ instances, memberChecks }: MemberState): readonly CheckStatus[] {
   return [...instances.flatMap(({ checks }) => checks), ...memberChecks];
 }
@@ -129,18 +132,18 @@ export function fieldsOf({ instances }: Pick<MemberState, "instances">): readonl
   return instances.map(({ definition }) => definition.fields);
 }
 
-/** The instance that a caller means by this id. */
+/** Finds an instance by ID, using the matching rules of `findById`. */
 export function findInstance(state: MemberState, id: string): CheckedInstance | undefined {
   const fields = findById(fieldsOf(state), id);
   return state.instances.find(({ definition }) => definition.fields === fields);
 }
 
-/** What to announce when nothing checks the instances any more. */
+/** Marks every instance as critical, for the final announcement when health checking stops. */
 export function allCritical(state: MemberState): MemberState {
   return { ...state, instances: state.instances.map((each) => ({ ...each, state: "critical" })) };
 }
 
-/** The instances without the settings of their checks, which may hold secrets. */
+/** Lists the instances for API clients, omitting check settings because they may hold secrets. */
 export function listInstances(state: MemberState, now: Now): readonly OwnInstance[] {
   return state.instances.map((instance) => ({
     ...instance.definition.fields,
@@ -152,8 +155,8 @@ export function listInstances(state: MemberState, now: Now): readonly OwnInstanc
 }
 
 /**
- * Checks without their settings. Long texts are cut, since readers repeat the member's checks for each
- * of its instances.
+ * Lists checks without their settings. Long strings are truncated to bound the response size,
+ * because consumers repeat member-level checks for every instance.
  */
 export function listChecks(
   { settings }: MemberState,
@@ -162,7 +165,7 @@ export function listChecks(
   return checks.map(({ definition: { id, name, notes, kind }, state, output }) => {
     const start = truncateOutput(id, LISTED_NAME_BYTES);
     return {
-      // Two ids may begin alike.
+      // Append a hash so that truncated IDs stay unique.
       id: start === id ? id : `${start}~${settings.hash(encodeName(id))}`,
       name: truncateOutput(name, LISTED_NAME_BYTES),
       notes: truncateOutput(notes),

@@ -1,4 +1,6 @@
-/** Which instances and checks a member has, given those of its configuration and those that were registered. */
+/**
+ * Merges instances and checks from the configuration, registrations and the embedding application.
+ */
 import { isLegacyCompatible } from "../announcement/service-document.ts";
 import type { CheckDefinition } from "../definitions/check-definition.ts";
 import {
@@ -13,8 +15,8 @@ import type { MemberState } from "./member-state.ts";
 type Definitions = readonly InstanceDefinition[];
 
 /**
- * In the order of the document. The order follows from the lists alone, so that a member has the
- * same document after a restart.
+ * Returns the effective instances in document order. The order depends only on the input lists, so
+ * a member produces the same document after a restart.
  */
 export function declaredInstances(
   state: Pick<MemberState, "configured" | "registered" | "announced" | "expired">,
@@ -27,8 +29,9 @@ export function declaredInstances(
 }
 
 /**
- * The checks of an instance, or of the member. Of two with one id, a registered one counts before a
- * configured one, and then one that stands by itself.
+ * Returns the effective checks of an instance, or of the member if `definition` is `undefined`.
+ * When IDs collide, registered checks override configured checks. Within each of those groups,
+ * standalone checks override inline checks.
  */
 export function declaredChecks(
   state: MemberState,
@@ -48,7 +51,7 @@ export function declaredChecks(
   return [...new Map(checks.map((check) => [check.id, check])).values()];
 }
 
-/** The checks of the configuration that a registered instance has if it is one of the `heirs`. */
+/** Returns the configured checks that a registered instance inherits if it is listed in `heirs`. */
 export function inheritedChecks(
   { configured, configuredChecks }: MemberState,
   heir: InstanceDefinition,
@@ -57,7 +60,7 @@ export function inheritedChecks(
   return [...(hidden?.checks ?? []), ...checksOwnedBy(heir.fields.id, configuredChecks)];
 }
 
-/** @param owner - the id of an instance; `undefined` for the member. */
+/** Filters standalone checks by instance ID. Pass `undefined` for member-level checks. */
 export function checksOwnedBy(
   owner: string | undefined,
   list: readonly LoneCheck[],
@@ -65,12 +68,12 @@ export function checksOwnedBy(
   return list.flatMap((lone) => (lone.owner === owner ? lone.check : []));
 }
 
-/** The earlier ones, each replaced by a later one with its id, and then the other later ones. */
+/** Merges two lists by ID. Entries of `later` replace their match in place, or are appended. */
 export function merged(earlier: Definitions, later: Definitions): Definitions {
   return [...new Set([...earlier.map((each) => replacement(each, later) ?? each), ...later])];
 }
 
-/** One text for each configured instance whose place one of these takes. */
+/** Returns a warning for each configured instance that a registered instance overrides. */
 export function shadowingWarnings(configured: Definitions, registered: Definitions): string[] {
   return configured
     .filter((each) => replacement(each, registered) !== undefined)
@@ -82,8 +85,10 @@ export function shadowingWarnings(configured: Definitions, registered: Definitio
 }
 
 /**
- * @throws {AggregateError} as `readDeclarations`.
- * @throws {RangeError} for a check of an instance that the configuration does not have.
+ * Parses the services and standalone checks in the configuration.
+ *
+ * @throws {AggregateError} if a definition is invalid.
+ * @throws {RangeError} if a check refers to an instance that is not in the configuration.
  */
 export function readConfigured(
   entries: readonly unknown[],
@@ -101,7 +106,11 @@ export function readConfigured(
   return { configured: instances, configuredChecks };
 }
 
-/** @throws as `readDeclarations` and {@link rejectScriptChecks}. */
+/**
+ * Parses the definitions in a registration.
+ *
+ * @throws if a definition is invalid or contains a script check.
+ */
 export function readRegistered(entries: readonly unknown[]): Declarations {
   const read = readDeclarations(entries);
   for (const { fields, checks } of read.instances) rejectScriptChecks(fields.id, checks);
@@ -110,9 +119,9 @@ export function readRegistered(entries: readonly unknown[]): Declarations {
 }
 
 /**
- * Whoever can reach the agent's ports must not be able to run commands on its machine.
+ * Prevents remote code execution by clients that can reach the agent's ports.
  *
- * @throws {RangeError} for a script.
+ * @throws {RangeError} if any check is a script check.
  */
 export function rejectScriptChecks(id: string, checks: readonly CheckDefinition[]): void {
   if (checks.every(({ kind }) => kind !== "script")) return;
@@ -121,7 +130,7 @@ export function rejectScriptChecks(id: string, checks: readonly CheckDefinition[
   );
 }
 
-/** @throws {RangeError} if a client names an instance that only the program changes. */
+/** @throws {RangeError} if the instance belongs to the embedding application. */
 export function rejectProgramInstance({ announced }: MemberState, id: string): void {
   if (
     findById(
@@ -135,7 +144,7 @@ export function rejectProgramInstance({ announced }: MemberState, id: string): v
   );
 }
 
-/** The one of `later` that takes the place of an instance. */
+/** Finds the definition in `later` that overrides the given instance. */
 export function replacement(
   { fields }: InstanceDefinition,
   later: Definitions,

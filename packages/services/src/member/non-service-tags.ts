@@ -1,30 +1,30 @@
 /**
- * The tags of a member, apart from those of its instances. They come from three sources, which last
- * for different times:
+ * Decides which of a member's tags survive a reload or restart. Tags generated from instances are
+ * not covered here. The remaining tags have three sources:
  *
- * | source                         | after a reload      | after a restart     |
- * | ------------------------------ | ------------------- | ------------------- |
- * | the configuration, `serf tags` | the configuration's | the configuration's |
- * | a drain                        | kept                | kept                |
- * | `serf check`                   | kept                | set again by it     |
+ * | source                     | after a reload         | after a restart           |
+ * | -------------------------- | ---------------------- | ------------------------- |
+ * | configuration, `serf tags` | reset to configuration | reset to configuration    |
+ * | a drain                    | kept                   | kept                      |
+ * | `serf check`               | kept                   | set again by `serf check` |
  *
- * A member that keeps `tags` keeps all three instead.
+ * With the setting `keeps: "tags"`, tags from all three sources are kept.
  */
 import { isDrainTag, type Tags, tagsWhere } from "../instance/service-tags.ts";
 import { serfCheckOwnedTags } from "./serf-check-tag.ts";
 import type { MemberState } from "./member-state.ts";
 
-/** The tags that its next start needs, beside those of the configuration. */
+/** Returns the tags to persist, which are merged with the configured tags at the next start. */
 export function keptTags(state: MemberState): Tags {
   return state.settings.keeps === "tags" ? state.otherTags : runTimeDrains(state);
 }
 
-/** The tags that a reload makes of the present ones. */
+/** Returns the member's tags after a configuration reload. */
 export function tagsAfterReload(state: MemberState, configured: Tags): Tags {
   const { otherTags, configuredTags } = state;
-  // Deviation: the reference empties the tags file here (agent specification §7).
+  // Deviation: HashiCorp Serf empties the tags file on reload (agent specification §7).
   if (state.settings.keeps === "tags") return otherTags;
-  // The operator has ended a drain of the configuration, and has not changed it there since.
+  // Do not restore a configured drain that the operator ended, unless its configuration changed.
   const isEnded = (tag: string, value: string): boolean =>
     isDrainTag(tag) && !(tag in otherTags) && value === configuredTags[tag];
   return {
@@ -34,7 +34,7 @@ export function tagsAfterReload(state: MemberState, configured: Tags): Tags {
   };
 }
 
-/** Names the tags that were set at run time, and that a reload to these tags discards. */
+/** Returns a warning that lists any runtime tags that the reload will discard. */
 export function discardWarnings({ otherTags, configuredTags }: MemberState, next: Tags): string[] {
   const discarded = Object.entries(otherTags)
     .filter(([tag, value]) => value !== next[tag] && value !== configuredTags[tag])
@@ -44,7 +44,7 @@ export function discardWarnings({ otherTags, configuredTags }: MemberState, next
   return [`Reload discards tags set at run time: ${discarded.join(", ")}. ${advice}`];
 }
 
-/** A drain in the configuration ends when it is removed from there. */
+/** Excludes configured drains, so that removing a drain from the configuration ends it. */
 function runTimeDrains({ otherTags, configuredTags }: MemberState): Tags {
   return tagsWhere(otherTags, (tag, value) => isDrainTag(tag) && value !== configuredTags[tag]);
 }

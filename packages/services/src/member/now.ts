@@ -1,7 +1,7 @@
-/** One moment on the two clocks that a member needs. */
+/** The current time on both the monotonic clock and the wall clock. */
 export interface Now {
-  /** For waits and holds. Only differences have a meaning, and it never goes back. */
+  /** Monotonic milliseconds from an arbitrary origin, used for timeouts and flap damping. */
   readonly monotonicMs: number;
-  /** Milliseconds since 1970, for times that people read and that a restart keeps. */
+  /** Unix milliseconds, used for times that are displayed or persisted. */
   readonly unixMs: number;
 }

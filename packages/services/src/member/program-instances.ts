@@ -1,6 +1,7 @@
 /**
- * The instances of the program in which the member runs. Only that program changes them. A reload keeps
- * them, and no file does: the next program announces its own.
+ * Instances announced by the application that embeds the member. Only the application can change
+ * them. They survive a reload but are not persisted, because a restarted application announces its
+ * instances again.
  */
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
@@ -12,25 +13,35 @@ import type { Now } from "./now.ts";
 import { withoutRegistered } from "./registrations.ts";
 import { withCheckRun } from "./check-results.ts";
 
-/** Such an instance has two checks: what its program has set, and what its function finds. The worse one counts. */
+/**
+ * The two health sources of an application's instance: the state that the application sets, and the
+ * result of its check function. The instance takes the worse of the two states.
+ */
 export type ProgramSource = "state" | "check";
 
-/** What one source says of an instance. */
+/** A health result from one source. */
 export interface ProgramResult {
   readonly id: string;
   readonly source: ProgramSource;
   readonly state: CheckState;
-  /** It counts at once, and is no flapping. */
+  /** Apply this result immediately, and do not count it as a flap. */
   readonly isFirst?: boolean;
 }
 
-/** In the order of the checks. */
+/** The health sources, in the same order as the instance's checks. */
 export const PROGRAM_SOURCES: readonly ProgramSource[] = ["state", "check"];
 
-/** Nobody runs this kind. Its time begins only with a heartbeat, and these get results instead. */
+/**
+ * The sources are modelled as TTL checks so that the agent does not run them. They never expire,
+ * because only a heartbeat starts the TTL and these checks receive results instead.
+ */
 const CHECKS = [{ ttl: "1h", rise: 1, fall: 1 }, { ttl: "1h" }];
 
-/** The instance takes the place of any other with its id. @throws as `readRegistered`. */
+/**
+ * Adds an application's instance, overriding any other instance with the same ID.
+ *
+ * @throws if the definition is invalid.
+ */
 export function withAnnounced(
   before: MemberState,
   entry: object,
@@ -41,26 +52,34 @@ export function withAnnounced(
   return { state: { ...state, announced: merged(state.announced, added) }, added };
 }
 
-/** @throws {ServiceError} `not-found`. */
+/**
+ * Removes an application's instance.
+ *
+ * @throws {ServiceError} `not-found` for an unknown ID.
+ */
 export function withoutAnnounced(state: MemberState, id: string): MemberState {
   const { definition } = announcedInstance(state, id);
   return { ...state, announced: state.announced.filter((each) => each !== definition) };
 }
 
-/** @throws {ServiceError} `not-found`. */
+/**
+ * Applies a health result to an application's instance.
+ *
+ * @throws {ServiceError} `not-found` for an unknown ID.
+ */
 export function withProgramResult(
   state: MemberState,
   result: ProgramResult,
   now: Now,
 ): MemberState {
-  const { id, source, state: said, isFirst } = result;
+  const { id, source, state: reported, isFirst } = result;
   const { key = "" } = announcedInstance(state, id).checks[PROGRAM_SOURCES.indexOf(source)] ?? {};
   const output =
-    source === "state" ? `the application reported ${said}` : `its check returned ${said}`;
-  return withCheckRun(state, { key, state: said, output, isFirst }, now);
+    source === "state" ? `the application reported ${reported}` : `its check returned ${reported}`;
+  return withCheckRun(state, { key, state: reported, output, isFirst }, now);
 }
 
-/** One text for each of these instances whose place one of the program takes. */
+/** Returns a warning for each instance that an application's instance overrides. */
 export function displacedWarnings(
   others: readonly InstanceDefinition[],
   announced: readonly InstanceDefinition[],

@@ -1,19 +1,22 @@
-/** The documents that a member has announced lately. A reader may ask for one that is no longer the newest. */
+/**
+ * Retains the local member's recent service documents, because a consumer may request a document
+ * that has just been superseded.
+ */
 import {
   requestedHash,
   documentAnswer,
   type HashedDocument,
 } from "../announcement/document-query.ts";
 
-/** At the fastest pace of announcements these last for seconds. They have 16 MiB at most. */
+/** This covers a few seconds at the maximum announcement rate, and uses at most 16 MiB. */
 const RETAINED_COUNT = 64;
 
-/** Answers the query for a document. */
+/** Serves document requests from a bounded cache of recently announced documents. */
 export class RecentDocuments {
-  /** By their hashes, the newest last. */
+  /** Indexed by hash, oldest first. */
   readonly #documents = new Map<string, HashedDocument>();
 
-  /** Call it before the member announces this document. */
+  /** Adds a document. Call this before announcing the document's hash. */
   add(document: HashedDocument): void {
     if (document.hash === "") return;
     this.#documents.delete(document.hash);
@@ -22,12 +25,12 @@ export class RecentDocuments {
     if (this.#documents.size > RETAINED_COUNT) this.#documents.delete(oldest);
   }
 
-  /** Whether the member has announced the document with this hash lately. */
+  /** Whether the member recently announced the document with this hash. */
   has(hash: string): boolean {
     return this.#documents.has(hash);
   }
 
-  /** @returns `undefined` if the question is about another document. */
+  /** Builds the response to a page request, or returns `undefined` if the document is unknown. */
   answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const document = this.#documents.get(requestedHash(request));
     return document && documentAnswer(request, document, byteLimit);

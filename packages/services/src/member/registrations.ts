@@ -1,4 +1,4 @@
-/** What registering and removing do to the lists of a member's instances and checks. */
+/** Registers and deregisters instances and health checks at runtime. */
 import { withDefaultAddress, type CheckDefinition } from "../definitions/check-definition.ts";
 import {
   type Declarations,
@@ -20,14 +20,16 @@ import { drainOf, notFound, targetFlag } from "./drain-targets.ts";
 import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-state.ts";
 import { type RegisterOptions, ServiceError } from "./service-calls-api.ts";
 
-/** An instance, and the one that is registered in its place. */
+/** An existing instance and the new definition that replaces it. */
 type Replacement = Record<"old" | "definition", InstanceDefinition>;
 
 /**
- * As in Consul, an instance in its form keeps the checks that it does not name. Otherwise a change
- * of one tag would make a dead service pass.
+ * Applies a registration. As in Consul, re-registering an instance in Consul's format retains the
+ * existing checks that the new definition omits. Otherwise, updating a tag would remove the checks
+ * and mark a dead service as passing.
  *
- * @throws {ServiceError} `not-found` for a check of an unknown instance; `refused` as `isLimited` says.
+ * @throws {ServiceError} `not-found` if a check refers to an unknown instance, or `refused` if the
+ *   registration violates the `isLimited` restriction.
  */
 export function withRegistered(
   before: MemberState,
@@ -60,7 +62,11 @@ export function withRegistered(
   return { ...state, registeredChecks: [...others, ...added] };
 }
 
-/** @throws for an unknown or a configured instance. */
+/**
+ * Deregisters an instance.
+ *
+ * @throws if the instance is unknown or was not added by a registration.
+ */
 export function withoutInstance(state: MemberState, id: string): MemberState {
   const found = findInstance(state, id)?.definition;
   if (found === undefined) throw notFound("instance", id, fieldsOf(state));
@@ -70,7 +76,10 @@ export function withoutInstance(state: MemberState, id: string): MemberState {
   throw new RangeError(`${quoteIfNeeded(id)} is in the agent's configuration: ${advice}`);
 }
 
-/** One text for each configured instance that has got its place back. A drain of its id goes on. */
+/**
+ * Returns a warning for each configured instance that is no longer overridden. Any drain of the
+ * same ID continues to apply to the restored instance.
+ */
 export function unshadowedWarnings(before: MemberState, after: MemberState): string[] {
   const shown = new Set(before.instances.map(({ definition }) => definition));
   return after.instances
@@ -83,21 +92,25 @@ export function unshadowedWarnings(before: MemberState, after: MemberState): str
     });
 }
 
-/** The state without all that was registered for this instance. */
+/** Removes a registered instance together with its registered checks. */
 export function withoutRegistered(state: MemberState, definition: InstanceDefinition): MemberState {
   const registered = state.registered.filter((each) => each !== definition);
   return { ...withoutAdditions(state, definition), registered };
 }
 
-/** @throws for an unknown or a configured check. */
+/**
+ * Deregisters a health check.
+ *
+ * @throws if the check is unknown or was not added by a registration.
+ */
 export function withoutCheck(state: MemberState, id: string): MemberState {
   const holder = state.registered.find(({ checks }) => checks.some((each) => each.id === id));
-  const apart = holder && detachChecks(holder);
-  const all = uniqueChecks([...(apart?.loneChecks ?? []), ...state.registeredChecks]);
+  const detached = holder && detachChecks(holder);
+  const all = uniqueChecks([...(detached?.loneChecks ?? []), ...state.registeredChecks]);
   const registeredChecks = all.filter(({ check }) => check.id !== id);
   if (registeredChecks.length < all.length) {
     const registered = state.registered.map((each) =>
-      apart && each === holder ? apart.bare : each,
+      detached && each === holder ? detached.bare : each,
     );
     return { ...state, registered, registeredChecks };
   }
@@ -120,7 +133,10 @@ function withoutAdditions(state: MemberState, { fields: { id } }: InstanceDefini
   };
 }
 
-/** Configured checks are not copied: they may be scripts, and a reload must still change them. */
+/**
+ * Carries existing checks over to a re-registered instance. Configured checks are inherited by
+ * reference instead of copied, because they may be scripts and a reload must still update them.
+ */
 function withRetainedChecks(
   state: MemberState,
   before: MemberState,
@@ -142,7 +158,10 @@ function withRetainedChecks(
   };
 }
 
-/** A configured check counts also while a registered one hides it: that one can be removed again. */
+/**
+ * Rejects a registration that would send a retained check's secrets to a different address.
+ * Overridden configured checks are included, because the caller could remove the override later.
+ */
 function rejectRedirectedSecrets(state: MemberState, { old, definition }: Replacement): void {
   const { id } = definition.fields;
   const kept = [
@@ -150,8 +169,8 @@ function rejectRedirectedSecrets(state: MemberState, { old, definition }: Replac
     ...checksOwnedBy(id, state.registeredChecks),
   ];
   const urlAt = (check: CheckDefinition, { fields }: InstanceDefinition): string | false => {
-    const placed = withDefaultAddress(check, fields.ownAddress ?? state.host, fields.port);
-    return placed.kind === "http" && placed.url;
+    const resolved = withDefaultAddress(check, fields.ownAddress ?? state.host, fields.port);
+    return resolved.kind === "http" && resolved.url;
   };
   const moved = kept.find(
     (check) => maySendSecret(check) && urlAt(check, old) !== urlAt(check, definition),
@@ -169,12 +188,12 @@ function maySendSecret(check: CheckDefinition): boolean {
   return check.headers.length > 0 || check.body !== "" || /\?|^\w+:\/\/[^/]*@/.test(check.url);
 }
 
-/** Of two with one id, the later one counts. */
+/** Removes duplicate IDs, keeping the last definition of each check. */
 function uniqueChecks(list: readonly LoneCheck[]): readonly LoneCheck[] {
   return [...new Map(list.map((lone) => [lone.check.id, lone])).values()];
 }
 
-/** The id of an instance may be spelt with other capitals. */
+/** Sets a check's owner to the canonical instance ID, which may differ in case from the input. */
 function ownedBy(owner: string, lone: LoneCheck): LoneCheck {
   return loneCheck({ check: lone.check, understood: lone.entry.check }, owner);
 }

@@ -1,6 +1,6 @@
 /**
- * The forms in which a start can bring back the drains that are tags. The configuration may have grown
- * since, and the operator cannot end a drain on an agent that is down.
+ * Shortens persisted drain tags that no longer fit because the configuration has grown. Failing to
+ * start is not an option, since the operator cannot end a drain while the agent is down.
  */
 import { REASON_BYTES } from "../announcement/announcement.ts";
 import { drainTagName, isDrainTag, type Tags, tagsWhere } from "../instance/service-tags.ts";
@@ -10,20 +10,23 @@ import type { Drain } from "./service-calls-api.ts";
 
 const NO_ROOM = "The tags have too little room for the saved drains";
 
-/** What a start takes over. */
+/** One candidate form of the drains to restore at startup. */
 export interface RestoredDrains {
-  /** All tags that were kept. */
+  /** All persisted tags, including the drain tags. */
   readonly tags: Tags;
   readonly drains: readonly Drain[];
-  /** What is different from the saved ones. */
+  /** Warnings that describe how the persisted drains were shortened. */
   readonly warnings: readonly string[];
 }
 
-/** Ever shorter forms of the saved ones. Each stops at least the same traffic. */
+/**
+ * Returns progressively shorter forms of the drains. Every form keeps the originally drained
+ * instances out of rotation.
+ */
 export function shorterDrainFallbacks({ tags, drains }: RestoredDrains): readonly RestoredDrains[] {
   const saved = drainsInTags(tags);
   if (saved.length === 0) return [];
-  const cut = (byteLimit: number, how: string): RestoredDrains => {
+  const truncated = (byteLimit: number, how: string): RestoredDrains => {
     const entries = Object.entries(tags).map(
       ([tag, value]) => [tag, isDrainTag(tag) ? truncateOutput(value, byteLimit) : value] as const,
     );
@@ -35,15 +38,19 @@ export function shorterDrainFallbacks({ tags, drains }: RestoredDrains): readonl
       warnings: [`${NO_ROOM}, so their reasons are ${how}`],
     };
   };
-  const ofMember = {
+  const memberWide = {
     tags: { ...withoutDrainTags(tags), [drainTagName()]: "" },
     drains: drains.filter(({ id }) => id !== undefined),
     warnings: [`${NO_ROOM}, so the whole member is drained instead`],
   };
-  return [cut(REASON_BYTES, `truncated to ${REASON_BYTES} bytes`), cut(0, "dropped"), ofMember];
+  return [
+    truncated(REASON_BYTES, `truncated to ${REASON_BYTES} bytes`),
+    truncated(0, "dropped"),
+    memberWide,
+  ];
 }
 
-/** The tags that are no drains. */
+/** Removes all drain tags. */
 export function withoutDrainTags(tags: Tags): Tags {
   return tagsWhere(tags, (tag) => !isDrainTag(tag));
 }

@@ -1,6 +1,6 @@
 /**
- * Reads what was registered before a restart. An entry that is refused now is skipped alone: the
- * operator could not deregister it from an agent that is down.
+ * Restores persisted registrations at startup. Invalid entries are skipped instead of failing
+ * startup, because the operator cannot deregister them while the agent is down.
  */
 import type { Declarations, InstanceDefinition } from "../definitions/instance-definition.ts";
 import { type LoneCheck, readLoneCheck } from "../definitions/lone-check-definition.ts";
@@ -9,20 +9,29 @@ import type { MemberState } from "./member-state.ts";
 import type { MemberNote } from "./log-notes.ts";
 import type { SavedCheck, SavedServices } from "./saved-services.ts";
 
-/** The entries that a start takes over. */
+/** The registrations that were restored. */
 export interface Restored extends Declarations {
-  /** The ids of the checks of the instances that are skipped. */
+  /** The check IDs that belong to skipped instances. */
   readonly skippedChecks: ReadonlySet<string>;
-  /** One for each entry that is skipped. */
+  /** One log line per skipped entry. */
   readonly notes: readonly MemberNote[];
 }
 
-/** @throws {RangeError} if the member cannot have these entries. */
+/**
+ * Builds a state from the entries.
+ *
+ * @throws {RangeError} if the entries conflict or exceed a limit.
+ */
 type ValidateEntries = (restored: Restored) => MemberState;
 
 const NONE: Restored = { instances: [], loneChecks: [], skippedChecks: new Set(), notes: [] };
 
-/** All entries at once, or else as many as the trial accepts. @throws for a fault of the configuration. */
+/**
+ * Tries to restore all entries together. If that fails, restores them one at a time and skips the
+ * entries that `stateWith` rejects.
+ *
+ * @throws if the configuration itself is invalid.
+ */
 export function restoreRegistered(saved: SavedServices, stateWith: ValidateEntries): Restored {
   try {
     const instances = uniqueIds(saved.registered.flatMap(readSavedInstance));
@@ -32,7 +41,7 @@ export function restoreRegistered(saved: SavedServices, stateWith: ValidateEntri
   } catch (error) {
     if (!isValidationError(error)) throw error;
   }
-  // A fault of the configuration must not be blamed on the entries.
+  // Validate the configuration alone first, so that its errors are not blamed on the entries.
   stateWith(NONE);
   let restored = NONE;
   for (const entry of saved.registered) restored = withInstance(restored, entry, stateWith);
@@ -44,8 +53,8 @@ function withInstance(before: Restored, entry: unknown, stateWith: ValidateEntri
   let read: readonly InstanceDefinition[] = [];
   try {
     read = readSavedInstance(entry);
-    const tried = { ...before, instances: uniqueIds([...before.instances, ...read]) };
-    return { ...before, instances: stateWith(tried).registered };
+    const candidate = { ...before, instances: uniqueIds([...before.instances, ...read]) };
+    return { ...before, instances: stateWith(candidate).registered };
   } catch (error) {
     const ids = read.flatMap(({ checks }) => checks.map(({ id }) => id));
     const what = `instance${read.map(({ fields }) => ` ${JSON.stringify(fields.id)}`).join()}`;
@@ -56,8 +65,8 @@ function withInstance(before: Restored, entry: unknown, stateWith: ValidateEntri
 
 function withCheck(before: Restored, check: SavedCheck, stateWith: ValidateEntries): Restored {
   try {
-    const tried = { ...before, loneChecks: [...before.loneChecks, readSavedCheck(check)] };
-    return { ...before, loneChecks: stateWith(tried).registeredChecks };
+    const candidate = { ...before, loneChecks: [...before.loneChecks, readSavedCheck(check)] };
+    return { ...before, loneChecks: stateWith(candidate).registeredChecks };
   } catch (error) {
     return withSkippedEntry(before, "check", error);
   }
@@ -69,21 +78,24 @@ function withSkippedEntry(before: Restored, what: string, error: unknown): Resto
   return { ...before, notes: [...before.notes, { topic: "setup", level: "ERR", text }] };
 }
 
-/** Each is read alone: two that were registered in turn may have ids that differ only in capitals. */
+/**
+ * Parses one entry at a time. Separate registrations may use IDs that differ only in case, which
+ * would be rejected as duplicates in a single batch.
+ */
 function readSavedInstance(entry: unknown): readonly InstanceDefinition[] {
   return readRegistered([entry]).instances;
 }
 
-/** Of two with one id, the later one counts. */
+/** Removes duplicate IDs, keeping the last definition of each instance. */
 function uniqueIds(list: readonly InstanceDefinition[]): readonly InstanceDefinition[] {
   return [...new Map(list.map((each) => [each.fields.id, each])).values()];
 }
 
-/** @throws {RangeError} with its faults. */
+/** @throws {RangeError} if the check is invalid. */
 function readSavedCheck({ entry, form }: SavedCheck): LoneCheck {
-  const faults: string[] = [];
-  const lone = readLoneCheck(entry, form, faults);
-  if (lone === undefined || faults.length > 0) throw new RangeError(faults.join("; "));
+  const errors: string[] = [];
+  const lone = readLoneCheck(entry, form, errors);
+  if (lone === undefined || errors.length > 0) throw new RangeError(errors.join("; "));
   rejectScriptChecks(lone.check.id, [lone.check]);
   return lone;
 }

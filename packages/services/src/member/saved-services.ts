@@ -1,9 +1,10 @@
 /**
- * The file that keeps what tags cannot: registered instances, the times and accounts of drains, the
- * drains of single instances, and the last reports to `ttl` checks. It may hold secrets of checks.
+ * The file format for persisted service state: registrations, drain records and the last heartbeat
+ * of each TTL check. The file may contain secrets from health checks.
  *
- * The first agents with this file do not start if `registered` has an entry that they refuse. Such
- * entries stand in `more_registered`, each with its position. Those agents skip lists that are new.
+ * Older agents fail to start if `registered` has an entry that they cannot parse, but they ignore
+ * unknown keys. To allow a downgrade, entries that use newer features are stored in
+ * `more_registered`, along with their positions.
  */
 import { lacksHost } from "../definitions/check-definition.ts";
 import { rawValue, isObject, isStringArray } from "../definitions/field-reader.ts";
@@ -14,14 +15,14 @@ import type { Drain } from "./service-calls-api.ts";
 
 const VERSION = 1;
 
-/** The last report to a check. */
+/** The last heartbeat of a TTL check. */
 export interface SavedReport extends TtlReport {
   readonly check: string;
-  /** Of the instance; empty for a check of the member. The first files do not have it. */
+  /** The instance ID, or an empty string for a member-level check. Absent in older files. */
   readonly id?: string | undefined;
 }
 
-/** A check that stands by itself. */
+/** A persisted standalone check. */
 export interface SavedCheck {
   readonly entry: unknown;
   readonly form: EntryForm;
@@ -33,18 +34,18 @@ interface PositionedEntry {
   readonly entry: unknown;
 }
 
-/** The content of the file. */
+/** The service state that persists across restarts. */
 export interface SavedServices {
-  /** What was understood of each entry. A start reads them again. */
+  /** The normalised definitions, which are validated again at startup. */
   readonly registered: readonly unknown[];
   readonly checks: readonly SavedCheck[];
-  /** See `MemberState`. */
+  /** The IDs of registered instances that inherit configured checks. */
   readonly heirs: readonly string[];
   readonly drains: readonly Drain[];
   readonly reports: readonly SavedReport[];
 }
 
-/** What a missing file holds. */
+/** The empty state, used when the file does not exist. */
 export const NOTHING_SAVED: SavedServices = {
   registered: [],
   checks: [],
@@ -53,7 +54,7 @@ export const NOTHING_SAVED: SavedServices = {
   reports: [],
 };
 
-/** A file that means the same as none. */
+/** The contents of a valid file with no entries. */
 export const NOTHING_SAVED_TEXT: string = `{"version": ${VERSION}, "registered": [], "drains": [], "reports": []}\n`;
 
 type FieldValidators<Item> = { readonly [Key in keyof Item]-?: (value: unknown) => boolean };
@@ -74,7 +75,10 @@ const CHECK: FieldValidators<SavedCheck> = {
   entry: isObject,
   form: (value) => typeof value === "string" && Object.hasOwn(FORM_DEFAULTS, value),
 };
-const PLACED: FieldValidators<PositionedEntry> = { position: Number.isInteger, entry: isObject };
+const POSITIONED_ENTRY: FieldValidators<PositionedEntry> = {
+  position: Number.isInteger,
+  entry: isObject,
+};
 const REPORT: FieldValidators<SavedReport> = {
   state: isCheckState,
   output: isString,
@@ -107,7 +111,7 @@ export function savedText(saved: SavedServices): string | undefined {
 /**
  * Parses the output of `savedText` for use in the `start` change.
  *
- * @throws {RangeError} that says what is wrong, for any text that is no such file.
+ * @throws {RangeError} if the content is invalid.
  */
 export function readSaved(text: string): SavedServices {
   const { version, registered, drains, reports, ...added } = parsed(text);
@@ -115,7 +119,7 @@ export function readSaved(text: string): SavedServices {
   if (version !== VERSION) throw new RangeError(`it is not a version ${VERSION} file`);
   if (!Array.isArray(registered)) throw new RangeError("its 'registered' array is invalid");
   if (!isStringArray(heirs)) throw new RangeError("its 'heirs' array is invalid");
-  for (const { position, entry } of items("more_registered", more, PLACED)) {
+  for (const { position, entry } of items("more_registered", more, POSITIONED_ENTRY)) {
     registered.splice(position, 0, entry);
   }
   return {
@@ -147,19 +151,19 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
     const value: unknown = JSON.parse(text);
     return isObject(value) ? value : {};
   } catch (error) {
-    // The parser's message quotes the text, which may hold secrets.
+    // Do not reuse the parser's message, because it quotes input that may contain secrets.
     throw new RangeError("it is not valid JSON", { cause: error });
   }
 }
 
-/** Copies with the known fields alone. */
+/** Validates an array and copies its items, dropping unknown fields. */
 function items<Item>(name: string, list: unknown, tests: FieldValidators<Item>): readonly Item[] {
-  const damaged = (): never => {
+  const throwInvalid = (): never => {
     throw new RangeError(`its '${name}' array is invalid`);
   };
   const fields = Object.entries<(value: unknown) => boolean>(tests);
-  return (Array.isArray(list) ? list : damaged()).map((item: unknown) => {
-    if (!isObject(item) || !fields.every(([key, test]) => test(item[key]))) return damaged();
+  return (Array.isArray(list) ? list : throwInvalid()).map((item: unknown) => {
+    if (!isObject(item) || !fields.every(([key, test]) => test(item[key]))) return throwInvalid();
     return Object.fromEntries(fields.map(([key]) => [key, item[key]])) as Item;
   });
 }

@@ -1,15 +1,15 @@
-/** What a program can ask of an agent about the instances of that agent's own member. */
+/** The API for registering, draining and listing an agent's local service instances. */
 import type { ServiceInput } from "../definitions/service-entry.ts";
 import type { AnnouncedState, InstanceFields } from "../instance/instance.ts";
 import type { CheckState } from "../instance/service-tags.ts";
 
-/** Why a call has failed. The list may grow. */
+/** The reason why a service call failed. More codes may be added. */
 export type ServiceErrorCode =
   /** The member has no such service, instance or check. */
   | "not-found"
-  /** A definition or an argument is invalid, or above a limit. */
+  /** A definition or argument is invalid or exceeds a limit. */
   | "refused"
-  /** The agent is HashiCorp Serf or an earlier release. */
+  /** The agent lacks this feature because it is HashiCorp Serf or an older release. */
   | "unsupported";
 
 /**
@@ -25,21 +25,23 @@ export class ServiceError extends Error {
     this.code = code;
   }
 
-  /** The program has several bundles, each with a copy of this class. */
+  /** Matches by name, so that `instanceof` works across bundles that each contain this class. */
   static override [Symbol.hasInstance](value: unknown): value is ServiceError {
     return value instanceof Error && value.name === "ServiceError";
   }
 }
 
-/** All instances of a service, or one instance. With neither key it is the whole member. */
+/** Selects a service or an instance to drain. If both are omitted, the whole member is drained. */
 export interface DrainTarget {
+  /** Selects all local instances of this service. */
   readonly service?: string | undefined;
+  /** Selects the instance with this ID. */
   readonly id?: string | undefined;
 }
 
 /** A drain to start. */
 export interface DrainRequest extends DrainTarget {
-  /** Default `maintenance`. */
+  /** The reason to display, up to 512 bytes. Default `maintenance`. */
   readonly reason?: string | undefined;
   /** The drain expires after this many milliseconds. */
   readonly forMs?: number | undefined;
@@ -47,7 +49,7 @@ export interface DrainRequest extends DrainTarget {
   readonly account?: string | undefined;
 }
 
-/** An active drain. Times are Unix milliseconds, and only our agent knows them. */
+/** An active drain. Times are Unix milliseconds, and are unavailable with HashiCorp Serf. */
 export interface Drain extends DrainTarget {
   readonly reason: string;
   readonly sinceMs?: number | undefined;
@@ -56,21 +58,24 @@ export interface Drain extends DrainTarget {
 }
 
 /**
- * A heartbeat for a `ttl` health check. One of `id` and `check` is enough, unless the instance has
- * several.
+ * A heartbeat for a `ttl` health check. Specify `id` or `check`. If the instance has several TTL
+ * checks, `check` is required.
  */
 export interface Heartbeat {
   /** The instance ID. */
   readonly id?: string | undefined;
-  /** The id of the check. */
+  /** The check ID. */
   readonly check?: string | undefined;
-  /** Default `passing`. */
+  /** The health state to report. Default `passing`. */
   readonly state?: CheckState | undefined;
-  /** Only the first 512 bytes are kept. */
+  /** Human-readable output, which is truncated to 512 bytes. */
   readonly output?: string | undefined;
 }
 
-/** One check of an instance, without its settings, which may hold secrets. Long texts are cut. */
+/**
+ * The status of a local health check. Settings are omitted because they may contain secrets, and
+ * long strings are truncated.
+ */
 export interface OwnCheck {
   readonly id: string;
   readonly name: string;
@@ -81,7 +86,7 @@ export interface OwnCheck {
   readonly output: string;
 }
 
-/** An instance that the agent checks. */
+/** A local instance and the status of its health checks. */
 export interface OwnInstance extends InstanceFields {
   /** The state derived from health checks and flap damping, ignoring drains. */
   readonly state: Exclude<AnnouncedState, "drained">;
@@ -96,13 +101,14 @@ export interface OwnInstance extends InstanceFields {
 export interface RegisterOptions {
   /**
    * When re-registering an instance in Consul's format, remove the health checks that the new
-   * definition omits. Re-registering in the native format always removes those checks.
+   * definition omits. Re-registering in the native format always removes those checks. Default
+   * `false`.
    */
   readonly replacesChecks?: boolean | undefined;
   /**
    * Marks a caller that must not learn the secrets in health checks. Such a caller cannot redirect
    * an existing check that may contain a secret to another address or port. Callers that use the
-   * services token always have this restriction.
+   * services token always have this restriction. Default `false`.
    */
   readonly isLimited?: boolean | undefined;
 }
@@ -114,11 +120,12 @@ export interface Warned {
 
 /**
  * The service API, available as `agent.services` in process and as `client.services` over RPC. Each
- * call resolves when the agent's own member shows the change, and rejects with a
- * {@link ServiceError}. Beyond 20 registrations and removals a second, the tags follow within 50
- * ms. `list` and `heartbeat` wait for them.
+ * call resolves once the change is visible on the local member, or rejects with a {@link
+ * ServiceError}. Above 20 registrations and deregistrations per second, tag updates may lag by up
+ * to 50 ms. `list` and `heartbeat` wait for pending tag updates.
  *
- * Beside HashiCorp's agent only `drain` and `endDrain` work, without `id` and `forMs`.
+ * With a HashiCorp Serf agent, only `drain` and `endDrain` work, and they do not support `id` or
+ * `forMs`.
  */
 export interface ServiceCalls {
   /**
@@ -129,24 +136,38 @@ export interface ServiceCalls {
     entries: readonly ServiceInput[],
     options?: RegisterOptions,
   ): Promise<Warned & { readonly ids: readonly string[] }>;
-  /** Removes an instance that was registered. `onWarning` gets what other calls return as `warnings`. */
-  deregister(id: string, options?: { readonly onWarning?: (text: string) => void }): Promise<void>;
+  /** Removes a registered instance. Any warnings are passed to `onWarning`. */
+  deregister(
+    id: string,
+    options?: {
+      /** Receives any warnings that the call produces. */
+      readonly onWarning?: (text: string) => void;
+    },
+  ): Promise<void>;
   /**
    * Removes a registered health check. Only custom implementations of this interface may lack this
    * method.
    */
   deregisterCheck?(
     id: string,
-    options?: { readonly onWarning?: (text: string) => void },
+    options?: {
+      /** Receives any warnings that the call produces. */
+      readonly onWarning?: (text: string) => void;
+    },
   ): Promise<void>;
+  /** Sends a heartbeat to a TTL check. */
   heartbeat(
     heartbeat: Heartbeat,
-    options?: { readonly onWarning?: (text: string) => void },
+    options?: {
+      /** Receives any warnings that the call produces. */
+      readonly onWarning?: (text: string) => void;
+    },
   ): Promise<void>;
   /** Starts a drain, and resolves once it has been broadcast to the cluster. */
   drain(request?: DrainRequest): Promise<Warned>;
   /** Ends the drain that was started with the same target, if there is one. */
   endDrain(target?: DrainTarget): Promise<Warned & { readonly hasEnded: boolean }>;
+  /** Lists the local member's instances, drains and health checks. */
   list(): Promise<{
     readonly instances: readonly OwnInstance[];
     readonly drains: readonly Drain[];
@@ -158,7 +179,11 @@ export interface ServiceCalls {
   }>;
 }
 
-/** As `services.deregisterCheck`. @throws {ServiceError} `unsupported` if these calls lack it. */
+/**
+ * Calls the optional method `services.deregisterCheck`.
+ *
+ * @throws {ServiceError} `unsupported` if the method is not implemented.
+ */
 async function deregisterCheck(
   services: ServiceCalls,
   id: string,
@@ -171,7 +196,7 @@ async function deregisterCheck(
   );
 }
 
-/** Calls that each go through `run`, which may open a connection for them. */
+/** Creates a proxy that routes every call through `run`, for example to connect on demand. */
 export function forwardedCalls(
   run: <Result>(call: (services: ServiceCalls) => Promise<Result>) => Promise<Result>,
 ): Required<ServiceCalls> {

@@ -1,9 +1,10 @@
 /**
- * Keeps a catalogue current, and knows the state of its list. It does what needs a network or a clock:
- * it fetches documents, makes tries, follows the time, and tells the operator.
+ * The I/O driver of a `Catalogue`. It fetches service documents, tests connections, runs timers,
+ * logs warnings and tracks the list state.
  *
- * Its **source** brings the news of members, and carries its questions. There are two: the own member
- * (`member-update-feed.ts` of `@x/serf`), and an agent's RPC port (`catalogue-replicator.ts` of `@x/agent`).
+ * A source supplies membership updates and sends queries. The source is either the local member
+ * (`member-update-feed.ts` in `@x/serf`) or an agent's RPC port (`catalogue-replicator.ts` in
+ * `@x/agent`).
  *
  * Read `../reader/list-state.ts` first.
  */
@@ -31,44 +32,47 @@ import { catalogueWarnings } from "./catalogue-warnings.ts";
 import { ConnectionTester, type TryConnection } from "./connection-tester.ts";
 import { DocumentFetcher, type DocumentSource } from "./document-fetcher.ts";
 
-/** How long a program waits at its start, in milliseconds: with the start itself, less than 10 s. */
+/** How long to wait for the catalogue at startup, chosen to keep total startup under 10 s. */
 export const START_WAIT_MS = 9_000;
-/** So many instances take some tens of milliseconds. In between, the process answers. */
+/** The number of instances built before yielding to the event loop, after tens of milliseconds. */
 const SLICE_SIZE = 4_096;
-/** Other members decide how many reasons for a warning there are. */
+/** Warnings are rate-limited because remote members can trigger any number of them. */
 const WARNINGS_PER_SECOND = 20;
-/** The facts at each start of the agent. */
+/** The values to which the list facts are reset whenever the agent starts. */
 const INITIAL_FACTS = { agent: undefined, hasDocuments: false, startMs: Infinity };
 
-/** What a reader needs. @internal */
+/** Options for `CatalogueReader`. @internal */
 export interface ReaderOptions extends DocumentSource {
   readonly clock: Clock;
-  /** `undefined` = failed members get traffic only while the reader sees nobody else. */
+  /**
+   * Tests connections to instances on failed members. Without this function, those instances
+   * receive traffic only while the local member is isolated.
+   */
   readonly tryConnection: TryConnection | undefined;
-  /** Called with texts for the operator. They may have any character. */
+  /** Receives warnings for the operator. The messages are not escaped. */
   readonly warn: (text: string) => void;
-  /** How long it is not ready while its list is not complete. Default: a minute. */
+  /** How many milliseconds to wait for a complete list before reporting ready. Default 60,000. */
   readonly waitMs?: number | undefined;
 }
 
-/** Which work a reader does for its catalogue. @internal */
+/** Selects the background work that a `CatalogueReader` performs. @internal */
 export interface ReaderDuties {
-  /** Otherwise the documents wait, or come with the news. */
+  /** Whether to fetch documents. If not, documents arrive only as part of the source's updates. */
   readonly fetches: boolean;
-  /** Whether somebody reads the catalogue. Otherwise there are no tries and no warnings. */
+  /** Whether the catalogue has consumers. If not, connection tests and warnings are disabled. */
   readonly isRead: boolean;
 }
 
-/** How far the reader has got whose catalogue this one copies. @internal */
+/** The progress of the upstream catalogue that this reader replicates. @internal */
 export interface Original {
   readonly state: ListState;
-  /** Whether a document is on its way that is not late. */
+  /** Whether any pending service document is not yet overdue. */
   readonly expectsDocument: boolean;
 }
 
-/** The catalogue of one source, and the state of its list. @internal */
+/** Keeps a catalogue in sync with one source, and tracks the list state. @internal */
 export class CatalogueReader<Member extends TaggedMember> {
-  /** For its owner. Change it through `update`, which also sets the timer. */
+  /** The underlying catalogue. Apply changes through this class's `update`, which resets timers. */
   readonly core: Catalogue<Member>;
   readonly #options: ReaderOptions;
   readonly #fetcher: DocumentFetcher<Member>;
@@ -81,7 +85,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   #duties: ReaderDuties;
   #facts: ListFacts;
   #upstream: Original | undefined;
-  /** From the exchange on: the members whose documents the list still needs. */
+  /** The members whose documents have been pending since the first push/pull. */
   #membersAwaitingDocuments: Set<string> | undefined;
   /** The changed services whose warnings have not been logged yet. */
   #unreported: Set<string> | undefined;
@@ -124,7 +128,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.#unsubscribe = core.subscribe(({ services }) => this.#handleChangedServices(services));
   }
 
-  /** Always the same object. */
+  /** A read-only view of the catalogue. Its identity never changes. */
   get catalogue(): CatalogueView<Member> {
     return this.core;
   }
@@ -137,12 +141,12 @@ export class CatalogueReader<Member extends TaggedMember> {
     return this.status.state;
   }
 
-  /** As in `status`. */
+  /** Shorthand for `status.isPending`. */
   get isPending(): boolean {
     return this.status.isPending;
   }
 
-  /** What the agent has said last. */
+  /** The agent's most recently reported status. */
   get agent(): AgentFacts | undefined {
     return this.#facts.agent;
   }
@@ -153,12 +157,12 @@ export class CatalogueReader<Member extends TaggedMember> {
     return reason === undefined ? "" : explanationOf(reason, this.agent);
   }
 
-  /** Whether a document is on its way that is not late. */
+  /** Whether any pending service document is not yet overdue. */
   get expectsDocument(): boolean {
     return this.#upstream?.expectsDocument ?? this.core.expectsDocument;
   }
 
-  /** Whether work is under way that ends within seconds, whatever other members do. */
+  /** Whether short-lived work is in progress. It finishes in seconds even if no peer responds. */
   get isBusy(): boolean {
     return (
       this.core.isBehind ||
@@ -167,7 +171,10 @@ export class CatalogueReader<Member extends TaggedMember> {
     );
   }
 
-  /** A catalogue that nobody reads fetches nothing, so its first reader may find the list unknown. */
+  /**
+   * Enables or disables background work. A catalogue without consumers fetches no documents, so the
+   * list state may revert to `unknown` when the first consumer arrives.
+   */
   setDuties(duties: ReaderDuties): void {
     const { fetches, isRead } = this.#duties;
     if (duties.isRead && !isRead && this.core.awaited.size > 0) {
@@ -179,13 +186,13 @@ export class CatalogueReader<Member extends TaggedMember> {
       this.#handleChangedServices(this.core.serviceNames());
   }
 
-  /** Takes in news that says nothing about the agent, such as a part of its first list. */
+  /** Applies a membership update that has no agent status, such as a chunk of the initial list. */
   update(news: MemberNews<Member>): void {
     this.core.update(news, this.#options.clock.nowMs());
     this.lookAgain();
   }
 
-  /** Takes in news, and what the agent says about itself at the same moment. */
+  /** Applies a membership update together with the agent's status at the same moment. */
   observe(news: MemberNews<Member>, agent: AgentFacts, original?: Original): void {
     this.core.update(news, this.#options.clock.nowMs());
     this.#updateFacts({
@@ -195,12 +202,12 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.lookAgain();
   }
 
-  /** The catalogue has been given a complete list from before the agent's start. */
+  /** Records that the catalogue holds a complete list from before the agent started. */
   noteMemory(): void {
     this.#updateFacts({ hasMemory: true });
   }
 
-  /** The next news may come from a new process of the agent. What it lacks is missing. */
+  /** Signals a possible agent restart. Members absent from its next full list become missing. */
   noteRestart(): void {
     const nowMs = this.#options.clock.nowMs();
     this.core.noteRestart(nowMs, nowMs);
@@ -211,8 +218,9 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /**
-   * Answers a reader on the own member, which has started too late to ask a member that has failed.
-   * For the own member's document it is silent: that answer shows that its checks still run.
+   * Serves a cached document to another local consumer, which may have started after the document's
+   * member failed. The local member's own document is never served from the cache, because a
+   * response for that document is taken as proof that its health checks are still running.
    */
   answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const hash = requestedHash(question);
@@ -222,12 +230,18 @@ export class CatalogueReader<Member extends TaggedMember> {
     return documentAnswer(question, { hash, bytes }, byteLimit);
   }
 
-  /** Resolves when only late documents are on their way and the first tries are over, or after `limitMs`. */
+  /**
+   * Waits up to `limitMs` for pending documents and initial connection tests. Overdue documents are
+   * not waited for.
+   */
   async whenFetched(limitMs: number): Promise<void> {
     await this.until(() => !this.expectsDocument && !this.isBusy, limitMs);
   }
 
-  /** The same, but it waits for late documents too. After `limitMs`, port tags stand in for them. */
+  /**
+   * Like `whenFetched`, but also waits for overdue documents. After `limitMs`, members whose
+   * documents are still missing fall back to their port tags.
+   */
   async whenAllFetched(limitMs: number): Promise<void> {
     if (await this.until(() => !this.core.isWaiting && !this.isBusy, limitMs)) return;
     for (const { hash, refusal } of this.core.missingDocuments()) {
@@ -235,13 +249,21 @@ export class CatalogueReader<Member extends TaggedMember> {
     }
   }
 
-  /** Calls the listener whenever `state`, `expectsDocument` or `isBusy` may have changed. @returns what ends this. */
+  /**
+   * Calls the listener whenever `state`, `expectsDocument` or `isBusy` may have changed.
+   *
+   * @returns a function that removes the listener.
+   */
   watch(listener: () => void): () => void {
     this.#watchers.add(listener);
     return () => void this.#watchers.delete(listener);
   }
 
-  /** @returns `true` when the condition holds or the reader is closed, and `false` after `limitMs`. */
+  /**
+   * Waits for a condition.
+   *
+   * @returns `true` once the condition holds or the reader closes, or `false` after `limitMs`.
+   */
   until(holds: () => boolean, limitMs: number): Promise<boolean> {
     if (this.#isClosed || holds()) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -258,7 +280,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     });
   }
 
-  /** Brings the facts and the timers up to date, and calls those who watch. */
+  /** Re-evaluates the list state, reschedules the timers and notifies the watchers. */
   lookAgain(): void {
     if (this.#isClosed) return;
     if (this.agent !== undefined) this.#gatherFacts();
@@ -293,7 +315,9 @@ export class CatalogueReader<Member extends TaggedMember> {
       this.#updateFacts({ startMs: this.#options.clock.nowMs() });
       this.#startWaitTimer.set(this.#facts.startMs + this.#facts.waitMs);
     }
-    // A missing member's successor may be in a document that is on its way. Unread, none ever comes.
+    // Retain missing members until the list is complete, because a pending document may contain
+    // their replacements. A catalogue without consumers fetches no documents, so it does not wait
+    // for them.
     this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
   }
 
@@ -329,7 +353,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   #endWait(): void {
     const { clock, warn } = this.#options;
     const endMs = this.#facts.startMs + this.#facts.waitMs;
-    // A timer may ring a moment before its time.
+    // Timers can fire slightly early.
     if (clock.nowMs() < endMs) return this.#startWaitTimer.set(endMs);
     this.lookAgain();
     const { state, explanation } = this;

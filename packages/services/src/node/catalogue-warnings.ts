@@ -1,4 +1,4 @@
-/** Tells the operator when a catalogue begins or ends something unusual. */
+/** Logs when a catalogue enters or leaves a degraded mode: isolated, full or using a fallback. */
 import {
   type Catalogue,
   CATALOGUE_INSTANCE_LIMIT,
@@ -7,7 +7,8 @@ import {
 } from "../internal.ts";
 
 /**
- * `warnRarely` gets the warnings whose number other members decide.
+ * Creates the warning logger for a catalogue. Warnings that remote members can trigger repeatedly
+ * go to the rate-limited `warnRarely`.
  *
  * @returns a function to call with the services that have changed.
  */
@@ -15,25 +16,25 @@ export function catalogueWarnings(
   catalogue: Pick<Catalogue, "presumedAlive" | "leftOut" | "lastResortOf">,
   { warn, warnRarely }: Readonly<Record<"warn" | "warnRarely", (text: string) => void>>,
 ): (services: Iterable<string>) => void {
-  const toldLastResorts = new Map<string, LastResort>();
-  let [hasToldCutOff, hasToldLimit] = [false, false];
+  const loggedLastResorts = new Map<string, LastResort>();
+  let [hasLoggedIsolation, hasLoggedLimit] = [false, false];
 
-  function tellOfCutOff(): void {
-    const isCutOff = catalogue.presumedAlive().length > 0;
-    if (isCutOff === hasToldCutOff) return;
-    hasToldCutOff = isCutOff;
+  function logIsolation(): void {
+    const isIsolated = catalogue.presumedAlive().length > 0;
+    if (isIsolated === hasLoggedIsolation) return;
+    hasLoggedIsolation = isIsolated;
     warn(
-      isCutOff
+      isIsolated
         ? "All other members have failed, so this agent may be partitioned. Lists that would be empty " +
             "keep the members that were usable when they failed"
         : "Lists no longer keep members that have failed",
     );
   }
 
-  function tellOfLimit(): void {
+  function logLimit(): void {
     const [name] = catalogue.leftOut;
-    if ((name !== undefined) === hasToldLimit) return;
-    hasToldLimit = name !== undefined;
+    if ((name !== undefined) === hasLoggedLimit) return;
+    hasLoggedLimit = name !== undefined;
     warnRarely(
       name === undefined
         ? "The catalogue has room for all instances again"
@@ -42,15 +43,15 @@ export function catalogueWarnings(
     );
   }
 
-  function tellOfLastResort(name: string): void {
+  function logLastResort(name: string): void {
     const lastResort = catalogue.lastResortOf(name);
-    if (lastResort === toldLastResorts.get(name)) return;
+    if (lastResort === loggedLastResorts.get(name)) return;
     const service = `The service ${JSON.stringify(name)}`;
     if (lastResort === undefined) {
-      toldLastResorts.delete(name);
+      loggedLastResorts.delete(name);
       warnRarely(`${service} no longer uses a last resort`);
     } else {
-      toldLastResorts.set(name, lastResort);
+      loggedLastResorts.set(name, lastResort);
       warnRarely(
         `${service} has no usable instance. As a last resort, ${lastResortText(lastResort)}`,
       );
@@ -58,8 +59,8 @@ export function catalogueWarnings(
   }
 
   return (services) => {
-    tellOfCutOff();
-    tellOfLimit();
-    for (const name of services) tellOfLastResort(name);
+    logIsolation();
+    logLimit();
+    for (const name of services) logLastResort(name);
   };
 }

@@ -1,4 +1,4 @@
-/** Makes the TCP connections that show whether the instances of failed members still work. */
+/** Tests TCP connections to instances on failed members, since a service can outlive its agent. */
 import { connect } from "node:net";
 import { withoutZone } from "@x/swim/address/internal";
 import { clusterJitterMs } from "@x/swim/core/internal";
@@ -11,20 +11,20 @@ import {
 } from "../internal.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 
-/** Long enough for the system to repeat one lost packet, which it does after a second. */
+/** Allows for one SYN retransmission, which the kernel sends after one second. */
 const CONNECT_TIMEOUT_MS = 1_500;
-/** The pause between tries in the first minute, in milliseconds. Later it is a minute. */
+/** The test interval during the first minute. After that, tests run once a minute. */
 const INITIAL_INTERVAL_MS = 10_000;
 const MINUTE_MS = 60_000;
 
-/** Opens a connection, and closes it. @returns whether it was accepted. */
+/** Opens and closes a connection, and resolves to whether the connection succeeded. */
 export type TryConnection = (host: string, port: number, signal: AbortSignal) => Promise<boolean>;
 
-/** A {@link TryConnection} with a real socket. It refuses a name that leads to this machine or its link. */
+/** Tests a TCP connection. Host names that resolve to loopback or link-local addresses fail. */
 export function tryTcp(host: string, port: number, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
-    // This comes before the connection is made.
+    // The lookup event fires before connecting, so a forbidden address is never contacted.
     socket.on("lookup", (_, address: string | undefined) => {
       if (address !== undefined && isLocalOrLinkLocal(withoutZone(address))) fail();
     });
@@ -40,19 +40,19 @@ export function tryTcp(host: string, port: number, signal: AbortSignal): Promise
   });
 }
 
-/** What the trier needs. */
+/** Options for `ConnectionTester`. */
 export interface ConnectionTesterOptions {
   readonly clock: Clock;
-  /** How many members there are. Each may try the same instance. */
+  /** Returns the cluster size. It scales the jitter, since all members may test one instance. */
   readonly memberCount: () => number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
   readonly tryConnection: TryConnection;
-  /** Called when the first try of an instance has succeeded. A failure changes the catalogue. */
+  /** Called when an instance passes its first test. Failures are reported to the catalogue. */
   readonly onFirstSuccess: () => void;
 }
 
-/** Tries the instances that a catalogue asks for, and tells it the results. */
+/** Runs the connection tests that a catalogue requests, and reports failures back to it. */
 export class ConnectionTester<Member extends TaggedMember> {
   readonly #catalogue: Catalogue<Member>;
   readonly #options: ConnectionTesterOptions;
@@ -64,12 +64,12 @@ export class ConnectionTester<Member extends TaggedMember> {
     this.#options = options;
   }
 
-  /** Whether an instance is listed whose first try has not ended. */
+  /** Whether any instance is still waiting for the result of its first test. */
   get isWaiting(): boolean {
     return this.#awaitingFirstResult.size > 0;
   }
 
-  /** Starts and ends tries. Call it after each change of the catalogue. */
+  /** Starts and stops tests to match the catalogue. Call this after every catalogue change. */
   reconcile(): void {
     const wanted = new Set(this.#catalogue.wantedTries());
     for (const instance of this.#running.keys()) if (!wanted.has(instance)) this.#stop(instance);
@@ -84,22 +84,23 @@ export class ConnectionTester<Member extends TaggedMember> {
     const { clock, memberCount, random, tryConnection, onFirstSuccess } = this.#options;
     const stop = new AbortController();
     const startMs = clock.nowMs();
-    const tryOnce = async (): Promise<void> => {
-      const triedMs = clock.nowMs();
+    const runTest = async (): Promise<void> => {
+      const testedMs = clock.nowMs();
       const isAccepted = await tryConnection(instance.host, instance.port ?? 0, stop.signal);
       if (stop.signal.aborted) return;
       if (!isAccepted) return this.#catalogue.noteFailedTry(instance);
-      alarm.set(triedMs + (triedMs - startMs < MINUTE_MS ? INITIAL_INTERVAL_MS : MINUTE_MS));
+      timer.set(testedMs + (testedMs - startMs < MINUTE_MS ? INITIAL_INTERVAL_MS : MINUTE_MS));
       if (this.#awaitingFirstResult.delete(instance)) onFirstSuccess();
     };
-    const alarm = new DeadlineTimer(clock, () => void tryOnce());
-    stop.signal.addEventListener("abort", () => alarm.cancel());
+    const timer = new DeadlineTimer(clock, () => void runTest());
+    stop.signal.addEventListener("abort", () => timer.cancel());
     this.#running.set(instance, stop);
     this.#awaitingFirstResult.add(instance);
-    // All readers see the failure together. Later tries keep the distance that the first ones get here.
+    // Add jitter to avoid a thundering herd, because all consumers see the failure at the same
+    // time. Later tests keep the same offset.
     const waitMs = clusterJitterMs(memberCount(), random);
-    if (waitMs > 0) alarm.set(startMs + waitMs);
-    else void tryOnce();
+    if (waitMs > 0) timer.set(startMs + waitMs);
+    else void runTest();
   }
 
   #stop(instance: Instance<Member>): void {

@@ -1,7 +1,7 @@
-/** A timer that is set to a time, again and again. */
+/** A reusable timer that takes absolute deadlines. */
 import type { Clock } from "@x/swim/node";
 
-/** Calls one function at the time to which it was last set. */
+/** Invokes a callback at the most recently set deadline. */
 export class DeadlineTimer {
   readonly #clock: Clock;
   readonly #onDeadline: () => void;
@@ -13,7 +13,7 @@ export class DeadlineTimer {
     this.#onDeadline = onDeadline;
   }
 
-  /** Replaces the time that was set. @param atMs - of the clock; `Infinity` = never. */
+  /** Replaces the deadline with a time on the timer's clock. `Infinity` cancels the timer. */
   set(atMs: number): void {
     if (atMs === this.#atMs) return;
     this.#timer?.cancel();

@@ -1,10 +1,10 @@
 /**
- * Fetches the documents that a catalogue misses, each from one of the living members that announce it.
+ * Fetches a catalogue's missing service documents from the live members that announce them.
  *
- * A member is asked for one document at a time, so a slow one delays nobody else. All readers hear of a new document
- * together, so each waits a little before it asks. The fetcher never gives up on a document that
- * nobody sends, but asks less and less often. If all its members have failed, it asks the own agent once, whose
- * gateway may have kept the document.
+ * Only one fetch per member runs at a time, so a slow member cannot block other fetches. Requests
+ * are jittered because all consumers learn of a new document together, and are retried indefinitely
+ * with exponential backoff. If every member that announces a document has failed, the fetcher
+ * queries the local agent once, since its gateway may have cached the document.
  */
 import { clusterJitterMs, TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
@@ -13,54 +13,56 @@ import type { Catalogue, MissingDocument, TaggedMember } from "../internal.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 import { type AskMember, type DocumentFetch, fetchDocumentPages } from "./fetch-document-pages.ts";
 
-/** How long a member has to answer, in milliseconds. */
 const RESPONSE_TIMEOUT_MS = 2_000;
-/** The own agent answers at once, or never. */
+/** A short timeout is enough, because the local agent responds immediately or not at all. */
 const LOCAL_RESPONSE_TIMEOUT_MS = 300;
-/** How many documents are fetched at a time. */
+/** The maximum number of concurrent document fetches. */
 const CONCURRENCY_LIMIT = 32;
-/** A query that is gossiped reaches every member, so there must be few. */
+/** Gossiped queries reach every member, so they have a lower rate limit than direct queries. */
 const GOSSIPED_PER_SECOND = 20;
 const DIRECT_PER_SECOND = 200;
-/** The pause after the first attempt that failed, in milliseconds. Each later one is twice as long. */
+/** The delay before the first retry. It doubles after each failure. */
 const INITIAL_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 8_000;
-/** After a document that has arrived and cannot be used. There may be room for it later. */
+/** The retry delay for a rejected document, which may fit into the cache later. */
 const REJECTED_BACKOFF_MS = 60_000;
-/** One lost answer is no reason for a warning. */
+/** Warn only after this many failed attempts, since a single lost response is normal. */
 const TIMEOUT_WARNING_THRESHOLD = 2;
 
-/** After a silence, every other attempt asks for short pages through relays: a long answer needs a direct path. */
+/**
+ * Alternate attempts request small pages through relays. Large responses need a direct path to the
+ * member, and that path may be broken.
+ */
 const THROUGH_RELAYS = { relayFactor: 2, staysDirect: true };
 
-/** How documents are asked for. */
+/** The transport for document queries. */
 export interface DocumentSource {
   readonly ask: AskMember;
-  /** Whether the reader's agent sends a query straight to the member that it names. */
+  /** Whether the local agent sends queries directly to their target instead of gossiping them. */
   readonly isDirect: () => boolean;
 }
 
-/** What the fetcher needs. */
+/** Options for `DocumentFetcher`. */
 export interface DocumentFetcherOptions extends DocumentSource {
   readonly clock: Clock;
-  /** How many members there are. Each may be a reader. */
+  /** Returns the cluster size. It scales the jitter, since every member may be a consumer. */
   readonly memberCount: () => number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
   readonly warn: (text: string) => void;
-  /** `isAskingOwnAgent` or the catalogue's deadline may have changed, also without a change of its lists. */
+  /** Called when `isQueryingLocalAgent` or the catalogue's next deadline may have changed. */
   readonly onProgress: () => void;
 }
 
 interface RetryState {
   failureCount: number;
-  /** `Infinity` while one runs. */
+  /** When the next attempt is due, or `Infinity` while an attempt is in progress. */
   dueMs: number;
   hasWarned: boolean;
   hasQueriedLocalAgent: boolean;
 }
 
-/** Asks members for the documents that a catalogue misses, at a limited rate. */
+/** Fetches a catalogue's missing documents, with rate limiting and retries. */
 export class DocumentFetcher<Member extends TaggedMember> {
   readonly #catalogue: Catalogue<Member>;
   readonly #options: DocumentFetcherOptions;
@@ -68,7 +70,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
   readonly #gossiped = new TokenBucket(GOSSIPED_PER_SECOND);
   readonly #direct = new TokenBucket(DIRECT_PER_SECOND);
   readonly #timer: DeadlineTimer;
-  /** The members that are being asked for their own documents. */
+  /** The members from which a document is currently being fetched. */
   readonly #busy = new Set<string>();
   #runningCount = 0;
   #isClosed = false;
@@ -79,7 +81,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#timer = new DeadlineTimer(options.clock, () => this.startDueFetches());
   }
 
-  /** Whether the own agent may still send the document of a failed member. */
+  /** Whether a failed member's document may still arrive from the local agent's cache. */
   get isQueryingLocalAgent(): boolean {
     for (const missing of this.#catalogue.missingDocuments()) {
       if (this.#shouldQueryLocalAgent(missing)) return true;
@@ -87,12 +89,12 @@ export class DocumentFetcher<Member extends TaggedMember> {
     return false;
   }
 
-  /** Starts the attempts that are due. Call it after each change of the catalogue. */
+  /** Starts the fetches that are due. Call this after every catalogue change. */
   startDueFetches(): void {
     if (this.#isClosed) return;
     const nowMs = this.#options.clock.nowMs();
     let nextMs = Number.POSITIVE_INFINITY;
-    // New documents come first, so that members which never answer cannot delay them for long.
+    // Start first attempts before retries, so that unresponsive members cannot starve new fetches.
     for (const wantsNew of [true, false]) {
       for (const missing of this.#catalogue.missingDocuments()) {
         if (this.#runningCount === CONCURRENCY_LIMIT) return;
@@ -119,19 +121,22 @@ export class DocumentFetcher<Member extends TaggedMember> {
     attempts.dueMs = Number.POSITIVE_INFINITY;
     this.#runningCount += 1;
     if (isAnnouncer) this.#busy.add(member);
-    const { bytes, refusal: wrongAnswer } = await this.#fetch(missing, member);
+    const { bytes, refusal: responseError } = await this.#fetch(missing, member);
     this.#runningCount -= 1;
     if (isAnnouncer) this.#busy.delete(member);
     if (this.#isClosed) return;
-    // The catalogue calls `look` for what it changes, so the next attempt is planned first.
+    // Schedule the retry first, because updating the catalogue re-enters `startDueFetches`.
     attempts.hasQueriedLocalAgent ||= !isAnnouncer;
     if (isAnnouncer) attempts.failureCount += 1;
-    const pauseMs = Math.min(INITIAL_BACKOFF_MS * 2 ** (attempts.failureCount - 1), MAX_BACKOFF_MS);
-    attempts.dueMs = clock.nowMs() + (bytes ? REJECTED_BACKOFF_MS : isAnnouncer ? pauseMs : 0);
+    const backoffMs = Math.min(
+      INITIAL_BACKOFF_MS * 2 ** (attempts.failureCount - 1),
+      MAX_BACKOFF_MS,
+    );
+    attempts.dueMs = clock.nowMs() + (bytes ? REJECTED_BACKOFF_MS : isAnnouncer ? backoffMs : 0);
     if (isAnnouncer) attempts.dueMs += this.#jitterMs(missing);
-    if (wrongAnswer !== undefined) this.#catalogue.giveUpOn(hash, wrongAnswer, clock.nowMs());
+    if (responseError !== undefined) this.#catalogue.giveUpOn(hash, responseError, clock.nowMs());
     else if (bytes === undefined) this.#catalogue.noteSilence(hash, clock.nowMs());
-    const refusal = bytes ? this.#catalogue.addDocument(hash, bytes, clock.nowMs()) : wrongAnswer;
+    const refusal = bytes ? this.#catalogue.addDocument(hash, bytes, clock.nowMs()) : responseError;
     const warn = (why: string): void => {
       if (attempts.hasWarned) return;
       attempts.hasWarned = true;
@@ -151,7 +156,10 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#options.onProgress();
   }
 
-  /** Never rejects. @returns the verified bytes, or why the answer is refused, or neither. */
+  /**
+   * Resolves to the verified bytes, or to the reason why the response was rejected. Both are absent
+   * if the member did not respond. This method never throws.
+   */
   async #fetch(
     missing: MissingDocument,
     member: string,
@@ -179,12 +187,15 @@ export class DocumentFetcher<Member extends TaggedMember> {
       const timeoutMs = members.has(member) ? RESPONSE_TIMEOUT_MS : LOCAL_RESPONSE_TIMEOUT_MS;
       return { bytes: await fetchDocumentPages({ hash, member, timeoutMs, clock, ask }) };
     } catch (error) {
-      // Any other error is that of the reader's own agent or connection, which has its own report.
+      // A RangeError means an invalid document. Other errors come from the local agent or the
+      // connection to it, and are reported elsewhere.
       return error instanceof RangeError ? { refusal: error.message } : {};
     }
   }
 
-  /** A number of the reader's name, so that the readers of a common document ask different members. */
+  /**
+   * Hashes the local member's name, to spread consumers across the members that have a document.
+   */
   #firstChoice(): number {
     return encodeName(this.#catalogue.self).reduce((sum, byte) => (sum * 31 + byte) % 1_000_003, 0);
   }
@@ -203,14 +214,17 @@ export class DocumentFetcher<Member extends TaggedMember> {
     return attempts;
   }
 
-  /** The members that announce a document share its readers. The own agent has few. */
+  /**
+   * Scales the jitter by the number of consumers per member that can serve the document. The local
+   * member's document needs no jitter, because there are few local consumers.
+   */
   #jitterMs({ members }: MissingDocument): number {
     const { memberCount, random } = this.#options;
     if (members.has(this.#catalogue.self)) return 0;
     return clusterJitterMs(memberCount() / Math.max(1, members.size), random);
   }
 
-  /** The member to ask now; `undefined` if there is none. */
+  /** Chooses the member to query, or returns `undefined` if no member is available. */
   #sourceOf(missing: MissingDocument): string | undefined {
     if (this.#shouldQueryLocalAgent(missing)) return this.#catalogue.self;
     const free = [...missing.members].filter(

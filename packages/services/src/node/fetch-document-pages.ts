@@ -1,4 +1,4 @@
-/** Asks one member for all pages of a document. */
+/** Downloads a service document from one member, with a window of concurrent page requests. */
 import {
   checkDocumentSize,
   DOCUMENT_QUERY,
@@ -9,24 +9,24 @@ import {
 import type { Clock } from "@x/swim/node";
 import { documentHash } from "./hashed-document.ts";
 
-/** How many pages are asked for at a time. */
+/** The maximum number of concurrent page requests. */
 const PAGE_WINDOW = 10;
-/** A member that has begun to answer is given up after this many rounds without a further page. */
+/** The download is abandoned after this many consecutive rounds without progress. */
 const STALL_LIMIT = 3;
-/** The time that a member gets for all pages. It stands still while a question waits for its turn. */
+/** The timeout for the whole download, excluding time spent waiting for the rate limiter. */
 const DEADLINE_MS = 30_000;
-/** An answer names its offset, so later pages are shorter than the first, by at most this many bytes. */
+/** Later pages carry up to this many fewer bytes, because the offset in their header is longer. */
 const OFFSET_BYTES = 5;
-/** Shorter pages count as no answer, or one member could use up the rate of queries for hours. */
+/** Smaller pages are ignored, so that one member cannot use up the query rate limit for hours. */
 const MIN_PAGE_BYTES = 256;
 
-/** A query to the members that it names. */
+/** A query addressed to the members in `filterNodes`. */
 export interface MemberQuery {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly filterNodes: readonly string[];
   readonly timeoutMs: number;
-  /** Both are set if the answer should also come through other members. */
+  /** Set together with `staysDirect` to have other members relay the response as well. */
   readonly relayFactor?: number;
   readonly staysDirect?: boolean;
 }
@@ -36,28 +36,33 @@ export type MemberAnswer =
   | { readonly kind: "ack"; readonly from: string }
   | { readonly kind: "response"; readonly from: string; readonly payload: Uint8Array };
 
-/** Answers until the query's deadline, or until `close`. */
+/** A stream of acks and responses that ends at the query's deadline or on `close`. */
 export interface MemberAnswers extends AsyncIterable<MemberAnswer> {
   close(): unknown;
 }
 
-/** Sends a query. @returns `undefined` if that is not possible now. */
+/** Sends a query, or resolves to `undefined` if queries cannot be sent at the moment. */
 export type AskMember = (query: MemberQuery) => Promise<MemberAnswers | undefined>;
 
-/** One attempt at a document. */
+/** The parameters of one download attempt. */
 export interface DocumentFetch {
   readonly hash: string;
   readonly member: string;
-  /** For each answer. */
+  /** The timeout of each page request, in milliseconds. */
   readonly timeoutMs: number;
   readonly clock: Pick<Clock, "nowMs">;
-  /** Sends a query when its turn has come. Only a query that is gossiped needs pages that are later. */
+  /**
+   * Sends a query, subject to the rate limit. `isLater` marks pages after the first, which are
+   * needed only when queries are gossiped.
+   */
   readonly ask: (query: MemberQuery, page: { readonly isLater: boolean }) => ReturnType<AskMember>;
 }
 
 /**
- * @returns bytes that have this hash; `undefined` if the member does not answer, or too slowly.
- * @throws {RangeError} if it sends too much, or other bytes; else what `ask` or its answers throw.
+ * Downloads a document and verifies its hash. Errors from `ask` are propagated.
+ *
+ * @returns the document, or `undefined` if the member is unresponsive or too slow.
+ * @throws {RangeError} if the document is too large or does not match its hash.
  */
 export async function fetchDocumentPages({
   hash,

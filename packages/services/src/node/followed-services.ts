@@ -1,4 +1,4 @@
-/** A catalogue that is kept current, as programs get it from `followServices`. */
+/** The live catalogue that `followServices` returns to applications. */
 import type {
   CatalogueChange,
   CatalogueView,
@@ -27,7 +27,7 @@ export interface FollowServicesOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
-/** The catalogue of a cluster, kept current until `close`. */
+/** A live view of the cluster's services, which is updated until `close` is called. */
 export interface FollowedServices<Member extends TaggedMember = TaggedMember>
   extends CatalogueView<Member>, AsyncDisposable {
   /**
@@ -35,7 +35,10 @@ export interface FollowedServices<Member extends TaggedMember = TaggedMember>
    * merged, so none is lost and no backlog builds up.
    */
   changes(): AsyncIterable<CatalogueChange>;
-  /** The instances of a service that get traffic, by estimated round-trip time; unknown times last. */
+  /**
+   * Returns the instances that receive traffic, sorted by estimated round-trip time. Instances
+   * without an estimate come last.
+   */
   nearest(service: string): Promise<readonly Instance<Member>[]>;
   /**
    * Whether the list is complete, remembered or unknown. Any entry may be missing from an unknown
@@ -48,14 +51,14 @@ export interface FollowedServices<Member extends TaggedMember = TaggedMember>
   close(): Promise<void>;
 }
 
-/** Where a followed catalogue gets what it does not know itself. @internal */
+/** Supplies the parts of `FollowedServices` that do not come from the catalogue. @internal */
 export interface FollowedSource {
-  /** The round-trip times from the own member to these, in milliseconds. */
+  /** Estimates the round-trip time from the local member to each given member, in milliseconds. */
   rtts(members: readonly string[]): Promise<readonly (number | undefined)[]>;
   close(): Promise<void>;
-  /** The reader of the catalogue. */
+  /** Provides the list state. This is normally the `CatalogueReader`. */
   readonly list?: { readonly state: ListState; readonly explanation: string };
-  /** Stands in for its `explanation`. */
+  /** The explanation to report if `list` is absent. */
   readonly incomplete?: string | undefined;
 }
 
@@ -122,21 +125,21 @@ export function followedServices<Member extends TaggedMember>(
 }
 
 function changesOf(catalogue: CatalogueView, closing: AbortSignal): AsyncIterable<CatalogueChange> {
-  let joined: { services: Set<string>; members: Set<string> } | undefined;
+  let pending: { services: Set<string>; members: Set<string> } | undefined;
   let wake = (): void => {};
   const onClose = (): void => wake();
   closing.addEventListener("abort", onClose);
   const unsubscribe = catalogue.subscribe(({ services, members }) => {
-    joined ??= { services: new Set(), members: new Set() };
-    for (const name of services) joined.services.add(name);
-    for (const name of members) joined.members.add(name);
+    pending ??= { services: new Set(), members: new Set() };
+    for (const name of services) pending.services.add(name);
+    for (const name of members) pending.members.add(name);
     wake();
   });
   return (async function* () {
     try {
       while (!closing.aborted) {
-        const change = joined;
-        joined = undefined;
+        const change = pending;
+        pending = undefined;
         if (change !== undefined) yield change;
         else await new Promise<void>((resolve) => (wake = resolve));
       }

@@ -1,20 +1,20 @@
-/** The hash by which a member names its document, and by which readers verify it. */
+/** Content addressing: members announce a document by its hash, which consumers then verify. */
 import { createHash } from "node:crypto";
 import type { HashedDocument } from "../announcement/document-query.ts";
 import { encodeDocument, type ServiceDocument } from "../announcement/service-document.ts";
 
-/** 96 bits: too many to find other bytes for a given hash, and few enough for a tag. */
+/** 16 characters hold 96 bits, which resists second-preimage attacks and still fits in a tag. */
 const HASH_LENGTH = 16;
 
-/** The first 16 characters of the SHA-256 of a document's bytes, in base64url. */
+/** Returns the first 16 characters of the document's base64url-encoded SHA-256 hash. */
 export function documentHash(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("base64url").slice(0, HASH_LENGTH);
 }
 
 /**
- * Encodes a document, and computes its hash.
+ * Encodes a service document and computes its hash.
  *
- * @throws {RangeError} if one member cannot have all these instances.
+ * @throws {RangeError} if the instances have duplicate IDs or exceed the per-member limits.
  */
 export function hashedDocument(document: ServiceDocument): HashedDocument {
   const bytes = encodeDocument(document);

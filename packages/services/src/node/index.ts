@@ -1,5 +1,6 @@
 /**
- * The public part of `@x/services` that needs Node.js: the load-balancing client, and document hashing.
+ * The public part of `@x/services` that needs Node.js: the load-balancing client, and document
+ * hashing.
  *
  * @packageDocumentation
  */

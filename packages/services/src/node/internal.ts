@@ -1,5 +1,6 @@
 /**
- * `@x/services/node/internal`: the reader of a catalogue, for our own packages. Any version may change it.
+ * `@x/services/node/internal`: the catalogue's I/O driver, for the other packages in this
+ * repository. It may change in any release.
  *
  * @internal
  * @packageDocumentation

@@ -1,10 +1,10 @@
-/** What goes into a catalogue, and what its readers see of it. */
+/** The catalogue's read-only interface, and the types of its updates and change notifications. */
 import type { Instance, TaggedMember } from "../instance/instance.ts";
 import type { MissingDocument } from "./document-cache.ts";
 import type { Memories } from "./member-serialisation.ts";
 import type { CatalogueService } from "./instance-selection.ts";
 
-/** What one call has changed. */
+/** The services and members affected by one catalogue update. */
 export interface CatalogueChange {
   /**
    * The lower-case names of the changed services. A service counts as changed when any of its
@@ -15,11 +15,11 @@ export interface CatalogueChange {
   readonly members: ReadonlySet<string>;
 }
 
-/** A read-only view of the catalogue. Lists are the same objects until they change. */
+/** A read-only view of the catalogue. Returned arrays keep their identity until they change. */
 export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   /** The name of the consumer's local member, or an empty string if there is none. */
   readonly self: string;
-  /** Grows with every change. */
+  /** A counter that increases with every change. */
   readonly revision: number;
   /**
    * Whether every other member is gone or suspected, which suggests that the consumer is
@@ -45,42 +45,53 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
    * @returns `undefined` if no member has an instance of it.
    */
   service(name: string): CatalogueService<Member> | undefined;
-  /** Sorted by name. */
+  /** Returns all services, sorted by name. */
   services(): readonly CatalogueService<Member>[];
   /** The lower-case service names, in no particular order. This is cheaper than `services`. */
   serviceNames(): Iterable<string>;
+  /** Looks up a member by name. */
   member(name: string): Member | undefined;
-  /** In any status, sorted by name. */
+  /** Returns all members regardless of status, sorted by name. */
   members(): readonly Member[];
-  /** Sorted by service, then by id. */
+  /** Returns a member's instances, sorted by service and then by ID. */
   instancesOn(member: string): readonly Instance<Member>[];
-  /** While `isAlone`: the members that failed or went missing in the last hour, by name. They may well be alive. */
+  /**
+   * Returns the members that failed or went missing in the last hour, sorted by name, since they
+   * may be alive across a partition. The result is empty unless `isAlone` is true.
+   */
   presumedAlive(): readonly Member[];
   /**
    * Service documents that are announced but unavailable. Their members keep their previous
    * instances, and after a delay their port tags apply.
    */
   missingDocuments(): Iterable<MissingDocument>;
-  /** Calls the listener after each change. @returns a function that ends this. */
+  /**
+   * Calls the listener after each change.
+   *
+   * @returns a function that unsubscribes the listener.
+   */
   subscribe(listener: (change: CatalogueChange) => void): () => void;
 }
 
-/** What a reader's agent knows of members. What is left out stays as it was. */
+/** A membership update from the local agent. Omitted fields leave the catalogue unchanged. */
 export interface MemberNews<Member extends TaggedMember = TaggedMember> {
-  /** The name of the agent's own member. */
+  /** The name of the local member. */
   readonly self?: string | undefined;
   /** Members that may be new or changed. */
   readonly members?: Iterable<Member> | undefined;
-  /** Whether `members` and `listed` have them all, so that the others are gone, or missing after a restart. */
+  /**
+   * Whether `members` and `listed` together form the full member list. If so, all other members are
+   * removed, or are marked as missing if the agent has restarted.
+   */
   readonly isComplete?: boolean | undefined;
-  /** The names of members that have come in earlier calls. */
+  /** The names of members whose records were delivered in earlier updates. */
   readonly listed?: Iterable<string> | undefined;
-  /** What another catalogue knows. It replaces what this one knows of the same members. */
+  /** State exported by another catalogue, which replaces the local state of the same members. */
   readonly memories?: Memories<Member> | undefined;
-  /** How long a member stays missing: `reconnect_timeout`. Default: 24 hours. */
+  /** How many milliseconds to retain a missing member (`reconnect_timeout`). Default: 24 hours. */
   readonly absentMs?: number | undefined;
-  /** The names of members that the agent has forgotten, or that are known to have left. */
+  /** The names of members that the agent has reaped, or that are known to have left. */
   readonly removed?: Iterable<string> | undefined;
-  /** The names of all members that it suspects. */
+  /** The names of all members that the agent currently suspects. */
   readonly suspects?: Iterable<string> | undefined;
 }

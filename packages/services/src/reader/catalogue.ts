@@ -1,12 +1,15 @@
 /**
- * Takes members and their documents, and says for each service which instances get traffic.
+ * The service catalogue: a materialised view of member records and service documents that
+ * determines which instances receive traffic.
  *
- * Every reader asks it: DNS, templates, HTTP, metrics, commands and programs. It has no socket and no
- * clock. Its driver fetches `missingDocuments`, makes the `wantedTries`, and tells it the results.
- * One member's change touches only that member's services, however large the cluster is.
+ * DNS, templates, the HTTP API, metrics, the CLI and applications all read from it. The catalogue
+ * is sans-I/O, so a driver fetches `missingDocuments`, tests the connections in `wantedTries` and
+ * reports the results. Updates are incremental: a change to one member recomputes only that
+ * member's services.
  *
- * A restart of its agent forgets nothing: a member that the new list lacks is missing, and counts as
- * failed until it is listed again, is known to have left, or its time is over.
+ * The catalogue survives an agent restart. A member that the restarted agent does not list is
+ * marked as missing, and is treated as failed until it reappears, is known to have left, or
+ * expires.
  *
  * Read `member-announcements.ts` and `instance-selection.ts` next.
  */
@@ -36,9 +39,14 @@ import {
 import { ServiceTable } from "./service-table.ts";
 import type { CatalogueService, LastResort } from "./instance-selection.ts";
 
-/** What the driver of a catalogue does. By default nothing, and port tags count at once. */
+/**
+ * The capabilities of the catalogue's driver. By default, the catalogue uses port tags immediately
+ * instead of waiting for service documents.
+ */
 export interface CatalogueOptions {
+  /** Whether the caller fetches service documents. Default `false`. */
   readonly fetchesDocuments?: boolean;
+  /** Whether the caller tests connections to the instances of failed members. Default `false`. */
   readonly makesTries?: boolean;
   /**
    * The maximum number of instances built per call. `handleTimeout` processes the remainder.
@@ -47,14 +55,17 @@ export interface CatalogueOptions {
   readonly sliceSize?: number;
 }
 
-/** All services of a cluster, and which instances get traffic. Every `nowMs` is monotonic milliseconds. */
+/**
+ * Tracks all services in a cluster and selects the instances that receive traffic. Every `nowMs`
+ * argument is in monotonic milliseconds.
+ */
 export class Catalogue<
   Member extends TaggedMember = TaggedMember,
 > implements CatalogueView<Member> {
   readonly #members: CatalogueMemberTable<Member>;
   readonly #services: ServiceTable<Member>;
   readonly #listeners = new Set<(change: CatalogueChange) => void>();
-  /** From `noteRestart` until the next whole list. */
+  /** Set by `noteRestart`, and cleared by the next full member list. */
   #hasRestarted = false;
   #isAlone = false;
   #revision = 0;
@@ -170,12 +181,12 @@ export class Catalogue<
     return () => void this.#listeners.delete(listener);
   }
 
-  /** The last resort that a service has now. This costs less than `service`. */
+  /** Returns the fallback that a service is using, if any. This is cheaper than `service`. */
   lastResortOf(name: string): LastResort | undefined {
     return this.#services.find(name)?.lastResort;
   }
 
-  /** The bytes of a document that a member announces; empty if they are not here. */
+  /** Returns an encoded service document, or an empty array if the document is not cached. */
   documentBytes(hash: string): Uint8Array {
     return this.#members.documentCache.bytesOf(hash);
   }
@@ -191,9 +202,9 @@ export class Catalogue<
     return this.#services.connectionTests.wanted;
   }
 
-  /** When `handleTimeout` is due; `Infinity` if never. */
+  /** Returns when `handleTimeout` should next be called, or `Infinity` if nothing is scheduled. */
   nextDeadlineMs(): number {
-    if (this.#dropUnneededInherited().length > 0) return 0;
+    if (this.#unneededInherited().length > 0) return 0;
     return Math.min(this.#members.nextMs, this.#services.nextMs);
   }
 
@@ -219,7 +230,7 @@ export class Catalogue<
 
   /**
    * Signals that the agent may have restarted, so members absent from its next full list are marked
-   * as missing. The first call has no effect.
+   * as missing. The first argument is ignored.
    */
   noteRestart(_lastHeardMs: number, nowMs: number): void {
     this.#hasRestarted = true;
@@ -230,7 +241,7 @@ export class Catalogue<
    * Exports the state of the given members, where known, for use as another catalogue's `memories`.
    */
   memoriesOf(names: Iterable<string>, nowMs: number): Memories<Member> {
-    const { documentCache: shelf } = this.#members;
+    const { documentCache: cache } = this.#members;
     const documents = new Map<string, string>();
     const members = [...names].flatMap((name): MemberMemory<Member>[] => {
       const entry = this.#members.get(name);
@@ -238,10 +249,10 @@ export class Catalogue<
       const { heard, failedMs } = entry;
       const hash = heard.shown?.hash;
       if (hash !== undefined && !documents.has(hash))
-        documents.set(hash, decodeName(shelf.bytesOf(hash)));
+        documents.set(hash, decodeName(cache.bytesOf(hash)));
       const memory = {
         ...serialiseAnnouncements(heard, nowMs),
-        refusal: shelf.refusalOf(heard.waiting.at(-1)?.hash ?? ""),
+        refusal: cache.refusalOf(heard.waiting.at(-1)?.hash ?? ""),
       };
       if (failedMs === undefined) return [memory];
       const lost = this.#services.forgottenAmong(entry.instances);
@@ -254,7 +265,7 @@ export class Catalogue<
   /**
    * Adds an encoded service document. The caller must have verified its hash.
    *
-   * @returns why it is refused, if it is.
+   * @returns the reason if the document is rejected, or `undefined` otherwise.
    */
   addDocument(hash: string, bytes: Uint8Array, nowMs: number): string | undefined {
     const { refusal, members } = this.#storeDocument(hash, bytes);
@@ -284,7 +295,7 @@ export class Catalogue<
    * Stops waiting for a document. Until `addDocument` supplies it, its members' previous instances
    * are deprioritised and their port tags also apply.
    *
-   * @param refusal - why it cannot be used; `undefined` if it has only not arrived.
+   * @param refusal - why the document was rejected, or `undefined` if it never arrived.
    */
   giveUpOn(hash: string, refusal: string | undefined, nowMs: number): void {
     const members = this.#members.documentCache.setFetchStatus(hash, { isAsked: false, refusal });
@@ -301,7 +312,8 @@ export class Catalogue<
   noteFailedTry(instance: Instance<Member>): void {
     const { name } = instance.member;
     const { heard, instances = [], refused = [] } = this.#members.get(name) ?? {};
-    // The member is back, and its new document decides in a moment. Until then no list may be empty.
+    // Ignore the failure if the member has recovered and its new document is about to arrive.
+    // Removing the instance now could leave the service briefly empty.
     if (this.awaited.has(name) && heard?.isOverdue !== true) return;
     if (instances.includes(instance)) this.#members.setRefused(name, [...refused, instance.id]);
     this.#publish();
@@ -310,13 +322,13 @@ export class Catalogue<
   /** Expires waits and last resorts, and processes the next batch. It is safe to call early. */
   handleTimeout(nowMs: number): void {
     this.#services.forgetReplaced(this.#members.change, nowMs);
-    for (const name of this.#dropUnneededInherited()) this.#members.remove(name, nowMs);
+    for (const name of this.#unneededInherited()) this.#members.remove(name, nowMs);
     this.#members.catchUp(nowMs);
     this.#publish();
   }
 
-  /** The members of an image go as soon as no service depends on them. */
-  #dropUnneededInherited(): readonly string[] {
+  /** Returns the members inherited from a machine image that no service needs as a fallback. */
+  #unneededInherited(): readonly string[] {
     const { inherited, keepsMissing } = this.#members;
     if (keepsMissing || this.isBehind) return [];
     return [...inherited].filter(
@@ -350,27 +362,28 @@ export class Catalogue<
 
   #restoreMemories({ members, documents }: Memories<Member>, nowMs: number): void {
     const entries = this.#members;
-    const { documentCache: shelf } = entries;
-    // No member has an empty name. It holds the documents until their members do.
+    const { documentCache: cache } = entries;
+    // Pin the documents in the cache until their members are restored. The pin uses the empty name,
+    // which no real member can have.
     const hashes = documents.map(([hash]) => hash);
-    shelf.updateReferences("", [], hashes);
+    cache.updateReferences("", [], hashes);
     const waiting = documents.flatMap(([hash, text]) =>
-      shelf.find(hash) ? [] : this.#storeDocument(hash, encodeName(text)).members,
+      cache.find(hash) ? [] : this.#storeDocument(hash, encodeName(text)).members,
     );
     for (const { refusal, ...memory } of members) {
       const own = entries.get(memory.member.name);
-      // What a restarted agent has from its file may be a few seconds older than what is known here.
+      // Prefer the local state, because a restarted agent's state file may be a few seconds stale.
       const isOlder = memory.isAbsent === true && own !== undefined && this.#hasRestarted;
       if (isOlder && !mayBeRemembered(own.heard.member)) continue;
       const heard = isOlder
-        ? asMissing(own.heard, shelf)
-        : restoreAnnouncements(memory, own?.heard, { documents: shelf, nowMs });
+        ? asMissing(own.heard, cache)
+        : restoreAnnouncements(memory, own?.heard, { documents: cache, nowMs });
       entries.put({ heard, ...restoreFailure(memory, nowMs) }, nowMs);
       if (refusal !== undefined)
-        shelf.setFetchStatus(heard.waiting.at(-1)?.hash ?? "", { refusal });
+        cache.setFetchStatus(heard.waiting.at(-1)?.hash ?? "", { refusal });
     }
     for (const name of waiting) entries.refresh(name, nowMs);
-    shelf.updateReferences("", hashes, []);
+    cache.updateReferences("", hashes, []);
   }
 
   #keepOnly(listed: ReadonlySet<string>, nowMs: number): void {
@@ -395,7 +408,10 @@ export class Catalogue<
     for (const name of changed) this.#members.refresh(name, nowMs);
   }
 
-  /** A reader that is cut off sees the others fail one by one, so the suspected ones count too. */
+  /**
+   * Whether all other members are gone or suspected. Suspects are included because a partitioned
+   * agent declares its peers failed only one at a time.
+   */
   #isIsolated(): boolean {
     const { alive, self, suspects } = this.#members;
     for (const name of alive) if (name !== self && !suspects.has(name)) return false;
@@ -415,7 +431,7 @@ export class Catalogue<
   }
 }
 
-/** Compares plain data. HashiCorp's agent sends the tags of a member in another order each time. */
+/** Deep equality that ignores key order, because HashiCorp Serf sends tags in random order. */
 function isEqual(left: unknown, right: unknown): boolean {
   if (left === right) return true;
   if (typeof left !== "object" || typeof right !== "object" || !left || !right) return false;

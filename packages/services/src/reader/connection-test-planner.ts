@@ -1,29 +1,31 @@
 /**
- * Decides which instances of failed members are tried with a TCP connection, and which are listed.
+ * Selects the instances on failed members that get TCP connection tests and fallback traffic.
  *
- * An instance is listed while it is tried, until a try fails. So a service whose agents are dead
- * keeps its traffic, and a dead machine loses it. A reader that sees no other member may be cut off
- * itself, and a try would prove nothing: it lists all at which none has failed.
+ * A selected instance receives traffic until a test fails. A service therefore stays available if
+ * only its agents have died, while a dead machine is removed. An isolated consumer runs no tests,
+ * because it may be partitioned itself. Instead, it uses every instance that has not already failed
+ * a test.
  */
 import { addressBytes } from "@x/swim/wire/internal";
 import { isIpAddress } from "../instance/instance-fields.ts";
 import { type Instance, memberHost, type TaggedMember } from "../instance/instance.ts";
 import type { ServiceTraffic } from "./instance-selection.ts";
 
-/** How many instances a reader tries at most. */
+/** The maximum number of instances that a consumer tests at a time. */
 export const TESTED_INSTANCE_LIMIT = 64;
 
-/** What speaks against trying an instance. */
+/** The conditions that exclude an instance from connection tests. */
 export interface TestExclusions<Member extends TaggedMember> {
-  /** A living member has its address now. A try would reach that one. */
+  /**
+   * Whether a live member has taken over the address, so that a test would reach the wrong host.
+   */
   readonly isTaken: (instance: Instance<Member>) => boolean;
-  /** A try has failed. */
+  /** Whether the instance has already failed a connection test. */
   readonly isRefused: (instance: Instance<Member>) => boolean;
 }
 
-/** Which instances of failed members are being tried. */
+/** Maintains the set of instances that need connection tests. */
 export class ConnectionTestPlanner<Member extends TaggedMember> {
-  /** The services that have nothing better. */
   readonly #servicesNeedingFallback = new Set<ServiceTraffic<Member>>();
   readonly #limit: number;
   readonly #exclusions: TestExclusions<Member>;
@@ -31,7 +33,7 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
   #isAlone = false;
   #isPlanCurrent = true;
 
-  /** @param limit - 0 for a reader that makes no tries. */
+  /** @param limit - the maximum number of tested instances. 0 disables connection tests. */
   constructor(limit: number, exclusions: TestExclusions<Member>) {
     this.#exclusions = exclusions;
     this.#limit = limit;
@@ -44,19 +46,19 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
   readonly isListed = (instance: Instance<Member>): boolean =>
     this.#isAlone ? !this.#exclusions.isRefused(instance) : this.#wanted.has(instance);
 
-  /** Takes in a change of a service. */
+  /** Records that a service has changed, and invalidates the plan if necessary. */
   noteService(entry: ServiceTraffic<Member>): void {
     if (entry.needsFailedMemberFallback) this.#servicesNeedingFallback.add(entry);
     else if (!this.#servicesNeedingFallback.delete(entry)) return;
     this.#isPlanCurrent = false;
   }
 
-  /** The obstacles may have changed. */
+  /** Invalidates the plan. Call this when the exclusions may have changed. */
   invalidate(): void {
     if (this.#servicesNeedingFallback.size > 0) this.#isPlanCurrent = false;
   }
 
-  /** Chooses anew after the notes. @returns the services whose lists have changed by that. */
+  /** Recomputes the plan if it is stale, and returns the services whose selection changed. */
   replan({ isAlone }: { readonly isAlone: boolean }): ReadonlySet<ServiceTraffic<Member>> {
     const changed = new Set(isAlone === this.#isAlone ? [] : this.#servicesNeedingFallback);
     if (this.#isPlanCurrent && isAlone === this.#isAlone) return changed;
@@ -70,19 +72,21 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
     return changed;
   }
 
-  /** The services take turns, so that a large one leaves tries for the others. */
+  /**
+   * Selects instances round-robin across services, so that a large service cannot take every slot.
+   */
   #choose(): ReadonlyMap<Instance<Member>, ServiceTraffic<Member>> {
     const wanted = new Map<Instance<Member>, ServiceTraffic<Member>>();
-    const turns = Array.from(
+    const queue = Array.from(
       this.#servicesNeedingFallback,
       (entry) => [entry, this.#candidates(entry)] as const,
     );
-    for (const [entry, candidates] of turns) {
+    for (const [entry, candidates] of queue) {
       if (wanted.size === this.#limit) break;
       const next = candidates.next();
       if (next.done === true) continue;
       wanted.set(next.value, entry);
-      turns.push([entry, candidates]);
+      queue.push([entry, candidates]);
     }
     return wanted;
   }
@@ -91,16 +95,16 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
     const { isRefused, isTaken } = this.#exclusions;
     for (const instance of entry.stranded()) {
       const { port, host, member } = instance;
-      const canBeTried =
+      const isTestable =
         port !== undefined && (host === memberHost(member) || !isLocalOrLinkLocal(host));
-      if (canBeTried && !isRefused(instance) && !isTaken(instance)) yield instance;
+      if (isTestable && !isRefused(instance) && !isTaken(instance)) yield instance;
     }
   }
 }
 
 /**
- * Whether a host means the reader's own machine or link, whoever the reader is. A member must not be
- * able to make every reader connect there.
+ * Whether a host is a loopback, unspecified or link-local address. This guards against request
+ * forgery, in which a member makes every consumer connect to the consumer's own machine or link.
  */
 export function isLocalOrLinkLocal(host: string): boolean {
   if (!isIpAddress(host)) return /(?:^|\.)localhost\.?$/i.test(host);

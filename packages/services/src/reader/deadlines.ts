@@ -1,23 +1,23 @@
-/** The times at which members need another look. */
+/** Tracks when members or services next need to be re-evaluated. */
 
-/** One time for each name. */
+/** A set of deadlines, with at most one per name. */
 export class Deadlines {
   readonly #byName = new Map<string, number>();
   #nextMs = Infinity;
 
-  /** No time is earlier. It may be one that was replaced since. */
+  /** A lower bound on the earliest deadline. It can be too early after a deadline is replaced. */
   get nextMs(): number {
     return this.#byName.size === 0 ? Infinity : this.#nextMs;
   }
 
-  /** @param atMs - `Infinity` = never. */
+  /** Sets the deadline for a name. `Infinity` removes the deadline. */
   set(name: string, atMs: number): void {
     this.#nextMs = Math.min(this.nextMs, atMs);
     if (atMs === Infinity) this.#byName.delete(name);
     else this.#byName.set(name, atMs);
   }
 
-  /** Removes and returns the names whose time has come. */
+  /** Removes the expired deadlines and returns their names. */
   take(nowMs: number): readonly string[] {
     const due: string[] = [];
     this.#nextMs = Infinity;

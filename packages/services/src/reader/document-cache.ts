@@ -1,13 +1,16 @@
-/** The documents that a reader needs. Each is kept once, for as long as a member's announcement names it. */
+/**
+ * A content-addressed, reference-counted cache of service documents. A document is evicted when no
+ * member's announcement refers to it.
+ */
 import type { ServiceDocument } from "../announcement/service-document.ts";
 import type { DocumentLookup } from "./member-announcements.ts";
 
-/** A document that members announce, and that the catalogue does not have. */
+/** A service document that has been announced but is not in the catalogue. */
 export interface MissingDocument {
   readonly hash: string;
-  /** The names of the members that announce it, in any status. */
+  /** The names of the members that announce the document, regardless of their status. */
   readonly members: ReadonlySet<string>;
-  /** Why it cannot be used; `undefined` while it may still arrive. */
+  /** Why the document was rejected, or `undefined` if it has not been rejected. */
   readonly refusal: string | undefined;
 }
 
@@ -16,20 +19,20 @@ interface Slot extends MissingDocument {
   refusal: string | undefined;
   isAsked: boolean;
   document: ServiceDocument | undefined;
-  /** Empty while there is no document. */
+  /** Empty until the document arrives. */
   bytes: Uint8Array;
 }
 
-/** How much a reader keeps of all documents together, in bytes. Other members decide their sizes. */
+/** The maximum total size of cached documents, so that remote members cannot exhaust memory. */
 export const CACHE_BYTES_LIMIT = 67_108_864;
 
-/** The announced documents by their hash, within a limit of bytes. */
+/** Stores service documents by hash, up to a total size limit. */
 export class DocumentCache implements DocumentLookup {
   readonly #slots = new Map<string, Slot>();
   readonly #missing = new Set<Slot>();
   #byteCount = 0;
 
-  /** The oldest first. */
+  /** The documents that have not arrived, oldest first. */
   get missing(): Iterable<MissingDocument> {
     return this.#missing;
   }
@@ -46,12 +49,12 @@ export class DocumentCache implements DocumentLookup {
     return this.#slots.get(hash)?.refusal;
   }
 
-  /** Empty if it does not have the document. */
+  /** Returns the encoded document, or an empty array if the document is not cached. */
   bytesOf(hash: string): Uint8Array {
     return this.#slots.get(hash)?.bytes ?? new Uint8Array();
   }
 
-  /** Notes which hashes a member has needed so far, and which it needs now. */
+  /** Replaces the hashes that a member references, and evicts any unreferenced documents. */
   updateReferences(member: string, before: readonly string[], now: readonly string[]): void {
     for (const hash of now) this.#slotOf(hash).members.add(member);
     for (const hash of before) {
@@ -64,7 +67,11 @@ export class DocumentCache implements DocumentLookup {
     }
   }
 
-  /** @returns the members that wait for it. @throws {RangeError} if there is no room for it. */
+  /**
+   * Stores a document and returns the members that were waiting for it.
+   *
+   * @throws {RangeError} if the cache is full.
+   */
   add(hash: string, document: ServiceDocument, bytes: Uint8Array): readonly string[] {
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
@@ -78,7 +85,7 @@ export class DocumentCache implements DocumentLookup {
     return [...Object.assign(slot, { document, bytes, refusal: undefined }).members];
   }
 
-  /** Notes how the fetch of a missing document stands. @returns the members that wait for it. */
+  /** Updates the fetch status of a missing document, and returns the members waiting for it. */
   setFetchStatus(
     hash: string,
     fetch: Partial<Pick<Slot, "isAsked" | "refusal">>,

@@ -1,19 +1,21 @@
 /**
- * The one rule that says which instances of a service get traffic.
+ * Selects the instances of a service that receive traffic.
  *
- * The usable ones do, and the doubtful among them only while there is no other. If none is usable, the first of these last resorts that has an instance applies:
+ * Traffic normally goes to the usable instances. Instances with a `doubt` are used only if no other
+ * instance is usable. If no instance is usable at all, the first non-empty fallback (last resort)
+ * applies:
  *
- * - `held`: instances that are held for flapping, and whose last check passed.
- * - `failed-member`: instances that were usable when their member failed. Its agent may be dead or
- *   cut off while the service works. `connection-test-planner.ts` decides which of them are listed.
- * - `fail-open`: critical instances with `failOpen`. Something that they share has probably failed.
+ * - `held`: instances that are suppressed by flap damping but passed their last check.
+ * - `failed-member`: instances that were usable when their member failed, since a service can keep
+ *   working while its agent is dead or partitioned. See `connection-test-planner.ts`.
+ * - `fail-open`: critical instances with `failOpen`, since a shared dependency has probably failed.
  *
  * Drained instances, standbys and members that have left never get traffic.
  */
 import type { Instance, TaggedMember } from "../instance/instance.ts";
 import { compare, type Service } from "../announcement/instances-from-tags.ts";
 
-/** How long another instance must have been usable before a failed one is forgotten, in milliseconds. */
+/** A failed instance stops being a fallback once another instance has been usable for this long. */
 export const REPLACED_MS = 30_000;
 
 /** The reasons for falling back to unusable instances as a last resort. */
@@ -22,7 +24,7 @@ export const LAST_RESORTS = ["held", "failed-member", "fail-open"] as const;
 /** A reason for falling back to unusable instances, from `LAST_RESORTS`. */
 export type LastResort = (typeof LAST_RESORTS)[number];
 
-/** A service in the catalogue. The object never changes: a change makes a new one. */
+/** An immutable snapshot of a service. Every change produces a new object. */
 export interface CatalogueService<
   Member extends TaggedMember = TaggedMember,
 > extends Service<Member> {
@@ -33,7 +35,7 @@ export interface CatalogueService<
    * `lastResort` fallback.
    */
   readonly serving: readonly Instance<Member>[];
-  /** `undefined` unless `serving` has instances that are not usable. */
+  /** The fallback in use, or `undefined` if `serving` is empty or contains usable instances. */
   readonly lastResort: LastResort | undefined;
 }
 
@@ -49,7 +51,7 @@ export function lastResortText(lastResort: LastResort): string {
   }
 }
 
-/** Why a usable instance is doubtful, as a sentence for people; empty if it is not. */
+/** Explains why an instance is deprioritised, or returns an empty string if it is not. */
 export function describeDoubt({ doubt }: Pick<Instance, "doubt">): string {
   if (doubt === undefined) return "";
   return doubt === "suspected"
@@ -57,24 +59,27 @@ export function describeDoubt({ doubt }: Pick<Instance, "doubt">): string {
     : "its member has announced a change, but has not sent the new service document";
 }
 
-/** The instances of a failed member that were usable until then. */
+/** The instances that were usable when their member failed. */
 interface FailedMemberInstances<Member extends TaggedMember> {
   readonly failedMs: number;
   readonly instances: readonly Instance<Member>[];
 }
 
-/** One service. A change costs the same whatever its size; the list is sorted when it is read. */
+/**
+ * The routing state of one service. Sorting is deferred until the service is read, so the cost of
+ * an update does not depend on the size of the service.
+ */
 export class ServiceTraffic<Member extends TaggedMember> {
-  /** The name in lower case. */
+  /** The lower-case service name. */
   readonly key: string;
   readonly #isListed: (stranded: Instance<Member>) => boolean;
   readonly #byMember = new Map<string, readonly Instance<Member>[]>();
   readonly #byFailedMember = new Map<string, FailedMemberInstances<Member>>();
-  /** With the doubtful ones. */
+  /** Includes deprioritised instances. */
   #usableCount = 0;
   #heldCount = 0;
   #usableSinceMs = 0;
-  /** No member in `#stranded` has failed earlier. */
+  /** A lower bound on the failure times in `#byFailedMember`. */
   #earliestFailedMs = Infinity;
   #service: CatalogueService<Member> | undefined;
 
@@ -88,12 +93,12 @@ export class ServiceTraffic<Member extends TaggedMember> {
     return this.#byMember.size === 0;
   }
 
-  /** Whether the instances of failed members are the best that it has. */
+  /** Whether the service has no usable or held instances, but has candidates on failed members. */
   get needsFailedMemberFallback(): boolean {
     return this.#usableCount + this.#heldCount === 0 && this.#byFailedMember.size > 0;
   }
 
-  /** As `service.lastResort`, without sorting a service that has a usable instance. */
+  /** Equivalent to `service.lastResort`, but avoids sorting if an instance is usable. */
   get lastResort(): LastResort | undefined {
     return this.#usableCount > 0 ? undefined : this.service.lastResort;
   }
@@ -102,24 +107,25 @@ export class ServiceTraffic<Member extends TaggedMember> {
     return (this.#service ??= this.#selectInstances());
   }
 
-  /** When `forgetReplaced` is due; `Infinity` if never. */
+  /** When `forgetReplaced` should next be called, or `Infinity` if nothing is scheduled. */
   get forgetMs(): number {
     if (this.#usableCount === 0 || this.#byFailedMember.size === 0) return Infinity;
     return Math.max(this.#earliestFailedMs, this.#usableSinceMs) + REPLACED_MS;
   }
 
-  /** Whether this member has failed, and its instances may be the last resort. */
+  /** Whether this is a failed member whose instances are eligible as a fallback. */
   isFallbackMember(member: string): boolean {
     return this.#byFailedMember.has(member);
   }
 
-  /** Whether an instance is in the last resort `failed-member`. */
+  /** Whether the `failed-member` fallback includes this instance. */
   readonly lists = (instance: Instance<Member>): boolean =>
     this.#byFailedMember.has(instance.member.name) &&
     isFailed(instance) &&
     wouldBeUsable(instance) &&
     this.#isListed(instance);
 
+  /** Yields the instances on failed members that are eligible as a fallback. */
   *stranded(): Generator<Instance<Member>> {
     for (const { instances } of this.#byFailedMember.values()) yield* instances;
   }
@@ -140,7 +146,8 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.#heldCount += instances.filter(isHeld).length - before.filter(isHeld).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
-    // While a member's document is late, its own port tag may have replaced its earlier instances.
+    // A member with an overdue document can have both failed instances and a usable port tag. It
+    // must become eligible as a fallback again when the member itself fails.
     const hasJustFailed = before.some(isUsable) && instances.every(isFailed);
     const isForgotten =
       !hasJustFailed && before.some(isFailed) && !this.#byFailedMember.has(member);
@@ -155,7 +162,12 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.invalidate();
   }
 
-  /** An old primary must not return. @returns the members that it has forgotten for that. */
+  /**
+   * Removes failed members from the fallback once they have been replaced, so that traffic cannot
+   * return to an old primary after a failover.
+   *
+   * @returns the names of the removed members.
+   */
   forgetReplaced(nowMs: number): readonly string[] {
     if (nowMs < this.forgetMs) return [];
     const forgotten: string[] = [];
@@ -168,12 +180,12 @@ export class ServiceTraffic<Member extends TaggedMember> {
     return forgotten;
   }
 
-  /** Counts the time for which an instance has been usable from now. */
+  /** Restarts the measurement of how long the service has had a usable instance. */
   restartUsableTime(nowMs: number): void {
     this.#usableSinceMs = nowMs;
   }
 
-  /** The answers of `isListed` may have changed. */
+  /** Discards the cached selection. Call this when the results of `isListed` may have changed. */
   invalidate(): void {
     this.#service = undefined;
   }
@@ -181,7 +193,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
   #selectInstances(): CatalogueService<Member> {
     const members = [...this.#byMember.keys()].sort(compare);
     const instances = members.flatMap((member) => this.#byMember.get(member) ?? []);
-    // One instance must not rename a service that the others spell differently.
+    // Use the lower-case name if instances disagree on case, so that no instance dictates it.
     const [name = this.key, other] = new Set(instances.map(({ service }) => service));
     const usable = mostTrusted(instances);
     const service = {
@@ -203,14 +215,16 @@ export class ServiceTraffic<Member extends TaggedMember> {
   }
 }
 
-/** The usable ones of these instances: without the doubtful ones, if that leaves any. */
+/**
+ * Returns the usable instances. Deprioritised instances are included only if there are no others.
+ */
 export function mostTrusted<Each extends Instance>(instances: readonly Each[]): readonly Each[] {
   const usable = instances.filter(isUsable);
   const trusted = usable.filter(({ doubt }) => doubt === undefined);
   return trusted.length > 0 ? trusted : usable;
 }
 
-/** Whether it would be usable if its member were alive. */
+/** Whether the instance would be usable if its member were alive. */
 export function wouldBeUsable({ check, drainReason }: Instance): boolean {
   return check !== "critical" && drainReason === undefined;
 }

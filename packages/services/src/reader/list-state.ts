@@ -1,17 +1,18 @@
 /**
- * The one rule that says how much a list of services is worth. Every view follows it.
+ * Determines how far consumers can trust a service list.
  *
- * - `complete`: the agent has exchanged its state with another member, or has nobody to join, and the
- *   documents of the members that were alive then have arrived or been given up.
- * - `remembered`: it is not complete, but a complete list from before the agent's start is at hand.
- * - `unknown`: neither. Such a list must not say that something does not exist.
+ * - `complete`: the agent has completed a push/pull or has no peers to join. In addition, the
+ *   documents of all members that were alive at that point have been fetched or abandoned.
+ * - `remembered`: the list is incomplete, but a complete list from before the restart is available.
+ * - `unknown`: neither applies, so consumers must not conclude that a service does not exist.
  *
- * Being *ready* is no state: it says only that the wait for a complete list is over.
+ * Readiness is separate from these states. It only means that the wait for a complete list has
+ * ended.
  */
 
-/** The default of `ready_timeout`. HashiCorp's agent gets as long to find another member. */
+/** The default `ready_timeout`, and the time that a HashiCorp Serf agent gets to find a peer. */
 export const DEFAULT_READY_TIMEOUT_MS = 60_000;
-/** An ordinary restart of an agent is over within this time, and must cost no reload of a file. */
+/** The time allowed for a normal agent restart, during which generated files should not change. */
 export const RESTART_GRACE_MS = 12_000;
 
 /** Whether a service list is complete, remembered or unknown. */
@@ -20,11 +21,13 @@ export type ListState = "complete" | "remembered" | "unknown";
 /** Why a list is not complete. */
 export type ListReason = "no-members" | "no-exchange" | "only-itself" | "no-documents";
 
-/** What a reader's agent says about itself. */
+/** The status that the local agent reports. */
 export interface AgentFacts {
   /**
-   * `done` also if it has nobody to join. `only-itself` is for an agent that cannot say, such as
-   * HashiCorp's: there another listed member counts as the exchange, and so does the end of the wait.
+   * Whether the first push/pull has completed. An agent with no peers to join reports `done`.
+   *
+   * Some agents, such as HashiCorp Serf, do not report this. They are `only-itself` until they list
+   * another member, and are assumed to be in sync once the wait times out.
    */
   readonly exchange: "done" | "no-exchange" | "only-itself";
   readonly isReady: boolean;
@@ -33,42 +36,42 @@ export interface AgentFacts {
    * expired, so its consumers do not wait a second time.
    */
   readonly hasReachedNoPeer: boolean;
-  /** Why it has met nobody, for people; may be empty. */
+  /** A human-readable explanation of why the agent has reached no peer. It may be empty. */
   readonly reason: string;
 }
 
-/** All that the state of a list depends on. Times are monotonic milliseconds. */
+/** The inputs that determine the list state. Times are monotonic milliseconds. */
 export interface ListFacts {
-  /** `undefined` until the agent's present process has listed its members. */
+  /** `undefined` until the current agent process has sent its member list. */
   readonly agent: AgentFacts | undefined;
-  /** The documents of the members that were alive at the exchange have arrived or been given up. */
+  /** Whether all documents that were pending at the first push/pull are fetched or abandoned. */
   readonly hasDocuments: boolean;
-  /** A complete list from before the agent's start is at hand. */
+  /** Whether a complete list from before the agent started is available. */
   readonly hasMemory: boolean;
-  /** When the reader began to wait; `Infinity` if it has not yet. */
+  /** When the wait for a complete list began, or `Infinity` if it has not begun. */
   readonly startMs: number;
-  /** For how long it waits. */
+  /** How long to wait for a complete list. */
   readonly waitMs: number;
 }
 
-/** The state of a list, and what follows from it. */
+/** The state and readiness of a service list. */
 export interface ListStatus {
   readonly state: ListState;
-  /** `undefined` if it is complete. */
+  /** Why the list is incomplete, or `undefined` if it is complete. */
   readonly reason: ListReason | undefined;
-  /** The wait is over. That makes no list complete. */
+  /** Whether the startup wait has ended. The list may still be incomplete. */
   readonly isReady: boolean;
-  /** A better list is likely within a minute. Who writes files waits for it. */
+  /** Whether the list is likely to improve within a minute, so that file writers should wait. */
   readonly isPending: boolean;
 }
 
-/** The state of a list at one moment. */
+/** Computes the status of a service list at the given time. */
 export function listStatus(facts: ListFacts, nowMs: number): ListStatus {
   const { agent, hasMemory, startMs, waitMs } = facts;
   const hasWaited = nowMs >= startMs + waitMs;
   const reason = reasonOf(facts, { hasWaited });
   const state = reason === undefined ? "complete" : hasMemory ? "remembered" : "unknown";
-  // A reader that knows of no other members has no reason to expect any.
+  // Do not wait for peers if the agent lists none and none are remembered.
   const expectsNobody = reason === "only-itself" && !hasMemory;
   const isReady =
     agent?.isReady === true &&
@@ -90,7 +93,7 @@ function reasonOf(
   return hasDocuments ? undefined : "no-documents";
 }
 
-/** A reason as the end of a sentence for people. */
+/** Returns a human-readable clause that explains why a list is incomplete. */
 export function describeListReason(reason: ListReason, agent: AgentFacts | undefined): string {
   switch (reason) {
     case "no-members":
@@ -104,7 +107,7 @@ export function describeListReason(reason: ListReason, agent: AgentFacts | undef
   }
 }
 
-/** The same with what the operator can do, if the reason does not end by itself. */
+/** Like `describeListReason`, but adds advice if the operator needs to act. */
 export function explanationOf(reason: ListReason, agent: AgentFacts | undefined): string {
   const text = describeListReason(reason, agent);
   return reason === "no-exchange"

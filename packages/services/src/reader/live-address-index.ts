@@ -1,18 +1,21 @@
-/** Where the living members and their instances are, so that a dead machine's successor gets none of its traffic. */
+/**
+ * Detects address reuse, so that fallback traffic for a failed member is not sent to a new machine
+ * that has taken over its address.
+ */
 import { type Instance, memberHost, memberPort, type TaggedMember } from "../instance/instance.ts";
 
-/** A living member with its instances. */
+/** A live member and its instances. */
 export interface LiveMember {
   readonly member: TaggedMember;
   readonly instances: readonly Instance[];
 }
 
-/** The living members by each address that they or their instances have. */
+/** Indexes live members by their own address and by the addresses of their instances. */
 export class LiveAddressIndex {
   readonly #byName = new Map<string, LiveMember>();
   readonly #byHost = new Map<string, Set<LiveMember>>();
 
-  /** @param liveMember - `undefined` if the member is not alive. */
+  /** Updates a member's entry. Pass `undefined` if the member is no longer alive. */
   set(name: string, liveMember: LiveMember | undefined): void {
     const before = this.#byName.get(name);
     for (const host of before === undefined ? [] : hostsOf(before)) {
@@ -27,7 +30,9 @@ export class LiveAddressIndex {
     }
   }
 
-  /** Whether another living member has the address and port of this instance's member, or of the instance itself. */
+  /**
+   * Whether another live member now uses this instance's endpoint or its member's gossip endpoint.
+   */
   isTaken({ member, ownAddress, port }: Instance): boolean {
     const others = (host: string): readonly LiveMember[] =>
       [...(this.#byHost.get(host) ?? [])].filter((each) => each.member.name !== member.name);

@@ -1,10 +1,10 @@
 /**
- * What a reader knows of one member, and which of its announcements it shows.
+ * Tracks a remote member's announcements and decides which announcement consumers see.
  *
- * An announcement is a member's address, tags and document together. The first two come by gossip,
- * and the document later. A reader never joins the letters of one announcement to the document of
- * another: until the new document is there, the previous announcement stands. Only what takes traffic
- * from the whole member or from a whole name applies to it at once.
+ * An announcement consists of the member's address, tags and service document. The address and tags
+ * arrive by gossip, and the document is fetched later. The state letters in the tags are only valid
+ * for the matching document, so the previous announcement stays visible until the new document
+ * arrives. Only changes that take a whole member or service out of rotation apply immediately.
  */
 import type { ServiceDocument } from "../announcement/service-document.ts";
 import { byName, listedInstances, portTagInstances } from "../announcement/instances-from-tags.ts";
@@ -17,49 +17,66 @@ import {
 } from "../instance/instance.ts";
 import { isDrainTag, tagsWhere } from "../instance/service-tags.ts";
 
-/** A document that has not come this long after the first question makes the previous instances doubtful. */
+/**
+ * A member's previous instances are deprioritised if its new document has not arrived this long
+ * after the first request.
+ */
 export const DOCUMENT_OVERDUE_MS = 2_000;
-/** After this time they count as a failed member's. */
+/**
+ * If the document is still missing after this long, the previous instances are treated as failed.
+ */
 const DOCUMENT_TIMEOUT_MS = 60_000;
 
-/** One announcement, with what later ones have taken from it. */
+/** An announcement, with any restrictions that newer announcements have imposed on it. */
 export interface HeardAnnouncement<Member extends TaggedMember> {
   readonly member: Member;
-  /** Of its document; `undefined` if port tags say everything. */
+  /** The document hash, or `undefined` if the member uses only port tags. */
   readonly hash: string | undefined;
-  /** Set if later letters had no usable one: the names, in lower case, that port tags still showed. */
+  /**
+   * Set once a newer announcement marks every instance in its document as unusable. Lists the
+   * lower-case names of the services that are still usable according to port tags.
+   */
   readonly spared?: readonly string[] | undefined;
-  /** The member was suspected while a later one waited. Only that one ends the doubt. */
+  /**
+   * Whether the member was suspected while a newer announcement was pending. The instances then
+   * stay deprioritised until the newer announcement becomes visible.
+   */
   readonly wasSuspected?: boolean | undefined;
 }
 
-/** One member. Times are monotonic milliseconds. */
+/** The visible and pending announcements of a member. Times are monotonic milliseconds. */
 export interface MemberAnnouncements<Member extends TaggedMember> {
-  /** Its newest record. */
+  /** The latest member record. */
   readonly member: Member;
-  /** The newest announcement whose document is there. */
+  /** The newest announcement whose document is available. */
   readonly shown?: HeardAnnouncement<Member> | undefined;
-  /** The later ones: one whose document is being fetched, if any, and the newest. */
+  /** Up to two pending announcements: the announcement being fetched, and the newest. */
   readonly waiting: readonly HeardAnnouncement<Member>[];
-  /** The first question for one of their documents. */
+  /** When a pending document was first requested. */
   readonly askedMs?: number | undefined;
-  /** That document was waited for in vain, so `shown` is doubtful, and the newest port tags count too. */
+  /**
+   * Whether the pending document is late or cannot be fetched. If so, the instances in `shown` are
+   * deprioritised and the latest port tags also apply.
+   */
   readonly isOverdue?: boolean | undefined;
-  /** The same, but only because of the member's answers. One that is back from a failure gets its time. */
+  /**
+   * Whether the document was rejected or its request is overdue. Unlike `isOverdue`, this is not
+   * set by a member failure, so consumers still wait for a member that has just recovered.
+   */
   readonly isLate?: boolean | undefined;
-  /** It is refused, or so late that `shown` counts as failed. Nobody waits for it any more. */
+  /** Whether consumers have stopped waiting because the document was rejected or timed out. */
   readonly isGivenUp?: boolean | undefined;
 }
 
-/** The documents that a reader has. */
+/** Read-only access to the document cache. */
 export interface DocumentLookup {
   find(hash: string): ServiceDocument | undefined;
-  /** Whether a question for it is under way. */
+  /** Whether a request for the document is in flight. */
   isAsked(hash: string): boolean;
   refusalOf(hash: string): string | undefined;
 }
 
-/** Takes in a new record. Call `advanced` next. */
+/** Adds a new member record as a pending announcement. Call `advanceAnnouncements` next. */
 export function withRecord<Member extends TaggedMember>(
   before: MemberAnnouncements<Member> | undefined,
   member: Member,
@@ -77,7 +94,7 @@ export function withRecord<Member extends TaggedMember>(
   };
 }
 
-/** Shows the newest announcement whose document is there, and follows the time. */
+/** Makes the newest announcement with an available document visible, and applies the timeouts. */
 export function advanceAnnouncements<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
   documents: DocumentLookup,
@@ -93,14 +110,14 @@ export function advanceAnnouncements<Member extends TaggedMember>(
   const askedMs = next.askedMs ?? (isAsked ? nowMs : undefined);
   const hasWaited = (limitMs: number): boolean => nowMs >= (askedMs ?? Infinity) + limitMs;
   const isLate = isRefused || hasWaited(DOCUMENT_OVERDUE_MS);
-  // Nobody can ask a member that is not alive.
+  // A member that is not alive cannot serve its document, so the document is overdue immediately.
   const isOverdue = next.isOverdue === true || isLate || member.status !== "alive";
   const shown = next.shown && hasWaited(DOCUMENT_TIMEOUT_MS) ? asFailed(next.shown) : next.shown;
   const isGivenUp = isRefused || hasWaited(DOCUMENT_TIMEOUT_MS);
   return { ...next, shown, askedMs, isLate, isOverdue, isGivenUp };
 }
 
-/** What counts for a member that is suspected now. */
+/** Marks the visible announcement as suspected if a newer announcement is pending. */
 export function asSuspected<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
 ): MemberAnnouncements<Member> {
@@ -109,7 +126,7 @@ export function asSuspected<Member extends TaggedMember>(
   return { ...heard, shown: { ...shown, wasSuspected: true } };
 }
 
-/** When `advanced` has something new to do without any news; `Infinity` if never. */
+/** Returns the next timeout for `advanceAnnouncements`, or `Infinity` if there is none. */
 export function announcementDeadlineMs(
   { askedMs = Infinity }: MemberAnnouncements<TaggedMember>,
   nowMs: number,
@@ -120,20 +137,19 @@ export function announcementDeadlineMs(
   );
 }
 
-/** The instances that a reader shows of a member, sorted by service, then by id. */
+/** Returns the member's instances as consumers see them, sorted by service and then by ID. */
 export function visibleInstances<Member extends TaggedMember>(
   { member, shown, isOverdue }: MemberAnnouncements<Member>,
   documents: DocumentLookup,
   { isSuspected }: { readonly isSuspected: boolean },
 ): readonly Instance<Member>[] {
   const document = (shown?.hash === undefined ? undefined : documents.find(shown.hash)) ?? [];
-  const standing = (shown === undefined ? [] : listedInstances(shown.member, document)).map(
-    (each) =>
-      each.isUsable && isStopped(shown, each.service)
-        ? { ...each, state: "critical" as const, isUsable: false }
-        : each,
+  const current = (shown === undefined ? [] : listedInstances(shown.member, document)).map((each) =>
+    each.isUsable && isStopped(shown, each.service)
+      ? { ...each, state: "critical" as const, isUsable: false }
+      : each,
   );
-  const doubted = (
+  const withDoubt = (
     instances: readonly Instance<Member>[],
     doubt: Instance["doubt"],
   ): readonly Instance<Member>[] =>
@@ -141,13 +157,13 @@ export function visibleInstances<Member extends TaggedMember>(
       ? instances
       : instances.map((each) => (each.isUsable ? { ...each, doubt } : each));
   const suspicion = isSuspected ? "suspected" : undefined;
-  if (isOverdue !== true) return doubted(standing, shown?.wasSuspected ? "suspected" : suspicion);
+  if (isOverdue !== true) return withDoubt(current, shown?.wasSuspected ? "suspected" : suspicion);
   const inPortTags = listedInstances(member, []);
-  const outdated = standing.filter(({ id }) => !inPortTags.some((each) => each.id === id));
-  return [...doubted(outdated, "outdated"), ...doubted(inPortTags, suspicion)].sort(byName);
+  const outdated = current.filter(({ id }) => !inPortTags.some((each) => each.id === id));
+  return [...withDoubt(outdated, "outdated"), ...withDoubt(inPortTags, suspicion)].sort(byName);
 }
 
-/** Whether later letters have shown that the announcement has no usable instance of a service left. */
+/** Whether a newer announcement has shown that the member has no usable instance of the service. */
 export function isStopped(
   announcement: HeardAnnouncement<TaggedMember> | undefined,
   service: string,
@@ -155,7 +171,10 @@ export function isStopped(
   return announcement?.spared?.includes(service.toLowerCase()) === false;
 }
 
-/** An announcement after a later record. What has taken traffic from it once, stays. */
+/**
+ * Applies the drains and failures in a newer record to an earlier announcement. These restrictions
+ * are never lifted from the earlier announcement.
+ */
 function withLaterRestrictions<Member extends TaggedMember>(
   earlier: HeardAnnouncement<Member>,
   later: Member,
@@ -170,7 +189,7 @@ function withLaterRestrictions<Member extends TaggedMember>(
   const drained = isSame
     ? earlier
     : { ...earlier, member: { ...member, status, tags: { ...member.tags, ...drains } } };
-  // A member at another address has failed in between, whether the reader has seen that or not.
+  // An address change implies that the member went down, even if the failure was not observed.
   const located = memberHost(later) === memberHost(member) ? drained : asFailed(drained);
   if (readDocumentTag(later.tags)?.states.some(isUsableState) !== false) return located;
   const spared = portTagInstances(later)
@@ -186,7 +205,7 @@ function asFailed<Member extends TaggedMember>(
   return { ...heard, member: { ...heard.member, status: "failed" } };
 }
 
-/** What counts for a missing member. */
+/** Treats a missing member as failed. */
 export function asMissing<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
   documents: DocumentLookup,
@@ -196,7 +215,7 @@ export function asMissing<Member extends TaggedMember>(
     : withRecord(heard, { ...heard.member, status: "failed" }, documents);
 }
 
-/** It no longer waits for this document, unless that is its newest. */
+/** Stops waiting for a document, unless it belongs to the member's newest announcement. */
 export function withoutSupersededWait<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
   hash: string,

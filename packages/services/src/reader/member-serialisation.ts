@@ -1,6 +1,7 @@
 /**
- * What a catalogue knows of a member, as plain data for another catalogue: one in another process of
- * the machine, or the next one after a restart. Times are ages, since the two share no clock.
+ * Serialises the catalogue's per-member state, for replication to another local process and for
+ * persistence across restarts. Times are stored as ages, because processes do not share a monotonic
+ * clock.
  */
 import type { TaggedMember } from "../instance/instance.ts";
 import {
@@ -11,37 +12,37 @@ import {
 } from "./member-announcements.ts";
 import type { MemberFacts } from "./member-table.ts";
 
-/** One member. */
+/** The serialised state of one member. */
 export interface MemberMemory<Member extends TaggedMember> {
-  /** Its newest record. */
+  /** The latest member record. */
   readonly member: Member;
-  /** The announcement that stands while the document of that record is missing. */
+  /** The announcement that stays visible until the latest document arrives. */
   readonly previous?: HeardAnnouncement<Member> | undefined;
   readonly askedAgoMs?: number | undefined;
   readonly isOverdue?: boolean | undefined;
-  /** Why that document is refused. */
+  /** Why the latest document was rejected. */
   readonly refusal?: string | undefined;
   readonly failedAgoMs?: number | undefined;
-  /** The services, in lower case, for which it is no last resort any more. */
+  /** The lower-case names of the services for which this member is no longer a fallback. */
   readonly forgotten?: readonly string[] | undefined;
-  /** The ids of its instances at which a try has failed while the agent saw others. */
+  /** The IDs of instances that failed a connection test while the agent was not isolated. */
   readonly refused?: readonly string[] | undefined;
-  /** It is missing. Files and RPC keep this name for earlier releases. */
+  /** Whether the member is missing. The field name is kept for file and RPC compatibility. */
   readonly isAbsent?: boolean | undefined;
-  /** For a missing member: the time since the agent's start. */
+  /** The time since the agent started. Set only for a missing member. */
   readonly missedAgoMs?: number | undefined;
-  /** It is missing only since the agent has started from the files of another node name. */
+  /** Whether this missing member was loaded from files written under another node name. */
   readonly isInherited?: boolean | undefined;
 }
 
-/** Some members, with the documents that they need. */
+/** A set of serialised members and the service documents that they reference. */
 export interface Memories<Member extends TaggedMember> {
   readonly members: readonly MemberMemory<Member>[];
-  /** Hash and text. */
+  /** Pairs of a document's hash and its JSON. */
   readonly documents: readonly (readonly [string, string])[];
 }
 
-/** The part of a memory that says which announcement stands. */
+/** Serialises a member's announcements. */
 export function serialiseAnnouncements<Member extends TaggedMember>(
   { member, shown, waiting, askedMs, isOverdue }: MemberAnnouncements<Member>,
   nowMs: number,
@@ -56,9 +57,10 @@ export function serialiseAnnouncements<Member extends TaggedMember>(
 }
 
 /**
- * The reverse of `heardMemory`.
+ * The inverse of `serialiseAnnouncements`.
  *
- * @param own - what this catalogue knew. It stands while the other one has no document for the member.
+ * @param own - this catalogue's existing state for the member. Its announcement stays visible if
+ *   the exporting catalogue has no document for the member.
  */
 export function restoreAnnouncements<Member extends TaggedMember>(
   { member, previous, askedAgoMs, isOverdue }: MemberMemory<Member>,
@@ -73,7 +75,7 @@ export function restoreAnnouncements<Member extends TaggedMember>(
   );
 }
 
-/** The part of a memory that only a failed or missing member has. */
+/** Serialises the fields that apply only to failed or missing members. */
 export function serialiseFailure(
   { failedMs = 0, missedMs, refused, isInherited }: MemberFacts<TaggedMember>,
   nowMs: number,
@@ -84,7 +86,7 @@ export function serialiseFailure(
     : { ...failed, missedAgoMs: nowMs - missedMs, isInherited };
 }
 
-/** The reverse of `failureMemory`. */
+/** The inverse of `serialiseFailure`. */
 export function restoreFailure(
   memory: MemberMemory<TaggedMember>,
   nowMs: number,
@@ -96,11 +98,11 @@ export function restoreFailure(
 }
 
 /**
- * What counts after a restart of the agent: every member is missing. The time of one that was alive
- * begins now, and that of a failed one goes on.
+ * Marks every persisted member as missing after an agent restart. Members that were alive are
+ * treated as having just failed, and members that had already failed keep their failure time.
  *
- * @param ageMs - how old the memories are.
- * @param areInherited - whether they are those of another node name.
+ * @param ageMs - the time since the state was saved.
+ * @param areInherited - whether the state was saved under another node name.
  */
 export function afterRestart<Member extends TaggedMember>(
   memories: Memories<Member>,
@@ -123,7 +125,7 @@ export function afterRestart<Member extends TaggedMember>(
   return { ...memories, members };
 }
 
-/** A member that has left is not missed. */
+/** Whether to retain a member across a restart. Members that left gracefully are dropped. */
 export function mayBeRemembered({ status }: TaggedMember): boolean {
   return status === "alive" || status === "failed";
 }

@@ -1,6 +1,6 @@
 /**
- * The members of a catalogue. Whatever changes about one of them goes through `put`, which decides
- * what is shown of it, and when it needs another look.
+ * The catalogue's per-member state. Updates go through `put`, which recomputes the member's visible
+ * instances and schedules its next timeout.
  */
 import { compare, portTagInstances } from "../announcement/instances-from-tags.ts";
 import type { Instance, TaggedMember } from "../instance/instance.ts";
@@ -16,62 +16,62 @@ import {
 } from "./member-announcements.ts";
 import type { PendingChange, ServiceTable } from "./service-table.ts";
 
-/** For how long an agent that sees nobody presumes a failed or missing member alive, in milliseconds. */
+/** How long an isolated agent presumes that a failed or missing member is still alive. */
 export const PRESUMED_ALIVE_MS = 3_600_000;
-/** How many instances of all members a catalogue holds. Each takes about half a kilobyte. */
+/** The maximum number of instances in a catalogue. Each instance uses about half a kilobyte. */
 export const CATALOGUE_INSTANCE_LIMIT = 300_000;
-/** The default of `reconnect_timeout`. */
+/** The default `reconnect_timeout`. */
 const RECONNECT_TIMEOUT_MS = 86_400_000;
 
-/** What is known of one member. */
+/** The state from which a member's instances are derived. */
 export interface MemberFacts<Member extends TaggedMember> {
   readonly heard: MemberAnnouncements<Member>;
-  /** When the member failed, or the announcement that is shown of it. */
+  /** When the member, or its visible announcement, was marked as failed. */
   readonly failedMs?: number | undefined;
-  /** The services for which another catalogue has forgotten it. */
+  /** The services for which imported state says that this member is no longer a fallback. */
   readonly forgotten?: readonly string[] | undefined;
-  /** The ids of its instances at which a try has failed. */
+  /** The IDs of the member's instances that failed a connection test. */
   readonly refused?: readonly string[] | undefined;
-  /** For a missing member: when the agent has started without it. */
+  /** When the agent restarted without this member. Set only for a missing member. */
   readonly missedMs?: number | undefined;
-  /** A missing member from the files of another node name. */
+  /** Whether this missing member was loaded from files written under another node name. */
   readonly isInherited?: boolean | undefined;
 }
 
-/** One member with its instances. */
+/** A member's state and its derived instances. */
 export interface MemberEntry<Member extends TaggedMember> extends MemberFacts<Member> {
   readonly instances: readonly Instance<Member>[];
-  /** All that the instances were made of. */
+  /** The memoisation key: the inputs from which `instances` was built. */
   readonly madeOf: readonly unknown[];
 }
 
-/** What the driver of a catalogue does. */
+/** The capabilities of the catalogue's driver. */
 export interface EntrySettings {
   readonly fetchesDocuments: boolean;
-  /** How many instances one call makes. The others wait for `catchUp`. */
+  /** The maximum number of instances built per call. `catchUp` builds the remainder. */
   readonly sliceSize: number;
 }
 
-/** The members by name, and the sets of them that must be found without a search. */
+/** Stores members by name, with secondary indexes by status. */
 export class CatalogueMemberTable<Member extends TaggedMember> {
   readonly documentCache: DocumentCache = new DocumentCache();
   readonly alive: Set<string> = new Set();
-  /** Failed or missed within `PRESUMED_MS`. */
+  /** Members that failed or went missing within the last `PRESUMED_ALIVE_MS`. */
   readonly recentlyLost: Set<string> = new Set();
   readonly missing: Set<string> = new Set();
-  /** They are not in `missing`. */
+  /** Missing members loaded from another node's files. They are not included in `missing`. */
   readonly inherited: Set<string> = new Set();
-  /** Alive, and their newest document is neither here nor given up. */
+  /** Live members whose latest document has been neither received nor abandoned. */
   readonly awaitingDocument: Set<string> = new Set();
-  /** Their instances wait for the next slice. */
+  /** Members whose instances will be built in a later batch. */
   readonly deferred: Set<string> = new Set();
-  /** Their instances find no room. */
+  /** Members whose instances are omitted because the catalogue is full. */
   readonly leftOut: Set<string> = new Set();
-  /** What has changed since `takeChange`. */
+  /** The changes accumulated since the last `takeChange`. */
   change: PendingChange = { services: new Set(), members: new Set() };
   self = "";
   suspects: ReadonlySet<string> = new Set();
-  /** How long after its failure a missing member goes. */
+  /** How long a missing member is retained after its failure. */
   reconnectTimeoutMs: number = RECONNECT_TIMEOUT_MS;
   readonly #entries = new Map<string, MemberEntry<Member>>();
   readonly #deadlines = new Deadlines();
@@ -86,14 +86,14 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     this.#settings = settings;
   }
 
-  /** When `catchUp` is due. */
+  /** When `catchUp` should next be called. */
   get nextMs(): number {
     return this.deferred.size > 0 || (this.leftOut.size > 0 && this.#hasRoom)
       ? 0
       : this.#deadlines.nextMs;
   }
 
-  /** Whether missing and inherited members stay, whatever their age. */
+  /** Whether expiry is suspended for missing and inherited members. */
   get keepsMissing(): boolean {
     return this.#keepsMissing;
   }
@@ -119,7 +119,7 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     return this.#sorted;
   }
 
-  /** Ends one call of the catalogue. */
+  /** Returns and clears the accumulated changes, and starts a new batch. */
   takeChange(): PendingChange {
     const { change } = this;
     this.change = { services: new Set(), members: new Set() };
@@ -127,7 +127,7 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     return change;
   }
 
-  /** Follows the time, and goes on with the instances that wait. */
+  /** Processes expired deadlines and builds the next batch of deferred instances. */
   catchUp(nowMs: number): void {
     if (nowMs >= this.#deadlines.nextMs)
       for (const name of this.#deadlines.take(nowMs)) this.refresh(name, nowMs);
@@ -139,7 +139,10 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     }
   }
 
-  /** Its instances stay the same objects, so that the tries of the others go on. */
+  /**
+   * Records failed connection tests. The instances are not rebuilt, because running tests are
+   * tracked by object identity and would restart.
+   */
   setRefused(name: string, refused: readonly string[] | undefined): void {
     const entry = this.#entries.get(name);
     if (entry?.failedMs === undefined || entry.refused === refused) return;
@@ -148,7 +151,10 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     this.change.members.add(name);
   }
 
-  /** The reader sees nobody any more, so its latest tries may have failed because it was being cut off. */
+  /**
+   * Discards recent connection test failures. This is called when the local member becomes
+   * isolated, because the partition may have caused those failures.
+   */
   clearRefused(): void {
     for (const name of this.recentlyLost)
       if (this.#entries.get(name)?.missedMs === undefined) this.setRefused(name, undefined);
@@ -166,27 +172,32 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     const next = this.suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
-    // The time of a late document is not that of its member's failure.
+    // Reset the failure time when the member really fails, since a document timeout may have set it
+    // earlier.
     const failsNow =
       status === "failed" && this.alive.has(name) && facts.failedMs === before?.failedMs;
     const failedMs = failsNow ? nowMs : hasFailed ? (facts.failedMs ?? nowMs) : undefined;
     const { missedMs, isInherited = false } = facts;
-    const isMissed = missedMs !== undefined;
-    const goneMs =
-      isMissed && !this.#keepsMissing ? (failedMs ?? nowMs) + this.reconnectTimeoutMs : Infinity;
-    if (nowMs >= goneMs) return this.remove(name, nowMs);
+    const isMissing = missedMs !== undefined;
+    const expiresMs =
+      isMissing && !this.#keepsMissing ? (failedMs ?? nowMs) + this.reconnectTimeoutMs : Infinity;
+    if (nowMs >= expiresMs) return this.remove(name, nowMs);
     const presumedEndMs = (missedMs ?? failedMs ?? -Infinity) + PRESUMED_ALIVE_MS;
-    const isLately = status === "failed" && nowMs < presumedEndMs;
-    if (isLately !== this.recentlyLost.has(name)) this.change.members.add(name);
+    const isRecentlyLost = status === "failed" && nowMs < presumedEndMs;
+    if (isRecentlyLost !== this.recentlyLost.has(name)) this.change.members.add(name);
     this.documentCache.updateReferences(name, hashesOf(before?.heard), hashesOf(heard));
     this.#deadlines.set(
       name,
-      Math.min(announcementDeadlineMs(heard, nowMs), isLately ? presumedEndMs : Infinity, goneMs),
+      Math.min(
+        announcementDeadlineMs(heard, nowMs),
+        isRecentlyLost ? presumedEndMs : Infinity,
+        expiresMs,
+      ),
     );
     setIncluded(this.alive, name, status === "alive");
-    setIncluded(this.recentlyLost, name, isLately);
-    setIncluded(this.missing, name, isMissed && !isInherited);
-    setIncluded(this.inherited, name, isMissed && isInherited);
+    setIncluded(this.recentlyLost, name, isRecentlyLost);
+    setIncluded(this.missing, name, isMissing && !isInherited);
+    setIncluded(this.inherited, name, isMissing && isInherited);
     setIncluded(
       this.awaitingDocument,
       name,
@@ -238,7 +249,9 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     return this.#builtInstanceCount >= this.#settings.sliceSize;
   }
 
-  /** Until a member's turn has come, its earlier instances stand. */
+  /**
+   * Rebuilds a member's instances if needed. If the batch is full, the old instances stay for now.
+   */
   #withInstances(entry: MemberEntry<Member>, nowMs: number): MemberEntry<Member> {
     const { heard, failedMs, forgotten, instances: before } = entry;
     const { name } = heard.member;
@@ -270,18 +283,18 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     return { ...entry, instances, madeOf };
   }
 
-  /** About how many instances a member has, without making them. */
+  /** Estimates a member's instance count without building the instances. */
   #countOf({ member, shown }: MemberAnnouncements<Member>): number {
     return this.documentCache.find(shown?.hash ?? "")?.length ?? portTagInstances(member).length;
   }
 }
 
-/** The hashes of the documents that a member's announcements name. */
+/** Returns the document hashes that a member's announcements reference. */
 function hashesOf(heard: MemberAnnouncements<TaggedMember> | undefined): readonly string[] {
   return [heard?.shown, ...(heard?.waiting ?? [])].flatMap((each) => each?.hash ?? []);
 }
 
-/** For a reader that fetches nothing, the newest port tags count at once, and replace the earlier ones. */
+/** Applies the latest port tags immediately, for consumers that do not fetch documents. */
 function withoutWait<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
 ): MemberAnnouncements<Member> {

@@ -1,9 +1,9 @@
-/** Services as far as port tags show them, for a reader that has only a list of members. */
+/** Service discovery from port tags alone, for consumers that have only a member list. */
 import type { TaggedMember } from "../instance/instance.ts";
 import { Catalogue } from "./catalogue.ts";
 import type { CatalogueService } from "./instance-selection.ts";
 
-/** A catalogue of these members by their port tags, in which failed members get no traffic. */
+/** Builds a catalogue from the members' port tags. Failed members receive no traffic. */
 export function portTagCatalogue<Member extends TaggedMember>(
   members: Iterable<Member>,
 ): Catalogue<Member> {

@@ -1,4 +1,4 @@
-/** Services as `serf services -format=json`, the HTTP API and the dashboard show them. */
+/** The JSON format shared by `serf services -format=json`, the HTTP API and the dashboard. */
 import { withDefaults } from "../instance/instance-fields.ts";
 import {
   type Instance,
@@ -13,7 +13,7 @@ import { isStandbyOutput, formatTimestamp } from "../instance/strings.ts";
 import { compare, type Service } from "../announcement/instances-from-tags.ts";
 import type { CatalogueService, LastResort } from "./instance-selection.ts";
 
-/** A member with its IP address as text. */
+/** A member record that includes its IP address as a string. */
 export type AddressedMember = TaggedMember & { readonly address: string };
 
 /**
@@ -35,7 +35,7 @@ export interface ShownDetails {
     | undefined;
 }
 
-/** The JSON representation of an instance. Times are those of RFC 3339, in UTC. */
+/** The JSON representation of an instance. Times are RFC 3339 timestamps in UTC. */
 export interface InstanceJson {
   /** The name of the member. */
   readonly name: string;
@@ -43,10 +43,12 @@ export interface InstanceJson {
   /** The instance's IP address or host name. */
   readonly ip: string;
   readonly port: number | null;
-  /** `ip:port`, IPv6 in brackets; only `ip` if there is no port. */
+  /** `ip:port` with IPv6 addresses in brackets, or just `ip` if the instance has no port. */
   readonly address: string;
   readonly state: InstanceState;
-  /** Why its check counts as `critical` although the service may work. */
+  /**
+   * Set if the check is `critical` because of flap damping or because the instance is a standby.
+   */
   readonly withheld?: "held" | "standby";
   /**
    * Whether the instance receives traffic, because it is usable or is the service's last resort.
@@ -62,7 +64,7 @@ export interface InstanceJson {
   readonly meta: Readonly<Record<string, string>>;
   /** The member's tags. */
   readonly tags: Readonly<Record<string, string>>;
-  /** Why it is drained, if it is. */
+  /** The drain reason, if the instance is drained. */
   readonly reason?: string;
   /**
    * The latest health check output. This field and those below are present only if they were
@@ -80,15 +82,16 @@ export interface ServiceJson {
   readonly name: string;
   readonly usable: number;
   readonly total: number;
-  /** Why instances that are not usable get traffic, if they do. */
+  /** The fallback in use, if traffic is going to unusable instances. */
   readonly last_resort?: LastResort;
   readonly instances: readonly InstanceJson[];
 }
 
 /**
- * A service as `/v1/services` and `serf services -format=json` show it.
+ * Converts a service to the JSON format of `/v1/services` and `serf services -format=json`.
  *
- * @param details - what was fetched from the members; a text is the output of a check.
+ * @param details - per-instance details fetched from the members. A string is treated as health
+ *   check output.
  */
 export function serviceJson(
   service: Service & Partial<Pick<CatalogueService, "serving" | "lastResort">>,
@@ -109,7 +112,7 @@ export function serviceJson(
   };
 }
 
-/** One item of `instances`. */
+/** Converts an instance to its JSON representation. */
 export function instanceJson(
   instance: ServiceInstance & Partial<Instance>,
   {
@@ -122,7 +125,8 @@ export function instanceJson(
 ): InstanceJson {
   const { member, port, state, check, drainReason, host = memberHost(member) } = instance;
   const { id, weight, serviceTags, meta } = withDefaults(instance);
-  // A member without room for `serf.withheld`, and one of an earlier release, tells it only so.
+  // Also detect a standby from the check output, because the `serf.withheld` tag is absent on older
+  // members and on members whose tags are full.
   const isStandby = check === "critical" && isStandbyOutput(output ?? "");
   return {
     name: member.name,
@@ -145,7 +149,7 @@ export function instanceJson(
     ...defined({ doubt: instance.doubt }),
     tags: sorted(member.tags),
     ...defined({
-      // The tags may have had no room for the reason.
+      // Use the fetched drain reason if the reason did not fit into the tags.
       reason: drainReason === "" ? (drain?.reason ?? "") : drainReason,
       output,
       since: formatTimestamp(sinceMs),
@@ -165,7 +169,7 @@ function sorted(texts: Readonly<Record<string, string>>): Readonly<Record<string
   return Object.fromEntries(Object.entries(texts).sort(([a], [b]) => compare(a, b)));
 }
 
-/** Without the fields that are `undefined`. */
+/** Drops the fields whose value is `undefined`. */
 function defined<Fields extends object>(fields: Fields): Defined<Fields> {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as Defined<Fields>;

@@ -1,4 +1,4 @@
-/** The instances of all members by their service, and the tries that their last resorts need. */
+/** Indexes the catalogue's instances by service, and plans connection tests for fallbacks. */
 import { compare } from "../announcement/instances-from-tags.ts";
 import type { Instance, TaggedMember } from "../instance/instance.ts";
 import { ConnectionTestPlanner } from "./connection-test-planner.ts";
@@ -6,7 +6,7 @@ import { Deadlines } from "./deadlines.ts";
 import { LiveAddressIndex } from "./live-address-index.ts";
 import { type CatalogueService, ServiceTraffic } from "./instance-selection.ts";
 
-/** A change that is being collected. */
+/** The changed services and members that have not been published to subscribers yet. */
 export interface PendingChange {
   readonly services: Set<string>;
   readonly members: Set<string>;
@@ -15,15 +15,15 @@ export interface PendingChange {
 /** One member's instances, before and after a change. */
 export interface Replacement<Member extends TaggedMember> {
   readonly name: string;
-  /** `undefined` if it is gone. */
+  /** `undefined` if the member was removed. */
   readonly member: Member | undefined;
   readonly before: readonly Instance<Member>[];
   readonly instances: readonly Instance<Member>[];
-  /** When it has failed, if its instances of this service may be a last resort. */
+  /** Returns the member's failure time if the member is eligible as a fallback for the service. */
   readonly failedMsFor: (service: string) => number | undefined;
 }
 
-/** All services. Their keys are their names in lower case. */
+/** Stores services by lower-case name. */
 export class ServiceTable<Member extends TaggedMember> {
   readonly connectionTests: ConnectionTestPlanner<Member>;
   readonly #services = new Map<string, ServiceTraffic<Member>>();
@@ -32,9 +32,9 @@ export class ServiceTable<Member extends TaggedMember> {
   #sorted: readonly CatalogueService<Member>[] | undefined;
   #instanceCount = 0;
 
-  /** @param triedLimit - 0 for a reader that makes no tries. */
-  constructor(triedLimit: number, isRefused: (instance: Instance<Member>) => boolean) {
-    this.connectionTests = new ConnectionTestPlanner(triedLimit, {
+  /** @param testLimit - the maximum number of tested instances. 0 disables connection tests. */
+  constructor(testLimit: number, isRefused: (instance: Instance<Member>) => boolean) {
+    this.connectionTests = new ConnectionTestPlanner(testLimit, {
       isTaken: (instance) => this.#liveAddresses.isTaken(instance),
       isRefused,
     });
@@ -44,7 +44,7 @@ export class ServiceTable<Member extends TaggedMember> {
     return this.#instanceCount;
   }
 
-  /** When `forgetReplaced` is due. */
+  /** When `forgetReplaced` should next be called. */
   get nextMs(): number {
     return this.#forgetDeadlines.nextMs;
   }
@@ -63,7 +63,10 @@ export class ServiceTable<Member extends TaggedMember> {
     return traffic?.needsFailedMemberFallback === true && traffic.lists(instance);
   }
 
-  /** The services, in lower case, for which these instances of one member are no last resort any more. */
+  /**
+   * Given one member's instances, returns the lower-case names of the services for which that
+   * member is no longer a fallback.
+   */
   forgottenAmong(instances: readonly Instance<Member>[]): readonly string[] {
     const usable = new Set(instances.filter(({ isUsable }) => isUsable).map(keyOf));
     return instances
@@ -107,7 +110,7 @@ export class ServiceTable<Member extends TaggedMember> {
     change.members.add(name);
   }
 
-  /** Forgets the failed instances that others have replaced for long enough. No list changes by that. */
+  /** Removes replaced instances from the fallback candidates. Current routing is unaffected. */
   forgetReplaced(change: PendingChange, nowMs: number): void {
     if (nowMs < this.#forgetDeadlines.nextMs) return;
     for (const key of this.#forgetDeadlines.take(nowMs)) {
@@ -117,12 +120,15 @@ export class ServiceTable<Member extends TaggedMember> {
     }
   }
 
-  /** The reader has heard nothing for a while, so it does not know for how long an instance has been usable. */
+  /**
+   * Restarts the replacement timers after a gap in updates, because instances may not have been
+   * usable throughout the gap.
+   */
   restartUsableTimes(nowMs: number): void {
     for (const traffic of this.#services.values()) traffic.restartUsableTime(nowMs);
   }
 
-  /** Chooses the tries anew. */
+  /** Recomputes the connection test plan, and marks the affected services as changed. */
   replanConnectionTests(reader: { readonly isAlone: boolean }, change: PendingChange): void {
     for (const traffic of this.connectionTests.replan(reader)) {
       traffic.invalidate();

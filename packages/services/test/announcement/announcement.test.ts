@@ -18,8 +18,8 @@ import { offering } from "../support/service-fixtures.ts";
 
 const bytesOf = (json: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(json));
 
-describe("the tags of a member", () => {
-  it("are port tags while those can say everything", () => {
+describe("announcement tags", () => {
+  it("use port tags when no service document is needed", () => {
     const { tags } = offering([
       { service: "web", port: 80, state: "held" },
       { service: "db", port: 5432, state: "standby" },
@@ -39,7 +39,7 @@ describe("the tags of a member", () => {
     ]);
   });
 
-  it("name a document otherwise, and show older readers the first usable instance of a name", () => {
+  it("include a document hash, plus a port tag for each service's first usable instance", () => {
     const { tags, document } = offering([
       { service: "web", id: "blue", port: 81, state: "drained", drainReason: "deploy" },
       undefined,
@@ -57,7 +57,7 @@ describe("the tags of a member", () => {
     });
   });
 
-  it("are none without an instance, however little room there is", () => {
+  it("are empty without instances, even if the other tags are nearly full", () => {
     const otherTags = { motto: "x".repeat(500) };
 
     expect(announcement({ instances: [undefined], hash: "h", otherTags })).toEqual({
@@ -69,7 +69,7 @@ describe("the tags of a member", () => {
   it.each([
     [{ service: "my_job", port: 80 }, {}],
     [{ service: "web", port: 80, state: "drained" }, { "service.web": "80:critical" }],
-  ] as const)("name a document for %j", (offer, plain) => {
+  ] as const)("include a document hash for %j", (offer, plain) => {
     expect(offering([offer]).tags).toEqual({ "serf.services": expect.any(String), ...plain });
   });
 
@@ -77,7 +77,7 @@ describe("the tags of a member", () => {
     ["passing", "passing", "81:passing"],
     ["critical", "passing", "82:passing"],
     ["critical", "critical", "81:critical"],
-  ] as const)("show older readers of %s and %s: %s", (first, second, shown) => {
+  ] as const)("summarise a %s and a %s instance as the port tag %s", (first, second, shown) => {
     const { tags } = offering([
       { service: "web", id: "blue", port: 81, state: first },
       { service: "web", id: "green", port: 82, state: second },
@@ -86,7 +86,7 @@ describe("the tags of a member", () => {
     expect(tags["service.web"]).toBe(shown);
   });
 
-  it("show the service of the tag role first, which would seem to pass without its own tag", () => {
+  it("give priority to the port tag of the service named by the role tag", () => {
     const offers = Array.from({ length: 60 }, (_, index) => ({ service: `s${index}`, port: 80 }));
 
     const { tags } = offering(offers, { role: "S50" });
@@ -98,7 +98,7 @@ describe("the tags of a member", () => {
     ]);
   });
 
-  it.each([0, 13, 14])("fill the limit to the byte, beside %i short tags", (count) => {
+  it.each([0, 13, 14])("can fill the size limit exactly, alongside %i short tags", (count) => {
     const short = Array.from({ length: count }, (_, index) => [
       `t${index}`,
       "x".repeat(index && 1),
@@ -115,7 +115,7 @@ describe("the tags of a member", () => {
     expect(() => announcement(input(613 - usedBytes))).toThrow("they need 513");
   });
 
-  it("say what the shorter of the two forms needs", () => {
+  it("report the size of the shorter encoding when neither encoding fits", () => {
     const motto = "x".repeat(490);
     const length = encodedLength({ motto, "service.web": "80:critical" });
 
@@ -124,7 +124,7 @@ describe("the tags of a member", () => {
     );
   });
 
-  it("keep room for a drain of the longest name, in place of the drain that is there", () => {
+  it("reserve space to replace the current drain with a drain of the longest service name", () => {
     const names = ["db", "a-long-name", "web"];
     const instances = names.map((service) => ({
       fields: instanceFields({ service }),
@@ -145,31 +145,31 @@ describe("the tags of a member", () => {
     expect(() => hasRoom(512, { "serf.drain": "x".repeat(60) })).toThrow("do not fit");
   });
 
-  it("say more than a check's state under three names", () => {
+  it("count only serf.services, serf.withheld and serf.drained.* as state tags", () => {
     const names = ["serf.services", "serf.withheld", "serf.drained.0", "serf.drain", "service.web"];
 
     expect(names.filter(isStateTag)).toEqual(names.slice(0, 3));
   });
 
-  it("are withheld only for a known reason, and only if they are critical", () => {
+  it("ignore serf.withheld for unknown reasons and for non-critical services", () => {
     const tags = { "service.web": "80:passing", "serf.withheld": "web:held,db:passing" };
 
     expect(["db", "mail"].map((name) => readWithheld(tags, name))).toEqual([undefined, undefined]);
     expect(instancesOf({ name: "a", status: "alive", tags }).map(shownState)).toEqual(["passing"]);
   });
 
-  it("name no document with a hash that is none", () => {
+  it("ignore a malformed document hash", () => {
     expect(readDocumentTag({ "serf.services": "../abc:p" })).toBeUndefined();
   });
 
-  it("may have further fields and letters, which bring no traffic", () => {
+  it("tolerate extra fields, and treat unknown state letters as standby", () => {
     expect(readDocumentTag({ "serf.services": "abc:pxg:more" })).toEqual({
       hash: "abc",
       states: ["passing", "standby", undefined],
     });
   });
 
-  it("have room for 256 instances and a drain, or say that they have not", () => {
+  it("fit 256 instances and a drain, and report when space runs out", () => {
     const instances = Array.from({ length: 256 }, (_, index) => ({
       fields: instanceFields({ service: `service-${index}`, port: 80 }),
       state: "passing" as const,
@@ -184,7 +184,7 @@ describe("the tags of a member", () => {
     expect(() => withTagOf(300)).toThrow("limit of 512 bytes");
   });
 
-  it("fit into 512 bytes in any state, with the drain for which they have kept room", () => {
+  it("fit into 512 bytes with a drain, for any instance states", () => {
     const offer = fc.record({
       service: fc.constantFrom("web", "WEB", "db", "my_job", "a-long-name".repeat(5)),
       port: fc.option(fc.integer({ min: 1, max: 65_535 }), { nil: undefined }),
@@ -208,7 +208,7 @@ describe("the tags of a member", () => {
   });
 });
 
-describe("a document", () => {
+describe("a service document", () => {
   const green = instanceFields({
     service: "web",
     id: "wéb \udcff green",
@@ -220,13 +220,13 @@ describe("a document", () => {
     failOpen: true,
   });
 
-  it("round-trips, with the positions of its instances", () => {
+  it("round-trips and preserves instance positions", () => {
     const document = [undefined, green, instanceFields({ service: "job" })];
 
     expect(decodeDocument(encodeDocument(document))).toEqual(document);
   });
 
-  it("has one hash for equal machines", () => {
+  it("has the same hash on identically configured machines", () => {
     const hashOf = (meta: Record<string, string>, ...more: undefined[]) =>
       hashedDocument([{ ...green, meta }, ...more]).hash;
 
@@ -234,7 +234,7 @@ describe("a document", () => {
     expect(hashOf({ a: "1" })).not.toBe(hashOf({ a: "2" }));
   });
 
-  it("has a name with a dot under a key that the first readers skip, and there skips an entry alone", () => {
+  it("stores dotted names in more_instances, where invalid entries are skipped individually", () => {
     const document = [{ service: "web" }, { service: "go.micro.srv" }].map(instanceFields);
     const later = '{"instances":[],"more_instances":[{"name":"a b"},{"name":"a.b"}]}';
 
@@ -249,7 +249,7 @@ describe("a document", () => {
     ]);
   });
 
-  it("may have keys of later versions", () => {
+  it("may contain unknown keys from newer versions", () => {
     const bytes = bytesOf({ instances: [{ name: "web", colour: "red" }], more: 1 });
 
     expect(decodeDocument(bytes)).toEqual([instanceFields({ service: "web" })]);
@@ -269,11 +269,11 @@ describe("a document", () => {
     ...["10.0.0.1:80", "[::1]", "10.0.0.256", "a;b", "fe80::1%eth0", "a\n"].map(
       (address) => [{ instances: [{ name: "a", address }] }, "invalid instance address"] as const,
     ),
-  ])("is refused if it is %j", (json, reason) => {
+  ])("is rejected if it is %j", (json, reason) => {
     expect(() => decodeDocument(bytesOf(json))).toThrow(reason);
   });
 
-  it("is refused above its limits", () => {
+  it("is rejected if it exceeds a limit", () => {
     const withTag = (length: number) => [
       instanceFields({ service: "a", serviceTags: ["x".repeat(length)] }),
     ];

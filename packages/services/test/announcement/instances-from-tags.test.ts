@@ -22,7 +22,7 @@ function shown(tags: TaggedMember["tags"], status?: string): string[] {
 }
 
 describe("instancesOf", () => {
-  it("reads every service of a member, by name", () => {
+  it("returns every service of a member, sorted by name", () => {
     const tags = {
       "service.web": "8080:passing",
       "service.mail": "25:critical",
@@ -49,24 +49,24 @@ describe("instancesOf", () => {
     ["service.-web", "80:passing"],
     ["service.__proto__", "80:passing"],
     [`service.${"a".repeat(64)}`, "80:passing"],
-  ])("takes %s=%j for an ordinary tag", (tag, value) => {
+  ])("treats %s=%j as an ordinary tag", (tag, value) => {
     expect(shown({ [tag]: value })).toEqual([]);
   });
 
-  it("takes a role for a service that passes, with or without a port", () => {
+  it("treats a role as a passing service, with or without a port", () => {
     expect(shown({ role: "web", port: "80" })).toEqual(["web 80 passing usable"]);
     expect(shown({ role: "web", port: "http" })).toEqual(["web undefined passing usable"]);
     expect(shown({ role: "" })).toEqual([]);
   });
 
-  it("prefers a service tag to a role of the same name, unless it is an ordinary tag", () => {
+  it("lets a valid port tag override a role of the same name", () => {
     const role = { role: "Web", port: "80" };
 
     expect(shown({ ...role, "service.web": "81:critical" })).toEqual(["web 81 critical"]);
     expect(shown({ ...role, "service.web": "no" })).toEqual(["Web 80 passing usable"]);
   });
 
-  it("shows absence before a drain, and a drain before the check", () => {
+  it("gives member status precedence over a drain, and a drain precedence over health", () => {
     const tags = { "service.web": "80:critical", "serf.drain": "" };
 
     expect(["alive", "failed", "leaving", "left"].flatMap((status) => shown(tags, status))).toEqual(
@@ -74,7 +74,7 @@ describe("instancesOf", () => {
     );
   });
 
-  it("drains only the service that a tag names", () => {
+  it("drains only the service specified in the drain tag", () => {
     const tags = { role: "db", "service.web": "80:passing", ...startDrain({ service: "db" }).set };
 
     expect(shown(tags)).toEqual(["db undefined draining", "web 80 passing usable"]);
@@ -104,8 +104,8 @@ describe("servicesOf", () => {
   });
 });
 
-describe("the tags to write", () => {
-  it("announce a service, and begin and end a drain", () => {
+describe("tag builders", () => {
+  it("encode port tags and drain tags", () => {
     expect(serviceTags([{ name: "web", port: 80, check: "warning" }])).toEqual({
       "service.web": "80:warning",
     });
@@ -114,12 +114,12 @@ describe("the tags to write", () => {
     expect(endDrain("web")).toEqual({ set: {}, deleted: ["serf.drain.web"] });
   });
 
-  it("are refused if nobody would read them as a service", () => {
+  it("reject an invalid service name or port", () => {
     expect(() => serviceTags([{ name: "a b", port: 80, check: "passing" }])).toThrow(RangeError);
     expect(() => serviceTags([{ name: "web", port: 0, check: "passing" }])).toThrow(RangeError);
   });
 });
 
-it("orders texts by their code units, as `serf members` does", () => {
+it("sorts strings by code unit, as `serf members` does", () => {
   expect([compare("Z", "a"), compare("a", "a"), compare("é", "z")]).toEqual([-1, 0, 1]);
 });

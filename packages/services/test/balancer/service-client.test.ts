@@ -38,7 +38,9 @@ const unavailable = () => serve((response) => response.writeHead(503).end("busy"
 const resetting = () => serve((response) => response.destroy());
 const frozen = () => serve(() => {});
 
-/** The client tries the first server first, unless that server is ejected. Timers fire on `timeOut`. */
+/**
+ * The client tries the first server first, unless that server is ejected. Timers fire on `timeOut`.
+ */
 function clientOf(servers: { port: number }[], options: ServiceClientOptions = {}) {
   const instances = servers.map(({ port }, index) => ({ port, tags: { rank: String(index) } }));
   const services = followedServices(webCatalogue(instances, { rank: "0" }), SOURCE);

@@ -10,7 +10,7 @@ function web(check: object): object {
 }
 
 describe("readDefinitions", () => {
-  it("reads the flag as a check at the instance's own address", () => {
+  it("expands the -service shorthand into a check of the instance's address", () => {
     const checks = readDefinitions(["web:8080:/health?deep=a:b", " my_db:6379\r"]).flatMap(
       ({ fields, checks }) =>
         checks.map((check) => withDefaultAddress(check, "fd00::1", fields.port)),
@@ -22,7 +22,7 @@ describe("readDefinitions", () => {
     ]);
   });
 
-  it("reads every field, and gives the others their defaults", () => {
+  it("parses every field, and applies defaults to omitted fields", () => {
     const all = { id: "web green", port: 8081, tags: ["v2"], meta: { a: "b" }, weight: 3 };
     const entries = [
       { name: "web", address: "[fd00::5]", fail_open: true, ...all },
@@ -44,7 +44,7 @@ describe("readDefinitions", () => {
     ]);
   });
 
-  it("reads what Consul's clients send", () => {
+  it("parses a registration from a Consul client", () => {
     const service = {
       ID: "web-1",
       Name: "web",
@@ -134,7 +134,7 @@ describe("readDefinitions", () => {
     ],
     [web({ tcp: ":80", fall: 0 }), "'fall' must be an integer from 1 to 100, got 0"],
     [web({ http: "/", tls_skip_verify: "no" }), "must be true or false"],
-  ])("refuses %j", (entry, text) => {
+  ])("rejects %j", (entry, text) => {
     expect(() => readDefinitions([entry])).toThrow(text);
   });
 
@@ -145,11 +145,11 @@ describe("readDefinitions", () => {
     web({ http: "/", header: { Authorization: ["SECRET\n"] }, body: ["SECRET"] }),
     web({ args: "login SECRET" }),
     { port: 80, check: { http: "http://ops:SECRET@db" } },
-  ])("quotes no secret of %j", (entry) => {
+  ])("does not leak secrets in the error for %j", (entry) => {
     expect(() => readDefinitions([entry])).toThrow(/^(?![^]*SECRET)Invalid service/);
   });
 
-  it("names every fault of one entry, each once", () => {
+  it("reports every validation error exactly once", () => {
     const check = { http: "localhost", intervall: "1s", timeout: 5, rise: 0, tls_skip_verify: 1 };
     const entries = [{ name: "web 1", port: "80", colour: "red", check }, "db:x", "DB:5432"];
     const faults = [
@@ -171,8 +171,8 @@ describe("readDefinitions", () => {
   });
 });
 
-describe("what was understood of an entry", () => {
-  it("has no key that was ignored", () => {
+describe("a normalised definition", () => {
+  it("omits ignored keys", () => {
     const service = {
       Name: "web",
       Token: [[["secret"]]],
@@ -184,7 +184,7 @@ describe("what was understood of an entry", () => {
     });
   });
 
-  it("means the same after it has been stored as JSON", () => {
+  it("round-trips through JSON", () => {
     const text = fc.string({ unit: "binary", maxLength: 5 });
     const some = (keys: Record<string, fc.Arbitrary<unknown>>) =>
       fc.record(keys, { requiredKeys: [] });

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 const web = (check: object, more: object = {}) => ({ name: "web", port: 80, check, ...more });
 const checkOf = (entry: unknown) => readDefinitions([entry])[0]?.checks[0];
 
-describe("the form of an entry", () => {
+describe("the format of a definition", () => {
   it.each([
     { service: { name: "web" } },
     { name: "web", Weights: {} },
@@ -18,13 +18,13 @@ describe("the form of an entry", () => {
   });
 
   it.each(["web:80", web({ id: "up", status: "passing", Name: "" }, { weight: 2 }), null])(
-    "is ours for %j",
+    "is native for %j",
     (entry) => {
       expect(formOf(entry)).toBe("own");
     },
   );
 
-  it("decides the defaults and the bounds", () => {
+  it("determines the health check defaults and limits", () => {
     const check = { http: "/", deregister_critical_service_after: "5s" };
 
     expect(checkOf(web(check))).toMatchObject({
@@ -45,12 +45,12 @@ describe("the form of an entry", () => {
   });
 });
 
-describe("what Consul's clients send", () => {
+describe("a definition from a Consul client", () => {
   it.each([
     { Connect: { Native: false, SidecarService: null } },
     { Proxy: { MeshGateway: {}, Expose: { Paths: [] } }, Namespace: "default" },
     { Check: { HTTP: null, Interval: "0s", TTL: "", Header: {} } },
-  ])("may have %j, which asks for nothing", (unused) => {
+  ])("may contain the zero values %j", (unused) => {
     expect(readDefinitions([{ service: { Name: "web", ...unused } }])[0]?.entry).toEqual({
       service: { name: "web" },
     });
@@ -62,7 +62,7 @@ describe("what Consul's clients send", () => {
     });
   });
 
-  it("may give a check its id twice, or only a name", () => {
+  it("may set both ID and CheckID on a check, or only Name", () => {
     const checks = [{ ID: "a", CheckID: "a", Name: "A" }, { Name: "B" }];
 
     const { loneChecks } = readDeclarations(
@@ -76,7 +76,7 @@ describe("what Consul's clients send", () => {
     [{ TTL: "1m" }, "needs a 'name'"],
     [{ Name: "a", HTTP: "/health" }, "needs an absolute URL"],
     [{ Name: "a", TTL: "1m", ServiceID: 7 }, "'service_id' must be a string, got a number"],
-  ])("is refused as the check %j", (check, text) => {
+  ])("is rejected if it is the standalone check %j", (check, text) => {
     expect(() => readDeclarations([{ check }])).toThrow(text);
   });
 });

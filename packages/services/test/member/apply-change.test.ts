@@ -15,10 +15,10 @@ function run(member: TestMember, state: CheckState | undefined, output = ""): vo
   member.apply({ kind: "result", key: checksOf(member.state)[0]?.key ?? "", state, output });
 }
 
-describe("a result", () => {
+describe("a health check result", () => {
   const web = { name: "web", port: 80, check: { http: "/" } };
 
-  it("that changes no state leaves the tags, the document and the file the same objects", () => {
+  it("reuses the tags, document and persisted state if no state changes", () => {
     const member = new TestMember({ services: [web, job("a")] });
     member.apply({ kind: "heartbeat", id: "a" });
     run(member, "passing");
@@ -31,7 +31,7 @@ describe("a result", () => {
       expect(member.state[part]).toBe(before[part]);
   });
 
-  it("for a check that has been replaced changes nothing", () => {
+  it("is ignored if its check has been replaced", () => {
     const member = new TestMember({ services: [web] });
     const { key = "" } = checksOf(member.state)[0] ?? {};
     member.apply({ kind: "reload", services: [{ ...web, port: 81 }] });
@@ -41,7 +41,7 @@ describe("a result", () => {
     expect(member.states).toBe("web critical");
   });
 
-  it("dates the failure of a standby by that failure", () => {
+  it("resets the timestamp when a standby starts failing", () => {
     const member = new TestMember({ services: [web] });
     run(member, "critical", "standby");
     member.wait(5_000);
@@ -51,7 +51,7 @@ describe("a result", () => {
     expect(checksOf(member.state)[0]?.sinceMs).toBe(member.now.unixMs);
   });
 
-  it("is kept in whole characters that UTF-8 can hold", () => {
+  it("has its output sanitised and truncated at a character boundary", () => {
     const member = new TestMember({ services: [web] });
 
     run(member, "critical", `\ud800${"😀".repeat(200)}`);
@@ -60,8 +60,8 @@ describe("a result", () => {
   });
 });
 
-describe("time", () => {
-  it("ends a report, a hold and a drain, each at its moment", () => {
+describe("timers", () => {
+  it("expire a heartbeat, a flap damping hold and a drain at their exact deadlines", () => {
     const member = new TestMember({ services: [job("a", { ttl: "30s" })] });
     for (const state of [
       "passing",
@@ -91,7 +91,7 @@ describe("time", () => {
     ]);
   });
 
-  it("removes what stays critical: a configured instance until the next reload", () => {
+  it("deregister instances that stay critical, and a reload restores configured instances", () => {
     const check = { deregister_critical_service_after: "1m" };
     const services = [job("configured", check)];
     const member = new TestMember({ services });
@@ -105,8 +105,8 @@ describe("time", () => {
   });
 });
 
-describe("a deploy", () => {
-  it("replaces any number of instances, since a removed one keeps no place", () => {
+describe("a deployment", () => {
+  it("can keep replacing instances, because removed instances free their positions", () => {
     const container = (n: number) => ({ name: "web", id: `web-${n}`, port: 20_000 + n });
     const member = new TestMember({ services: [], tags: { zone: "eu-west-1a" } });
     member.apply(register(...Array.from({ length: 255 }, (_, n) => container(n))));
@@ -119,14 +119,14 @@ describe("a deploy", () => {
     expect(member.state.tags["serf.services"]).toMatch(/:p{255}$/);
   });
 
-  it("puts names with dots last, where they hide nothing from the first readers", () => {
+  it("sorts dotted names last, so that older consumers see all other instances", () => {
     const member = new TestMember({ services: [{ name: "go.micro.srv" }, { name: "web" }] });
 
     expect(member.states).toBe("web passing,go.micro.srv passing");
   });
 });
 
-describe("a saved drain", () => {
+describe("a persisted drain", () => {
   const config = (tagBytes: number, services: readonly string[] = ["web:80"]) => ({
     services,
     tags: { long: "x".repeat(tagBytes) },
@@ -136,7 +136,7 @@ describe("a saved drain", () => {
   it.each([
     [200, "é".repeat(100), []],
     [330, "é".repeat(15), [expect.stringMatching(/^WARN .* truncated to 31 bytes/)]],
-  ])("beside a tag of %i bytes keeps its times, and every instance", (bytes, reason, logged) => {
+  ])("keeps its timestamps and all instances alongside a %i-byte tag", (bytes, reason, logged) => {
     const member = new TestMember({ services: [] });
     member.apply(register({ name: "web", port: 80 }));
     member.apply({ kind: "drain", reason: "é".repeat(100), forMs: 60_000, account: "ops" });
@@ -151,7 +151,7 @@ describe("a saved drain", () => {
   it.each([
     [350, ["serf.drain.a", "serf.drain.b", "serf.drain.c", "serf.drain.d"], "dropped"],
     [415, ["serf.drain"], "the whole member"],
-  ])("among several still stops its traffic beside a tag of %i bytes", (bytes, tags, text) => {
+  ])("of several services stays in effect alongside a %i-byte tag", (bytes, tags, text) => {
     const names = ["a", "b", "c", "d"];
     const services = names.map((name) => `${name}:80`);
     const member = new TestMember({ services });
@@ -163,7 +163,7 @@ describe("a saved drain", () => {
     expect(warnings(member)).toEqual([expect.stringContaining(text)]);
   });
 
-  it("is named where no form of it fits, and by a reload that it blocks", () => {
+  it("is mentioned in the error when it makes a reload or restart fail", () => {
     const member = new TestMember({ services: [] });
     member.apply({ kind: "drain", reason: "r".repeat(200) });
 
@@ -172,8 +172,8 @@ describe("a saved drain", () => {
   });
 });
 
-describe("a start", () => {
-  it("skips a saved entry that is refused, and gives its report to no other check", () => {
+describe("restarting a member", () => {
+  it("skips invalid persisted entries, and does not apply their heartbeats to other checks", () => {
     const member = new TestMember({ services: [] });
     const registered = [
       job("old", { id: "beat" }),
@@ -193,21 +193,21 @@ describe("a start", () => {
     ]);
   });
 
-  it("is not made impossible by using the room of a tag that it brings back", () => {
+  it("is protected from a registration that uses the space of a deleted configured tag", () => {
     const member = new TestMember({ services: [], tags: { long: "x".repeat(450) } });
     member.apply({ kind: "tags", tags: {} });
 
     expect(member.attempt(register("web:80"))).toContain("The next restart would fail");
   });
 
-  it("is not made impossible when a check removes the instance that overrules a long tag", () => {
+  it("is protected from a registration that uses the space of an overridden configured tag", () => {
     const member = new TestMember({ services: [], tags: { "service.web": "x".repeat(470) } });
     member.apply(register("web:80"));
 
     expect(member.attempt(register("api:81"))).toContain("The next restart would fail");
   });
 
-  it("keeps two instances whose ids differ only in capitals", () => {
+  it("keeps two instances whose IDs differ only in case", () => {
     const member = new TestMember({ services: [] });
     member.apply(register("web:80"));
     member.apply({ kind: "register", services: [{ name: "api", id: "WEB" }, "web:81"] });
@@ -217,7 +217,7 @@ describe("a start", () => {
     expect(member.state.registered.map(({ fields }) => fields.id)).toEqual(["web", "WEB"]);
   });
 
-  it("accepts whatever the member has accepted before, and has the same document and drains", () => {
+  it("restores the same document and drains after any sequence of accepted changes", () => {
     const id = fc.constantFrom("a", "b", "web", "WEB");
     const long = (most: number) => fc.nat(most).map((length) => "x".repeat(length));
     const check = fc.record(

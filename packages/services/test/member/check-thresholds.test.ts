@@ -4,7 +4,7 @@ import { hasFirstFailure, judge, type Judgement } from "../../src/member/check-t
 
 const STATES: Readonly<Record<string, CheckState>> = { p: "passing", w: "warning", c: "critical" };
 
-/** Results and states by their first letters. */
+/** Returns the state after each result. Results and states are abbreviated to their initials. */
 function statesAfter(results: string, counts = { rise: 2, fall: 2 }): string {
   let judged: Judgement = { state: "critical", results: [] };
   return results.replaceAll(/./g, (letter) => {
@@ -14,22 +14,22 @@ function statesAfter(results: string, counts = { rise: 2, fall: 2 }): string {
 }
 
 describe("the state of a check", () => {
-  it("follows its first result at once", () => {
+  it("is set immediately by the first result", () => {
     expect(["p", "w", "c"].map((first) => statesAfter(first))).toEqual(["p", "w", "c"]);
   });
 
-  it("changes after `fall` worse or `rise` better results in a row", () => {
+  it("changes after `fall` consecutive worse results or `rise` consecutive better results", () => {
     expect(statesAfter("pcpccpcpp")).toBe("ppppccccp");
     expect(statesAfter("pcccpcppp", { rise: 1, fall: 3 })).toBe("pppcppppp");
     expect(statesAfter("pcppp", { rise: 3, fall: 1 })).toBe("pcccp");
   });
 
-  it("changes only as far as all those results agree", () => {
+  it("moves to the closest state when consecutive results are mixed", () => {
     expect(statesAfter("pwcc")).toBe("ppwc");
     expect(statesAfter("cpwpp")).toBe("ccwwp");
   });
 
-  it("asks to confirm only the first failure sooner", () => {
+  it("flags only the first failure of a streak for an early recheck", () => {
     let judged: Judgement = { state: "critical", results: [] };
 
     const asked = (["passing", "critical", "critical", "passing"] as const).map((result) => {

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { holdAfterChange, holdAt, NO_HOLD } from "../../src/member/flap-damping.ts";
 
-/** One letter per second: `p` is usable and `c` is not. In the result, a hold is `c` too. */
+/**
+ * Applies flap damping to a timeline with one letter per second, where `p` is usable and `c` is
+ * unusable. Seconds in which the instance is held appear as `c` in the result.
+ */
 function shownAfter(states: string): string {
   let hold = NO_HOLD;
   return states.replaceAll(/./g, (letter, second: number) => {
@@ -11,12 +14,12 @@ function shownAfter(states: string): string {
   });
 }
 
-describe("the hold for flapping", () => {
+describe("flap damping", () => {
   it("does not hold an instance that is restarted twice in a minute", () => {
     expect(shownAfter("ppccppppccpp")).toBe("ppccppppccpp");
   });
 
-  it("lets an instance change at most six times a minute at any pace of flapping", () => {
+  it("allows at most six state changes a minute at any flapping rate", () => {
     for (const [good = "", bad = ""] of ["pc", "cp"]) {
       for (let goodS = 1; goodS <= 25; goodS += 1) {
         for (const badS of [1, 2, goodS]) {
@@ -31,7 +34,7 @@ describe("the hold for flapping", () => {
     }
   });
 
-  it("holds a flapping instance, and lets it back when it has been stable", () => {
+  it("holds a flapping instance, and releases it once it is stable", () => {
     const shown = shownAfter("ppcc".repeat(10) + "p".repeat(60));
 
     expect(shown.slice(15, 50)).toBe("c".repeat(35));

@@ -20,8 +20,8 @@ function checksIn(member: TestMember): string {
     .join();
 }
 
-describe("a check by itself", () => {
-  it("counts for its instance, across a restart, until it is removed", () => {
+describe("a standalone check", () => {
+  it("applies to its instance across restarts until it is deregistered", () => {
     const member = new TestMember({ services: [] });
     member.apply(register(service(), service({ ID: "other" })));
 
@@ -35,7 +35,7 @@ describe("a check by itself", () => {
     expect(member.states).toBe("web passing,other passing");
   });
 
-  it("of the member counts for all its instances, also later ones, and removes none", () => {
+  it("at member level applies to current and future instances, but never deregisters them", () => {
     const member = new TestMember({ services: [{ name: "db" }] });
     member.apply(register(check("disk", { DeregisterCriticalServiceAfter: "1m" }), service()));
     expect(member.states).toBe("db critical,web critical");
@@ -49,7 +49,7 @@ describe("a check by itself", () => {
     expect(member.log.at(-1)).toContain("the member's check disk: no report within 1m");
   });
 
-  it("goes with its instance, however that goes", () => {
+  it("is removed when its instance is deregistered, removed by a reload or expired", () => {
     const member = new TestMember({ services: [{ name: "db" }] });
     member.apply(register(service(), service({ ID: "slow" })));
     member.apply(
@@ -77,17 +77,17 @@ describe("a check by itself", () => {
     [{ kind: "deregister-check", id: "service:web" }, "is in the agent's configuration"],
     [{ kind: "deregister-check", id: "nope" }, "has no check nope"],
     [{ kind: "reload", services: [check("a", ofWeb)] }, "the configuration has no such instance"],
-  ])("is refused with a reason (%#)", (change, text) => {
+  ])("produces a descriptive error for an invalid change (%#)", (change, text) => {
     const member = new TestMember({ services: [service({ Check: { TTL: "1m" } })] });
 
     expect(member.attempt(change)).toContain(text);
   });
 });
 
-describe("registering again", () => {
+describe("re-registering an instance", () => {
   const two = { Checks: [{ TTL: "1m", Status: "passing" }, { TTL: "1m" }] };
 
-  it("keeps the checks that are not named, unless it is asked to replace them", () => {
+  it("retains omitted checks unless replacesChecks is set", () => {
     const member = new TestMember({ services: [] });
     member.apply(register(service(two), check("sealed", ofWeb)));
 
@@ -99,7 +99,7 @@ describe("registering again", () => {
     expect(checksIn(member)).toBe("sealed critical");
   });
 
-  it("in our form replaces them, and a kept check keeps our defaults", () => {
+  it("preserves a retained check's defaults, and replaces all checks in the native format", () => {
     const member = new TestMember({ services: [] });
     member.apply(register("web:80"));
 
@@ -111,7 +111,7 @@ describe("registering again", () => {
     expect(checksIn(member)).toBe("");
   });
 
-  it("keeps the checks of a configured instance, which follow its file and are never saved", () => {
+  it("inherits configured checks, which are updated by reloads and never persisted", () => {
     const configured = (script: string) => [{ name: "web", check: { script } }];
     const member = new TestMember({ services: configured("old") });
 
@@ -126,7 +126,7 @@ describe("registering again", () => {
     expect(checksIn(member)).toBe("");
   });
 
-  it("leaves a check its state, and gives it the whole time for its next report", () => {
+  it("preserves a check's state and restarts its TTL", () => {
     const member = new TestMember({ services: [] });
     member.apply(register(service({ Check: { TTL: "1m", Status: "passing" } })));
     member.wait(50_000);
@@ -139,7 +139,7 @@ describe("registering again", () => {
     expect(member.states).toBe("web critical");
   });
 
-  it("gives no more time to a check that it does not name, and neither does a reload", () => {
+  it("does not restart the TTL of an omitted check, and neither does a reload", () => {
     const services = [service({ Check: { TTL: "1m", Status: "passing" } })];
     const member = new TestMember({ services });
     member.wait(50_000);
@@ -151,7 +151,7 @@ describe("registering again", () => {
     expect(member.states).toBe("web critical");
   });
 
-  it("does not bring back a check that was removed", () => {
+  it("does not restore a deregistered check", () => {
     const member = new TestMember({ services: [] });
     member.apply(register(service(two)));
 
@@ -163,8 +163,8 @@ describe("registering again", () => {
   });
 });
 
-describe("the saved file", () => {
-  it("has in `registered` only what the first agents accept, and keeps the order", () => {
+describe("the state file", () => {
+  it("stores only backward-compatible entries in `registered`, and preserves the order", () => {
     const member = new TestMember({ services: [] });
     const tagged = { TaggedAddresses: { lan: { Address: "10.0.0.5" } } };
     member.apply(
@@ -186,7 +186,7 @@ describe("the saved file", () => {
     expect(member.state.document).toEqual(document);
   });
 
-  it("may have a check that is refused, which is skipped alone", () => {
+  it("restores the valid checks when one check is invalid", () => {
     const member = new TestMember({ services: [] });
     const checks = [
       { name: "bad", script: "true" },
@@ -200,8 +200,8 @@ describe("the saved file", () => {
   });
 });
 
-describe("the status of a ttl check", () => {
-  it("passes exactly while it or a report is valid, whatever restarts come between", () => {
+describe("a TTL check with an initial passing status", () => {
+  it("passes for exactly one TTL after registration or a heartbeat, regardless of restarts", () => {
     const entry = service({ Check: { TTL: "1m", Status: "passing" } });
     const step = fc.oneof(fc.constantFrom("restart", "report"), fc.integer({ min: 1, max: 70 }));
 
@@ -227,7 +227,7 @@ describe("the status of a ttl check", () => {
       (member: TestMember) => member.apply(register(service({ Check: { TTL: "1h" } }))),
     ],
     ["a clock that was set back", (member: TestMember) => void (member.nowMs = -1e9)],
-  ])("does not count again at a restart after %s", (_, change) => {
+  ])("stays expired across a restart after %s", (_, change) => {
     const member = new TestMember({ services: [] });
     member.apply(register(service({ Check: { TTL: "1m", Status: "passing" } })));
     member.wait(61_000);
@@ -239,7 +239,7 @@ describe("the status of a ttl check", () => {
   });
 });
 
-describe("a report that is always a little late", () => {
+describe("a heartbeat that is always slightly late", () => {
   const own = { name: "web", port: 80 };
 
   it.each([
@@ -265,7 +265,7 @@ describe("a registration with a new check", () => {
     [{ port: 81 }, "critical"],
     [{ port: 80, address: "10.0.0.9" }, "critical"],
     [{ port: 80, weights: { passing: 1 } }, "critical"],
-  ])("makes the healthy instance at port 80 with %j %s until its first result", (keys, state) => {
+  ])("and the fields %j leaves a healthy instance %s until the first result", (keys, state) => {
     const member = new TestMember({ services: [{ name: "web", port: 80 }] });
 
     member.apply(register({ name: "web", ...keys, check: { http: "/up" } }));
@@ -283,7 +283,7 @@ describe("a registration with a new check", () => {
       { TCP: "db:80", HTTP: "/up" },
       { kind: "http", url: "http://[fd00::5]:80/up" },
     ],
-  ])("takes %j, also after a restart", (Check, definition) => {
+  ])("resolves the target of %j, including after a restart", (Check, definition) => {
     const member = new TestMember({ services: [] });
 
     member.apply(register(service({ Address: "fd00::5", Check })));
@@ -292,7 +292,7 @@ describe("a registration with a new check", () => {
     expect(checksOf(member.state)).toMatchObject([{ definition }]);
   });
 
-  it("is refused if no URL can have its address, also for a check that it keeps", () => {
+  it("is rejected if its address would give a retained check an invalid URL", () => {
     const member = new TestMember({ services: [service({ Check: { HTTP: "/up" } })] });
     const label = fc.constantFrom("db", "0x1", "0x", "1", "09", "xn--", "xn--a", "-", "_");
 
@@ -309,7 +309,7 @@ describe("a registration with a new check", () => {
   });
 });
 
-describe("a limited registration", () => {
+describe("a registration with isLimited", () => {
   const secret = { http: "/up", header: { Authorization: ["secret"] } };
   const limited = (...services: unknown[]): MemberChange => ({
     kind: "register",
@@ -324,7 +324,7 @@ describe("a limited registration", () => {
     [{ http: "http://ops:secret@:80/up" }, true],
     [{ ...secret, http: "http://127.0.0.1/up" }, false],
     [{ http: "/up" }, false],
-  ])("that moves the instance of %j is refused: %s", (given, isRefused) => {
+  ])("that changes the address for the check %j is rejected: %s", (given, isRefused) => {
     const member = new TestMember({ services: [service({ Check: given })] });
     member.apply(limited(service({ Tags: ["v2"] })));
 
@@ -334,7 +334,7 @@ describe("a limited registration", () => {
     expect(member.attempt(register(service({ Address: "10.0.0.9" })))).toBe("");
   });
 
-  it("brings a secret to no other place, in whatever steps", () => {
+  it("cannot redirect a secret through any sequence of changes", () => {
     const ID = fc.constantFrom("web", "WEB");
     const Check = fc.constantFrom(undefined, { TCP: ":1" }, { TCP: ":1", ID: "lone" });
     const Address = fc.constantFrom(undefined, "10.0.0.9");
@@ -367,7 +367,7 @@ describe("a limited registration", () => {
     );
   });
 
-  it("inherits what a reload adds to the configured check", () => {
+  it("inherits settings that a reload adds to the configured check", () => {
     const member = new TestMember({ services: [service({ Check: { http: "/up" } })] });
     member.apply(limited(service({ Port: 81 })));
 
@@ -377,7 +377,7 @@ describe("a limited registration", () => {
   });
 });
 
-it("lists checks with long texts cut, and with ids that still differ", () => {
+it("truncates long strings in check listings, and keeps the IDs unique", () => {
   const long = "é".repeat(50_000);
   const member = new TestMember({ services: [] });
   member.apply(register(check(`${long}1`, { Notes: long }), check(`${long}2`), check("short")));

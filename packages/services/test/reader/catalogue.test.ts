@@ -25,10 +25,10 @@ beforeEach(() => {
   catalogue = new Catalogue({ fetchesDocuments: true, makesTries: true });
   nowMs = 0;
   catalogue.update({ self: "own" }, nowMs);
-  for (const name of ["own", "other-balancer"]) enter(name, []);
+  for (const name of ["own", "other-balancer"]) addMember(name, []);
 });
 
-/** The member's tags arrive, but not its document. */
+/** Delivers a member's tags to the catalogue without delivering its document. */
 function announce(name: string, offers: readonly Offer[], otherTags = {}): Offering {
   const given = offering(offers, otherTags);
   const member = { name, status: "alive", address: "10.0.0.1", tags: given.tags };
@@ -40,7 +40,7 @@ function deliver({ document }: Offering): void {
   catalogue.addDocument(document.hash, document.bytes, nowMs);
 }
 
-function enter(name: string, offers: readonly Offer[], otherTags = {}): void {
+function addMember(name: string, offers: readonly Offer[], otherTags = {}): void {
   deliver(announce(name, offers, otherTags));
 }
 
@@ -49,7 +49,7 @@ function setStatus(status: string, ...names: string[]): void {
   catalogue.update({ members: members.map((member) => ({ ...member, status })) }, nowMs);
 }
 
-/** The last resort, and the members that get traffic. */
+/** Summarises a service as its fallback mode and the members that receive traffic. */
 function traffic(name = "web"): string {
   const { serving = [], lastResort = "usable" } = catalogue.service(name) ?? {};
   return serving.length === 0
@@ -64,25 +64,25 @@ function states(member: string): string {
     .join();
 }
 
-function failTries(...names: string[]): void {
+function failConnectionTests(...names: string[]): void {
   const failing = [...catalogue.wantedTries()].filter(({ member }) => names.includes(member.name));
   for (const instance of failing) catalogue.noteFailedTry(instance);
 }
 
-/** The changes from now on. */
+/** Returns an array that collects all subsequent catalogue changes. */
 function watch(): readonly CatalogueChange[] {
   const changes: CatalogueChange[] = [];
   catalogue.subscribe((change) => changes.push(change));
   return changes;
 }
 
-describe("who gets traffic", () => {
-  it("is the first that has an instance: usable, held, on a failed member, failing open", () => {
-    enter("usable", [{ ...web, service: "WEB", state: "warning" }]);
-    enter("held", [{ ...web, state: "held" }]);
-    enter("stranded", [web]);
-    enter("open", [{ ...web, failOpen: true, state: "critical" }]);
-    enter("critical", [{ ...web, state: "critical" }]);
+describe("instance selection", () => {
+  it("prefers usable instances, then held, then failed-member, then fail-open", () => {
+    addMember("usable", [{ ...web, service: "WEB", state: "warning" }]);
+    addMember("held", [{ ...web, state: "held" }]);
+    addMember("stranded", [web]);
+    addMember("open", [{ ...web, failOpen: true, state: "critical" }]);
+    addMember("critical", [{ ...web, state: "critical" }]);
     setStatus("failed", "stranded");
 
     const seen = ["usable", "held", "stranded", "open"].map((name) => {
@@ -101,22 +101,25 @@ describe("who gets traffic", () => {
     ]);
   });
 
-  it.each(["alive", "failed"])("is never what is drained or on standby, if %s", (status) => {
-    const open = { ...web, failOpen: true };
-    enter("a", [{ ...open, state: "standby" }]);
-    enter("b", [{ ...open, state: "drained" }]);
-    enter("c", [{ ...open, state: "held" }], { "serf.drain": "" });
-    enter("d", [{ ...open, state: "critical" }], { "serf.drain.WEB": "" });
-    enter("e", [open], { "serf.drain.web": "" });
+  it.each(["alive", "failed"])(
+    "never selects drained or standby instances on %s members",
+    (status) => {
+      const open = { ...web, failOpen: true };
+      addMember("a", [{ ...open, state: "standby" }]);
+      addMember("b", [{ ...open, state: "drained" }]);
+      addMember("c", [{ ...open, state: "held" }], { "serf.drain": "" });
+      addMember("d", [{ ...open, state: "critical" }], { "serf.drain.WEB": "" });
+      addMember("e", [open], { "serf.drain.web": "" });
 
-    setStatus(status, "a", "b", "c", "d", "e", "other-balancer");
+      setStatus(status, "a", "b", "c", "d", "e", "other-balancer");
 
-    expect(catalogue.service("web")).toMatchObject({ name: "web", serving: [] });
-    expect([...catalogue.wantedTries()]).toEqual([]);
-  });
+      expect(catalogue.service("web")).toMatchObject({ name: "web", serving: [] });
+      expect([...catalogue.wantedTries()]).toEqual([]);
+    },
+  );
 
-  it("is no suspected member while another is usable, which is a change of the service", () => {
-    for (const name of ["a", "b"]) enter(name, [web]);
+  it("avoids a suspected member while another member is usable, and notifies subscribers", () => {
+    for (const name of ["a", "b"]) addMember(name, [web]);
     const changes = watch();
 
     catalogue.update({ suspects: ["a"] }, nowMs);
@@ -126,8 +129,8 @@ describe("who gets traffic", () => {
     expect(traffic()).toBe("usable: a,b");
   });
 
-  it("is not what a member has removed while it was suspected", () => {
-    for (const name of ["a", "b"]) enter(name, [{ ...web, id: "old" }]);
+  it("avoids an instance that its member removed while it was suspected", () => {
+    for (const name of ["a", "b"]) addMember(name, [{ ...web, id: "old" }]);
     catalogue.update({ suspects: ["a"] }, nowMs);
 
     const next = announce("a", [{ ...web, id: "new" }]);
@@ -138,14 +141,14 @@ describe("who gets traffic", () => {
     expect([traffic(), states("a")]).toEqual(["usable: a,b", "new passing"]);
   });
 
-  it("is nobody in a service that does not exist", () => {
+  it("returns undefined for an unknown service", () => {
     expect([catalogue.service("web"), catalogue.lastResortOf("web")]).toEqual([
       undefined,
       undefined,
     ]);
   });
 
-  it("is explained for each last resort", () => {
+  it("has an explanation for every fallback", () => {
     expect(LAST_RESORTS.map(lastResortText)).toEqual(
       ["held for flapping", "failed members", "fail_open"].map((text) =>
         expect.stringContaining(text),
@@ -154,39 +157,39 @@ describe("who gets traffic", () => {
   });
 });
 
-describe("the instances of failed members", () => {
-  it("are listed until a try fails, however long that takes", () => {
-    for (const name of ["a", "b"]) enter(name, [web]);
-    enter("c", [{ ...web, state: "held" }]);
+describe("instances on failed members", () => {
+  it("receive traffic indefinitely until a connection test fails", () => {
+    for (const name of ["a", "b"]) addMember(name, [web]);
+    addMember("c", [{ ...web, state: "held" }]);
     setStatus("failed", "a", "b", "c");
     expect(traffic()).toBe("failed-member: a,b");
 
-    failTries("a");
+    failConnectionTests("a");
     catalogue.handleTimeout(7 * DAY_MS);
     expect([traffic(), catalogue.nextDeadlineMs()]).toEqual(["failed-member: b", Infinity]);
 
-    failTries("b");
+    failConnectionTests("b");
     expect([traffic(), [...catalogue.wantedTries()]]).toEqual(["none", []]);
   });
 
-  it("stay listed while the document of a member that is back is on its way, but not once it is late", () => {
-    enter("a", [{ ...web, id: "blue" }]);
+  it("keep their traffic after the member recovers, until its new document is overdue", () => {
+    addMember("a", [{ ...web, id: "blue" }]);
     setStatus("failed", "a");
     const { document } = announce("a", [{ ...web, id: "green", ownAddress: "172.17.0.2" }]);
     catalogue.noteQuestion(document.hash, nowMs);
 
-    failTries("a");
+    failConnectionTests("a");
     expect(traffic()).toBe("failed-member: a");
 
     catalogue.handleTimeout((nowMs = 2_000));
-    failTries("a");
+    failConnectionTests("a");
     expect(traffic()).toBe("none");
   });
 
-  it("are not tried while another is usable, nor without a port", () => {
-    enter("a", [web]);
-    enter("b", [{ service: "web" }]);
-    enter("c", [{ ...web, ownAddress: "172.17.0.2" }]);
+  it("are not tested if they have no port or another instance is usable", () => {
+    addMember("a", [web]);
+    addMember("b", [{ service: "web" }]);
+    addMember("c", [{ ...web, ownAddress: "172.17.0.2" }]);
 
     setStatus("failed", "b", "c");
     expect([...catalogue.wantedTries()]).toEqual([]);
@@ -195,16 +198,16 @@ describe("the instances of failed members", () => {
     expect([traffic(), [...catalogue.wantedTries()].length]).toEqual(["failed-member: c", 1]);
   });
 
-  it("are not listed at an address and port that a living member's instance has now", () => {
-    enter("dead", [{ ...web, ownAddress: "172.17.0.2" }]);
-    enter("wiki", [{ service: "wiki", port: 80, ownAddress: "172.17.0.2" }]);
+  it("receive no traffic if a live instance has taken over their endpoint", () => {
+    addMember("dead", [{ ...web, ownAddress: "172.17.0.2" }]);
+    addMember("wiki", [{ service: "wiki", port: 80, ownAddress: "172.17.0.2" }]);
 
     setStatus("failed", "dead");
 
     expect(traffic()).toBe("none");
   });
 
-  it("are not listed if another member has the gossip address of theirs", () => {
+  it("receive no traffic if another member has taken over the gossip endpoint", () => {
     const at = (name: string, status: string, tags = {}) => ({
       name,
       status,
@@ -221,24 +224,24 @@ describe("the instances of failed members", () => {
     expect(traffic()).toBe("none");
   });
 
-  it("are no longer tried when something better is back", () => {
-    enter("a", [web]);
+  it("are no longer tested once a held or usable instance appears", () => {
+    addMember("a", [web]);
     setStatus("failed", "a");
     expect([...catalogue.wantedTries()]).toHaveLength(1);
 
-    enter("held", [{ ...web, state: "held" }]);
+    addMember("held", [{ ...web, state: "held" }]);
     expect([...catalogue.wantedTries()]).toEqual([]);
-    enter("usable", [web]);
+    addMember("usable", [web]);
     expect([...catalogue.wantedTries()]).toEqual([]);
   });
 
-  it("follow a new record of their member, which brings back none that was not listed", () => {
+  it("are updated by a new member record, which does not revive excluded instances", () => {
     const rewrite = (name: string, tag: string) => {
       const tags = { "service.web": tag };
       catalogue.update({ members: [{ name, status: "failed", address: "10.0.0.1", tags }] }, nowMs);
     };
-    enter("a", [web]);
-    enter("b", [{ ...web, state: "critical" }]);
+    addMember("a", [web]);
+    addMember("b", [{ ...web, state: "critical" }]);
     setStatus("failed", "a", "b");
 
     for (const name of ["a", "b"]) rewrite(name, "81:passing");
@@ -246,7 +249,7 @@ describe("the instances of failed members", () => {
     expect(catalogue.service("web")?.serving).toMatchObject([{ member: { name: "a" }, port: 81 }]);
   });
 
-  it("are not listed by a reader that makes no tries", () => {
+  it("receive no traffic if connection tests are disabled", () => {
     catalogue = new Catalogue();
     expect(catalogue.isAlone).toBe(false);
     announce("a", [{ ...web, id: "blue" }]);
@@ -257,22 +260,22 @@ describe("the instances of failed members", () => {
     expect([traffic(), catalogue.self, catalogue.isAlone]).toEqual(["none", "", false]);
   });
 
-  it("change only their own service when a try fails", () => {
-    enter("a", [web]);
-    enter("b", [{ service: "db", port: 5432 }]);
+  it("affect only their own service when a connection test fails", () => {
+    addMember("a", [web]);
+    addMember("b", [{ service: "db", port: 5432 }]);
     setStatus("failed", "a", "b");
     const changes = watch();
 
-    failTries("a");
+    failConnectionTests("a");
 
     expect(changes).toEqual([{ services: new Set(["web"]), members: new Set(["a"]) }]);
   });
 
-  it("all stay while the reader sees nobody else, and are tried anew after that", () => {
-    enter("a", [web]);
-    enter("b", [{ service: "web" }]);
+  it("all receive traffic while the consumer is isolated, and are retested afterwards", () => {
+    addMember("a", [web]);
+    addMember("b", [{ service: "web" }]);
     setStatus("failed", "a", "b");
-    failTries("a");
+    failConnectionTests("a");
     expect(traffic()).toBe("none");
 
     catalogue.update({ suspects: ["other-balancer"] }, nowMs);
@@ -285,12 +288,12 @@ describe("the instances of failed members", () => {
   it.each([
     [29_999, "failed-member: new,old"],
     [30_000, "failed-member: new"],
-  ])("are forgotten after 30 s of another: after %i ms, %s", (usableMs, expected) => {
-    enter("old", [web]);
-    enter("new", [{ ...web, state: "standby" }]);
+  ])("stop being a fallback 30 s after being replaced: after %i ms, %s", (usableMs, expected) => {
+    addMember("old", [web]);
+    addMember("new", [{ ...web, state: "standby" }]);
     setStatus("failed", "old");
     nowMs = 100_000;
-    enter("new", [web]);
+    addMember("new", [web]);
 
     nowMs += usableMs;
     setStatus("failed", "new", "other-balancer");
@@ -298,17 +301,17 @@ describe("the instances of failed members", () => {
     expect(traffic()).toBe(expected);
   });
 
-  it("are 64 at most, shared between the services, and a failed one makes room", () => {
+  it("share 64 test slots across services, and a failed test frees a slot", () => {
     const names = Array.from({ length: 100 }, (_, index) => `web-${index}`);
-    for (const name of names) enter(name, [web]);
-    enter("db", [{ service: "db", port: 5432 }]);
+    for (const name of names) addMember(name, [web]);
+    addMember("db", [{ service: "db", port: 5432 }]);
     const count = () => catalogue.service("web")?.serving.length;
 
     setStatus("failed", ...names);
     setStatus("failed", "db");
     expect([count(), traffic("db")]).toEqual([63, "failed-member: db"]);
 
-    failTries(...names);
+    failConnectionTests(...names);
     expect(count()).toBe(37);
   });
 });
@@ -323,8 +326,8 @@ describe("a member whose document has not arrived", () => {
   const wait = (ms: number) => catalogue.handleTimeout((nowMs += ms));
   const ask = ({ document }: Offering) => catalogue.noteQuestion(document.hash, nowMs);
 
-  it("keeps its previous announcement as a whole, whatever the new letters and port tags say", () => {
-    enter("a", [blue, { ...green, state: "critical" }, { service: "db", port: 5432 }]);
+  it("keeps its whole previous announcement despite new state letters and port tags", () => {
+    addMember("a", [blue, { ...green, state: "critical" }, { service: "db", port: 5432 }]);
 
     const next = announce("a", [
       { ...green, state: "warning" },
@@ -339,20 +342,23 @@ describe("a member whose document has not arrived", () => {
   it.each([
     [{ "serf.drain": "" }, "db draining,blue draining"],
     [{ "serf.drain.web": "" }, "db passing,blue draining"],
-  ])("is drained at once by %j, and stays so until the document is there", (drain, drained) => {
-    enter("a", [blue, { service: "db" }]);
+  ])(
+    "is drained immediately by %j, and stays drained until the document arrives",
+    (drain, drained) => {
+      addMember("a", [blue, { service: "db" }]);
 
-    announce("a", [green], drain);
-    expect(states("a")).toBe(drained);
-    const undrained = announce("a", [green]);
-    expect(states("a")).toBe(drained);
+      announce("a", [green], drain);
+      expect(states("a")).toBe(drained);
+      const undrained = announce("a", [green]);
+      expect(states("a")).toBe(drained);
 
-    deliver(undrained);
-    expect(states("a")).toBe("green passing");
-  });
+      deliver(undrained);
+      expect(states("a")).toBe("green passing");
+    },
+  );
 
-  it("gets no traffic once no letter is usable, not even as a last resort, except for a tag role", () => {
-    enter("a", [blue], { role: "app" });
+  it("loses all traffic except for its role once no state letter is usable", () => {
+    addMember("a", [blue], { role: "app" });
 
     announce("a", [{ ...green, state: "critical" }], { role: "app" });
     expect(states("a")).toBe("app passing,blue critical");
@@ -362,10 +368,10 @@ describe("a member whose document has not arrived", () => {
   });
 
   it.each(["failed", "alive"])(
-    "keeps its old address when it returns at another one, from %s",
+    "keeps its old instances at the old address after moving (previous status: %s)",
     (status) => {
-      enter("a", [blue]);
-      enter("b", [{ ...blue, port: 79 }]);
+      addMember("a", [blue]);
+      addMember("b", [{ ...blue, port: 79 }]);
       setStatus(status, "a");
       const next = offering([green]);
 
@@ -382,8 +388,8 @@ describe("a member whose document has not arrived", () => {
     },
   );
 
-  it("shows the one that was asked for when that arrives, and waits only for the newest besides", () => {
-    enter("a", [blue]);
+  it("waits for only the requested and newest documents, and applies the first to arrive", () => {
+    addMember("a", [blue]);
     const [first] = [1, 2, 3].map((port) => {
       const given = announce("a", [{ ...blue, port }]);
       if (port === 1) ask(given);
@@ -396,11 +402,11 @@ describe("a member whose document has not arrived", () => {
     expect([addresses(), [...catalogue.missingDocuments()].length]).toEqual(["10.0.0.1:1", 1]);
   });
 
-  it("is doubtful 2 s after the first question, and failed after 60 s, but not while it waits for its turn", () => {
+  it("is deprioritised 2 s after the first request, and treated as failed after 60 s", () => {
     const far = { ...blue, ownAddress: "172.17.0.2" };
-    enter("a", [far]);
+    addMember("a", [far]);
     const next = announce("a", [{ ...far, id: "green" }]);
-    enter("b", [web]);
+    addMember("b", [web]);
     wait(600_000);
     ask(next);
     wait(1_999);
@@ -418,7 +424,7 @@ describe("a member whose document has not arrived", () => {
     expect(states("a")).toBe("green passing");
   });
 
-  it("has its port tags at once if it has failed, since nobody can ask it", () => {
+  it("falls back to its port tags immediately if it fails", () => {
     announce("a", [blue]);
 
     setStatus("failed", "a");
@@ -426,7 +432,7 @@ describe("a member whose document has not arrived", () => {
     expect(traffic()).toBe("failed-member: a");
   });
 
-  it("is waited for again when it is back from a failure, and has its port tags meanwhile", () => {
+  it("uses its port tags after recovering, while its document is awaited again", () => {
     announce("a", [{ ...web, id: "blue" }]);
     setStatus("failed", "a");
 
@@ -435,7 +441,7 @@ describe("a member whose document has not arrived", () => {
     expect([catalogue.expectsDocument, traffic()]).toEqual([true, "usable: a"]);
   });
 
-  it("has no instance of a port tag with the id of another, and no state without an instance", () => {
+  it("ignores a port tag that collides with an instance ID, and a state for an empty position", () => {
     const { document } = offering([undefined, { ...web, id: "mail" }]);
     const tags = { "serf.services": `${document.hash}:pp`, "service.mail": "25:passing" };
     catalogue.update({ members: [{ name: "a", status: "alive", address: "", tags }] }, nowMs);
@@ -445,7 +451,7 @@ describe("a member whose document has not arrived", () => {
     expect(catalogue.instancesOn("a")).toMatchObject([{ service: "web", id: "mail" }]);
   });
 
-  it("lets go of the document that it named before", () => {
+  it("releases its previous document from the cache", () => {
     const given = announce("a", [blue]);
     deliver(given);
     expect(catalogue.documentBytes(given.document.hash)).toEqual(given.document.bytes);
@@ -455,7 +461,7 @@ describe("a member whose document has not arrived", () => {
     expect(catalogue.documentBytes(given.document.hash)).toHaveLength(0);
   });
 
-  it("has its port tags once it is overdue, of which the document hides only its own names", () => {
+  it("uses its port tags once overdue, and the document later overrides matching services", () => {
     const given = announce("a", [blue, green], { role: "app", "service.mail": "25:passing" });
     expect(states("a")).toBe("");
 
@@ -466,7 +472,7 @@ describe("a member whose document has not arrived", () => {
     expect(states("a")).toBe("app passing,mail passing,blue passing,green passing");
   });
 
-  it("shares it with equal machines, and a change of state needs none", () => {
+  it("shares one document with identical members, regardless of instance states", () => {
     const given = announce("a", [blue]);
     announce("b", [blue]);
     expect([...catalogue.missingDocuments()]).toMatchObject([{ members: new Set(["a", "b"]) }]);
@@ -480,10 +486,10 @@ describe("a member whose document has not arrived", () => {
     ]);
   });
 
-  it("is doubtful at once, beside its port tags, if the document is malformed", () => {
+  it("is deprioritised immediately and uses its port tags if the document is malformed", () => {
     const bytes = Uint8Array.of(0x7b);
     const tags = { "serf.services": `${documentHash(bytes)}:p`, "service.web": "80:passing" };
-    enter("a", [blue]);
+    addMember("a", [blue]);
     catalogue.update(
       { members: [{ name: "a", status: "alive", address: "10.0.0.1", tags }] },
       nowMs,
@@ -496,7 +502,7 @@ describe("a member whose document has not arrived", () => {
     ]);
   });
 
-  it("is refused while the documents of others take all room", () => {
+  it("has its document rejected while the cache is full", () => {
     const bytes = new TextEncoder().encode('{"instances":[]}'.padEnd(CACHE_BYTES_LIMIT / 256));
     const add = (index: number) => {
       const tags = { "serf.services": `hash${index}:` };
@@ -511,11 +517,11 @@ describe("a member whose document has not arrived", () => {
   });
 });
 
-it("spells a service as its instances do, or in lower case if they disagree", () => {
-  enter("a", [{ ...web, service: "Web", id: "green" }]);
+it("preserves the case of a service name, or uses lower case if instances disagree", () => {
+  addMember("a", [{ ...web, service: "Web", id: "green" }]);
   expect(catalogue.service("web")?.name).toBe("Web");
 
-  enter("a", [
+  addMember("a", [
     { ...web, service: "Web", id: "green" },
     { ...web, service: "WEB", id: "blue" },
   ]);
@@ -525,9 +531,9 @@ it("spells a service as its instances do, or in lower case if they disagree", ()
   ]);
 });
 
-it("tells of the services that a change touches, and leaves the others as they are", () => {
-  enter("a", [web]);
-  enter("b", [{ service: "DB", port: 1 }]);
+it("reports only the changed services, and reuses the objects of unchanged services", () => {
+  addMember("a", [web]);
+  addMember("b", [{ service: "DB", port: 1 }]);
   const [before, changes] = [catalogue.service("web"), watch()];
 
   catalogue.update({ members: structuredClone(catalogue.members()), isComplete: true }, nowMs);
@@ -538,9 +544,9 @@ it("tells of the services that a change touches, and leaves the others as they a
   expect(catalogue.service("web")).toBe(before);
 });
 
-it("has lists by name, which are the same objects until they change", () => {
+it("returns lists sorted by name, and reuses them until they change", () => {
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name).join();
-  enter("b", [web]);
+  addMember("b", [web]);
   expect([names(catalogue.members()), names(catalogue.services())]).toEqual([
     "b,other-balancer,own",
     "web",
@@ -551,20 +557,20 @@ it("has lists by name, which are the same objects until they change", () => {
   deliver(given);
   expect(catalogue.members()).toBe(members);
   const services = catalogue.services();
-  enter("c", []);
+  addMember("c", []);
 
   expect(catalogue.services()).toBe(services);
   expect([names(members), names(services)]).toEqual(["a,b,other-balancer,own", "DB,web"]);
   expect(new Set(catalogue.serviceNames())).toEqual(new Set(["db", "web"]));
 });
 
-it("counts its changes, and tells a listener until that ends", () => {
+it("increments the revision on each change, and notifies a listener until it unsubscribes", () => {
   const [before, revisions] = [catalogue.revision, [] as number[]];
   const end = catalogue.subscribe(() => revisions.push(catalogue.revision));
 
-  enter("a", []);
+  addMember("a", []);
   end();
-  enter("b", []);
+  addMember("b", []);
 
   expect([revisions, catalogue.revision]).toEqual([[before + 1], before + 2]);
 });
@@ -575,7 +581,7 @@ it.each([
   [{}, null],
   [{}, 1],
   [1, {}],
-])("takes a record for new in which %j has become %j", (...values) => {
+])("detects that a field of a member record changed from %j to %j", (...values) => {
   const changes = watch();
 
   for (const more of values) {
@@ -586,15 +592,15 @@ it.each([
   expect(changes).toHaveLength(2);
 });
 
-describe("a reader that suspects the last alive member", () => {
+describe("a consumer that suspects its last live peer", () => {
   const suspect = (...suspects: string[]) => catalogue.update({ suspects }, nowMs);
 
-  it("is alone, and presumes that failed members are alive", () => {
-    enter("own", [{ ...web, state: "critical" }]);
+  it("is isolated, and presumes that failed members are alive", () => {
+    addMember("own", [{ ...web, state: "critical" }]);
     suspect("other-balancer");
     expect(catalogue.isAlone).toBe(true);
     suspect();
-    for (const name of ["b", "a"]) enter(name, []);
+    for (const name of ["b", "a"]) addMember(name, []);
     setStatus("failed", "b", "a");
     const later = watch();
 
@@ -606,7 +612,7 @@ describe("a reader that suspects the last alive member", () => {
     expect(later).toHaveLength(1);
   });
 
-  it("has the same set of suspects until they change", () => {
+  it("reuses the set of suspects until its contents change", () => {
     suspect("a", "b");
     const { suspects } = catalogue;
 
@@ -617,7 +623,7 @@ describe("a reader that suspects the last alive member", () => {
   });
 });
 
-describe("a catalogue that is made of the memories of another", () => {
+describe("a catalogue restored from persisted state", () => {
   function restart(ageMs: number, { areInherited = false } = {}): void {
     const names = catalogue.members().map(({ name }) => name);
     const memories = afterRestart<Member>(
@@ -627,11 +633,11 @@ describe("a catalogue that is made of the memories of another", () => {
     [catalogue, nowMs] = [new Catalogue({ fetchesDocuments: true, makesTries: true }), 0];
     catalogue.keepsMissing = true;
     catalogue.update({ self: "own", memories }, nowMs);
-    enter("own", []);
+    addMember("own", []);
   }
 
   function exchange(): void {
-    enter("other-balancer", []);
+    addMember("other-balancer", []);
     catalogue.keepsMissing = false;
     wait(0);
   }
@@ -641,8 +647,8 @@ describe("a catalogue that is made of the memories of another", () => {
     if (catalogue.nextDeadlineMs() <= nowMs) catalogue.handleTimeout(nowMs);
   }
 
-  it("has their documents at any age, and loses nobody before the first exchange", () => {
-    enter("a", [{ ...web, id: "blue" }]);
+  it("restores documents of any age, and expires no member before the first push/pull", () => {
+    addMember("a", [{ ...web, id: "blue" }]);
     setStatus("failed", "a");
 
     restart(30 * DAY_MS);
@@ -653,8 +659,8 @@ describe("a catalogue that is made of the memories of another", () => {
     expect([traffic(), catalogue.missing]).toEqual(["none", new Set()]);
   });
 
-  it("counts from a failure that it saw, or else from the first start, and no restart renews that", () => {
-    for (const name of ["seen", "unseen"]) enter(name, [web]);
+  it("measures expiry from the observed failure or first restart, ignoring later restarts", () => {
+    for (const name of ["seen", "unseen"]) addMember(name, [web]);
     setStatus("failed", "seen");
     restart(10 * HOUR_MS);
 
@@ -667,7 +673,7 @@ describe("a catalogue that is made of the memories of another", () => {
     expect(missing).toEqual(["seen,unseen", "unseen", "unseen", ""]);
   });
 
-  it("presumes missing members alive for an hour from the start", () => {
+  it("presumes that missing members are alive for an hour after startup", () => {
     restart(3 * DAY_MS);
     wait(HOUR_MS - 1);
     expect(catalogue.presumedAlive().map(({ name }) => name)).toEqual(["other-balancer"]);
@@ -678,28 +684,28 @@ describe("a catalogue that is made of the memories of another", () => {
     expect([catalogue.presumedAlive(), changes.length]).toEqual([[], 1]);
   });
 
-  it("does not list again where a try has failed while the agent saw others", () => {
-    for (const name of ["dead", "working"]) enter(name, [web]);
+  it("still excludes instances that failed a connection test before the restart", () => {
+    for (const name of ["dead", "working"]) addMember(name, [web]);
     setStatus("failed", "dead", "working");
-    failTries("dead");
+    failConnectionTests("dead");
 
     for (const ageMs of [0, HOUR_MS]) restart(ageMs);
 
     expect([catalogue.isAlone, traffic()]).toEqual([true, "failed-member: working"]);
   });
 
-  it("misses nobody of an image, and keeps its members only while they get traffic", () => {
-    enter("old-web", [web]);
-    enter("old-db", [{ service: "db", port: 5432 }]);
+  it("keeps members from a machine image only as fallbacks, and never lists them as missing", () => {
+    addMember("old-web", [web]);
+    addMember("old-db", [{ service: "db", port: 5432 }]);
     restart(HOUR_MS, { areInherited: true });
     restart(0);
     expect([catalogue.missing.size, traffic()]).toEqual([0, "failed-member: old-web"]);
 
-    enter("new-web", [{ ...web, port: 81 }]);
+    addMember("new-web", [{ ...web, port: 81 }]);
     exchange();
     expect([catalogue.missing.size, ...catalogue.inherited]).toEqual([0, "old-db"]);
 
-    failTries("old-db");
+    failConnectionTests("old-db");
     wait(0);
     expect(catalogue.members().map(({ name }) => name)).toEqual([
       "new-web",
@@ -712,7 +718,7 @@ describe("a catalogue that is made of the memories of another", () => {
     ["fails", () => setStatus("failed", "a")],
     ["is missing", () => restart(0)],
   ])("keeps a member that %s after its document has been late for days", (_, lose) => {
-    enter("a", [{ ...web, id: "blue" }]);
+    addMember("a", [{ ...web, id: "blue" }]);
     const { document } = announce("a", [{ ...web, id: "green", port: 81 }]);
     catalogue.noteQuestion(document.hash, nowMs);
     for (const durationMs of [60_000, 2 * DAY_MS]) wait(durationMs);
@@ -725,9 +731,9 @@ describe("a catalogue that is made of the memories of another", () => {
   });
 
   it("does not revive an old primary", () => {
-    enter("old", [web]);
+    addMember("old", [web]);
     setStatus("failed", "old");
-    enter("new", [web]);
+    addMember("new", [web]);
     catalogue.handleTimeout((nowMs = 30_000));
 
     restart(0);
@@ -736,7 +742,7 @@ describe("a catalogue that is made of the memories of another", () => {
   });
 });
 
-describe("very many instances", () => {
+describe("large numbers of instances", () => {
   const many = offering(Array.from({ length: 256 }, (_, id) => ({ ...web, id: `${id}` })));
   const arrive = (count: number): void => {
     const members = Array.from({ length: count }, (_, at) => ({
@@ -749,7 +755,7 @@ describe("very many instances", () => {
     deliver(many);
   };
 
-  it("are made in slices", () => {
+  it("are built in batches", () => {
     catalogue = new Catalogue({ fetchesDocuments: true, sliceSize: 512 });
     arrive(10);
     expect([catalogue.service("web")?.instances.length, catalogue.isWaiting]).toEqual([512, true]);
@@ -762,7 +768,7 @@ describe("very many instances", () => {
     ]);
   });
 
-  it("are left out beyond the limit, until there is room", { timeout: 60_000 }, () => {
+  it("are omitted above the limit until space is freed", { timeout: 60_000 }, () => {
     arrive(Math.ceil(CATALOGUE_INSTANCE_LIMIT / 256) + 1);
     const [last = "", ...others] = catalogue.leftOut;
     expect([catalogue.instancesOn(last), others]).toEqual([[], []]);

@@ -9,12 +9,12 @@ import {
 } from "@x/services/internal";
 import { hashedDocument } from "@x/services/node";
 
-/** An instance that passes, unless `state` says otherwise. `undefined` is a position that is gone. */
+/** A test instance, which is passing by default. `undefined` represents a removed instance. */
 export type Offer = (InstanceFieldsInput & Partial<Omit<AnnouncedInstance, "fields">>) | undefined;
 
-/** What a member with these instances sends. */
+/** The tags and service document that a member publishes. */
 export interface Offering {
-  /** With the other tags. */
+  /** All of the member's tags, including `otherTags`. */
   readonly tags: TaggedMember["tags"];
   readonly document: HashedDocument;
 }

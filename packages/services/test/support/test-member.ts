@@ -1,4 +1,4 @@
-/** A member's services in virtual time, without a driver. */
+/** A test harness that applies changes to a member's services in virtual time. */
 import {
   applyChange,
   emptyMember,
@@ -39,7 +39,7 @@ export class TestMember {
       .join();
   }
 
-  /** @returns the faults; empty if the change is applied. */
+  /** Applies a change, and returns its error messages or an empty string on success. */
   attempt(change: MemberChange): string {
     const outcome = applyChange(this.state, change, this.now);
     if (outcome.faults) return outcome.faults.map(({ message }) => message).join("\n");
@@ -54,7 +54,7 @@ export class TestMember {
     if (faults !== "") throw new Error(faults);
   }
 
-  /** Lets time pass, and wakes the member only when it has asked for that. */
+  /** Advances virtual time, applying a `time` change only at the deadlines from `waitMsOf`. */
   wait(ms: number): void {
     const endMs = this.nowMs + ms;
     for (let waitMs; this.nowMs + (waitMs = waitMsOf(this.state, this.now)) <= endMs;) {
@@ -64,7 +64,7 @@ export class TestMember {
     this.nowMs = endMs;
   }
 
-  /** Starts again from the text of its file. */
+  /** Simulates a restart from the serialised state file. */
   restart(text = savedText(this.state.saved), config = this.#config): void {
     const start = {
       saved: text === undefined ? NOTHING_SAVED : readSaved(text),

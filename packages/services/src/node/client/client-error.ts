@@ -1,7 +1,11 @@
-/** The error that `serviceClient` raises itself. Errors of `fetch` or a callback are passed through. */
+/**
+ * The error that `serviceClient` raises itself. Errors of `fetch` or a callback are passed through.
+ */
 import type { ListState } from "../../internal.ts";
 
-/** Thrown when a service has no instance that gets traffic, or the last attempt of a call times out. */
+/**
+ * Thrown when a service has no instance that gets traffic, or the last attempt of a call times out.
+ */
 export class ServiceClientError extends Error {
   override readonly name = "ServiceClientError";
   /** More codes may be added. */

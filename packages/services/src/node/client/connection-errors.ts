@@ -3,7 +3,7 @@ import type { AttemptOutcome } from "../../internal.ts";
 
 const REFUSED = new Set<unknown>(["ECONNREFUSED", "ConnectionRefused"]);
 const NOT_CONNECTED = new Set([...REFUSED, "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
-/** These can also occur on an established connection, after the request was sent. */
+/** These errors can also occur on an established connection, after the request was sent. */
 const BROKEN = new Set<unknown>([
   "ECONNRESET",
   "ECONNABORTED",
@@ -30,7 +30,7 @@ interface ErrorFields {
   readonly errors?: unknown;
 }
 
-/** What a thrown error says about the instance. */
+/** Classifies a thrown error for outlier ejection and retries. */
 export function errorOutcome(error: unknown): AttemptOutcome {
   if (hasCause(error, ({ code }) => INVALID_REQUEST.has(code))) return "cancelled";
   if (hasCause(error, ({ code }) => REFUSED.has(code))) return "refused";

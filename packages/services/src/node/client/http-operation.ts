@@ -17,7 +17,7 @@ const ORIGIN_HEADERS = ["authorization", "cookie", "host", "proxy-authorization"
 interface HttpRequest {
   readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
   readonly scheme: string;
-  /** Starts with a slash, which ends the host part of the URL whatever follows. */
+  /** Must start with a slash, so that the path cannot alter the host part of the URL. */
   readonly path: string;
   readonly init: RequestInit;
   readonly idempotent: boolean | undefined;
@@ -57,7 +57,7 @@ export class HttpOperation implements Operation<TaggedMember, Response> {
     return settled.status === "rejected" && !this.#wasRedirected && neverConnected(settled.reason);
   }
 
-  /** An unread body would keep its connection busy. */
+  /** Cancels the response body, because an unread body would keep its connection busy. */
   discard({ body }: Response): void {
     // Cancelling rejects only if the body has already failed, which frees the connection too.
     if (body && "cancel" in body) body.cancel().catch(() => {});
@@ -112,7 +112,9 @@ function isStream(body: unknown): boolean {
   return Symbol.asyncIterator in body || "next" in body || "pipe" in body;
 }
 
-/** `fetch` rejects with a `TypeError` both for network errors and for invalid methods or headers. */
+/**
+ * `fetch` rejects with a `TypeError` both for network errors and for invalid methods or headers.
+ */
 function isValid(init: RequestInit): boolean {
   const body = isStream(init.body) ? new ReadableStream() : (init.body ?? null);
   try {

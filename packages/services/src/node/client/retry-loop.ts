@@ -15,7 +15,10 @@ import { forwardAbort } from "./forward-abort.ts";
 
 /** The protocol-specific part of a call. */
 export interface Operation<Member extends TaggedMember, Result> {
-  /** @param signal - `undefined` if nothing can abort the attempt, since a signal slows `fetch` down. */
+  /**
+   * @param signal - `undefined` if nothing can abort the attempt, since a signal slows `fetch`
+   * down.
+   */
   send(backend: Backend<Member>, signal: AbortSignal | undefined): Result | PromiseLike<Result>;
   outcomeOf(settled: PromiseSettledResult<Result>): AttemptOutcome;
   isSafeToRetry(settled: PromiseSettledResult<Result>): boolean;
@@ -44,7 +47,7 @@ const EJECTION_REASONS: Partial<Record<AttemptOutcome, string>> = {
 /** A response body has no event for its end, so cleanup waits until it is garbage-collected. */
 const streamCleanups = /* @__PURE__ */ new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
 
-/** The calls to one service. */
+/** Runs calls to one service, with retries and per-attempt timeouts. */
 export class RetryLoop<Member extends TaggedMember> {
   readonly #services: FollowedServices<Member>;
   readonly #service: string;

@@ -34,7 +34,9 @@ export interface ServiceClientOptions {
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
   /** A logger, such as `console` or pino, that gets a warning for each ejection. Default none. */
   readonly log?: Logger | undefined;
-  /** The clock for timeouts and ejections. On a test network, pass `serf.clock`. Default real time. */
+  /**
+   * The clock for timeouts and ejections. On a test network, pass `serf.clock`. Default real time.
+   */
   readonly clock?: Clock | undefined;
 }
 
@@ -51,7 +53,10 @@ export interface ServiceCallOptions {
   readonly signal?: AbortSignal | null | undefined;
 }
 
-/** Balances calls across the instances of one service. It holds no resources, so it needs no closing. */
+/**
+ * Balances calls across the instances of one service. It holds no resources, so it needs no
+ * closing.
+ */
 export interface ServiceClient<Member extends TaggedMember = TaggedMember> {
   /**
    * Sends an HTTP request to an instance. An idempotent request is retried after a network error,
@@ -80,7 +85,7 @@ export interface ServiceClient<Member extends TaggedMember = TaggedMember> {
 
 const DEFAULT_RETRIES = 3;
 
-/** What other HTTP clients call our options. */
+/** Maps the option names of other HTTP clients to ours, for use in warnings. */
 const FOREIGN_NAMES = /* @__PURE__ */ new Map([
   ["timeout", "attemptTimeoutMs"],
   ["timeoutMs", "attemptTimeoutMs"],
