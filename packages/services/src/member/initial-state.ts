@@ -8,13 +8,19 @@ import {
   type Tags,
   tagsWhere,
 } from "../instance/service-tags.ts";
-import { shadowingWarnings, readConfigured } from "./merge-definitions.ts";
+import {
+  declaredChecks,
+  shadowingWarnings,
+  readConfigured,
+  replacement,
+} from "./merge-definitions.ts";
 import { type RestoredDrains, shorterDrainFallbacks, withoutDrainTags } from "./restore-drains.ts";
 import { requireTagRoom } from "./limits.ts";
 import type { AcceptedChange, MemberStart } from "./member-change.ts";
 import type { MemberState } from "./member-state.ts";
 import type { MemberNote } from "./log-notes.ts";
 import { keptTags } from "./non-service-tags.ts";
+import { withoutRegistered } from "./registrations.ts";
 import { type Restored, restoreRegistered } from "./restore-registered.ts";
 import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
 import { type DeriveContext, deriveState } from "./derive-state.ts";
@@ -129,11 +135,26 @@ export function assertRestartable(state: MemberState, context: DeriveContext): v
     requireTagRoom(deriveState(state, draft, context));
     if (others.length < state.registered.length)
       requireTagRoom(deriveState(state, { ...draft, registered: others }, context));
+    const overrides = expiringOverrides(state);
+    if (overrides.length > 0)
+      requireTagRoom(deriveState(state, overrides.reduce(withoutRegistered, draft), context));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const text = `The next restart would fail when it restores the configured tags and services: ${error.message}`;
     throw new RangeError(text, { cause: error });
   }
+}
+
+/**
+ * Returns the registered instances that override a configured instance and that a health check may
+ * deregister. That removal cannot be rejected, so the configured instance's space stays reserved.
+ */
+function expiringOverrides(state: MemberState): readonly InstanceDefinition[] {
+  return state.configured
+    .flatMap((each) => replacement(each, state.registered) ?? [])
+    .filter((each) =>
+      declaredChecks(state, each).some((check) => check.deregisterAfterMs !== undefined),
+    );
 }
 
 function drainTags({ drains }: SavedServices): Tags {
