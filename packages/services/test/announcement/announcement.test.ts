@@ -217,6 +217,8 @@ describe("a service document", () => {
     serviceTags: ["v2", "traefik.http.routers.web.rule=Host(`shop.example.com`)"],
     meta: Object.fromEntries([["__proto__", "x"]]),
     weight: 65_535,
+    taggedAddresses: { lan: { address: "10.0.0.5", port: 80 } },
+    enablesTagOverride: true,
     failOpen: true,
   });
 
@@ -266,6 +268,9 @@ describe("a service document", () => {
     [{ instances: [{ name: "a", tags: [1] }] }, "wrong type"],
     [{ instances: [{ name: "a", meta: ["x"] }] }, "wrong type"],
     [{ instances: [{ name: "a" }, { name: "a" }] }, "two instances"],
+    ...[null, { address: "a", port: "80" }, { address: "a", port: 80, extra: 1 }].map(
+      (lan) => [{ instances: [{ name: "a", tagged_addresses: { lan } }] }, "wrong type"] as const,
+    ),
     ...["10.0.0.1:80", "[::1]", "10.0.0.256", "a;b", "fe80::1%eth0", "a\n"].map(
       (address) => [{ instances: [{ name: "a", address }] }, "invalid instance address"] as const,
     ),

@@ -139,6 +139,13 @@ describe("redirects", () => {
     },
   );
 
+  it("rejects a redirect to a non-HTTP URL", async () => {
+    const server = await serve((response) =>
+      response.writeHead(303, { location: "data:,x" }).end(),
+    );
+    await expect(clientOf([server]).fetch("/", POST)).rejects.toThrow("redirect to a data: URL");
+  });
+
   it.each([301, 302, 303, 307, 308])("follows a %i as fetch does", async (status) => {
     const echo = (response: ServerResponse, { method, headers }: IncomingMessage) =>
       response.end(

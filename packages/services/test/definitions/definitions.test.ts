@@ -134,6 +134,17 @@ describe("readDefinitions", () => {
     ],
     [web({ tcp: ":80", fall: 0 }), "'fall' must be an integer from 1 to 100, got 0"],
     [web({ http: "/", tls_skip_verify: "no" }), "must be true or false"],
+    [{ name: "web", check: "/up" }, "a check must be an object"],
+    [web({ http: "/", header: "Host: a" }), "'header' must be an object"],
+    [web({ http: "/", header: { "a b": "c" } }), "must have valid HTTP header names"],
+    [web({ http: "/", header: { A: 1 } }), "must have a string or an array of strings for A"],
+    [web({ tcp: 80 }), "'tcp' must be a string, got a number"],
+    [web({ grpc: 80 }), "'grpc' must be a string, got a number"],
+    [{ name: "web", Name: "db" }, `has 'name' twice, once as "Name"`],
+    [{ name: "web", weights: 5 }, "'weights' must be an object with the keys passing, warning"],
+    [{ name: "web", tags: [null] }, "got an array that contains null"],
+    [{ name: "web", meta: ["v2"] }, "'meta' must be an object"],
+    [{ name: "web", tagged_addresses: ["lan"] }, "an object that maps names to addresses"],
   ])("rejects %j", (entry, text) => {
     expect(() => readDefinitions([entry])).toThrow(text);
   });
@@ -147,6 +158,17 @@ describe("readDefinitions", () => {
     { port: 80, check: { http: "http://ops:SECRET@db" } },
   ])("does not leak secrets in the error for %j", (entry) => {
     expect(() => readDefinitions([entry])).toThrow(/^(?![^]*SECRET)Invalid service/);
+  });
+
+  it("limits the number of instances, checks and keys", () => {
+    const names = (length: number) => Array.from({ length }, (_, index) => `s${index}`);
+    const checks = names(33).map((id) => ({ id, ttl: "1s" }));
+    const unsetKeys = (count: number) => Object.fromEntries(names(count).map((key) => [key, 0]));
+
+    expect(() => readDefinitions(names(257).map((name) => ({ name })))).toThrow("the limit is 256");
+    expect(() => readDefinitions([{ name: "web", checks }])).toThrow("more than 32 checks");
+    expect(readDefinitions([{ name: "web", ...unsetKeys(63) }])).toHaveLength(1);
+    expect(() => readDefinitions([{ name: "web", ...unsetKeys(64) }])).toThrow("more than 64 keys");
   });
 
   it("reports every validation error exactly once", () => {

@@ -9,6 +9,7 @@ const job = (id: string, check: object = {}) => ({
   id,
   check: { ttl: "1h", ...check },
 });
+const large = (id: string) => ({ name: "job", id, tags: ["x".repeat(40_000)] });
 const register = (...services: unknown[]): MemberChange => ({ kind: "register", services });
 
 function run(member: TestMember, state: CheckState | undefined, output = ""): void {
@@ -60,6 +61,25 @@ describe("a health check result", () => {
   });
 });
 
+describe("an invalid change", () => {
+  it.each<[string, MemberChange]>([
+    ['warning or critical, got "ok"', { kind: "heartbeat", id: "a", state: "ok" as CheckState }],
+    ["a service or an id, not both", { kind: "drain", service: "job", id: "a" }],
+    ["at most 512 bytes", { kind: "drain", id: "a", reason: "é".repeat(257) }],
+    ["invalid Unicode", { kind: "drain", reason: "\ud800" }],
+    ["between 1ms and 8760h", { kind: "drain", forMs: 0 }],
+    ["between 1ms and 8760h", { kind: "drain", forMs: Number.NaN }],
+    ["between 1ms and 8760h", { kind: "drain", forMs: 8_761 * 3_600_000 }],
+    ["the limit is 1 MiB", register(job("b", { notes: "x".repeat(1_048_576) }))],
+    ["belongs to the application", { kind: "deregister-check", id: "service:app:1" }],
+  ])("is rejected with '%s' (%#)", (message, change) => {
+    const member = new TestMember({ services: [job("a")] });
+    member.apply({ kind: "announce", service: { name: "app" }, first: {} });
+
+    expect(member.attempt(change)).toContain(message);
+  });
+});
+
 describe("timers", () => {
   it("expire a heartbeat, a flap damping hold and a drain at their exact deadlines", () => {
     const member = new TestMember({ services: [job("a", { ttl: "30s" })] });
@@ -89,6 +109,14 @@ describe("timers", () => {
       "a passing false",
       "a critical false",
     ]);
+  });
+
+  it("do not restore an overridden instance that no longer fits", () => {
+    const member = new TestMember({ services: [large("a")] }, "nothing");
+    member.apply(register(job("a", { deregister_critical_service_after: "1m" }), large("b")));
+
+    member.wait(60_000);
+    expect(member.states).toBe("b passing");
   });
 
   it("deregister instances that stay critical, and a reload restores configured instances", () => {
@@ -205,6 +233,14 @@ describe("restarting a member", () => {
     member.apply(register("web:80"));
 
     expect(member.attempt(register("api:81"))).toContain("The next restart would fail");
+  });
+
+  it("reserves the space of a configured instance only if its override can expire", () => {
+    const member = new TestMember({ services: [large("a")] });
+    member.apply(register(job("a", { deregister_critical_service_after: "1m" })));
+
+    expect(member.attempt(register(large("b")))).toContain("The next restart would fail");
+    expect(member.attempt(register(job("a"), large("b")))).toBe("");
   });
 
   it("keeps two instances whose IDs differ only in case", () => {

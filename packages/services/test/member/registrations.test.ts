@@ -186,10 +186,18 @@ describe("the state file", () => {
     expect(member.state.document).toEqual(document);
   });
 
+  it.each(["registered", "heirs"])("is rejected if `%s` is not an array", (key) => {
+    const member = new TestMember({ services: [] });
+    const content = { version: 1, registered: [], drains: [], reports: [], [key]: {} };
+
+    expect(() => member.restart(JSON.stringify(content))).toThrow(`its '${key}' array is invalid`);
+  });
+
   it("restores the valid checks when one check is invalid", () => {
     const member = new TestMember({ services: [] });
     const checks = [
       { name: "bad", script: "true" },
+      { name: "malformed", ttl: "soon" },
       { name: "good", ttl: "1m" },
     ].map((entry) => ({ entry, form: "consul" }));
 

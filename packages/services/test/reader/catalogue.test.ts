@@ -224,6 +224,19 @@ describe("instances on failed members", () => {
     expect(traffic()).toBe("none");
   });
 
+  it.each([
+    ...["localhost", "db.LOCALHOST.", "::1", "::ffff:127.0.0.1", "fe80::1"].map(
+      (host) => [host, 0] as const,
+    ),
+    ...["db.test", "fd00::1", "::ffff:10.0.0.2"].map((host) => [host, 1] as const),
+  ])("at the address %s are selected for %i connection test(s)", (ownAddress, count) => {
+    addMember("a", [{ ...web, ownAddress }]);
+
+    setStatus("failed", "a");
+
+    expect([...catalogue.wantedTries()]).toHaveLength(count);
+  });
+
   it("are no longer tested once a held or usable instance appears", () => {
     addMember("a", [web]);
     setStatus("failed", "a");

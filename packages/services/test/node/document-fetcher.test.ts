@@ -1,0 +1,46 @@
+import { documentAnswer } from "@x/services/internal";
+import { CatalogueReader } from "@x/services/node/internal";
+import { expect, it, onTestFinished } from "vitest";
+import { offering } from "../support/service-fixtures.ts";
+
+const { tags, document } = offering([{ service: "web", id: "blue", port: 80 }]);
+
+it.each([
+  ["has the document", document.bytes, "blue", /^$/],
+  ["does not respond", undefined, "web", /failed before its service document could be fetched/],
+  ["sends corrupt data", document.bytes.toReversed(), "web", /does not match its hash/],
+])(
+  "queries the local agent once about a failed member: the agent %s",
+  async (_, bytes, id, warning) => {
+    const queried: string[] = [];
+    const warnings: string[] = [];
+    const reader = new CatalogueReader({
+      clock: { nowMs: () => 0, startTimer: () => ({ cancel() {} }) },
+      tryConnection: undefined,
+      warn: (message) => void warnings.push(message),
+      isDirect: () => true,
+      async ask(query) {
+        queried.push(...query.filterNodes);
+        const payload = bytes && documentAnswer(query.payload, { ...document, bytes }, 1_024);
+        return {
+          async *[Symbol.asyncIterator]() {
+            if (payload) yield { kind: "response" as const, from: "local", payload };
+          },
+          close() {},
+        };
+      },
+    });
+    onTestFinished(() => reader.close());
+    const members = [
+      { name: "peer", status: "alive", tags: {} },
+      { name: "dead", status: "failed", tags },
+    ];
+
+    reader.update({ self: "local", members });
+    await reader.whenFetched(Infinity);
+
+    expect(queried).toEqual(["local"]);
+    expect(reader.catalogue.instancesOn("dead")).toMatchObject([{ id }]);
+    expect(warnings.join()).toMatch(warning);
+  },
+);
