@@ -1,10 +1,10 @@
-/** What does it cost to find the owner of a key, beside `hashring`? (1,000 lookups each) */
+/** Compares key lookup speed with the `hashring` package. Each iteration does 1,000 lookups. */
 import HashRing from "hashring";
 import { bench, describe } from "vitest";
 import { Ownership } from "@x/shards";
 
 for (const memberCount of [10, 1_000]) {
-  // `hashring` remembers the last 5,000 keys.
+  // `hashring` caches the last 5,000 keys, so test key sets both below and above that size.
   for (const keyCount of [1_000, 200_000]) {
     describe(`${memberCount} members, ${keyCount} keys in turn`, () => {
       const names = Array.from({ length: memberCount }, (_, index) => `worker-${index}`);

@@ -1,6 +1,7 @@
 /**
- * How long a call to the owner of a key takes among 20 members, beside a request over a kept HTTP
- * connection to the same process, and what it costs the other 18. Run it with `npx tsx`, after a build.
+ * Compares the latency of an owner query in a 20-member cluster with a keep-alive HTTP request to
+ * the same process. It also measures the traffic received by the 18 uninvolved members. Build
+ * first, then run this file with `npx tsx`.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";

@@ -1,6 +1,8 @@
 /**
- * For how long does a key have two owners, or none, after a fault? Ten members of the profile `lan` in
- * virtual time; a packet takes 1 ms. Run it with `npx tsx packages/shards/bench/ownership-convergence.ts`.
+ * Measures how long a key has two owners, or no owner, after a fault. It simulates ten members with
+ * the `lan` profile and 1 ms of latency, in virtual time.
+ *
+ * Run it with `npx tsx packages/shards/bench/ownership-convergence.ts`.
  */
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import type { StartedSerf } from "@x/serf/node";
@@ -16,12 +18,12 @@ const FAULT_MS = 120_000;
 interface Cluster {
   readonly network: SerfTestNetwork;
   readonly first: StartedSerf;
-  /** Takes the first member out of the count, from now on. */
+  /** Stops counting the first member as an owner. */
   readonly stopFirst: () => void;
 }
 
-/** Each story begins the fault that is measured. */
-const STORIES: readonly [string, number, (cluster: Cluster) => unknown][] = [
+/** Each scenario has a title, a `minMembers` value and a function that injects the fault. */
+const SCENARIOS: readonly [string, number, (cluster: Cluster) => unknown][] = [
   ["`kill -9`", 1, ({ network, stopFirst }) => (network.crash("worker-0"), stopFirst())],
   [
     "a machine falls silent",
@@ -30,19 +32,19 @@ const STORIES: readonly [string, number, (cluster: Cluster) => unknown][] = [
   ],
   ["`leave`, then `close`", 1, ({ first }) => void first.leave().then(() => first.close())],
   ["a drain", 1, ({ first }) => void first.updateTags(startDrain())],
-  ["3 of 10 are cut off for 120 s", 1, ({ network }) => cutOff(network)],
-  ["the same, with `minMembers: 6`", 6, ({ network }) => cutOff(network)],
+  ["3 of 10 are cut off for 120 s", 1, ({ network }) => partitionMinority(network)],
+  ["the same, with `minMembers: 6`", 6, ({ network }) => partitionMinority(network)],
 ];
 
-function cutOff(network: SerfTestNetwork): void {
+function partitionMinority(network: SerfTestNetwork): void {
   network.partition(MINORITY);
   network.clock.startTimer(() => network.heal(), FAULT_MS);
 }
 
-/** @returns for how many milliseconds the worst key had two owners, and the worst key had none. */
+/** Returns the longest total time, in ms, that any key spent with two owners and with no owner. */
 async function measure(
   seed: number,
-  [, minMembers, begin]: (typeof STORIES)[number],
+  [, minMembers, begin]: (typeof SCENARIOS)[number],
 ): Promise<number[]> {
   await using network = createTestNetwork({ seed, latencyMs: 1 });
   const members = await network.startCluster(NAMES);
@@ -81,9 +83,9 @@ function summary(timesMs: readonly number[]): string {
 }
 
 console.log("| after | two owners | no owner |\n| --- | --: | --: |");
-for (const story of STORIES) {
+for (const scenario of SCENARIOS) {
   const runs: number[][] = [];
-  for (let seed = 1; seed <= SEED_COUNT; seed += 1) runs.push(await measure(seed, story));
+  for (let seed = 1; seed <= SEED_COUNT; seed += 1) runs.push(await measure(seed, scenario));
   const columns = [0, 1].map((column) => summary(runs.map((run) => run[column] ?? 0)));
-  console.log(`| ${[story[0], ...columns].join(" | ")} |`);
+  console.log(`| ${[scenario[0], ...columns].join(" | ")} |`);
 }

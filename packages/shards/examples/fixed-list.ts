@@ -1,4 +1,4 @@
-/** Owners among a list of names that comes from anywhere. */
+/** Assigns keys to a fixed list of names, without running a cluster. */
 import { Ownership } from "@x/shards";
 
 const caches = new Ownership(["cache-1", "cache-2", "cache-3"]);

@@ -1,4 +1,4 @@
-/** Two members share out keys, and one of them leaves. */
+/** Two members shard a key space. When one leaves, the remaining member takes over its keys. */
 import { startSerf } from "@x/serf/node";
 import { followShards } from "@x/shards";
 

@@ -1,4 +1,4 @@
-/** Which members of a cluster may own keys. */
+/** Filters a member list down to the members that are eligible to own keys. */
 import { instancesOf, isDrained, type TaggedMember } from "@x/serf/services";
 import { isSameService } from "@x/services/internal";
 
@@ -30,7 +30,10 @@ export interface Selection<Member> {
   readonly minMembers?: number;
 }
 
-/** The names of those who own keys. `@x/swim` lists suspects too, and `@x/serf` calls them alive. */
+/**
+ * Returns the names of the eligible members. Suspect members stay eligible, because `@x/swim` still
+ * lists them and `@x/serf` reports them as alive.
+ */
 export function eligibleMembers<Member extends ListedMember>(
   members: readonly Member[],
   selection: Selection<Member>,

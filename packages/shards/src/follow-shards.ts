@@ -33,7 +33,9 @@ export interface FollowShardsOptions<Member = ListedMember> extends Selection<Me
 
 const DEFAULT_SETTLE_MS = 250;
 const MAX_DEBOUNCE_FACTOR = 4;
-/** Even without any settling, gossip that was lost needs some rounds. */
+/**
+ * The minimum propagation lag. Even without debouncing, lost gossip takes a few rounds to resend.
+ */
 const MIN_LAG_MS = 1_000;
 
 const { callback, number, record, text } = argumentKinds;
@@ -50,7 +52,7 @@ const KINDS = {
  * closed. Keys have no owner until the member is `ready` or, after a pause, until it has heard from
  * its peers.
  *
- * @throws {TypeError | RangeError} naming a wrong option.
+ * @throws {TypeError | RangeError} if an option is invalid.
  *
  * @example
  * const shards = followShards(serf, { tags: { role: "worker" }, minMembers: 2 });
@@ -91,7 +93,7 @@ export function followShards<Member extends ListedMember>(
     try {
       const reading = { signal, isBystander: true };
       for await (const { kind } of member.events(reading)) {
-        // An overflow may hide a change.
+        // Treat an overflow as a membership change, since member events may have been dropped.
         if (!kind.startsWith("member-") && kind !== "overflow") continue;
         debounceTimer?.cancel();
         debounceTimer = clock.startTimer(update, settleMs);

@@ -1,9 +1,9 @@
 /**
- * The hash of keys and names. Members of different versions must agree on it, so it never changes:
- * `test/vectors/owners.json` records it.
+ * The hash function for keys and member names. It must never change, because all releases have to
+ * agree on key ownership. `test/vectors/owners.json` pins its output.
  *
- * Source: 32-bit FNV-1a (Fowler, Noll, Vo) of the UTF-8 bytes, then the finaliser of MurmurHash3
- * (Appleby), without which similar texts would have similar hashes.
+ * Source: 32-bit FNV-1a (Fowler, Noll, Vo) over the UTF-8 bytes, followed by the MurmurHash3
+ * finaliser (Appleby). Without the finaliser, similar strings would have similar hashes.
  */
 
 const FNV_OFFSET = 0x811c_9dc5;
@@ -11,7 +11,7 @@ const FNV_PRIME = 0x0100_0193;
 
 const UTF8 = new TextEncoder();
 
-/** @returns 32 bits, as a signed number. */
+/** Hashes a string to a signed 32-bit integer. */
 export function hashString(text: string): number {
   let hash = FNV_OFFSET | 0;
   for (let index = 0; index < text.length; index += 1) {

@@ -1,8 +1,9 @@
 /**
- * Which member of a cluster owns a key.
+ * Assigns keys to cluster members by rendezvous hashing.
  *
- * Read `ownership.ts` (owners among a list of names), `shards.ts` (owners that change), then
- * `follow-shards.ts`, `eligible-members.ts` and `pause-guard.ts` (the members of a running cluster), and `owner-query.ts`.
+ * To read the source, start with `ownership.ts` (hashing) and `shards.ts` (ownership changes).
+ * `follow-shards.ts`, `eligible-members.ts` and `pause-guard.ts` track a running cluster, and
+ * `owner-query.ts` routes requests to a key's owner.
  *
  * @packageDocumentation
  */

@@ -1,11 +1,13 @@
 /**
- * A query that goes to the owner of a key.
+ * Routes a request to the owner of a key, with redirects and failover.
  *
- * Members hear of a change at different times, so the one that is asked checks that it owns the key. If it
- * has just lost the key, the asker is behind, and is told the new owner. Otherwise the asker is probably
- * ahead, and the member waits a moment for the same news.
+ * Members learn of membership changes at different times, so the recipient checks that it owns the
+ * key. If it lost the key recently, the requester's view is stale, and the recipient redirects it
+ * to the new owner. Otherwise the recipient's own view is probably stale, so it waits briefly for
+ * the update.
  *
- * On the wire it is a typed query: `[key, question]`, answered with `{ value }` or `{ owner }`.
+ * On the wire, this is a typed query with the payload `[key, question]`. The response is `{ value
+ * }`, or `{ owner }` for a redirect.
  */
 import {
   type AskingSerf,
@@ -22,11 +24,13 @@ import type { Ownership } from "./ownership.ts";
 
 /** Validators for received values, as in `defineQuery`. */
 export interface OwnerQueryOptions<Question, Answer> {
+  /** Validates each received request. Default: no validation. */
   readonly parseQuestion?: Parse<Question>;
+  /** Validates each received response. Default: no validation. */
   readonly parseAnswer?: Parse<Answer>;
 }
 
-/** Options of one call. */
+/** Options for `OwnerQuery.ask`. */
 export interface AskOwnerOptions {
   /**
    * The timeout for the whole call in milliseconds. Default 20,000. The default leaves enough time
@@ -34,40 +38,48 @@ export interface AskOwnerOptions {
    * declared failed, it also has time to catch up.
    */
   readonly timeoutMs?: number;
+  /** Cancels the call, which then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
 }
 
-/** What a query needs of the shards and their member. */
+/** The parts of `Shards` and its member that an `OwnerQuery` depends on. */
 export interface QueriedShards {
   readonly name: string;
   readonly serf: AskingSerf & Pick<RunningSerf, "events">;
   readonly clock: Clock;
-  /** How much later than another member this one may learn of a change. */
+  /** How far this member's view of the cluster may lag behind a peer's view. */
   readonly lagMs: number;
   ownership(): Ownership;
-  /** The owners before the last change, if that was less than `lagMs` ago. */
+  /** Returns the previous ownership if it changed within the last `lagMs`. */
   recentOwnership(): Ownership | undefined;
-  /** Whether nobody owns anything only because this member was paused. */
+  /** Whether keys have no owner because this member is recovering from a pause. */
   isCatchingUp(): boolean;
-  /** Resolves when the condition holds, the time is over, the signal aborts, or the shards are closed. */
+  /**
+   * Waits until the condition holds, `limitMs` elapses, the signal aborts or the shards are closed.
+   */
   until(condition: () => boolean, limitMs: number, signal?: AbortSignal): Promise<void>;
 }
 
 type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | null };
 
 const DEFAULT_TIMEOUT_MS = 20_000;
-/** The pause before a member is asked again that still names a failed owner. */
+/** The delay before retrying after a redirect to a member that is known to have failed. */
 const RETRY_DELAY_MS = 100;
-/** If this many owners of a key fail at once, a call waits until the shards have heard of it. */
+/**
+ * The number of candidate owners considered for failover. If all have failed, the call waits for
+ * the ownership to be updated.
+ */
 const SUCCESSOR_LIMIT = 8;
-/** How long a call waits for a member that was paused, in multiples of `lagMs`. That needs about two. */
+/**
+ * How long a request waits for pause recovery, in multiples of `lagMs`. Recovery takes about two.
+ */
 const CATCH_UP_LAGS = 4;
 
 const { callback, number, signal: signalKind, text } = argumentKinds;
 
 /**
  * A query that is routed to the owner of a key, and that this member can answer for its own keys.
- * `shards.query(name)` makes one.
+ * Create one with `shards.query(name)`.
  */
 export class OwnerQuery<Question, Answer> {
   readonly #shards: QueriedShards;
@@ -88,7 +100,7 @@ export class OwnerQuery<Question, Answer> {
    * Starts handling requests for the keys that this member owns. Call it before the member can own
    * any key.
    *
-   * @returns as `answer` of a typed query.
+   * @returns a promise that settles in the same way as `DefinedQuery.answer`.
    */
   async answer(
     respond: (key: string, question: Question) => Answer | Promise<Answer>,
@@ -114,7 +126,7 @@ export class OwnerQuery<Question, Answer> {
    * while the key has no owner, and follows one ownership change. If the owner fails or leaves
    * before responding, the request fails over to the next owner, so the handler may run twice.
    *
-   * @throws {SerfError} `no-owner`, or as `askMember` of a typed query.
+   * @throws {SerfError} `no-owner`, or any error from `DefinedQuery.askMember`.
    */
   async ask(key: string, question: Question, options: AskOwnerOptions = {}): Promise<Answer> {
     checkArgument("key", key, text);
@@ -132,12 +144,13 @@ export class OwnerQuery<Question, Answer> {
         reply = await this.#query.askMember(serf, owner, [key, question], asking);
       } catch (error) {
         if (!isGone(error) || clock.nowMs() >= endMs) throw error;
-        // The call begins anew with the next owner, whose key may move as well.
+        // Fail over to the next owner, and allow another redirect in case the key moves again.
         [owner, wasRedirected] = [undefined, false];
         continue;
       }
       if ("value" in reply) return reply.value;
-      // The one that was asked may learn of a failure seconds later than this member.
+      // The recipient may learn of a failure seconds after we do, and redirect to the failed
+      // member.
       const isBehind = reply.owner !== null && this.#hasFailed(reply.owner);
       if (isBehind && leftMs() > 2 * this.#shards.lagMs) {
         await this.#shards.until(() => false, RETRY_DELAY_MS, options.signal);
@@ -155,7 +168,10 @@ export class OwnerQuery<Question, Answer> {
     }
   }
 
-  /** The shards learn of a failure a little later than their member does, so this asks the member too. */
+  /**
+   * Waits until the key has a live owner. Each candidate is checked against the member list, which
+   * reflects failures slightly sooner than the debounced ownership does.
+   */
   async #waitForLiveOwner(key: string, limitMs: number, signal?: AbortSignal): Promise<string> {
     const find = (): string | undefined =>
       this.#shards

@@ -1,21 +1,22 @@
 /**
- * Which of some names owns a key. Each name has a score for each key, and the highest score wins:
+ * Rendezvous (highest random weight) hashing. The member with the highest score for a key owns it:
  *
  *     score(key, name) = (hash(key) xor hash(name)) · (hash("*" + name) or 1)   as a signed 32-bit number
  *
- * A score depends on no other name. So when a name comes or goes, only its own keys move.
+ * Each member's score is independent of the other members, so adding or removing a member moves
+ * only the keys that this member gains or loses.
  *
  * Source: rendezvous hashing (Thaler and Ravishankar, 1996).
  */
 import { argumentKinds, checkArgument, shownValue } from "@x/swim/core/internal";
 import { hashString } from "./hash.ts";
 
-/** For how many keys the owner is remembered. The README says what this gains. */
+/** The maximum number of cached key lookups. See the README for benchmark results. */
 const CACHE_SIZE = 8_192;
 const MAX_CACHED_KEY_LENGTH = 256;
 
 /**
- * The owners of all keys among a fixed list of names. It never changes.
+ * An immutable assignment of keys to a fixed list of member names.
  *
  * @example
  * new Ownership(["web-1", "web-2", "web-3"]).owners("user:42", 2);
@@ -27,7 +28,10 @@ export class Ownership {
   readonly #factors: Int32Array;
   readonly #cache = new Map<string, string>();
 
-  /** @param names - in any order. @throws {TypeError} unless they are texts. */
+  /**
+   * @param names - the member names, in any order.
+   * @throws {TypeError} if a name is not a string.
+   */
   constructor(names: Iterable<string>) {
     const given = typeof names === "string" ? names : [...new Set(names)];
     checkArgument("names", given, argumentKinds.texts);
@@ -36,7 +40,11 @@ export class Ownership {
     this.#factors = Int32Array.from(this.members, (name) => hashString(`*${name}`) | 1);
   }
 
-  /** @returns `undefined` if there are no names. @throws {TypeError} unless the key is text. */
+  /**
+   * Returns the key's owner, or `undefined` if there are no members.
+   *
+   * @throws {TypeError} if the key is not a string.
+   */
   owner(key: string): string | undefined {
     const known = this.#cache.get(key);
     if (known !== undefined) return known;
@@ -49,8 +57,8 @@ export class Ownership {
   /**
    * Returns the owner followed by its successors, in order. Use it for replication or retries.
    *
-   * @returns `count` different names, or all if there are fewer.
-   * @throws {RangeError} unless `count` is a whole number from 0 up, or `Infinity`.
+   * @returns up to `count` distinct names.
+   * @throws {RangeError} unless `count` is a non-negative integer or `Infinity`.
    */
   owners(key: string, count: number): string[] {
     if (!(count >= 0 && Math.floor(count) === count)) {
@@ -71,7 +79,7 @@ export class Ownership {
     return names;
   }
 
-  /** Of equal scores the first name wins. */
+  /** Ties go to the name that sorts first. */
   #highestScoreIndex(hash: number): number {
     const masks = this.#masks;
     const factors = this.#factors;

@@ -1,38 +1,51 @@
 /**
- * Keeps a member from owning keys after a pause, in which the others may have taken them.
+ * Suspends key ownership after a process pause, because peers may have taken over the keys.
  *
- * The member notices its pauses itself, and catches up when it is asked. The guard asks it on a timer. After
- * a pause other code may run before that timer, so each lookup checks that the last answer is recent.
+ * The member detects pauses itself, and the guard polls its `catchUp` function on a timer. After a
+ * pause, application code may run before that timer fires, so a key lookup also polls if the last
+ * result is too old.
  */
 import { type LongTimer, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 
 const POLL_INTERVAL_MS = 250;
-/** A lookup does not use an older answer. This is half the lowest pause threshold that a member's options can yield. */
+/**
+ * A lookup polls again if the last poll is older than this, which is half of the lowest possible
+ * pause threshold.
+ */
 const MAX_POLL_AGE_MS = 50;
-/** If the timer has not run for this long, the program is blocked and its events are waiting. */
+/**
+ * If the timer has not run for this long, the event loop is blocked and member events may be
+ * queued.
+ */
 const BLOCKED_MS = 2 * POLL_INTERVAL_MS;
 
-/** What a guard watches. */
 export interface PauseGuardOptions {
-  /** `catchUp` returns for how long its list has been up to date again. Without it, it has no pauses. */
+  /**
+   * The member to poll. `catchUp` returns the milliseconds since the member recovered from its last
+   * pause. If it is absent, the guard is disabled.
+   */
   readonly member: { readonly catchUp?: () => number };
   readonly clock: Clock;
-  /** The time that the others need to hear that this member is back, and to give up its keys. */
+  /** How long peers need to learn that this member is back and to release its keys. */
   readonly lagMs: number;
-  /** Called when `isHolding` has changed, or news of the member may have waited for this program. */
+  /**
+   * Called when `isHolding` changes, or when a blocked event loop may have delayed member events.
+   */
   readonly onChange: () => void;
 }
 
-/** Says whether a member must own nothing because it was paused. */
+/** Tracks whether key ownership is suspended (`isHolding`) because the member was paused. */
 export class PauseGuard {
   readonly #options: PauseGuardOptions;
-  /** The wall clock, because only that goes on while a machine is suspended. */
+  /**
+   * Reads the wall clock, which keeps running during a system suspend, or a test network's clock.
+   */
   readonly #nowMs: () => number;
   #isRunning = false;
   #isHolding = false;
   #polledMs: number;
-  /** When the timer last ran, or `onChange` last made up for a blocked program. */
+  /** When the timer last fired, or when a blocked event loop last triggered `onChange`. */
   #refreshedMs: number;
 
   constructor(options: PauseGuardOptions) {
@@ -47,7 +60,7 @@ export class PauseGuard {
     return this.#isHolding;
   }
 
-  /** Watches until the signal aborts. */
+  /** Polls the member until the signal aborts. */
   start(signal: AbortSignal): void {
     const { clock, member } = this.#options;
     if (member.catchUp === undefined) return;
@@ -65,7 +78,10 @@ export class PauseGuard {
     poll();
   }
 
-  /** Called before each lookup. It usually costs one reading of the clock. */
+  /**
+   * Polls if the last result is stale. It runs before every lookup, and usually only reads the
+   * clock.
+   */
   check(): void {
     if (this.#isRunning && this.#ageOf(this.#polledMs) > MAX_POLL_AGE_MS) this.#poll();
   }
@@ -80,7 +96,8 @@ export class PauseGuard {
     this.#polledMs = this.#nowMs();
     if (wasBlocked) this.#refreshedMs = this.#polledMs;
     this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
-    // A member in a thread has gone on while this program was blocked, and its events still wait.
+    // A member in a worker thread keeps running while this thread is blocked, so its member list
+    // may have changed even though no event has been delivered yet.
     if (wasBlocked || this.#isHolding !== wasHolding) onChange();
   }
 }

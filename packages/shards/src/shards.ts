@@ -1,8 +1,4 @@
-/**
- * The owners of keys as they change, seen from one member.
- *
- * Read next: `follow-shards.ts`, which feeds it.
- */
+/** Tracks key ownership over time for one member. `follow-shards.ts` supplies the updates. */
 import type { LocalSerf } from "@x/serf/node";
 import { instanceAddress, instancesOf } from "@x/serf/services";
 import { isSameService } from "@x/services/internal";
@@ -24,17 +20,17 @@ export interface ShardChange {
 
 /** Options for a call that runs until the shards are closed. */
 export interface Stoppable {
-  /** Aborting ends the call earlier. It then rejects with `signal.reason`. */
+  /** Cancels the call, which then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
 }
 
-/** What `followShards` knows about the member that it follows. @internal */
+/** The member and settings that `followShards` passes to `Shards`. @internal */
 export interface Followed {
   /** `undefined` for a member of `@x/swim`. */
   readonly serf: LocalSerf | undefined;
   readonly service: string | undefined;
   readonly clock: Clock;
-  /** How much later than another member this one may learn of a change. */
+  /** How far this member's view of the cluster may lag behind a peer's view. */
   readonly lagMs: number;
   readonly guard?: Pick<PauseGuard, "check" | "isHolding">;
 }
@@ -48,19 +44,23 @@ const NOBODY = new Ownership([]);
 export class Shards implements Disposable {
   readonly #name: string;
   readonly #closing = new AbortController();
-  /** Called after each change, and at the end. */
+  /** Called after each ownership change and on `close`. */
   readonly #listeners = new Set<() => void>();
   readonly #followed: Followed | undefined;
   #ownership = NOBODY;
   #lastChange = { before: NOBODY, atMs: -Infinity };
 
-  /** @param name - the name of this member. Programs with a running member use `followShards`. */
+  /**
+   * Creates shards that you update manually. To track a running member, use `followShards` instead.
+   *
+   * @param name - the name of the local member.
+   */
   constructor(name: string, followed?: Followed) {
     this.#name = name;
     this.#followed = followed;
   }
 
-  /** The owners at this moment. The object never changes. */
+  /** An immutable snapshot of the current ownership. */
   get ownership(): Ownership {
     this.#followed?.guard?.check();
     return this.#ownership;
@@ -76,7 +76,7 @@ export class Shards implements Disposable {
     return this.#closing.signal;
   }
 
-  /** @returns `undefined` while no member may own keys. */
+  /** Returns the key's owner, or `undefined` if no member is eligible. */
   owner(key: string): string | undefined {
     return this.ownership.owner(key);
   }
@@ -91,9 +91,9 @@ export class Shards implements Disposable {
   }
 
   /**
-   * Where a member offers a service, as `host:port`: `shards.address(shards.owner(key))`.
+   * Returns the `host:port` of a member's service, as in `shards.address(shards.owner(key))`.
    *
-   * @param service - default: the option `service` of `followShards`.
+   * @param service - defaults to the `service` option of `followShards`.
    * @returns `undefined` if there is no such member, or it does not offer the service.
    */
   address(
@@ -109,7 +109,7 @@ export class Shards implements Disposable {
   }
 
   /**
-   * Declares a query that goes to the owner of a key.
+   * Defines a query that is routed to the owner of a key.
    *
    * @example
    * const visits = shards.query<null, number>("visits");
@@ -145,7 +145,9 @@ export class Shards implements Disposable {
     return new OwnerQuery(shards, name, options);
   }
 
-  /** Replaces the members. Does nothing if they are the same, or after `close`. */
+  /**
+   * Replaces the eligible members. Does nothing if the set is unchanged or the shards are closed.
+   */
   update(names: Iterable<string>): void {
     const next = new Ownership(names);
     if (this.signal.aborted || hasSameMembers(next, this.#ownership)) return;
@@ -164,11 +166,12 @@ export class Shards implements Disposable {
   }
 
   /**
-   * Runs a task each time that this member becomes the owner of a key. The task's signal aborts when the
-   * key moves away. A new run waits until the last one has ended.
+   * Runs a task each time this member becomes the owner of a key. The task's signal aborts when
+   * ownership is lost. A new task starts only after the previous task has finished.
    *
-   * @returns resolves when the shards are closed and the last run has ended. If a run fails for another
-   *   reason than its signal, rejects with that error and starts no further run.
+   * @returns a promise that resolves once the shards are closed and the last task has finished. If
+   *   a task fails for any reason other than being aborted, the promise rejects and no more tasks
+   *   start.
    */
   async whileOwner(
     key: string,
@@ -197,7 +200,9 @@ export class Shards implements Disposable {
     }
   }
 
-  /** Gives up all keys and stops following. Closing the member does this too. Idempotent. */
+  /**
+   * Releases all keys and stops tracking membership. Closing the member also does this. Idempotent.
+   */
   close(): void {
     this.#ownership = NOBODY;
     this.#closing.abort();
@@ -232,7 +237,8 @@ export class Shards implements Disposable {
   /**
    * Resolves when the condition holds, the shards are closed or the signal aborts.
    *
-   * @param done - is aborted at that very moment. Aborting it ends the wait.
+   * @param done - aborted synchronously when the wait ends. The caller can abort it to stop
+   *   waiting.
    */
   #until(
     condition: () => boolean,
@@ -275,7 +281,9 @@ function hasSameMembers({ members }: Ownership, other: Ownership): boolean {
   );
 }
 
-/** Node's own functions throw a new `AbortError` instead of the signal's reason. */
+/**
+ * Whether `signal` caused the error. Node's APIs throw an `AbortError` instead of `signal.reason`.
+ */
 function isAbortOf(signal: AbortSignal, error: unknown): boolean {
   return (
     signal.aborted &&

@@ -8,7 +8,7 @@ import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3"] as const;
 const [FIRST] = NAMES;
 
-/** The members after each change, as they come. */
+/** Returns an array that collects the eligible members after each change. */
 function record(shards: Shards): (readonly string[])[] {
   const seen: (readonly string[])[] = [];
   void (async () => {
@@ -18,7 +18,7 @@ function record(shards: Shards): (readonly string[])[] {
 }
 
 describe("followShards with Serf", () => {
-  it("takes the keys of a member that crashes or leaves, and gives up its own at the end", async () => {
+  it("reassigns keys when a member crashes or leaves, and releases all keys on close", async () => {
     await using network = createTestNetwork();
     const [first, second] = await network.startCluster(NAMES);
     const seen = record(followShards(first));
@@ -35,7 +35,7 @@ describe("followShards with Serf", () => {
     expect(leaving.members).not.toContain("web-2");
   });
 
-  it("gives the first member nothing until enough others have come, and makes one change of a burst", async () => {
+  it("assigns no keys below minMembers, and debounces a burst of joins into one change", async () => {
     await using network = createTestNetwork();
     const tags = { role: "worker" };
     const shards = followShards(await network.start({ name: FIRST, tags }), {
@@ -56,7 +56,7 @@ describe("followShards with Serf", () => {
     expect([ownerAlone, seen]).toEqual([undefined, [NAMES]]);
   });
 
-  it("does not wait for ever while changes keep coming", async () => {
+  it("caps the debounce delay under continuous churn", async () => {
     await using network = createTestNetwork();
     const shards = followShards(await network.start({ name: FIRST }));
 
@@ -77,20 +77,29 @@ describe("followShards with Serf", () => {
     ["critical", critical("web"), false, false],
     ["critical in another service", critical("metrics"), false, true],
     ["without the service", { deleted: ["service.web"] }, true, false],
-  ])("knows what a member owns that is %s", async (_, change, ownsAny, ownsOfService) => {
-    await using network = createTestNetwork();
-    const tags = serviceTags([{ name: "web", port: 80, check: "warning" }]);
-    const [first, second] = await network.startCluster([FIRST, "web-2"], { tags });
-    const views = [followShards(first, { minMembers: 2 }), followShards(first, { service: "Web" })];
+  ])(
+    "determines the eligibility of a member that is %s",
+    async (_, change, ownsAny, ownsOfService) => {
+      await using network = createTestNetwork();
+      const tags = serviceTags([{ name: "web", port: 80, check: "warning" }]);
+      const [first, second] = await network.startCluster([FIRST, "web-2"], { tags });
+      const views = [
+        followShards(first, { minMembers: 2 }),
+        followShards(first, { service: "Web" }),
+      ];
 
-    await network.until(second.updateTags(change));
-    await network.advance(2_000);
+      await network.until(second.updateTags(change));
+      await network.advance(2_000);
 
-    expect(views.map(({ members }) => members.includes("web-2"))).toEqual([ownsAny, ownsOfService]);
-    expect(views.map(({ members }) => members.includes(FIRST))).toEqual([true, true]);
-  });
+      expect(views.map(({ members }) => members.includes("web-2"))).toEqual([
+        ownsAny,
+        ownsOfService,
+      ]);
+      expect(views.map(({ members }) => members.includes(FIRST))).toEqual([true, true]);
+    },
+  );
 
-  it("gives a member its keys again after a drain", async () => {
+  it("restores a member's keys when its drain ends", async () => {
     await using network = createTestNetwork();
     const [serf] = await network.startCluster([FIRST], { tags: startDrain().set });
     const shards = followShards(serf);
@@ -104,7 +113,7 @@ describe("followShards with Serf", () => {
 });
 
 describe("followShards with SWIM", () => {
-  it("lets a suspect keep its keys", async () => {
+  it("does not reassign the keys of a suspect member", async () => {
     await using network = createSwimNetwork();
     const [first] = await network.startCluster(NAMES);
     const seen = record(followShards(first, { settleMs: 0 }));
@@ -118,7 +127,7 @@ describe("followShards with SWIM", () => {
     expect([countWhileSuspect, seen]).toEqual([0, [[FIRST, "web-2"]]]);
   });
 
-  it("selects members by their metadata, and refuses tags", async () => {
+  it("selects members by metadata, and rejects tags and invalid arguments", async () => {
     await using network = createSwimNetwork();
     const [first, second] = await network.startCluster(NAMES);
     const shards = followShards(first, { where: ({ meta }) => payloadText(meta) === "worker" });

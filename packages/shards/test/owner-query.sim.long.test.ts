@@ -1,4 +1,4 @@
-/** The promises of `shards.query`, in histories that are drawn at random, with two faults at a time. */
+/** Checks the guarantees of `shards.query` under random faults, up to two at a time. */
 import { expect, it } from "vitest";
 import { announceService, startSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
@@ -6,21 +6,23 @@ import { followShards, type Shards } from "@x/shards";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4", "web-5"];
 const FAULTS = ["restart", "crash", "pause"] as const;
-/** Each member decides for itself who flaps, so members may disagree for 30 s. The README says so. */
+/**
+ * Disables flap damping, a local decision that can make members disagree for 30 s (see the README).
+ */
 const UNDAMPED = { flapFailureLimit: 0 };
 const SEED_COUNT = Math.ceil(Number(process.env["SIM_SEEDS"] ?? 20) / 10);
 
 const seeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
 
 it.each(seeds)(
-  "a call runs once and is answered, unless a member fails meanwhile (seed %i)",
+  "a request is handled exactly once unless a member fails during the call (seed %i)",
   async (seed) => {
     await using network = createTestNetwork({ seed, latencyMs: 1 + (seed % 20), lossRatio: 0.02 });
     const random = network.transport("dice").simulation?.random ?? Math.random;
     const sleep = (ms: number) =>
       new Promise<void>((resolve) => network.clock.startTimer(resolve, ms));
     const runs = new Map<number, string[]>();
-    const struck: { name: string; fromMs: number; untilMs: number }[] = [];
+    const faultWindows: { name: string; fromMs: number; untilMs: number }[] = [];
     const stops = new Map<string, () => Promise<void>>();
     const views = new Map<string, Shards>();
     const ownedAfterPause: string[] = [];
@@ -56,7 +58,7 @@ it.each(seeds)(
     };
     let timer = network.clock.startTimer(callOften, 0);
     const healthy = new Set(NAMES);
-    const strikeOften = async (): Promise<void> => {
+    const injectFaults = async (): Promise<void> => {
       for (let count = 0; count < 4; count += 1) {
         await sleep(random() * 3_000);
         const name = [...healthy][Math.floor(random() * healthy.size)] ?? "";
@@ -72,19 +74,19 @@ it.each(seeds)(
           if (isLong && views.get(name)?.members.includes(name) === true)
             ownedAfterPause.push(name);
         } else await start(name);
-        // The others may hear of the failure only now.
+        // Extend the fault window, because peers may learn of the failure after the recovery.
         if (fault !== "restart")
-          struck.push({ name, fromMs, untilMs: network.clock.nowMs() + 2_000 });
+          faultWindows.push({ name, fromMs, untilMs: network.clock.nowMs() + 2_000 });
         healthy.add(name);
       }
     };
-    await network.until(Promise.all([strikeOften(), strikeOften()]));
+    await network.until(Promise.all([injectFaults(), injectFaults()]));
     timer.cancel();
 
     const results = await network.until(Promise.all(calls));
     const unexplained = results.flatMap((call, number) => {
       const names = runs.get(number) ?? [];
-      const faulty = struck
+      const faulty = faultWindows
         .filter(({ fromMs, untilMs }) => fromMs <= call.untilMs && call.fromMs <= untilMs)
         .map(({ name }) => name);
       const mayRunTwice = names.some((name) => faulty.includes(name));

@@ -6,7 +6,7 @@ import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4"] as const;
 
-/** A member that answers with its name, and notes each call that it has run. */
+/** Starts a member that responds with its name and records each handled request in `runs`. */
 async function startWorker(network: SerfTestNetwork, name: string, runs: number[] = []) {
   const serf: LocalSerf = await network.start({ name, retryJoin: NAMES });
   const shards = followShards(serf, { service: "count" });
@@ -23,8 +23,8 @@ async function startWorkers(network: SerfTestNetwork, runs?: number[]) {
   return workers as [(typeof workers)[0], ...typeof workers];
 }
 
-describe("a query for the owner of a key", () => {
-  it("is answered by the owner; its own keys take no time", async () => {
+describe("an owner query", () => {
+  it("is answered by the key's owner, without a round trip for local keys", async () => {
     await using network = createTestNetwork({ latencyMs: 5 });
     const [{ shards, query }] = await startWorkers(network);
 
@@ -35,7 +35,7 @@ describe("a query for the owner of a key", () => {
     }
   });
 
-  it("follows a move of which the asker has not heard yet", async () => {
+  it("follows a redirect when the requester's view is stale", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const [first, ...others] = await startWorkers(network);
     const slow = followShards(first.serf, { service: "count", settleMs: 60_000 });
@@ -48,7 +48,7 @@ describe("a query for the owner of a key", () => {
     expect(await network.until(slow.query("who").ask(key), { withinMs: 10 })).toBe(next);
   });
 
-  it("waits for an owner, and says so if none comes", async () => {
+  it("waits for an owner, and rejects with no-owner on timeout", async () => {
     await using network = createTestNetwork();
     const router = await network.start({ name: NAMES[0] });
     const query = followShards(router, { service: "count" }).query<number, string>("who");
@@ -60,7 +60,7 @@ describe("a query for the owner of a key", () => {
     expect(await network.until(answer)).toBe("web-2");
   });
 
-  it("loses no call through restarts, a crash and a pause", async () => {
+  it("loses no requests during restarts, a crash and a pause", async () => {
     await using network = createTestNetwork({ latencyMs: 2, lossRatio: 0.02 });
     const runs: number[] = [];
     const workers = await startWorkers(network, runs);
@@ -91,7 +91,7 @@ describe("a query for the owner of a key", () => {
     expect(answers.filter((answer) => !(NAMES as readonly string[]).includes(answer))).toEqual([]);
   });
 
-  it("needs a member of Serf", async () => {
+  it("requires a Serf member", async () => {
     const [swim] = await createSwimNetwork().startCluster(["web-1"]);
 
     expect(() => followShards(swim).query("who")).toThrow("a member of @x/serf");
@@ -99,7 +99,7 @@ describe("a query for the owner of a key", () => {
   });
 });
 
-it("gives the address of an owner's service", async () => {
+it("returns the address of an owner's service", async () => {
   await using network = createTestNetwork();
   const [{ serf, shards }] = await startWorkers(network);
   const owner = shards.owner("user:42");
@@ -113,7 +113,7 @@ it("gives the address of an owner's service", async () => {
 it.each([
   ["Serf", createTestNetwork],
   ["SWIM", createSwimNetwork as unknown as typeof createTestNetwork],
-])("lets a member of %s own nothing until it has met the cluster", async (_, createNetwork) => {
+])("assigns no keys on a %s member until it is ready", async (_, createNetwork) => {
   await using network = createNetwork({ latencyMs: 100 });
   await network.start({ name: "web-1" });
   const member = await network.start({ name: "web-2", retryJoin: "web-1" });
@@ -125,7 +125,7 @@ it.each([
   expect(shards.members).toEqual(["web-1", "web-2"]);
 });
 
-it("a call waits for an owner that learns of a failure later than the asker", async () => {
+it("retries while the new owner has not yet learned that the old owner failed", async () => {
   await using network = createTestNetwork({ latencyMs: 1 });
   const [first, second] = await startWorkers(network);
   const order = [NAMES[2], NAMES[1]].join();

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Ownership } from "@x/shards";
 import { hashString } from "../src/hash.ts";
 
-/** Computed from the formulas in the README, by another program than this package. */
+/** Test vectors computed from the README's formulas by a separate implementation. */
 const vectors = JSON.parse(
   readFileSync(new URL("vectors/owners.json", import.meta.url), "utf8"),
 ) as {
@@ -14,7 +14,7 @@ const vectors = JSON.parse(
 const someNames = fc.uniqueArray(fc.string({ unit: "grapheme" }), { minLength: 1, maxLength: 20 });
 
 describe("Ownership", () => {
-  it("gives the recorded owners", () => {
+  it("matches the test vectors", () => {
     const ownership = new Ownership(vectors.names);
 
     for (const { key, hash, owners } of vectors.keys) {
@@ -23,7 +23,7 @@ describe("Ownership", () => {
     }
   });
 
-  it("does not depend on the order of the names, or on repeats", () => {
+  it("ignores the order of names and any duplicates", () => {
     fc.assert(
       fc.property(someNames, fc.string(), (names, key) => {
         const repeated = new Ownership([...names.toReversed(), ...names]);
@@ -34,7 +34,7 @@ describe("Ownership", () => {
     );
   });
 
-  it("keeps the order of the others when a name goes", () => {
+  it("preserves the ranking of the remaining members when one is removed", () => {
     fc.assert(
       fc.property(someNames, fc.string(), ([gone, ...rest], key) => {
         const before = new Ownership([gone ?? "", ...rest]).owners(key, Infinity);
@@ -49,7 +49,7 @@ describe("Ownership", () => {
   it.each([
     (index: number) => `web-${index}`,
     (index: number) => `ip-10-0-1-${180 + index}.eu-west-1.compute.internal`,
-  ])("gives each of 10 members its share of 100,000 keys within 4 % (%#)", (nameOf) => {
+  ])("balances 100,000 keys across 10 members to within 4 % (%#)", (nameOf) => {
     const ownership = new Ownership(Array.from({ length: 10 }, (_, index) => nameOf(index)));
     const counts = new Map<string | undefined, number>();
 
@@ -62,14 +62,14 @@ describe("Ownership", () => {
     expect(Math.max(...counts.values())).toBeLessThan(10_400);
   });
 
-  it("has no owner without names", () => {
+  it("has no owner when there are no members", () => {
     expect([new Ownership([]).owner("a"), new Ownership([]).owners("a", 2)]).toEqual([
       undefined,
       [],
     ]);
   });
 
-  it("names a wrong argument", () => {
+  it("reports which argument is invalid", () => {
     expect(() => new Ownership("web-1")).toThrow('names must be an array of strings, got "web-1"');
     expect(() => new Ownership(["a"]).owner(42 as never)).toThrow("key must be a string, got 42");
     expect(() => new Ownership(["a"]).owners("k", 1.5)).toThrow(

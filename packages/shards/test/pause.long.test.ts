@@ -1,4 +1,4 @@
-/** Real processes that are stopped or blocked. They run the built packages. */
+/** Tests pause handling with real stopped or blocked processes, which run the built packages. */
 import { fork } from "node:child_process";
 import { describe, it, type TestContext } from "vitest";
 import { startSerf } from "@x/serf/node";
@@ -25,11 +25,11 @@ async function startPair(context: TestContext, address: string, host: string, is
     child.kill("SIGKILL");
     return other.close();
   });
-  const said: unknown[] = [];
-  child.on("message", (text) => said.push(text));
+  const messages: unknown[] = [];
+  child.on("message", (text) => messages.push(text));
   const shards = followShards(other);
-  await context.expect.poll(() => [said, shards.isMine(key)], SOON).toEqual([["runs"], false]);
-  return { child, said, shards };
+  await context.expect.poll(() => [messages, shards.isMine(key)], SOON).toEqual([["runs"], false]);
+  return { child, messages, shards };
 }
 
 describe.concurrent("a process", { timeout: 120_000 }, () => {
@@ -37,15 +37,15 @@ describe.concurrent("a process", { timeout: 120_000 }, () => {
     ["[::1]", "[::1]", false],
     ["127.0.0.1", "localhost", true],
   ] as const)(
-    "that was stopped until its key had moved owns nothing at first: %s, %s, in a thread: %s",
+    "does not own a reassigned key right after SIGCONT (bind: %s, join: %s, worker thread: %s)",
     async ([address, host, isInThread], context) => {
-      const { child, said, shards } = await startPair(context, address, host, isInThread);
+      const { child, messages, shards } = await startPair(context, address, host, isInThread);
       child.send(0);
       await context.expect.poll(() => shards.isMine(key), SOON).toBe(true);
 
       child.kill("SIGCONT");
 
-      await context.expect.poll(() => said, SOON).toEqual(["runs", "isMine: false", "runs"]);
+      await context.expect.poll(() => messages, SOON).toEqual(["runs", "isMine: false", "runs"]);
       await context.expect.poll(() => shards.isMine(key), SOON).toBe(false);
     },
   );
@@ -54,13 +54,13 @@ describe.concurrent("a process", { timeout: 120_000 }, () => {
     [false, ["runs", "isMine: false", "runs"]],
     [true, ["runs", "isMine: true"]],
   ] as const)(
-    "that was blocked keeps its key only if its member has gone on in a thread: %s",
+    "keeps its key after blocking only if its member runs in a worker (worker thread: %s)",
     async ([isInThread, expected], context) => {
-      const { child, said } = await startPair(context, "127.0.0.1", "127.0.0.1", isInThread);
+      const { child, messages } = await startPair(context, "127.0.0.1", "127.0.0.1", isInThread);
 
       child.send(2_500);
 
-      await context.expect.poll(() => said, SOON).toEqual(expected);
+      await context.expect.poll(() => messages, SOON).toEqual(expected);
     },
   );
 });

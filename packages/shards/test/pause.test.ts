@@ -13,7 +13,7 @@ const KEY = KEYS.find((key) => new Ownership(NAMES).owner(key) === SLEEPER) ?? "
 
 describe("a member that was paused", () => {
   it.each([2_100, 9_000, 120_000])(
-    "owns nothing at first, and its key again only when the others have let go (%i ms)",
+    "regains its key only after its peers have released it (%i ms pause)",
     async (pauseMs) => {
       await using network = createTestNetwork({ latencyMs: 5 });
       const views = (await network.startCluster(NAMES)).map((member) => followShards(member));
@@ -35,7 +35,7 @@ describe("a member that was paused", () => {
   );
 
   it.each([20, 50, 100, 200, 500])(
-    "never keeps a key that has moved, with a probe interval of %i ms",
+    "never keeps a reassigned key, with a probe interval of %i ms",
     async (probeIntervalMs) => {
       await using network = createTestNetwork({ latencyMs: 1 });
       const swim = { probeIntervalMs, probeTimeoutMs: probeIntervalMs / 2 };
@@ -57,19 +57,22 @@ describe("a member that was paused", () => {
     { probeIntervalMs: 1_000, pauseMs: 900 },
     { probeIntervalMs: 200, pauseMs: 300 },
     { probeIntervalMs: 0, pauseMs: 900 },
-  ])("keeps its keys through a harmless delay: %j", async ({ probeIntervalMs, pauseMs }) => {
-    await using network = createTestNetwork();
-    const [sleeper] = await network.startCluster(NAMES, { swim: { probeIntervalMs } });
-    const shards = followShards(sleeper);
-    network.pause(SLEEPER);
-    await network.advance(pauseMs);
+  ])(
+    "keeps its keys if the delay is below the pause threshold: %j",
+    async ({ probeIntervalMs, pauseMs }) => {
+      await using network = createTestNetwork();
+      const [sleeper] = await network.startCluster(NAMES, { swim: { probeIntervalMs } });
+      const shards = followShards(sleeper);
+      network.pause(SLEEPER);
+      await network.advance(pauseMs);
 
-    network.resume(SLEEPER);
+      network.resume(SLEEPER);
 
-    expect(shards.isMine(KEY)).toBe(true);
-  });
+      expect(shards.isMine(KEY)).toBe(true);
+    },
+  );
 
-  it("takes no packet that has waited for news, and owns all when the others have failed", async () => {
+  it("does not trust packets queued during the pause, and takes all keys once its peers fail", async () => {
     await using network = createTestNetwork();
     const [sleeper] = await network.startCluster(NAMES);
     const shards = followShards(sleeper);
@@ -83,7 +86,7 @@ describe("a member that was paused", () => {
     expect(shards.members).toEqual([SLEEPER]);
   });
 
-  it("does not take back a key that belongs to a member that came meanwhile", async () => {
+  it("does not reclaim keys from a member that joined during the pause", async () => {
     await using network = createTestNetwork();
     const [sleeper] = await network.startCluster(NAMES);
     const shards = followShards(sleeper);
@@ -98,7 +101,7 @@ describe("a member that was paused", () => {
     expect(shards.members).toEqual([...NAMES, "web-4"]);
   });
 
-  it("keeps its keys if it has no others", async () => {
+  it("keeps its keys if it has no peers", async () => {
     await using network = createTestNetwork();
     const shards = followShards(await network.start({ name: SLEEPER }));
     network.pause(SLEEPER);
@@ -109,7 +112,7 @@ describe("a member that was paused", () => {
     expect(shards.isMine(KEY)).toBe(true);
   });
 
-  it("answers a call that has waited for it", async () => {
+  it("responds to a request that arrived during the pause", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const [sleeper, asker] = await network.startCluster(NAMES);
     void followShards(sleeper)
@@ -124,7 +127,7 @@ describe("a member that was paused", () => {
     expect(await network.until(answer)).toBe(SLEEPER);
   });
 
-  it("owns nothing at first with SWIM, also if the shards begin after the pause", async () => {
+  it("initially owns no keys on SWIM, even if followShards is called after the pause", async () => {
     await using network = createSwimNetwork();
     const [sleeper] = await network.startCluster(NAMES);
     network.pause(SLEEPER);
@@ -138,7 +141,7 @@ describe("a member that was paused", () => {
     await network.until(() => shards.isMine(KEY), { withinMs: 3_000 });
   });
 
-  it("notices a suspended machine, on which only the wall clock has gone on", async () => {
+  it("detects a system suspend in which only the wall clock advanced", async () => {
     await using seed = await startSerf({ name: "web-2", bind: "127.0.0.1:0" });
     const join = `127.0.0.1:${seed.localMember.endpoint.port}`;
     await using sleeper = await startSerf({ name: SLEEPER, bind: "127.0.0.1:0", join });
@@ -153,7 +156,7 @@ describe("a member that was paused", () => {
   });
 });
 
-it("refreshes the owners while a blocked program keeps looking up keys", () => {
+it("refreshes ownership during lookups while the event loop is blocked", () => {
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, startTimer: () => ({ cancel: () => undefined }) };
   const onChange = vi.fn<() => void>();

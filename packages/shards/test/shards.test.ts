@@ -3,7 +3,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { Shards } from "@x/shards";
 
-/** Of the member "me", which owns every key. */
+/** Creates shards in which the local member, "me", owns every key. */
 function alone(): Shards {
   const shards = new Shards("me");
   shards.update(["me"]);
@@ -11,7 +11,7 @@ function alone(): Shards {
 }
 
 describe("changes", () => {
-  it("are one step for a slow reader, and end with the loss of all keys", async () => {
+  it("merges changes for a slow consumer, and reports the loss of all keys on close", async () => {
     const shards = new Shards("me");
     const changes = shards.changes();
 
@@ -27,7 +27,7 @@ describe("changes", () => {
     expect((await changes.next()).done).toBe(true);
   });
 
-  it("end with the reason of their signal", async () => {
+  it("rejects with the abort reason when its signal aborts", async () => {
     const stop = new AbortController();
     const next = alone().changes({ signal: stop.signal }).next();
 
@@ -38,7 +38,7 @@ describe("changes", () => {
 });
 
 describe("whileOwner", () => {
-  it("aborts the task at the moment of the loss, and starts the next only after its end", async () => {
+  it("aborts the task as soon as ownership is lost, and never runs two tasks at once", async () => {
     const shards = alone();
     const signals: AbortSignal[] = [];
     const cleanUp = new AbortController();
@@ -63,7 +63,7 @@ describe("whileOwner", () => {
     await expect(running).resolves.toBeUndefined();
   });
 
-  it("runs a task that returns once for each time that the key comes", async () => {
+  it("runs a short task once each time the key is acquired", async () => {
     using shards = alone();
     let runCount = 0;
     void shards.whileOwner("report", () => (runCount += 1));
@@ -76,7 +76,7 @@ describe("whileOwner", () => {
     expect(runCount).toBe(2);
   });
 
-  it("rejects with the error of the task, or the reason of its signal", async () => {
+  it("rejects with the task's error or the signal's abort reason", async () => {
     const stop = new AbortController();
     const stopped = alone().whileOwner("report", () => stop.abort("enough"), {
       signal: stop.signal,

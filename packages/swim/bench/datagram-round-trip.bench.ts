@@ -1,4 +1,6 @@
-/** What does the way through the driver and the kernel cost, with no protocol in between? */
+/**
+ * Measures the cost of a datagram round trip through the driver and kernel, without any protocol.
+ */
 import { bench, describe } from "vitest";
 import { NodeDriver } from "../src/node/driver/node-driver.ts";
 import { SocketTransport } from "../src/node/transport/socket-transport.ts";

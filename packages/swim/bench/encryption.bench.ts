@@ -1,8 +1,8 @@
 /**
- * How long does encryption need for a full packet of 1400 bytes, and for a ping?
+ * Benchmarks the encryption of a full 1400-byte packet and of a ping.
  *
- * The reference, in Go on a two-core virtual machine: 1.05 µs (950,000 per second) for 1400 bytes.
- * What else could be done on Node, and why it is not: docs/decisions/0004-sealing.md.
+ * For comparison, memberlist takes 1.05 µs (950,000 per second) for 1400 bytes on a two-core VM.
+ * See docs/decisions/0004-sealing.md for the alternatives on Node and why they were rejected.
  */
 import { createCipheriv, createSecretKey, randomFillSync, webcrypto } from "node:crypto";
 import { bench, describe } from "vitest";
@@ -41,8 +41,8 @@ for (const size of [60, 1400]) {
   });
 }
 
-/** Parts and alternatives, for the record of the decision. */
-describe("AES-256, 1400 bytes, otherwise", () => {
+/** Benchmarks the individual steps and the alternatives discussed in the decision record. */
+describe("AES-256, 1400 bytes, alternative approaches", () => {
   const part = new Uint8Array(1400).fill(8);
   const key = new Uint8Array(32).fill(1);
   const nonce = new Uint8Array(12);
@@ -54,7 +54,7 @@ describe("AES-256, 1400 bytes, otherwise", () => {
     createCipheriv("aes-256-gcm", keyObject, nonce);
   });
 
-  // Counter mode's key stream out of a cipher that stays open: what a GHASH of our own would go with.
+  // Generates the CTR keystream from a reused cipher, as a design with a custom GHASH would.
   const blocks = createCipheriv("aes-256-ecb", key, null).setAutoPadding(false);
   const counters = new Uint8Array(1424);
   bench("key stream of an open cipher, no tag", () => {

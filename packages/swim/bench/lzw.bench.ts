@@ -1,21 +1,27 @@
 /**
- * How fast are 100 kB compressed and expanded? 1,000 operations per second are 100 MB/s.
+ * Benchmarks LZW on 100 kB of input, so 1,000 operations per second equal 100 MB/s.
  *
- * The reference's codec, in Go on a two-core virtual machine, with the same members: 720 µs to
- * compress and 384 µs to expand. Ours there: 557 µs and 150 µs.
+ * On a two-core VM with the same member data, memberlist takes 720 µs to compress and 384 µs to
+ * decompress. This implementation takes 557 µs and 150 µs.
  *
- * What gained, compressing: the first byte that followed a prefix beside the prefix, and only the
- * others in a hash table (a quarter); a slot that holds key and entry in one integer; a
- * multiplicative hash (three times as fast on noisy data as shifting and xoring); bytes written
- * without a loop over the waiting bits. Noise takes a sixth longer for it.
+ * These optimisations sped up compression, although random data now takes a sixth longer:
  *
- * Expanding: strings copied eight bytes at a time, and beyond their end, instead of in a loop that
- * ends where no processor foresees it (by half); a code read by one load of four bytes; a table of
- * places in the output instead of chains of prefixes; working memory that is kept when it grew.
+ * - Each prefix's first follower is stored in an array, ahead of the hash table (25% gain).
+ * - A hash slot packs its key and entry into one integer.
+ * - The hash is multiplicative, which is three times as fast on random data as shift-and-xor.
+ * - Output bytes are written without looping over the pending bits.
  *
- * Both: short blocks of one width. With one loop for all, three processes of ten took half as long
- * again, for V8 had replaced the loop in its first run by code that left it for the interpreter at
- * the end of every call (`--trace-opt --trace-deopt` shows it).
+ * These optimisations sped up decompression:
+ *
+ * - Strings are copied eight bytes at a time with overshoot, which avoids mispredicted loop exits
+ *   (50% gain).
+ * - Each code is read with a single 32-bit load.
+ * - The table stores output offsets instead of prefix chains.
+ * - The scratch buffer is retained after it grows.
+ *
+ * Both directions work in short blocks of equal-width codes. With a single loop, three processes in
+ * ten took 50% longer, because V8's on-stack replacement produced code that deoptimised at the end
+ * of every call (visible with `--trace-opt --trace-deopt`).
  */
 import { bench, describe } from "vitest";
 import { compressLzw, decompressLzw } from "../src/wire/lzw.ts";
@@ -23,7 +29,7 @@ import { xorshift32 } from "../test/support/vectors.ts";
 
 const size = 100_000;
 
-/** What a push-pull looks like: the reference's benchmark, in `tools/bench/go`, takes the same. */
+/** A typical push/pull payload. The memberlist benchmark in `tools/bench/go` uses the same data. */
 const members = Buffer.from(
   Array.from(
     { length: 3000 },

@@ -1,11 +1,11 @@
 /**
- * How long does a member need for the messages it handles most?
+ * Benchmarks encoding and decoding of the most common messages.
  *
- * The reference's codec, in Go on a two-core virtual machine: alive is encoded in 2.3 µs (435,000
- * per second) and decoded in 2.8 µs (357,000 per second).
+ * For comparison, on a two-core VM, memberlist's Go codec encodes an alive message in 2.3 µs
+ * (435,000 per second) and decodes it in 2.8 µs (357,000 per second).
  *
- * What gained: writing straight into a slab and handing out views of it, keys compared as bytes
- * and guessed from the order they are written in, a small table of recent names.
+ * The optimisations that helped were writing directly into a slab, comparing keys as bytes,
+ * predicting the next key from the sort order, and caching recent names.
  */
 import { bench, describe } from "vitest";
 import { decodeMessage, encodeMessage } from "../src/wire/message-codec.ts";

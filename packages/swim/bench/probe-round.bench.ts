@@ -1,4 +1,4 @@
-/** What does a member spend per ping answered, per idle second, and per known entry merged? */
+/** Benchmarks the core's cost of acking a ping, idling for a second, and merging known members. */
 import { bench, describe } from "vitest";
 import { resolveSwimOptions, Swim, type SwimOptionsInput } from "@x/swim";
 import {
@@ -36,7 +36,7 @@ function entry(number: number): PushPullNode {
   };
 }
 
-/** Receives a whole state on a stream of its own. */
+/** `receiveState` delivers each push/pull on a new inbound stream, which needs a new even ID. */
 let lastStreamId = 0;
 function receiveState(swim: Swim, bytes: Uint8Array, nowMs: number): void {
   const streamId = (lastStreamId += 2);
@@ -57,7 +57,7 @@ function stateOf(count: number): Uint8Array {
   return encodeStream(message, settings, { role: "dialler", compress: false });
 }
 
-describe("one ping answered", () => {
+describe("acking one ping", () => {
   const swim = start();
   const ping = encodeMessage({ kind: "ping", sequenceNumber: 5, node: "self" });
   const bytes = sealPacket([ping], settings, { compress: false, checksum: false });
@@ -67,7 +67,7 @@ describe("one ping answered", () => {
   });
 });
 
-describe("one second of a member that knows 10,000, with nothing new", () => {
+describe("one idle second with 10,000 known members", () => {
   const swim = start({ broadcastQueueLimit: 16 });
   receiveState(swim, stateOf(MEMBER_COUNT), 0);
   let nowMs = 0;
@@ -78,7 +78,7 @@ describe("one second of a member that knows 10,000, with nothing new", () => {
   });
 });
 
-describe("a state of 10,000 members, all known: read, checked, answered and merged", () => {
+describe("decoding, validating, answering and merging a push/pull of 10,000 known members", () => {
   const swim = start();
   const bytes = stateOf(MEMBER_COUNT);
   receiveState(swim, bytes, 0);

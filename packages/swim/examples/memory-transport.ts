@@ -1,4 +1,4 @@
-/** A network inside one process. It shows the least that a transport must do. */
+/** A minimal custom transport that connects members within one process. */
 import type { Datagram, Endpoint, StreamEvent, StreamId } from "@x/swim";
 import type { Transport, TransportHandler } from "@x/swim/node";
 
@@ -7,12 +7,12 @@ export type MemoryNetwork = Map<string, MemoryTransport>;
 export class MemoryTransport implements Transport {
   readonly localEndpoint: Endpoint;
   readonly #network: MemoryNetwork;
-  /** The other end of each of our streams. */
+  /** Maps each local stream ID to the remote end of the stream. */
   readonly #streams = new Map<
     StreamId,
     { readonly other: MemoryTransport; readonly otherId: StreamId }
   >();
-  /** Accepted streams need even numbers. The member opens streams with odd ones. */
+  /** Inbound streams must have even IDs, because the member uses odd IDs for outbound streams. */
   #nextAcceptedId = 2;
   #handler: TransportHandler | undefined;
 
@@ -72,12 +72,15 @@ export class MemoryTransport implements Transport {
     return Promise.resolve();
   }
 
-  /** @internal Called by the other members of the network. */
+  /** @internal Called by the sending transport to deliver a datagram. */
   receive(datagram: Datagram): void {
     this.#handler?.handleDatagram(datagram, performance.now());
   }
 
-  /** @internal Delivers an event later, if the stream still exists. A failed dial never had a stream. */
+  /**
+   * @internal Delivers an event asynchronously if its stream is still open. Failures are always
+   *   delivered, because a failed dial has no registered stream.
+   */
   tell(event: StreamEvent): void {
     setImmediate(() => {
       const isFailure = event.kind === "failed";

@@ -1,4 +1,4 @@
-/** Members that use their own transport. It can be anything that carries datagrams and streams. */
+/** Runs members on a custom transport, which can be anything that carries datagrams and streams. */
 import { startSwim, type RunningSwim } from "@x/swim/node";
 import { MemoryTransport, type MemoryNetwork } from "./memory-transport.ts";
 

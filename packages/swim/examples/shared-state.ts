@@ -1,4 +1,4 @@
-/** Members share a set that only grows. Gossip brings news soon, and the exchange of state repairs gaps. */
+/** Replicates a grow-only set. Gossip spreads updates quickly, and push/pull repairs any gaps. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import { payloadText } from "@x/swim";
@@ -8,11 +8,11 @@ async function startWorker(name: string) {
   const banned = new Set<string>();
   const queue = new TransmitLimitedQueue({
     retransmitMultiplier: 4,
-    maxPayloadBytes: 1_100, // Longer news may fit into no packet, and comes with the state instead.
+    maxPayloadBytes: 1_100, // Larger updates may not fit in a packet, so push/pull carries them.
     memberCount: (): number => swim.members.length,
   });
   const ban = (user: string): void => {
-    if (banned.has(user)) return; // Pass on only what is new, or the gossip never ends.
+    if (banned.has(user)) return; // Rebroadcast only new entries, or gossip would never stop.
     banned.add(user);
     queue.enqueue({ payload: Buffer.from(user) });
     swim.requestGossip();
@@ -30,7 +30,7 @@ async function startWorker(name: string) {
     },
   });
   const stop = async (): Promise<void> => {
-    // News that is still in the queue would leave with this worker.
+    // Drain the queue before leaving, so that pending broadcasts are not lost.
     while (queue.size > 0 && swim.members.length > 1) await sleep(50);
     await swim.leave();
     await swim.close();
@@ -46,7 +46,7 @@ await ben.swim.join(`127.0.0.1:${ann.swim.localEndpoint.port}`); // A join excha
 console.log("ben knows:", [...ben.banned]);
 
 ben.ban("trudy");
-while (!ann.banned.has("trudy")) await sleep(10); // Gossip brings it.
+while (!ann.banned.has("trudy")) await sleep(10); // The update arrives by gossip.
 console.log("ann knows:", [...ann.banned]);
 
 await Promise.all([ann.stop(), ben.stop()]);

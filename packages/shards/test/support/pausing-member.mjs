@@ -1,4 +1,4 @@
-/** A member that stops or blocks itself when it is told to, and says what `isMine` returns right afterwards. */
+/** A child process that stops or blocks on request, and reports `isMine` as soon as it resumes. */
 import { startSerf } from "@x/serf/node";
 import { startSerfThread } from "@x/serf/thread";
 import { followShards } from "@x/shards";

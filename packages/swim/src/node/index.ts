@@ -1,13 +1,14 @@
 /**
  * SWIM membership on real sockets: UDP and TCP on one port, IPv4 and IPv6.
  *
- * Most programs need only `startSwim`. Read `start-swim.ts` and `running-swim.ts`, then `node-driver.ts`,
- * `transport.ts` and `socket-transport.ts`, which work with any protocol core.
+ * Most applications need only `startSwim`. To read the source, start with `start-swim.ts` and
+ * `running-swim.ts`. The protocol-independent I/O is in `node-driver.ts`, `transport.ts` and
+ * `socket-transport.ts`.
  *
  * @packageDocumentation
  */
 
-// A member.
+// Starting and running a member.
 export { startSwim, type StartSwimOptions } from "./start-swim.ts";
 export { RunningSwim, type Cancellable, type Target, type Timed } from "./running-swim.ts";
 export type { Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
@@ -16,11 +17,11 @@ export type { Clock } from "./runtime/clock.ts";
 export type { Logger } from "./runtime/logger.ts";
 export { endpointText } from "../address.ts";
 
-// Finding a cluster.
+// Joining a cluster.
 export type { FindAddresses, RetryJoinOptions } from "./joining/retry-join.ts";
 export type { AddressOutcome, AddressOutcomeKind } from "./joining/address-outcome.ts";
 
-// Carrying its traffic.
+// Transports.
 export type {
   Transport,
   TransportHandler,

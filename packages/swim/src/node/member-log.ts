@@ -23,7 +23,7 @@ export const logOptionAliases: readonly (readonly [string, string])[] = [
   ["logLevel", "log, with a logger that is set to that level"],
 ];
 
-/** What identifies a class of log lines. Each class has its own rate limit. */
+/** Identifies a class of log lines. Each class has its own rate limit. */
 interface LineClass {
   /** The prefix of the line. */
   readonly component: string;

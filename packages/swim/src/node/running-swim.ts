@@ -1,10 +1,9 @@
 /**
- * The public interface of a running member.
+ * The public API of a running member, comparable to memberlist's `Memberlist` type. Instances are
+ * created in `start-swim.ts`.
  *
- * Every method that waits takes an `AbortSignal`. When it aborts, the method rejects with `signal.reason`.
- * Messages that were already sent are not taken back.
- *
- * Read next: `start-swim.ts`, which creates it.
+ * Methods that wait on the network accept an `AbortSignal`, and reject with `signal.reason` when it
+ * aborts. Aborting does not undo messages that have already been sent.
  */
 import {
   argumentKinds,
@@ -41,6 +40,7 @@ import { PendingCalls } from "./driver/pending-calls.ts";
 
 /** The options of a call that can be aborted. */
 export interface Cancellable {
+  /** Cancels the call, which then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
 }
 
@@ -62,21 +62,23 @@ export interface JoinOptions extends Cancellable {
   readonly listed?: SeedListInfo;
 }
 
-/** A member's name, or an address with the name of the member there. */
+/**
+ * A recipient, given either as a member name or as an object with the member's endpoint and name.
+ */
 export type Target = string | Recipient;
 
-/** The parts of a `RunningSwim`. */
+/** The dependencies of a `RunningSwim`. */
 export interface RunningSwimParts {
   readonly core: Swim;
   readonly driver: NodeDriver<SwimEvent, SwimReport>;
   readonly events: EventBuffer<SwimEvent>;
   readonly resolve: JoinResolver;
-  /** Default: ready at once. */
+  /** The readiness gate. If omitted, the member is ready immediately. */
   readonly wait?: ReadinessGate;
 }
 
 const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
-/** How many host names are looked up at the same time. */
+/** The maximum number of concurrent host name lookups. */
 const RESOLVE_PARALLELISM = 16;
 
 /** A running cluster member, as returned by `startSwim`. */
@@ -91,7 +93,7 @@ export class RunningSwim implements AsyncDisposable {
   readonly catchUp?: () => number;
   #closing: Promise<void> | undefined;
 
-  /** @internal Made by `startSwim`. */
+  /** @internal Use `startSwim` to create an instance. */
   constructor(parts: RunningSwimParts) {
     this.#core = parts.core;
     this.#driver = parts.driver;
@@ -115,7 +117,7 @@ export class RunningSwim implements AsyncDisposable {
     return this.#readinessGate.isReady;
   }
 
-  /** This member as the others see it. */
+  /** The local member, as advertised to its peers. */
   get localMember(): Member {
     return this.#core.localMember;
   }
@@ -130,7 +132,7 @@ export class RunningSwim implements AsyncDisposable {
     return this.#core.allMembers();
   }
 
-  /** @returns the member with this name, in any state; `undefined` if it is unknown. */
+  /** Returns the member with this name in any state, or `undefined` if the name is unknown. */
   member(name: string): Member | undefined {
     return this.#core.member(name);
   }
@@ -173,13 +175,13 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Joins a cluster: exchanges state with the member at each address. An address is `[name/]host[:port]`.
-   * If a host name has several addresses, all are contacted. Without a port, this member's own port is
-   * used.
+   * Joins a cluster by running a push/pull with each address. If a host name resolves to several
+   * addresses, all of them are contacted. The port defaults to this member's own port.
    *
-   * @param given - one address or several.
-   * @returns how many addresses answered, at least 1 (0 if none was given).
-   * @throws {SwimError} `no-seed-answered` with every address and reason in `failures`; `shut-down`.
+   * @param given - one or more addresses, as `[name/]host[:port]`.
+   * @returns the number of addresses that responded, which is 0 only if the list was empty.
+   * @throws {SwimError} `shut-down`, or `no-seed-answered` with the reason for each address in
+   *   `failures`.
    */
   async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
     checkArgument("addresses of join", given, argumentKinds.textOrTexts);
@@ -211,7 +213,7 @@ export class RunningSwim implements AsyncDisposable {
    * Broadcasts a graceful leave, and waits until it has finished retransmitting or no peers remain.
    * The member keeps responding until `close`.
    *
-   * @throws {SwimError} `timed-out` if the news was not sent often enough in time; `shut-down`.
+   * @throws {SwimError} `shut-down`, or `timed-out` if the broadcast does not finish in time.
    */
   async leave(options: Timed = {}): Promise<void> {
     checkOptions("leave", options, TIMED_KINDS);
@@ -224,12 +226,12 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Replaces this member's metadata, and announces it.
+   * Replaces this member's metadata and broadcasts the change.
    *
-   * @param given - at most 512 bytes; text is sent as UTF-8.
-   * @throws {SwimError} `timed-out` if the news was not sent often enough in time (the metadata stays
-   *   changed); `shut-down`.
-   * @throws {RangeError} for more than 512 bytes.
+   * @param given - the new metadata. A string is encoded as UTF-8.
+   * @throws {SwimError} `shut-down`, or `timed-out` if the broadcast does not finish in time. A
+   *   timeout does not roll back the change.
+   * @throws {RangeError} if the metadata exceeds 512 bytes.
    */
   async updateMeta(given: Payload, options: Timed = {}): Promise<void> {
     checkOptions("updateMeta", options, TIMED_KINDS);
@@ -243,11 +245,11 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Pings one member. This does not change its state.
+   * Pings a member. The result does not affect failure detection.
    *
    * @returns the round-trip time in milliseconds.
-   * @throws {SwimError} `timed-out` if no answer came within `probeTimeoutMs`; `unknown-member`;
-   *   `shut-down`.
+   * @throws {SwimError} `unknown-member`, `shut-down`, or `timed-out` if no ack arrives within
+   *   `probeTimeoutMs`.
    */
   async ping(
     target: string | (Recipient & { readonly name: string }),
@@ -264,8 +266,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Sends bytes, or text as UTF-8, in one datagram. It may get lost or arrive out of order. The receiver
-   * gets a `user-message` event.
+   * Sends a best-effort message in one datagram, which may be lost or reordered. A string is
+   * encoded as UTF-8. The recipient receives a `user-message` event.
    *
    * @throws {SwimError} `unknown-member`, `too-large`, `shut-down`.
    */
@@ -278,8 +280,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Sends bytes, or text as UTF-8, over a new TCP connection. Resolves when they are sent. Nothing confirms
-   * that the receiver handled them.
+   * Sends a message over a new TCP connection. A string is encoded as UTF-8. The call resolves once
+   * the message is sent, with no confirmation that the recipient has processed it.
    *
    * @throws {SwimError} `send-failed` with the reason; `unknown-member`, `too-large`, `shut-down`.
    */
@@ -295,7 +297,10 @@ export class RunningSwim implements AsyncDisposable {
     if (failure !== undefined) throw new SwimError("send-failed", failure.message);
   }
 
-  /** Sends the new broadcasts of the delegate now, and not in the next round. Does nothing after `close`. */
+  /**
+   * Gossips the delegate's new broadcasts without waiting for the next round. Does nothing after
+   * `close`.
+   */
   requestGossip(): void {
     if (!this.isClosed) this.#driver.call((nowMs) => this.#core.requestGossip(nowMs));
   }
@@ -314,7 +319,7 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   async #close(): Promise<void> {
-    // Reject first: when the core shuts down, it settles waiting calls as if they had ended normally.
+    // Reject pending calls first, because shutting down the core would resolve them as successful.
     this.#pending.rejectAll(shutDownError());
     this.#readinessGate.abandon(shutDownError());
     this.#driver.call((nowMs) => this.#core.shutdown(nowMs));
@@ -378,7 +383,7 @@ type SendSettled = Parameters<Swim["sendReliable"]>[3];
 const CANCELLABLE_KINDS = { signal: argumentKinds.signal };
 const TIMED_KINDS = { ...CANCELLABLE_KINDS, timeoutMs: argumentKinds.number };
 
-/** @throws {TypeError} unless it is a name or has an endpoint. */
+/** @throws {TypeError} unless `target` is a member name or an object with an endpoint. */
 function checkTarget(call: string, target: unknown): void {
   const isRecipient = argumentKinds.record.accepts(target) && "endpoint" in (target as object);
   if (typeof target === "string" || isRecipient) return;
@@ -413,9 +418,9 @@ const ADVICE_BY_OUTCOME: Partial<Record<AddressOutcomeKind, string>> = {
 };
 
 /**
- * The error of a join that has reached nobody, with advice that fits the reasons.
+ * Builds the error for a join that reached no seed, with advice based on the kinds of failure.
  *
- * @param addresses - as they were given. The error lists its failures in this order.
+ * @param addresses - the caller's original addresses, which determine the order of the failures.
  */
 function noSeedAnswered(
   addresses: readonly string[],

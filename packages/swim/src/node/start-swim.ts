@@ -1,7 +1,7 @@
 /**
- * Starts a member with one call.
+ * Validates options and wires up a member's transport, core and driver, like memberlist's `Create`.
  *
- * Read next: `running-swim.ts` (what it returns), `node-driver.ts` (what runs the core).
+ * See `running-swim.ts` for the returned API, and `node-driver.ts` for how the core is run.
  */
 import { hostname } from "node:os";
 import zlib from "node:zlib";
@@ -76,8 +76,9 @@ export interface StartSwimOptions
   /** Hooks through which the application takes part in the protocol. */
   readonly delegate?: SwimDelegate;
   /**
-   * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log lines.
-   * `console` receives no debug lines, because it has no level filter. Default: nothing is logged.
+   * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log
+   * lines. `console` receives no debug lines, because it has no level filter. Default: nothing is
+   * logged.
    */
   readonly log?: Logger;
   /**
@@ -114,10 +115,11 @@ const BASE64 = /^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i;
  * Starts a member, which binds UDP and TCP on one port, announces itself and begins failure
  * detection.
  *
- * @returns the member. It is alone until it joins others, or others join it.
- * @throws {RangeError | TypeError} naming the option, its value and its bound.
+ * @returns the running member, which has no peers until it joins a cluster or is joined.
+ * @throws {RangeError | TypeError} if an option is invalid.
  * @throws {KeyringError} `key-size`.
- * @throws {SwimError} `no-private-address`, `no-seed-answered`; or the system's error if the address cannot be bound.
+ * @throws {SwimError} `no-private-address` or `no-seed-answered`.
+ * @throws the system error if the address cannot be bound.
  *
  * @example
  * await using swim = await startSwim({ name: "blue", bind: "127.0.0.1:7946", profile: "lan" });
@@ -173,7 +175,10 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
   return swim;
 }
 
-/** Programs that give both have made the keyring from this key, and may have changed its keys since. */
+/**
+ * Adds `encryptKey` to an empty keyring. A non-empty keyring is left unchanged, because the
+ * application may have created it from `encryptKey` and rotated the keys since.
+ */
 function keyringWith(encryptKey: string, keyring = Keyring.create()): Keyring {
   const key = Buffer.from(encryptKey, "base64");
   if (!keyring.isEmpty) {
@@ -187,7 +192,7 @@ function keyringWith(encryptKey: string, keyring = Keyring.create()): Keyring {
     }
     return keyring;
   }
-  // `Buffer` skips what is no base64, and would make another key of the rest.
+  // Validate explicitly, because `Buffer` skips invalid characters and would yield a different key.
   if (!BASE64.test(encryptKey.replaceAll(/[\r\n]/g, ""))) {
     throw new TypeError(
       "encryptKey is not valid base64: expected 16, 24 or 32 base64-encoded bytes",
@@ -229,7 +234,9 @@ function completeOptions(options: StartSwimOptions, transport: Transport): SwimO
 
 const { callback, record, signal, text, textOrTexts, unchecked } = argumentKinds;
 
-/** The options that are not options of the protocol. */
+/**
+ * Validators for the options that `startSwim` handles itself instead of passing them to the core.
+ */
 const START_KINDS: Readonly<
   Record<Exclude<keyof StartSwimOptions, keyof SwimOptionsInput> | "name", ArgumentKind>
 > = {
@@ -252,7 +259,10 @@ const START_KINDS: Readonly<
 
 const KNOWN_OPTIONS = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
 
-/** Options of `startSerf`, of the core alone, and of most servers. */
+/**
+ * Maps option names that users may know from `startSerf`, the core or other libraries to the
+ * `startSwim` equivalent.
+ */
 const MISPLACED_OPTION_HINTS = new Map([
   ["keyringPath", "keyring"],
   ["tags", "meta"],
@@ -268,7 +278,11 @@ const MISPLACED_OPTION_HINTS = new Map([
   ),
 ]);
 
-/** @throws {TypeError} naming an option of another type. Those of the protocol are checked there. */
+/**
+ * Validates the startup options. Protocol options are validated by `resolveSwimOptions`.
+ *
+ * @throws {TypeError} if an option has the wrong type.
+ */
 function checkStartOptions(options: StartSwimOptions): void {
   checkArgument("options of startSwim", options, record);
   warnOfExposure("startSwim", options, (name) => KNOWN_OPTIONS.has(name));
@@ -277,7 +291,7 @@ function checkStartOptions(options: StartSwimOptions): void {
   checkRetryJoin(options);
 }
 
-/** All other options are options of the protocol, which are checked there. */
+/** Extracts the protocol options, meaning every option that is not in `START_KINDS`. */
 function protocolOptions(
   options: StartSwimOptions,
 ): Omit<SwimOptionsInput, "name" | "advertiseEndpoint"> {
@@ -312,7 +326,10 @@ function listener(
   };
 }
 
-/** Warns once of each fault that nothing else would show. The others ignore one of two members with one name. */
+/**
+ * Creates the default report handler, which warns once about each problem that would otherwise go
+ * unnoticed: a failing hook, or a name conflict (peers ignore one of the conflicting members).
+ */
 function reportWarner(name: string): (report: SwimReport) => void {
   const warnedOf = new Set<string>();
   const warn = (subject: string, message: string, code: string): void => {

@@ -1,4 +1,4 @@
-/** Runs the option `retryJoin` for a member that `startSwim` has started. */
+/** Connects a `RunningSwim` to the seed poller that implements `retryJoin`. */
 import type { Endpoint } from "../endpoint.ts";
 import { addressKey } from "../exchange/address-key.ts";
 import type { InitialJoinAttempts, SearchingMember } from "./joining/seed-poller.ts";
@@ -6,21 +6,21 @@ import { type RetryJoinSetup, startRetryJoin } from "./joining/retry-join.ts";
 import type { RunningSwim } from "./running-swim.ts";
 import type { Transport } from "./transport/transport.ts";
 
-/** How many addresses of members that left are remembered; the latest ones. */
+/** The maximum number of departed members' addresses to remember. The oldest are evicted first. */
 const LEFT_ADDRESS_LIMIT = 1_024;
 
-/** Does nothing without `retryJoin`. It ends when the member leaves or closes. */
+/** If `retryJoin` is set, polls the seeds until the member leaves or closes. */
 export function startSwimRetryJoin(
   swim: RunningSwim,
   transport: Transport,
   options: RetryJoinSetup,
 ): void {
   if (options.retryJoin === undefined) return;
-  // The member table forgets a member soon after it has left.
+  // Track departed members here, because the member table reaps them soon after they leave.
   const left = new Map<string, Endpoint>();
   const follow = async (): Promise<void> => {
     for await (const event of swim.events()) {
-      // A join would bring this member back.
+      // Stop polling after a leave, because a join would bring this member back into the cluster.
       if (swim.localMember.state === "left") break;
       if (event.kind !== "member-left" && event.kind !== "member-joined") continue;
       const { endpoint, state } = event.member;

@@ -1,22 +1,21 @@
 /**
- * Compound messages: several messages in one datagram. First their count, then their lengths, then the
- * messages.
+ * Compound messages pack several messages into one datagram. The layout is a type byte, the part
+ * count, a table of 16-bit lengths, and then the parts. See memberlist's `makeCompoundMessage`.
  *
  * Source: wire specification §8.
  */
 import { WireError } from "./errors.ts";
 import { MessageType } from "./message.ts";
 
-/** The most parts of one compound message. Source: wire specification §8. @internal */
+/** The maximum number of parts in a compound message. Source: wire specification §8. @internal */
 export const maxCompoundParts = 255;
 
 /** The size of the type byte and the count. */
 export const COMPOUND_HEAD_BYTES = 2;
 
-/** How many bytes each part needs besides its own, for its length. @internal */
+/** The size of each part's entry in the length table. @internal */
 export const compoundPartOverheadBytes = 2;
 
-/** The most bytes of one part. */
 const MAX_PART_BYTES = 0xffff;
 
 /** The size of a compound message with these parts. */
@@ -26,7 +25,11 @@ export function compoundBytes(parts: readonly Uint8Array[]): number {
   return bytes;
 }
 
-/** Writes `compoundBytes(parts)` bytes. @throws {RangeError} above 255 parts, or 65,535 bytes of one. */
+/**
+ * Writes a compound message, which occupies `compoundBytes(parts)` bytes of `target`.
+ *
+ * @throws {RangeError} if there are more than 255 parts, or a part exceeds 65,535 bytes.
+ */
 export function writeCompound(
   parts: readonly Uint8Array[],
   target: Uint8Array,
@@ -54,8 +57,10 @@ export function writeCompound(
 }
 
 /**
- * Calls `visit` with each part, until it returns false. @returns how many parts are missing or incomplete; 0
- * if it returned false. @throws {WireError} as `partCount`.
+ * Calls `visit` with the byte range of each part, stopping early if `visit` returns false.
+ *
+ * @returns the number of missing or truncated parts, or 0 if stopped early.
+ * @throws {WireError} `truncated` if the header is incomplete.
  */
 export function walkCompound(
   bytes: Uint8Array,
@@ -73,7 +78,7 @@ export function walkCompound(
   return 0;
 }
 
-/** @throws {WireError} `truncated` if the count or a length is missing; then no part is usable. */
+/** @throws {WireError} `truncated` if the count or the length table is incomplete. */
 export function partCount(bytes: Uint8Array): number {
   const count = bytes[1];
   const headBytes = COMPOUND_HEAD_BYTES + compoundPartOverheadBytes * (count ?? 0);

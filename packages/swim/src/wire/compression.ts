@@ -1,5 +1,6 @@
 /**
- * The compress envelope: a record with the number of the algorithm and the compressed bytes.
+ * The compression envelope, a msgpack record that holds an algorithm ID and the compressed bytes.
+ * See memberlist's `compressPayload`.
  *
  * Source: wire specification §7.
  */
@@ -10,12 +11,12 @@ import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { record, unsigned } from "./record-format.ts";
 
-/** The number of LZW, the only algorithm of the reference. */
+/** The ID of LZW, the only algorithm that memberlist supports. */
 const LZW_ALGORITHM = 0;
 
 const envelope = record<{ algorithm: number; compressed: Uint8Array }>({
   algorithm: ["Algo", unsigned(255)],
-  // Read without copying.
+  // This custom format returns a view of the input instead of a copy.
   compressed: [
     "Buf",
     {
@@ -26,7 +27,7 @@ const envelope = record<{ algorithm: number; compressed: Uint8Array }>({
 });
 const writer = new MsgpackWriter();
 
-/** @returns the envelope of `bytes`, even if it is longer. */
+/** Compresses `bytes` into an envelope, even if the result is larger than the input. */
 export function compressEnvelope(bytes: Uint8Array): Uint8Array {
   writer.reset();
   writer.writeByte(MessageType.compress);
@@ -34,32 +35,37 @@ export function compressEnvelope(bytes: Uint8Array): Uint8Array {
   return writer.finish();
 }
 
-/** Shorter messages have few repetitions, and the envelope needs 16 bytes. */
-const LEAST_COMPRESSIBLE_BYTES = 96;
+/** Shorter messages rarely compress enough to make up for the 16-byte envelope. */
+const MIN_COMPRESSIBLE_BYTES = 96;
 
 /**
- * Compresses a message if that makes it shorter. For short ones and acks it is not tried, which saves an idle
- * member a twentieth of its processor time.
+ * Compresses a message if that makes it smaller. Short messages and acks are skipped, which saves
+ * an idle member about 5% of its CPU time.
  */
 export function compressIfShorter(bytes: Uint8Array): Uint8Array {
-  if (bytes.length < LEAST_COMPRESSIBLE_BYTES || bytes[0] === MessageType.ack) return bytes;
+  if (bytes.length < MIN_COMPRESSIBLE_BYTES || bytes[0] === MessageType.ack) return bytes;
   const compressed = compressEnvelope(bytes);
   return compressed.length < bytes.length ? compressed : bytes;
 }
 
 /**
- * Opens an envelope; bytes after it are ignored. @throws {WireError} as the reader and `decompressLzw`;
- * `unknown-algorithm`; `empty` if the result is empty.
+ * Decompresses an envelope, ignoring any trailing bytes.
+ *
+ * @throws {WireError} `unknown-algorithm`, `empty` if the output is empty, or any msgpack or LZW
+ *   decoding error.
  */
 export function openCompressEnvelope(bytes: Uint8Array, maxBytes: number): Uint8Array {
   return notEmpty(decompressLzw(compressedBytes(bytes), maxBytes));
 }
 
-/** An envelope that is decompressed in several steps, because it may have megabytes. */
+/** Decompresses an envelope incrementally, because its contents may be several megabytes. */
 export class CompressEnvelope {
   readonly #expansion: LzwExpansion;
 
-  /** @param bytes - must not change until the envelope is open. @throws {WireError} as above. */
+  /**
+   * @param bytes - must not be modified until decompression has finished.
+   * @throws {WireError} if the envelope is malformed or uses an unknown algorithm.
+   */
   constructor(bytes: Uint8Array, maxBytes: number) {
     this.#expansion = new LzwExpansion(compressedBytes(bytes), maxBytes);
   }
@@ -69,7 +75,12 @@ export class CompressEnvelope {
     return this.#expansion.writtenBytes;
   }
 
-  /** About `moreBytes` more. @returns the result after the last step. @throws {WireError} as above. */
+  /**
+   * Decompresses roughly `moreBytes` of further output.
+   *
+   * @returns the complete output, or `undefined` if more steps are needed.
+   * @throws {WireError} if the data is malformed, too large or empty.
+   */
   advance(moreBytes: number): Uint8Array | undefined {
     return this.#expansion.advance(moreBytes) ? notEmpty(this.#expansion.takeBytes()) : undefined;
   }

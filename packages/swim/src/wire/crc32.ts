@@ -1,16 +1,19 @@
 /**
  * The checksum of datagrams: CRC-32 (IEEE 802.3, reflected polynomial edb88320).
  *
- * On Node and Bun the core gets `zlib.crc32`. The plain version here serves a core that gets none,
- * such as one in a browser.
+ * On Node and Bun, the core uses `zlib.crc32`. This pure JavaScript fallback is for other
+ * environments, such as browsers.
  *
  * Source: wire specification §6.
  */
 
-/** Calculates the CRC-32 of all bytes, as `zlib.crc32` does. @returns 0 to 2³² − 1. */
+/** Computes a CRC-32 as an unsigned 32-bit integer, like `zlib.crc32`. */
 export type Crc32 = (bytes: Uint8Array) => number;
 
-/** Made at its first use: the loop starts V8's optimizer, which costs an agent 3.5 MiB. */
+/**
+ * The lookup table. It is built lazily because the loop triggers V8's optimising compiler, which
+ * adds 3.5 MiB to an agent's memory use.
+ */
 let remainders: Int32Array | undefined;
 
 function remainderOf(byte: number): number {
@@ -21,7 +24,7 @@ function remainderOf(byte: number): number {
 
 /**
  * @example
- * plainCrc32(Uint8Array.of(0x61)).toString(16); // => "e8b7be43"
+ * portableCrc32(Uint8Array.of(0x61)).toString(16); // => "e8b7be43"
  */
 export const portableCrc32: Crc32 = (bytes) => {
   remainders ??= Int32Array.from({ length: 256 }, (_, byte) => remainderOf(byte));

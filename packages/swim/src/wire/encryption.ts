@@ -1,9 +1,10 @@
 /**
- * Encryption with AES-GCM: a version byte, a nonce of 12 bytes, the ciphertext, a tag of 16.
+ * AES-GCM payload encryption, as in memberlist's `security.go`. The layout is a version byte, a
+ * 12-byte nonce, the ciphertext and a 16-byte tag.
  *
- * Version 0 pads the plaintext to blocks of 16 bytes, version 1 does not. The version byte is not
- * authenticated. So an attacker can change it from 1 to 0, and the packet still decrypts. Therefore all
- * bytes of the padding are checked.
+ * Version 0 pads the plaintext to 16-byte blocks, and version 1 uses no padding. The version byte
+ * is not authenticated, so a packet still decrypts if an attacker changes it from 1 to 0. For that
+ * reason, every padding byte is validated.
  *
  * Source: wire specification §4.1, §13.
  */
@@ -11,35 +12,33 @@ import type { Keyring } from "../keyring.ts";
 import type { Aead } from "./aead.ts";
 import { WireError } from "./errors.ts";
 
-/** Version 0 is for members with protocol 1. */
+/** The encryption format version. Version 0 is used by members that speak protocol version 1. */
 export type SealVersion = 0 | 1;
 
-/** The size of a nonce. */
 export const NONCE_BYTES = 12;
 
 const TAG_BYTES = 16;
 const BLOCK_BYTES = 16;
 const HEAD_BYTES = 1 + NONCE_BYTES;
 
-/** The most bytes that encryption adds. */
+/** Returns the maximum number of bytes that encryption adds. */
 export function maxSealOverheadBytes(version: SealVersion): number {
   return version === 0 ? HEAD_BYTES + TAG_BYTES + BLOCK_BYTES : HEAD_BYTES + TAG_BYTES;
 }
 
-/** The size of an encrypted plaintext of `plaintextBytes`. */
+/** Returns the size of a plaintext after encryption. */
 export function sealedBytes(version: SealVersion, plaintextBytes: number): number {
   const padding = version === 0 ? BLOCK_BYTES - (plaintextBytes % BLOCK_BYTES) : 0;
   return HEAD_BYTES + plaintextBytes + padding + TAG_BYTES;
 }
 
 /**
- * Encrypts.
+ * Encrypts a payload.
  *
- * @param version - the version of the format.
- * @param key - 16, 24 or 32 bytes: the keyring's primary.
- * @param nonce - 12 fresh random bytes, never used twice with one key.
- * @param additionalData - authenticated, but not part of the result.
- * @returns version, nonce, ciphertext, tag.
+ * @param key - the keyring's primary key, of 16, 24 or 32 bytes.
+ * @param nonce - 12 fresh random bytes, which must never be reused with the same key.
+ * @param additionalData - data that is authenticated but not included in the result.
+ * @returns the version, nonce, ciphertext and tag, concatenated.
  */
 export function seal(
   version: SealVersion,
@@ -59,13 +58,13 @@ export function seal(
 }
 
 /**
- * Decrypts with the first key that fits. Tries the primary key first.
+ * Decrypts a payload by trying each key in turn, starting with the primary key.
  *
- * @param payload - version, nonce, ciphertext, tag.
- * @param additionalData - the same as when it was sealed.
- * @returns the plaintext, at least one byte.
- * @throws {WireError} `empty`, `truncated`, `unknown-algorithm` for a version above 1,
- *   `undecryptable` if no key fits, `bad-padding`.
+ * @param payload - the output of `seal`.
+ * @param additionalData - must match the value passed to `seal`.
+ * @returns the plaintext, which is never empty.
+ * @throws {WireError} `empty`, `truncated`, `bad-padding`, `unknown-algorithm` for a version above
+ *   1, or `undecryptable` if no key works.
  */
 export function open(
   payload: Uint8Array,
@@ -93,7 +92,7 @@ export function open(
   throw new WireError("undecryptable", "No installed keys could decrypt the message");
 }
 
-/** Up to a whole block; each added byte is their number. Source: PKCS#7, RFC 5652 §6.3. */
+/** Applies PKCS#7 padding. Source: RFC 5652 §6.3. */
 function pad(plaintext: Uint8Array): Uint8Array {
   const padding = BLOCK_BYTES - (plaintext.length % BLOCK_BYTES);
   const padded = new Uint8Array(plaintext.length + padding).fill(padding);
@@ -101,7 +100,12 @@ function pad(plaintext: Uint8Array): Uint8Array {
   return padded;
 }
 
-/** Deviation: the reference checks only the last byte, and crashes if it is larger than the plaintext. */
+/**
+ * Validates and removes PKCS#7 padding.
+ *
+ * Deviation: memberlist reads only the last byte, and crashes if its value exceeds the plaintext
+ * length.
+ */
 function unpad(padded: Uint8Array): Uint8Array {
   const padding = padded[padded.length - 1] ?? 0;
   const isPadded =

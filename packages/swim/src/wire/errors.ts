@@ -1,22 +1,23 @@
 /**
- * The reason why received data was rejected. Programs branch on the code, not on the text.
+ * The reason why received data was rejected. Branch on this code rather than on the error message.
  *
- * - `empty`: an empty datagram, part or plaintext instead of a message.
- * - `truncated`: the bytes end too early.
- * - `parts-missing`: a compound message lacks some of its parts. The others are used.
- * - `unknown-type`: there is no message with this type byte. `misplaced-type`: such a message is not
- *   allowed here.
- * - `too-deep`, `too-many`, `too-large`: a named limit of `WireLimits` is reached.
- * - `malformed`: the wrong kind of msgpack value, an impossible LZW code, or a bad compound message.
- * - `out-of-range`: a number the field cannot hold.
- * - `invalid-field`: a value that no correct member sends (an address of 5 bytes, an empty name).
- * - `unknown-algorithm`: an unknown number of a compression or encryption algorithm.
- * - `checksum-mismatch`: the checksum is wrong. `label-invalid`: the label header has no label.
- *   `label-mismatch`: the label of another cluster.
- * - `undecryptable`: no key fits, or a datagram is not encrypted. `not-encrypted`: a stream must be
- *   encrypted, but is not.
- * - `no-key`: an encrypted frame, but there is no key.
- * - `bad-padding`: a key fits, but the padding is wrong.
+ * - `empty`: a datagram, compound part or plaintext is empty.
+ * - `truncated`: the input ends unexpectedly.
+ * - `parts-missing`: a compound message is incomplete. Its intact parts are still processed.
+ * - `unknown-type`: the type byte is not recognised.
+ * - `misplaced-type`: the message type is not allowed in this context.
+ * - `too-deep`, `too-many`, `too-large`: one of the `WireLimits` was exceeded.
+ * - `malformed`: a msgpack value has the wrong type, or an LZW code or compound message is invalid.
+ * - `out-of-range`: a number does not fit in its field.
+ * - `invalid-field`: a field has an invalid value, such as a 5-byte address or an empty name.
+ * - `unknown-algorithm`: the compression or encryption algorithm is not recognised.
+ * - `checksum-mismatch`: the checksum is wrong.
+ * - `label-invalid`: the label header is empty.
+ * - `label-mismatch`: the label belongs to another cluster.
+ * - `undecryptable`: no key decrypts the data, or a datagram is not encrypted.
+ * - `not-encrypted`: a plaintext stream arrived although encryption is required.
+ * - `no-key`: an encrypted frame arrived although no key is configured.
+ * - `bad-padding`: decryption succeeded, but the padding is invalid.
  *
  * Source: wire specification §13.
  */
@@ -41,12 +42,12 @@ export type WireErrorCode =
   | "no-key"
   | "bad-padding";
 
-/** Received bytes are not a valid message. Decoders throw only this error. */
+/** The error for received bytes that are not a valid message. Decoders throw no other error. */
 export class WireError extends Error {
   /** A machine-readable error code. */
   readonly code: WireErrorCode;
 
-  /** @param message - for people. It must not contain received text. */
+  /** @param message - a human-readable description, which must not include untrusted input. */
   constructor(code: WireErrorCode, message: string) {
     super(message);
     this.name = "WireError";

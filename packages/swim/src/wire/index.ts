@@ -1,14 +1,13 @@
 /**
- * The wire format of the reference: encodes and decodes messages, datagrams and streams.
+ * Encodes and decodes messages, datagrams and streams in memberlist's wire format.
  *
- * - It reads everything that the reference writes, and the reference reads everything that it writes.
- * - Decoding throws only `WireError`, for any bytes.
- * - Everything that hostile bytes could make large or slow has a named limit (`WireLimits`).
+ * - The codecs interoperate with memberlist in both directions.
+ * - Decoders throw only `WireError`, whatever the input.
+ * - `WireLimits` bounds the memory and CPU time that malicious input can consume.
  *
- * Reading order: `message.ts` (the messages), `message-codec.ts` (their bytes), `packet.ts` (datagrams),
- * `stream-frame.ts` (streams); then the parts of these:
- * `record-format.ts` and `msgpack-dialect.ts`, `compound.ts`, `compression.ts` and `lzw.ts`,
- * `encryption.ts`, `label.ts`.
+ * To read the source, start with `message.ts` (types), `message-codec.ts` (encoding), `packet.ts`
+ * (datagrams) and `stream-frame.ts` (streams). They build on `record-format.ts`,
+ * `msgpack-dialect.ts`, `compound.ts`, `compression.ts`, `lzw.ts`, `encryption.ts` and `label.ts`.
  *
  * @packageDocumentation
  */

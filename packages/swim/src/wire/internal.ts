@@ -1,5 +1,6 @@
 /**
- * `@x/swim/wire/internal`: msgpack, names and addresses as bytes, for our own packages. Any version may change it.
+ * `@x/swim/wire/internal`: msgpack, name and address codecs for the other packages in this
+ * repository. They may change in any release.
  *
  * @packageDocumentation
  */

@@ -1,9 +1,9 @@
 /**
- * Converts IP addresses between bytes, as on the wire, and text.
+ * Converts IP addresses between wire bytes and strings.
  *
- * A member of the reference that is bound to 0.0.0.0 announces its IPv4 address in the 16-byte mapped form,
- * and members of the reference compare the bytes. So received bytes are stored unchanged. They are
- * converted to the short form only to show, contact or compare an address.
+ * When bound to 0.0.0.0, memberlist advertises its IPv4 address in the 16-byte IPv4-mapped form. It
+ * also compares addresses byte for byte, so we store received addresses unchanged. We normalise an
+ * address only to display, contact or compare it.
  *
  * Source: wire specification §9, §13.
  */
@@ -11,10 +11,10 @@
 const MAPPED_PREFIX_BYTES = 12;
 
 /**
- * The address as text.
+ * Formats an IP address as a string.
  *
  * @internal
- * @param bytes - 4 bytes, or 16; an IPv4-mapped one is shown as IPv4.
+ * @param bytes - 4 or 16 bytes. An IPv4-mapped address is formatted as IPv4.
  * @returns dotted IPv4, or IPv6 in the canonical form of RFC 5952.
  * @throws {RangeError} for any other length.
  *
@@ -36,13 +36,13 @@ export function addressText(bytes: Uint8Array): string {
 }
 
 /**
- * The raw bytes of an address.
+ * Parses an IP address into bytes.
  *
  * @internal
- * @param text - dotted IPv4, or IPv6 without brackets. A zone (`%eth0`) is ignored, because it has no
- *   meaning for other members.
+ * @param text - dotted IPv4, or IPv6 without brackets. A zone (`%eth0`) is ignored, because it has
+ *   no meaning for other members.
  * @returns 4 bytes for IPv4, 16 for IPv6.
- * @throws {RangeError} if the text is no IP address.
+ * @throws {RangeError} if the string is not an IP address.
  *
  * @example
  * addressBytes("::1").length; // => 16
@@ -54,10 +54,10 @@ export function addressBytes(text: string): Uint8Array {
 }
 
 /**
- * The shortest bytes of the same address.
+ * Normalises an IPv4-mapped address to 4 bytes.
  *
  * @internal
- * @returns 4 bytes for IPv4 and its mapped form (a view), else the bytes themselves.
+ * @returns a 4-byte view of a mapped address. Any other address is returned unchanged.
  * @throws {RangeError} unless there are 4 or 16 bytes.
  */
 export function canonicalAddress(bytes: Uint8Array): Uint8Array {
@@ -67,7 +67,7 @@ export function canonicalAddress(bytes: Uint8Array): Uint8Array {
   return isMapped(bytes) ? bytes.subarray(MAPPED_PREFIX_BYTES) : bytes;
 }
 
-/** Whether two addresses are the same, also if one is the mapped form of the other. @internal */
+/** Compares two addresses, treating an IPv4 address and its mapped form as equal. @internal */
 export function sameAddress(first: Uint8Array, second: Uint8Array): boolean {
   const firstStart = isMapped(first) ? MAPPED_PREFIX_BYTES : 0;
   const secondStart = isMapped(second) ? MAPPED_PREFIX_BYTES : 0;
@@ -80,8 +80,9 @@ export function sameAddress(first: Uint8Array, second: Uint8Array): boolean {
 }
 
 /**
- * Whether a member can have this address: it has 4 or 16 bytes, and is not the unspecified, a multicast or
- * the limited broadcast address. With such an address, one packet of ours could reach many machines.
+ * Whether the bytes are a valid 4-byte or 16-byte member address. Unspecified, multicast and
+ * limited broadcast addresses are rejected, so that a packet sent to a member cannot reach many
+ * machines.
  *
  * Source: wire specification §13.
  *
@@ -130,7 +131,7 @@ function ipv4Bytes(text: string): Uint8Array | undefined {
   const bytes = new Uint8Array(4);
   for (let i = 0; i < 4; i += 1) {
     const digits = match[i + 1] ?? "";
-    // Refuse "010": some programs read it as 8, others as 10 (RFC 6943 §3.1.1).
+    // Reject leading zeros, which some parsers read as octal (RFC 6943 §3.1.1).
     if ((digits.length > 1 && digits.startsWith("0")) || Number(digits) > 255) return undefined;
     bytes[i] = Number(digits);
   }
@@ -150,7 +151,7 @@ function ipv6Bytes(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** @param isLast - only the end of an address may be written as dotted IPv4. */
+/** @param isLast - whether `text` ends the address, the only place where dotted IPv4 is allowed. */
 function ipv6Groups(text: string, isLast: boolean): number[] | undefined {
   if (text === "") return [];
   const groups: number[] = [];

@@ -1,7 +1,9 @@
 /**
- * The label of a cluster. It comes first in every datagram, and in every connection from the side that
- * opens it. So members ignore packets from other clusters on the same network. The label is not secret and
- * does not protect against attacks. With a key, the encryption also authenticates it.
+ * The cluster label header, as in memberlist's `label.go`.
+ *
+ * The label prefixes every datagram and every outbound connection, so that members can ignore
+ * traffic from other clusters on the same network. It is sent in plaintext and is not a security
+ * measure. When encryption is enabled, the label is authenticated as additional data.
  *
  * Source: wire specification §3.
  */
@@ -10,7 +12,7 @@ import { MessageType } from "./message.ts";
 
 const NO_LABEL = new Uint8Array(0);
 
-/** The most bytes of a label. Source: wire specification §3. */
+/** The maximum label length. Source: wire specification §3. */
 export const MAX_LABEL_BYTES = 255;
 
 /** The size of the header for `label`. */
@@ -18,7 +20,11 @@ export function labelHeaderBytes(label: Uint8Array): number {
   return label.length === 0 ? 0 : 2 + label.length;
 }
 
-/** An empty label has no header. @throws {RangeError} if the label has more than 255 bytes. */
+/**
+ * Writes the label header, or nothing if the label is empty.
+ *
+ * @throws {RangeError} if the label exceeds 255 bytes.
+ */
 export function writeLabelHeader(label: Uint8Array, target: Uint8Array): void {
   if (label.length > MAX_LABEL_BYTES) {
     throw new RangeError(`a label must be at most ${MAX_LABEL_BYTES} bytes, got ${label.length}`);
@@ -29,7 +35,11 @@ export function writeLabelHeader(label: Uint8Array, target: Uint8Array): void {
   target.set(label, 2);
 }
 
-/** @returns a view, empty without a header. @throws {WireError} `truncated`, `label-invalid`. */
+/**
+ * Returns a view of the label, or an empty array if there is no label header.
+ *
+ * @throws {WireError} `truncated` or `label-invalid`.
+ */
 export function readLabel(bytes: Uint8Array): Uint8Array {
   if (bytes[0] !== MessageType.labelHeader) return NO_LABEL;
   const length = bytes[1];
@@ -40,7 +50,12 @@ export function readLabel(bytes: Uint8Array): Uint8Array {
   return bytes.subarray(2, 2 + length);
 }
 
-/** @throws {WireError} `label-mismatch`; for any label if a proxy checks and removes them. */
+/**
+ * Checks the received label against the configured label. With `isCheckedElsewhere`, a proxy is
+ * expected to have verified and stripped the label, so no label may be present.
+ *
+ * @throws {WireError} `label-mismatch`.
+ */
 export function checkLabel(
   received: Uint8Array,
   configured: Uint8Array,

@@ -1,13 +1,14 @@
 /**
- * LZW compression as in the reference: codes of 9 to 12 bits, packed with the least significant bit first.
+ * LZW compression, byte-compatible with memberlist, which uses Go's `compress/lzw`. Codes are 9 to
+ * 12 bits wide and are packed least significant bit first.
  *
- * Codes 0…255 are bytes, 256 clears the table, 257 ends the data, and 258… are table entries. The width of
- * the codes depends only on the number of data codes since the table was cleared last, so that the reader
- * knows it. The output has the same bytes as that of the reference.
+ * Codes 0 to 255 are literal bytes, 256 clears the table, 257 ends the data, and higher codes are
+ * table entries. The code width depends only on the number of data codes since the last clear, so
+ * the decoder can derive it.
  *
- * Both directions work in blocks of codes with one width. This is for V8: if the very first call of a loop
- * takes long, V8 compiles the loop for that call alone, and later calls take 50 % longer. With blocks, the
- * loop is called often, and V8 compiles it well.
+ * Both directions process short blocks of equal-width codes, which helps V8. If the first call to a
+ * loop runs for a long time, V8 optimises the loop for that call alone, and later calls take 50%
+ * longer. Many short calls avoid this.
  *
  * Source: wire specification §7; T. Welch, "A technique for high-performance data compression",
  * IEEE Computer 17 (6), 1984.
@@ -22,22 +23,21 @@ const FIRST_ENTRY = 258;
 const LAST_ENTRY = 4095;
 const MIN_CODE_BITS = 9;
 const MAX_CODE_BITS = 12;
-/** After this many data codes, the writer clears the table. Source: wire specification §7. */
+/** The encoder clears the table after this many data codes. Source: wire specification §7. */
 const CODES_PER_TABLE = 3838;
 
-/** How many bytes one block reads when compressing, or writes when decompressing. */
+/** The number of uncompressed bytes processed per block. */
 const BLOCK_BYTES = 1_024;
 
-/** The number of the entry at which codes become wider; `ofWidest` if they have the greatest width. */
-function nextSwitch(width: number, ofWidest: number): number {
-  return width === MAX_CODE_BITS ? ofWidest : FIRST_ENTRY + (1 << width) - END_CODE;
+/** Returns the table entry at which codes grow by one bit, or `atMaxWidth` if they cannot grow. */
+function nextSwitch(width: number, atMaxWidth: number): number {
+  return width === MAX_CODE_BITS ? atMaxWidth : FIRST_ENTRY + (1 << width) - END_CODE;
 }
 
 /**
- * Compresses.
+ * Compresses `bytes`, which may be empty.
  *
- * @param bytes - may be empty.
- * @returns new bytes; at least 3, at most about one and a half times as many as given.
+ * @returns a new array of at least 3 bytes, and at most about 1.5 times the size of the input.
  *
  * @example
  * [...compressLzw(new Uint8Array(0))]; // => [0, 3, 2]
@@ -47,32 +47,36 @@ export function compressLzw(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * The first part of the writer's table. For each prefix code it has the byte that followed it first, and
- * the entry for both, in 8 + 12 bits; −1 is none. Two of three bytes are found here. It needs a quarter of
- * the memory of the second part, `slots`.
+ * The fast path of the encoder's dictionary, indexed by prefix code. Each element packs the first
+ * byte seen after that prefix (8 bits) with the resulting code (12 bits), or is −1 if unused. This
+ * table serves two thirds of the lookups, in a quarter of the memory that `slots` takes.
  */
 const firstFollowers = new Int32Array(LAST_ENTRY + 1);
 
 /**
- * The second part of the writer's table, a hash table with open addressing. A slot has the prefix code, the
- * next byte and the number of the entry, in 12 + 8 + 12 bits; 0 is a free slot. Short inputs use only a
- * part of it, because it takes long to clear all of it.
+ * The rest of the encoder's dictionary, as an open-addressing hash table. Each slot packs a prefix
+ * code (12 bits), the next byte (8 bits) and the resulting code (12 bits), or is 0 if free. Short
+ * inputs use only part of the table, because clearing all of it is slow.
  */
 const slots = new Int32Array(16_384);
 
-/** 2³² divided by the golden ratio: spreads keys that differ in few bits. Source: Knuth, TAOCP 3, §6.4. */
+/**
+ * The Fibonacci hashing multiplier, 2³² divided by the golden ratio. Source: Knuth, TAOCP 3, §6.4.
+ */
 const HASH_FACTOR = 0x9e37_79b1 | 0;
 
 class LzwCompression {
   readonly #bytes: Uint8Array;
   readonly #output: Uint8Array<ArrayBuffer>;
   readonly #slotBits: number;
-  /** Where the next byte is read. `#prefix` is the code for the bytes before it that are not written yet. */
+  /**
+   * The offset of the next input byte. `#prefix` is the code of the pending match that ends here.
+   */
   #at = 1;
   #prefix: number;
   #entry = FIRST_ENTRY;
   #width = MIN_CODE_BITS;
-  /** Written, but not a whole byte yet: at most 7 bits. */
+  /** Up to 7 output bits that do not fill a byte yet. */
   #bits = 0;
   #bitCount = 0;
   #written = 0;
@@ -80,13 +84,13 @@ class LzwCompression {
   constructor(bytes: Uint8Array) {
     const length = bytes.length;
     this.#bytes = bytes;
-    // A code stands for at least one byte and has at most 12 bits; a clear comes every 3838 codes.
+    // The worst case is one 12-bit code per input byte, plus a clear code every 3838 codes.
     this.#output = sharedScratchBuffer(Math.ceil(length * 1.5) + (length >>> 9) + 16).bytes;
     this.#slotBits = Math.min(14, 34 - Math.clz32(length));
     this.#prefix = bytes[0] ?? 0;
   }
 
-  /** All of it. */
+  /** Compresses the whole input and returns the result. */
   finish(): Uint8Array {
     const length = this.#bytes.length;
     this.#startTable();
@@ -104,7 +108,9 @@ class LzwCompression {
     return this.#output.slice(0, this.#written);
   }
 
-  /** Reads up to `until`, or until the entry `switchAt` is the next: the codes have one width. */
+  /**
+   * Encodes at the current code width, stopping at input offset `until` or table entry `switchAt`.
+   */
   #writeBlock(until: number, switchAt: number): void {
     const bytes = this.#bytes;
     const output = this.#output;
@@ -141,7 +147,7 @@ class LzwCompression {
         }
         slots[slot] = (key << 12) | entry;
       }
-      // With at most 7 bits waiting and at most 12 in the code, up to two bytes are complete.
+      // Up to 7 pending bits plus a code of up to 12 bits complete at most two bytes.
       bits |= prefix << bitCount;
       bitCount += width;
       output[written] = bits;
@@ -160,7 +166,10 @@ class LzwCompression {
     this.#written = written;
   }
 
-  /** Makes the codes wider if needed, or clears the table if they have the greatest width. */
+  /**
+   * When the current width runs out of codes, adds a bit, or clears the table if already at 12
+   * bits.
+   */
   #switchWidth(): void {
     if (this.#entry < this.#nextSwitch()) return;
     if (this.#width < MAX_CODE_BITS) this.#width += 1;
@@ -179,7 +188,7 @@ class LzwCompression {
     this.#width = MIN_CODE_BITS;
   }
 
-  /** Writes one code; the loop over a block does the same for itself. */
+  /** Writes one code. `#writeBlock` inlines the same logic. */
   #write(code: number): void {
     this.#bits |= code << this.#bitCount;
     this.#bitCount += this.#width;
@@ -190,35 +199,35 @@ class LzwCompression {
   }
 }
 
-/** An entry number that is never reached. The reader uses it when its table is full. */
+/** An unreachable entry number, which keeps the decoder from widening codes beyond 12 bits. */
 const NO_ENTRY = 0x7fff_ffff;
-/** How many bytes a block may write after its end: the longest string, and the rest of a copied word. */
+/**
+ * Slack after each output block, for the longest possible string plus the overshoot of word copies.
+ */
 const OVERRUN_BYTES = 4_096;
 
-/** The memory for decompressing. */
+/** The decoder's working memory. */
 interface ExpansionMemory {
   /**
-   * For each entry since the table was cleared: where its string begins in the output. It ends with the
-   * first byte of the next one. There are two more places, for the time when the table is full.
+   * The output offset at which each table entry's string starts. The string for entry n runs from
+   * `starts[n]` to `starts[n + 1]` inclusive. Two extra elements absorb writes once the table is
+   * full.
    */
   readonly starts: Int32Array;
-  readonly workspace: (size: number) => ScratchBuffer;
+  readonly allocate: (size: number) => ScratchBuffer;
 }
 
 function newMemory(): ExpansionMemory {
-  return { starts: new Int32Array(LAST_ENTRY + 3), workspace: newScratchBuffer };
+  return { starts: new Int32Array(LAST_ENTRY + 3), allocate: newScratchBuffer };
 }
 
-const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), workspace: sharedScratchBuffer };
+const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), allocate: sharedScratchBuffer };
 
 /**
- * Decompresses.
+ * Decompresses `bytes` into a new array, ignoring any input after the end code.
  *
- * @param bytes - data up to an end code. Bytes after it are ignored.
- * @param maxBytes - the most bytes of the result.
- * @returns new bytes.
- * @throws {WireError} `truncated` without an end code, `malformed` for a code that is not yet
- *   defined, `too-large` for more than `maxBytes`.
+ * @throws {WireError} `truncated` if the end code is missing, `malformed` if a code is undefined,
+ *   or `too-large` if the output exceeds `maxBytes`.
  */
 export function decompressLzw(bytes: Uint8Array, maxBytes: number): Uint8Array {
   const expansion = new LzwExpansion(bytes, maxBytes, SHARED_MEMORY);
@@ -227,10 +236,10 @@ export function decompressLzw(bytes: Uint8Array, maxBytes: number): Uint8Array {
 }
 
 /**
- * Decompresses in several steps. A megabyte takes two milliseconds.
+ * An incremental LZW decoder. It decodes a megabyte in about 2 ms.
  *
- * It stores no strings. The string of entry n is the string of data code n − 258 and one more byte, and
- * these bytes are already next to each other in the output. So an entry is only a position and a length.
+ * The table stores output offsets instead of strings. Each entry is an earlier code's string plus
+ * the byte that followed it, so its bytes are already contiguous in the output.
  */
 export class LzwExpansion {
   readonly #input: DataView;
@@ -243,13 +252,15 @@ export class LzwExpansion {
   #width = MIN_CODE_BITS;
   #bitAt = 0;
 
-  /** @param memory - shared memory, if everything is decompressed in one step. Default: new memory. */
+  /**
+   * @param memory - may be shared only if decoding finishes in one step. Default: a new allocation.
+   */
   constructor(bytes: Uint8Array, maxBytes: number, memory: ExpansionMemory = newMemory()) {
-    this.#input = windowsOf(bytes);
+    this.#input = paddedView(bytes);
     this.#bitLength = 8 * bytes.length;
     this.#maxBytes = maxBytes;
     this.#memory = memory;
-    this.#output = memory.workspace(Math.min(maxBytes + 1, 4 * bytes.length) + OVERRUN_BYTES);
+    this.#output = memory.allocate(Math.min(maxBytes + 1, 4 * bytes.length) + OVERRUN_BYTES);
   }
 
   /** How many bytes have been decompressed so far. */
@@ -257,14 +268,18 @@ export class LzwExpansion {
     return this.#written;
   }
 
-  /** The result, as new bytes. */
+  /** Returns a copy of the output. */
   takeBytes(): Uint8Array {
     return this.#output.bytes.slice(0, this.#written);
   }
 
-  /** @returns whether it has finished. @throws {WireError} as `decompressLzw`. Then do not call it again. */
+  /**
+   * Decodes roughly `moreBytes` of further output, and returns whether decoding is complete.
+   *
+   * @throws {WireError} the same errors as `decompressLzw`. The decoder is unusable afterwards.
+   */
   advance(moreBytes: number): boolean {
-    // Stop only at one byte too many: after exactly `maxBytes` the end code may follow.
+    // Allow one byte beyond the limit, so that output of exactly `maxBytes` can reach its end code.
     const pauseAt = Math.min(this.#written + moreBytes, this.#maxBytes + 1);
     while (this.#written < pauseAt) {
       const until = Math.min(this.#written + BLOCK_BYTES, pauseAt);
@@ -287,16 +302,19 @@ export class LzwExpansion {
     return false;
   }
 
-  /** Reserves memory for the next block and as many bytes again, but hardly more than `maxBytes`. */
+  /** Doubles the output buffer if the next block would not fit, up to `maxBytes` plus slack. */
   #makeRoom(until: number): void {
-    const former = this.#output.bytes;
-    if (until + OVERRUN_BYTES <= former.length) return;
+    const previous = this.#output.bytes;
+    if (until + OVERRUN_BYTES <= previous.length) return;
     const size = Math.min(this.#maxBytes + 1, 2 * until) + OVERRUN_BYTES;
-    this.#output = this.#memory.workspace(size);
-    this.#output.bytes.set(former.subarray(0, this.#written));
+    this.#output = this.#memory.allocate(size);
+    this.#output.bytes.set(previous.subarray(0, this.#written));
   }
 
-  /** Reads codes of one width, up to `until`, `switchAt` or a code that is no data. @returns the last. */
+  /**
+   * Decodes at the current code width, stopping at output offset `until`, table entry `switchAt` or
+   * a control code. Returns the last code read.
+   */
   #readBlock(until: number, switchAt: number): number {
     const input = this.#input;
     const bitLength = this.#bitLength;
@@ -329,8 +347,9 @@ export class LzwExpansion {
         }
         let from = starts[code] ?? 0;
         const end = written + (starts[code + 1] ?? 0) - from + 1;
-        // Copy the first byte separately, because the string may end with this copy of it. Copy the others
-        // eight at a time. If that is too many, they are overwritten later.
+        // Write the first byte on its own, because it may also be the last byte of the source
+        // string (LZW's KwKwK case). Then copy eight bytes at a time. Any overshoot is overwritten
+        // later.
         output[written] = output[from] ?? 0;
         for (let to = written; to < end; to += 8, from += 8) {
           view.setInt32(to, view.getInt32(from, true), true);
@@ -347,8 +366,8 @@ export class LzwExpansion {
   }
 }
 
-/** Adds empty bytes at the end, because each code is read together with the bytes around it. */
-function windowsOf(bytes: Uint8Array): DataView {
+/** Returns a view padded to at least 4 bytes, because codes are extracted from 32-bit reads. */
+function paddedView(bytes: Uint8Array): DataView {
   const readable = bytes.length < 4 ? new Uint8Array(4) : bytes;
   if (readable !== bytes) readable.set(bytes);
   return new DataView(readable.buffer, readable.byteOffset, readable.length);

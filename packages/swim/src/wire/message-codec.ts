@@ -1,9 +1,9 @@
 /**
  * Encodes and decodes messages: a type byte and a msgpack body.
  *
- * Decoding has two steps. The first accepts the same bytes as the reference. The second
- * (`message-validation.ts`) refuses what no correct member sends. So the result of `decodeMessage` is
- * well-formed, but its content may be wrong.
+ * Decoding has two steps. Parsing accepts the same input as memberlist, and `message-validation.ts`
+ * then rejects values that a correct member never sends. A decoded message is therefore
+ * well-formed, but its claims may still be false.
  *
  * Source: wire specification §9, §10.
  */
@@ -28,7 +28,7 @@ import { defaultWireLimits, type WireLimits } from "./wire-limits.ts";
 export const uint16: Format<number> = unsigned(0xffff);
 export const uint32: Format<number> = unsigned(0xffff_ffff);
 
-/** An empty byte string is written as nil, as in the reference. */
+/** A byte string that is encoded as nil when empty, as in memberlist. */
 export const rawBytes: Format<Uint8Array> = {
   write: (writer, value) => writer.writeRaw(value.length === 0 ? undefined : value),
   read: (reader) => reader.readRawCopy(),
@@ -36,13 +36,15 @@ export const rawBytes: Format<Uint8Array> = {
 
 let recentVersions: Uint8Array = new Uint8Array(0);
 
-/** Nearly all members of a cluster have the same versions, so these bytes are shared. */
+/**
+ * A version list. Most members have the same versions, so the previous array is reused if equal.
+ */
 export const versions: Format<Uint8Array> = {
   write: (target, value) => rawBytes.write(target, value),
   read: (reader) => (recentVersions = reader.readRawCopy(recentVersions)),
 };
 
-/** A field that is left out if it is empty. */
+/** Makes a field optional, so that an empty value is omitted from the record. */
 function ifPresent<Value>(
   format: Format<Value>,
   isEmpty: (value: Value) => boolean,
@@ -57,7 +59,7 @@ function ifPresent<Value>(
   };
 }
 
-/** Where to send the answer. */
+/** The reply address fields, shared by direct and indirect pings. */
 const source = {
   sourceAddress: ["SourceAddr", ifPresent(rawBytes, (address) => address.length === 0)],
   sourcePort: ["SourcePort", ifPresent(uint16, (port) => port === 0)],
@@ -109,7 +111,9 @@ const alive = record<AliveMessage>({
   versions: ["Vsn", versions],
 });
 
-/** The type byte and body of each message. The fields are as the reference declares them. */
+/**
+ * The type byte and body format of each message. Fields follow memberlist's structs in `net.go`.
+ */
 const FORMATS: {
   readonly [Kind in DatagramMessage["kind"]]: readonly [
     type: number,
@@ -142,17 +146,18 @@ const BY_TYPE = new Map<number, Format<DatagramMessage>>(
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a message for a datagram: type byte and body. On streams, ping and ack have the same form.
+ * Encodes a datagram message as a type byte and a body. Pings and acks use the same encoding on
+ * streams.
  *
- * @returns bytes that never change.
- * @throws {RangeError} for a number its field cannot hold.
+ * @returns the encoded bytes, which later calls never overwrite.
+ * @throws {RangeError} if a number does not fit in its field.
  *
  * @example
  * encodeMessage({ kind: "nack", sequenceNumber: 5 }).length; // => 9
  */
 export function encodeMessage(message: DatagramMessage): Uint8Array {
   const [type, format] = FORMATS[message.kind] as readonly [number, Format<DatagramMessage>];
-  // An earlier call may have thrown before its end.
+  // Discard any partial output left by an earlier call that threw.
   writer.reset();
   writer.writeByte(type);
   format.write(writer, message);
@@ -160,11 +165,11 @@ export function encodeMessage(message: DatagramMessage): Uint8Array {
 }
 
 /**
- * Decodes a message of a datagram, without any envelopes.
+ * Decodes and validates a datagram message whose envelopes have been removed. A user message's
+ * payload is a view into `bytes`, and all other fields are copied.
  *
- * @param bytes - type byte and body; bytes after the body are ignored. A user message's payload
- *   is a view into them, everything else is copied out.
- * @throws {WireError} for anything but a well-formed message.
+ * @param bytes - the type byte and body. Trailing bytes are ignored.
+ * @throws {WireError} if the message is malformed.
  */
 export function decodeMessage(
   bytes: Uint8Array,
@@ -175,7 +180,7 @@ export function decodeMessage(
   return message;
 }
 
-/** The first step of `decodeMessage`: decodes as the reference does. */
+/** Parses a message without validating it, and so accepts the same input as memberlist. */
 export function decodeBody(bytes: Uint8Array): DatagramMessage {
   const type = bytes[0];
   if (type === undefined) throw new WireError("empty", "missing message type byte");

@@ -1,11 +1,11 @@
 /**
- * Rules for well-formed messages that the codec of the reference does not check.
+ * Validates decoded messages more strictly than memberlist does.
  *
- * They refuse messages that could do harm: a name that is too long for a ping, an address that reaches many
- * machines, an incomplete list of versions. They never refuse a message from a normally configured member
- * of the reference. Which networks and protocol versions are allowed is decided elsewhere.
+ * The checks reject harmful values, such as a name too long to fit in a ping, a multicast address
+ * or an incomplete version list. Messages from a normally configured memberlist peer always pass.
+ * Allowed networks and protocol compatibility are checked elsewhere.
  *
- * Source: wire specification §13, the checks a careful implementation adds.
+ * Source: wire specification §13.
  */
 import { WireError } from "./errors.ts";
 import { isMemberAddress } from "./ip.ts";
@@ -18,7 +18,10 @@ import {
 import { nameByteLength } from "./utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
-/** How many entries of a version list are used. More are ignored. Source: wire specification §10.6. */
+/**
+ * The required length of a version list. Extra entries are ignored. Source: wire specification
+ * §10.6.
+ */
 const VERSION_COUNT = 6;
 
 /** @throws {WireError} `invalid-field`, or `too-large` for a name or metadata above its limit. */
@@ -49,7 +52,7 @@ export function checkMessage(message: DatagramMessage, limits: WireLimits): void
   }
 }
 
-/** The same for a record of a push/pull. @throws {WireError} as `checkMessage`. */
+/** Validates a push/pull member record. @throws {WireError} `invalid-field` or `too-large`. */
 export function checkPushPullNode(node: PushPullNode, limits: WireLimits): void {
   checkName(node.name, limits);
   if (!isMemberAddress(node.address)) throw invalid("a member advertises an invalid address");
@@ -71,7 +74,7 @@ function checkAlive(message: AliveMessage, limits: WireLimits): void {
   checkIncarnation(message.incarnation);
 }
 
-/** Members begin with incarnation 1, so no correct alive claim has 0. */
+/** Rejects incarnation 0 in an alive claim, because incarnations start at 1. */
 function checkIncarnation(incarnation: number): void {
   if (incarnation === 0) throw invalid("a member claims to be alive with incarnation 0");
 }
@@ -82,7 +85,7 @@ function checkName(name: string, limits: WireLimits): void {
 }
 
 function checkNameLength(name: string, limits: WireLimits): void {
-  // A UTF-16 unit has at most three bytes, so the bytes of short names need not be counted.
+  // A UTF-16 code unit encodes to at most three bytes, so short names can skip the exact count.
   if (name.length * 3 > limits.nameBytes && nameByteLength(name) > limits.nameBytes) {
     throw new WireError("too-large", `a name has more than ${limits.nameBytes} bytes`);
   }

@@ -1,8 +1,8 @@
 /**
- * The messages between members, after decoding.
+ * The decoded protocol messages, which correspond to the structs in memberlist's `net.go`.
  *
- * Names of members may have any bytes, and members compare these bytes. So bytes that are not valid UTF-8
- * become lone surrogates U+DC80…U+DCFF in the text, which encode back to the same bytes (`utf8.ts`).
+ * Member names are arbitrary bytes and are compared byte for byte. To preserve them, bytes that are
+ * not valid UTF-8 are decoded as the lone surrogates U+DC80…U+DCFF (see `utf8.ts`).
  *
  * Source: wire specification §1, §10, §11.
  */
@@ -34,36 +34,36 @@ export interface SourceFields {
   readonly sourceNode?: string;
 }
 
-/** Asks a member for an ack. */
+/** A direct probe, which the recipient answers with an ack. */
 export interface PingMessage extends SourceFields {
   readonly kind: "ping";
   readonly sequenceNumber: number;
-  /** The name of the target. If it is empty, any member answers. */
+  /** The name of the intended recipient. If empty, the recipient responds whatever its name. */
   readonly node: string;
 }
 
-/** Asks a member to ping another one. */
+/** An indirect probe (SWIM's ping-req), which asks the recipient to ping a third member. */
 export interface IndirectPingMessage extends SourceFields {
   readonly kind: "indirect-ping";
-  /** The number that the ack or nack must have. */
+  /** The sequence number to echo in the ack or nack. */
   readonly sequenceNumber: number;
   /** Raw IP of the member to be pinged, 4 or 16 bytes. */
   readonly target: Uint8Array;
-  /** 0 = the receiver's own bind port. */
+  /** The target's port. If 0, the recipient uses its own bind port. */
   readonly port: number;
   readonly node: string;
   readonly wantsNack: boolean;
 }
 
-/** The answer to a ping. */
+/** The response to a ping. */
 export interface AckMessage {
   readonly kind: "ack";
   readonly sequenceNumber: number;
-  /** Empty when there is none. */
+  /** Optional application data, or an empty array. */
   readonly payload: Uint8Array;
 }
 
-/** Says that the target of an indirect ping has not answered in time. */
+/** Reports that the target of an indirect ping did not respond in time. */
 export interface NackMessage {
   readonly kind: "nack";
   readonly sequenceNumber: number;
@@ -74,7 +74,7 @@ export interface SuspectMessage {
   readonly kind: "suspect";
   readonly incarnation: number;
   readonly node: string;
-  /** The accuser. */
+  /** The name of the member that raised the suspicion. */
   readonly from: string;
 }
 
@@ -83,10 +83,10 @@ export interface DeadMessage {
   readonly kind: "dead";
   readonly incarnation: number;
   readonly node: string;
-  /** The accuser; equal to `node` if the member announced that it leaves. */
+  /** The name of the member that declared the failure. It equals `node` for a graceful leave. */
   readonly from: string;
   /**
-   * The accuser's minimum suspicion timeout, if it differs from the default of the accuser's profile.
+   * The accuser's minimum suspicion timeout, if it differs from its profile's default.
    *
    * Deviation: memberlist has no such field and ignores it.
    */
@@ -104,9 +104,12 @@ export interface AliveMessage {
    */
   readonly address: Uint8Array;
   readonly port: number;
-  /** Opaque, at most 512 bytes; empty when there is none. */
+  /** Opaque metadata of up to 512 bytes. It may be empty. */
   readonly meta: Uint8Array;
-  /** `[pmin, pmax, pcur, dmin, dmax, dcur]`; empty from very old members. */
+  /**
+   * The minimum, maximum and current protocol versions, followed by the same three versions for the
+   * delegate. Very old members send an empty array.
+   */
   readonly versions: Uint8Array;
 }
 
@@ -116,7 +119,7 @@ export interface UserMessage {
   readonly payload: Uint8Array;
 }
 
-/** The messages of datagrams, without envelopes. */
+/** Any message that a datagram can carry, excluding envelopes. */
 export type DatagramMessage =
   | PingMessage
   | IndirectPingMessage
@@ -130,14 +133,14 @@ export type DatagramMessage =
 /** Wire values of a member's state. Source: wire specification §11.2. */
 export const WireState = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 
-/** One member in a push/pull. */
+/** A member record in a push/pull message. */
 export interface PushPullNode {
   readonly name: string;
   readonly address: Uint8Array;
   readonly port: number;
   readonly meta: Uint8Array;
   readonly incarnation: number;
-  /** 0 alive, 1 suspect, 2 dead, 3 left; other numbers are ignored by the receiver. */
+  /** A `WireState` value. Receivers ignore records with an unknown state. */
   readonly state: number;
   readonly versions: Uint8Array;
 }
@@ -148,24 +151,24 @@ export interface EncodedNodes {
   readonly bytes: Uint8Array;
 }
 
-/** A member's whole state, as it is exchanged over a stream. */
+/** The full state that members exchange over a stream during a push/pull. */
 export interface PushPullMessage {
   readonly kind: "push-pull";
   readonly isJoin: boolean;
   readonly nodes: readonly PushPullNode[];
-  /** In a message to send: more records, which are already encoded. */
+  /** Additional, pre-encoded records. Only outgoing messages use this field. */
   readonly encodedNodes?: EncodedNodes;
-  /** @deprecated Always absent: `nodes` has all valid records of a received message. */
+  /** @deprecated This field is never set. `nodes` contains every valid record that was received. */
   readonly knownCount?: number;
   /** The delegate's opaque state, or an empty array if there is none. */
   readonly userState: Uint8Array;
 }
 
-/** Sent only as a reply on a stream. */
+/** An error response, which is sent only on streams. */
 export interface ErrorMessage {
   readonly kind: "error";
   readonly error: string;
 }
 
-/** The messages of streams, without envelopes. */
+/** Any message that a stream can carry, excluding envelopes. */
 export type StreamMessage = PingMessage | AckMessage | PushPullMessage | UserMessage | ErrorMessage;

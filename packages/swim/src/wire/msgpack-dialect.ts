@@ -1,20 +1,27 @@
 /**
- * The kind of msgpack that the reference uses: the old format, in which byte strings and texts are both
- * "raw", and in which str8, bin and ext do not exist.
+ * The msgpack dialect that memberlist uses. It follows the old specification, which has a single
+ * "raw" type for strings and bytes, and has no str8, bin or ext types.
  *
- * We write only this format (`MsgpackWriter`), because members up to memberlist 0.5.0 cannot read the newer
- * one. We read everything that the codec of any member writes or reads (`MsgpackReader`): records as maps
- * or arrays; byte strings as raw, str, bin or arrays of small integers; integers in any form; nil as the
- * zero value.
+ * `MsgpackWriter` writes only this dialect, because memberlist 0.5.0 and earlier cannot read the
+ * newer types. `MsgpackReader` accepts every form that any memberlist version does:
  *
- * A record is a map whose keys are the field names in ascending byte order. Writers must write the keys in
- * this order. Readers accept any order, but are fastest with this one.
+ * - records as maps or arrays
+ * - byte strings as raw, str, bin or arrays of small integers
+ * - integers of any width
+ * - nil as the zero value of any type
+ *
+ * A record must be written as a map with its field names in ascending byte order. The reader
+ * accepts any order, but is fastest with sorted keys.
  *
  * Source: wire specification §9.
  */
 import { nameByteLength, writeName } from "./utf8.ts";
 
-/** First bytes of values; the `fix…` ones carry a number in their low bits. Source: msgpack specification. */
+/**
+ * The msgpack type bytes. The `fix…` types embed a length or value in their low bits.
+ *
+ * Source: msgpack specification.
+ */
 export const prefix = {
   fixmap: 0x80,
   fixarray: 0x90,
@@ -49,35 +56,39 @@ export const prefix = {
   negativeFixint: 0xe0,
 } as const;
 
-/** The first and only byte of nil. */
+/** The one-byte encoding of nil. */
 export const NIL = 0xc0;
 
-/** How deeply unknown values may be nested. The reference allows 1023 levels. */
+/** The maximum nesting depth of unknown values. memberlist allows 1023 levels. */
 export const MAX_DEPTH = 32;
 
-/** The most keys of a record, known and unknown. Source: wire specification §13. */
+/**
+ * The maximum number of keys in a record, including unknown keys. Source: wire specification §13.
+ */
 export const MAX_RECORD_KEYS = 64;
 
 /**
- * A field name of at most 31 bytes with its header, for `MsgpackWriter.writeKey`. @throws {RangeError}
+ * Pre-encodes a field name for `MsgpackWriter.writeKey`.
+ *
+ * @throws {RangeError} if the name exceeds 31 bytes.
  *
  * @internal
  */
 export function encodeKey(name: string): Uint8Array {
   const length = nameByteLength(name);
   if (length > 31) throw new RangeError(`a field name must be at most 31 bytes, got ${length}`);
-  // A starting process calls this a hundred times before V8 has compiled it, so create only one array.
+  // Allocate only one array, since this runs about 100 times at startup, before V8 optimises it.
   const bytes = new Uint8Array(1 + length);
   bytes[0] = prefix.fixraw | length;
   writeName(name, bytes, 1);
   return bytes;
 }
 
-/** The fields of a record, in the order of a map. */
+/** A record's fields, sorted into wire order. */
 export interface SortedFields {
-  /** The keys in ascending byte order, in which records are written. */
+  /** The encoded keys, in ascending byte order. */
   readonly keys: readonly Uint8Array[];
-  /** For each of `keys`, its index in `names`. */
+  /** The index of each key in `MsgpackFields.names`. */
   readonly indexes: readonly number[];
 }
 
@@ -95,16 +106,18 @@ function sortFields(names: readonly string[]): SortedFields {
  * fields.names[1]; // => "Payload"
  */
 export class MsgpackFields {
-  /** In the order in which the reference declares them. Records that are written as arrays use this order. */
+  /** The field names in Go declaration order, which is the order used by array-encoded records. */
   readonly names: readonly string[];
   #sorted: SortedFields | undefined;
 
-  /** @param names - in declaration order, ASCII. */
+  /** @param names - ASCII field names, in declaration order. */
   constructor(names: readonly string[]) {
     this.names = names;
   }
 
-  /** Created when the first such record is read, because most processes need only a few kinds. */
+  /**
+   * The sorted keys. They are computed lazily, because most processes use only a few record types.
+   */
   get sorted(): SortedFields {
     return (this.#sorted ??= sortFields(this.names));
   }

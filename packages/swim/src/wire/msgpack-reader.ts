@@ -1,9 +1,9 @@
 /**
- * Reads msgpack values in all forms that members use. See `msgpack-dialect.ts`.
+ * A msgpack decoder that accepts every form listed in `msgpack-dialect.ts`.
  *
- * The methods throw only `WireError`: `truncated` if the bytes end too early, `malformed` for the wrong
- * kind of value, `out-of-range` for a number that is too large, `too-large` for too many bytes. A declared
- * size never leads to an allocation before the bytes are there.
+ * Methods throw only `WireError`: `truncated` for incomplete input, `malformed` for a wrong type,
+ * `out-of-range` for a number outside its bounds, and `too-large` for an oversized string. Declared
+ * lengths are checked against the available input before anything is allocated.
  */
 import { WireError } from "./errors.ts";
 import { MAX_RECORD_KEYS, NIL, prefix, type MsgpackFields } from "./msgpack-dialect.ts";
@@ -18,43 +18,45 @@ const NO_BYTES = new Uint8Array(0);
 /** Skipping keeps no state between calls, so one scanner serves all readers. */
 const skipper = new MsgpackScanner();
 
-/** Reads one value after the other. @internal */
+/** Reads msgpack values sequentially from a byte array. @internal */
 export class MsgpackReader {
   readonly #bytes: Uint8Array;
   readonly #end: number;
   #at: number;
 
-  /** Reads `bytes` in place, from `start` to before `end`. */
+  /** Reads from `start` (inclusive) to `end` (exclusive), without copying `bytes`. */
   constructor(bytes: Uint8Array, start: number = 0, end: number = bytes.length) {
     this.#bytes = bytes;
     this.#at = start;
     this.#end = end;
   }
 
-  /** Where the next value begins. */
+  /** The offset of the next value. */
   get position(): number {
     return this.#at;
   }
 
-  /** Continues at an earlier `position`. */
+  /** Rewinds to an earlier `position`. */
   goBackTo(position: number): void {
     this.#at = Math.min(this.#at, position);
   }
 
-  /** Bytes not read yet. */
+  /** The number of unread bytes. */
   get remaining(): number {
     return this.#end - this.#at;
   }
 
-  /** These bytes: a view. */
+  /** A view of the unread bytes. */
   get rest(): Uint8Array {
     return this.#bytes.subarray(this.#at, this.#end);
   }
 
   /**
-   * Reads a record: a map, an array in declaration order, or nil for one without fields. Unknown fields are
-   * skipped; of a key that comes twice the last one wins. `readField` gets the field's index in
-   * `fields.names` and must read exactly one value.
+   * Reads a record encoded as a map, as an array in declaration order, or as nil (no fields).
+   * Unknown fields are skipped. If a key is duplicated, its last value wins.
+   *
+   * @param readField - receives the field's index in `fields.names`, and must read exactly one
+   *   value.
    */
   readRecord(fields: MsgpackFields, readField: (index: number) => void): void {
     if (this.takeNil()) return;
@@ -78,24 +80,26 @@ export class MsgpackReader {
     }
   }
 
-  /** @returns the number of entries, each a key and a value; 0 for nil. Never more than bytes remain. */
+  /**
+   * Reads a map's entry count (0 for nil), and checks it against the size of the remaining input.
+   */
   readMapHeader(): number {
     return this.#readCount(prefix.fixmap, prefix.map16, 2);
   }
 
-  /** @returns the number of elements; 0 for nil. Never more than bytes remain. */
+  /** Reads an array's length (0 for nil), and checks it against the size of the remaining input. */
   readArrayHeader(): number {
     return this.#readCount(prefix.fixarray, prefix.array16, 1);
   }
 
-  /** Reads the next value if it is nil. @returns whether it was. */
+  /** If the next value is nil, consumes it and returns true. */
   takeNil(): boolean {
     if (this.#peek() !== NIL) return false;
     this.#at += 1;
     return true;
   }
 
-  /** Reads the next values while they are nil, at most `limit`. @returns how many there were. */
+  /** Consumes up to `limit` consecutive nils, and returns the number consumed. */
   takeNils(limit: number): number {
     const start = this.#at;
     const end = Math.min(this.#end, start + limit);
@@ -105,7 +109,7 @@ export class MsgpackReader {
     return at - start;
   }
 
-  /** Reads the next bytes if they are exactly these encoded values. @returns whether they were. */
+  /** If the next bytes equal `encoded`, consumes them and returns true. */
   takeBytes(encoded: Uint8Array): boolean {
     const bytes = this.#bytes;
     const at = this.#at;
@@ -116,7 +120,10 @@ export class MsgpackReader {
     return true;
   }
 
-  /** A byte string in any form; empty for nil. @returns a view, unless it was an array of integers. */
+  /**
+   * Reads a byte string, treating nil as empty. The result is a view of the input, unless the bytes
+   * were encoded as an array of integers.
+   */
   readRaw(maxBytes: number = Infinity): Uint8Array {
     const first = this.#peek();
     if (isArray(first)) return this.#readByteArray(maxBytes);
@@ -126,10 +133,10 @@ export class MsgpackReader {
   }
 
   /**
-   * As `readRaw`, but returns a copy, which does not keep the memory of the whole packet.
+   * Like `readRaw`, but returns a copy so that the result does not retain the whole packet.
    *
-   * @param likely - returned instead of a copy if it has the same bytes. This saves memory, because many
-   *   members announce the same bytes, and a typed array of six bytes needs two hundred.
+   * @param likely - an array to reuse if its contents match. This saves memory, because many
+   *   members advertise identical values and even a 6-byte typed array occupies about 200 bytes.
    */
   readRawCopy(likely: Uint8Array = NO_BYTES): Uint8Array {
     const first = this.#peek();
@@ -143,27 +150,27 @@ export class MsgpackReader {
       while (i < length && bytes[start + i] === likely[i]) i += 1;
       if (i === length) return likely;
     }
-    // Not `slice`: of a Node `Buffer` that is a view.
+    // Avoid `slice`, which returns a view instead of a copy when `bytes` is a Node `Buffer`.
     const copy = new Uint8Array(length);
     if (length > 32) copy.set(bytes.subarray(start, start + length));
     else for (let i = 0; i < length; i += 1) copy[i] = bytes[start + i] ?? 0;
     return copy;
   }
 
-  /** Text, without loss (`decodeName`); empty for nil. */
+  /** Reads a string losslessly (see `decodeName`). Nil is read as an empty string. */
   readString(maxBytes: number = Infinity): string {
     const length = this.#readRawHeader(this.#peek(), maxBytes);
     this.#at += length;
     return decodeName(this.#bytes, this.#at - length, this.#at);
   }
 
-  /** Skips a value that `readString` would read. */
+  /** Skips a string without decoding it. */
   skipString(): void {
     const length = this.#readRawHeader(this.#peek(), Infinity);
     this.#at += length;
   }
 
-  /** @param max - the largest number allowed, at most 2⁵³ − 1. @returns 0 for nil. */
+  /** Reads an integer from 0 to `max`, which must be a safe integer. Nil is read as 0. */
   readUnsigned(max: number): number {
     const first = this.#peek();
     if (first < 0x80) {
@@ -174,7 +181,7 @@ export class MsgpackReader {
     return this.readSigned(0, max);
   }
 
-  /** @returns 0 to 2⁶⁴ − 1; 0 for nil. */
+  /** Reads an unsigned 64-bit integer. Nil is read as 0. */
   readUnsigned64(): bigint {
     if (this.#peek() !== prefix.uint64) return BigInt(this.#readNonNegative());
     this.#take(1);
@@ -182,22 +189,22 @@ export class MsgpackReader {
     return (BigInt(high) << 32n) | BigInt(this.#readBits32());
   }
 
-  /** @param min - a safe integer. @param max - a safe integer. @returns `min` to `max`; 0 for nil. */
+  /** Reads an integer from `min` to `max`, which must both be safe integers. Nil is read as 0. */
   readSigned(min: number, max: number): number {
     const value = this.#readInteger();
-    // A bigint is outside of the safe integers, and so outside of all bounds.
+    // Only unsafe integers are read as bigints, so a bigint is always out of range.
     if (typeof value === "bigint" || value < min || value > max) throw outOfRange();
     return value;
   }
 
-  /** @returns −2⁶³ to 2⁶³ − 1; 0 for nil. */
+  /** Reads a signed 64-bit integer. Nil is read as 0. */
   readSigned64(): bigint {
     const value = BigInt(this.#readInteger());
     if (value > 0x7fff_ffff_ffff_ffffn) throw outOfRange();
     return value;
   }
 
-  /** @returns false for nil; the integers 0 and 1 are taken too. */
+  /** Reads a boolean, also accepting the integers 0 and 1. Nil is read as false. */
   readBoolean(): boolean {
     const first = this.#peek();
     if (first === prefix.true || first === prefix.false) {
@@ -207,7 +214,7 @@ export class MsgpackReader {
     return this.readSigned(0, 1) === 1;
   }
 
-  /** @returns 0 for nil; four-byte floats and integers are taken too. */
+  /** Reads a 64-bit float, also accepting 32-bit floats and integers. Nil is read as 0. */
   readFloat64(): number {
     const first = this.#peek();
     if (first !== prefix.float64 && first !== prefix.float32) return Number(this.#readInteger());
@@ -218,7 +225,7 @@ export class MsgpackReader {
     return float.getFloat64(0);
   }
 
-  /** Skips one value of any kind. @throws {WireError} also `too-deep` beyond 32 levels. */
+  /** Skips one value of any type. @throws {WireError} `too-deep` if nesting exceeds 32 levels. */
   skip(): void {
     skipper.reset();
     this.#at = skipper.scan(this.#bytes, this.#at, this.#end);
@@ -233,9 +240,9 @@ export class MsgpackReader {
     }
   }
 
-  /** @returns the index of the field among the sorted ones, or −1 for an unknown key. */
+  /** Reads a key and returns its index in `keys`, or −1 if the key is unknown. */
   #readFieldKey(keys: readonly Uint8Array[], expected: number): number {
-    // Members write their fields sorted, so this is nearly always the expected key.
+    // Fast path: peers write keys in sorted order, so the next key is nearly always predictable.
     const likely = keys[expected];
     if (likely !== undefined && this.takeBytes(likely)) return expected;
     const length = this.#readRawHeader(this.#peek(), Infinity);
@@ -248,7 +255,7 @@ export class MsgpackReader {
     });
   }
 
-  /** Reads the header of a string; its bytes are there when this returns. Nil has none. */
+  /** Reads a string's length (0 for nil), and checks that the input contains that many bytes. */
   #readRawHeader(first: number, maxBytes: number): number {
     let length = 0;
     if ((first & 0xe0) === prefix.fixraw) {
@@ -286,7 +293,7 @@ export class MsgpackReader {
     return value;
   }
 
-  /** @returns a bigint only beyond the safe integers. */
+  /** Reads an integer of any width. Returns a bigint only if the value is not a safe integer. */
   #readInteger(): number | bigint {
     const first = this.#take(1);
     if (first < 0x80) return first;
@@ -328,13 +335,13 @@ export class MsgpackReader {
     return (((bytes[at] ?? 0) << 24) | low) >>> 0;
   }
 
-  /** Reads a size of 1, 2 or 4 bytes, and the prefix before it. */
+  /** Skips the type byte and reads the 1-, 2- or 4-byte length that follows it. */
   #readSize(width: number): number {
     this.#take(1);
     return width === 1 ? this.#take(1) : width === 2 ? this.#readBits16() : this.#readBits32();
   }
 
-  /** @param wide - the prefix of the 16-bit form; the 32-bit form's is the next number. */
+  /** @param wide - the type byte of the 16-bit form. The 32-bit form uses `wide + 1`. */
   #readCount(narrow: number, wide: number, bytesEach: number): number {
     const first = this.#peek();
     let count = 0;
@@ -352,13 +359,12 @@ export class MsgpackReader {
     return count;
   }
 
-  /** The next byte, left in place. */
   #peek(): number {
     if (this.#at >= this.#end) throw truncated();
     return this.#bytes[this.#at] ?? 0;
   }
 
-  /** The next byte, and on by `count`. */
+  /** Returns the next byte and advances by `count` bytes. */
   #take(count: number): number {
     const byte = this.#peek();
     this.#at += count;
@@ -370,7 +376,7 @@ function isArray(first: number): boolean {
   return (first & 0xf0) === prefix.fixarray || first === prefix.array16 || first === prefix.array32;
 }
 
-/** One number of two 32-bit halves, exactly. */
+/** Combines two 32-bit halves into a number, or into a bigint if a number would lose precision. */
 function narrowed(high: number, low: number): number | bigint {
   const wide = high * 0x1_0000_0000 + low;
   return Number.isSafeInteger(wide) ? wide : (BigInt(high) << 32n) + BigInt(low);

@@ -1,56 +1,62 @@
 /**
  * Finds the end of a msgpack value whose bytes are still arriving.
  *
- * On a stream, records have no length. If we tried to decode a record again after every few bytes, a sender
- * of single bytes could cost us quadratic time. This scanner reads each byte only once, and continues where
- * it stopped. It also skips unknown values, without recursion.
+ * Records on a stream have no length prefix. Retrying the decode after every chunk would take
+ * quadratic time if a peer sent one byte at a time. This scanner is resumable, so it visits each
+ * byte only once. `MsgpackReader` also uses it to skip unknown values without recursion.
  */
 import { WireError } from "./errors.ts";
 import { MAX_DEPTH, prefix } from "./msgpack-dialect.ts";
 
-/** Scans one value, in several steps. @internal */
+/** Incrementally scans a single msgpack value. @internal */
 export class MsgpackScanner {
-  /** For each array or map that has begun, how many values it still needs. In maps, keys count too. */
+  /**
+   * A stack with the number of values remaining in each open array or map. Map keys count as
+   * values.
+   */
   readonly #missing: number[] = [1];
-  /** How many items of `#missing` are in use. To change the length of an array is slow in V8. */
+  /**
+   * The height of the `#missing` stack. It is tracked separately as resizing an array is slow in
+   * V8.
+   */
   #depth = 1;
-  /** How many bytes of the current string, number or extension are still missing. */
-  #owedBytes = 0;
+  /** The number of bytes remaining in the current string, number or extension. */
+  #pendingBytes = 0;
 
-  /** Starts over, for the next value. */
+  /** Resets the scanner for the next value. */
   reset(): void {
     this.#depth = 1;
     this.#missing[0] = 1;
-    this.#owedBytes = 0;
+    this.#pendingBytes = 0;
   }
 
   /** Whether the end of the value was reached. */
   get isComplete(): boolean {
-    return this.#owedBytes === 0 && this.#depth === 0;
+    return this.#pendingBytes === 0 && this.#depth === 0;
   }
 
-  /** How many more bytes the value has at least. */
+  /** A lower bound on the number of bytes needed to complete the value. */
   get missingBytes(): number {
-    let bytes = this.#owedBytes;
+    let bytes = this.#pendingBytes;
     for (let level = 0; level < this.#depth; level += 1) bytes += this.#missing[level] ?? 0;
     return bytes;
   }
 
   /**
-   * Continues at `start`, where the last call ended.
+   * Scans `bytes` from `start` to `end`, resuming the current value. An incomplete header is left
+   * for the next call.
    *
-   * @param bytes - scanned up to `end`. An incomplete header is left for the next call.
-   * @returns where the next call must continue; the end of the value if `isComplete`.
-   * @throws {WireError} `malformed` for a byte that begins no value, `too-deep`.
+   * @returns the `start` for the next call, or the end offset of the value if `isComplete` is true.
+   * @throws {WireError} `too-deep`, or `malformed` for an invalid type byte.
    */
   scan(bytes: Uint8Array, start: number, end: number): number {
     let at = start;
     for (;;) {
-      if (this.#owedBytes > 0) {
-        const step = Math.min(this.#owedBytes, end - at);
-        this.#owedBytes -= step;
+      if (this.#pendingBytes > 0) {
+        const step = Math.min(this.#pendingBytes, end - at);
+        this.#pendingBytes -= step;
         at += step;
-        if (this.#owedBytes > 0) return at;
+        if (this.#pendingBytes > 0) return at;
       }
       while (this.#depth > 0 && this.#missing[this.#depth - 1] === 0) this.#depth -= 1;
       if (this.#depth === 0 || at >= end) return at;
@@ -60,7 +66,7 @@ export class MsgpackScanner {
     }
   }
 
-  /** @returns the size of the header; 0 if it is incomplete. */
+  /** Parses a value's header and returns the header's size, or 0 if the header is incomplete. */
   #openValue(bytes: Uint8Array, at: number, end: number): number {
     const first = bytes[at] ?? 0;
     const headerBytes = 1 + (SIZE_BYTES[first] ?? 0);
@@ -79,7 +85,7 @@ export class MsgpackScanner {
       const fixed = VALUE_BYTES[first] ?? 0;
       if (fixed === UNDEFINED_VALUE)
         throw new WireError("malformed", "invalid MessagePack type byte");
-      this.#owedBytes = size + fixed;
+      this.#pendingBytes = size + fixed;
     }
     return headerBytes;
   }
@@ -92,12 +98,12 @@ function isContainer(first: number): boolean {
   );
 }
 
-/** Marks the byte c1, which msgpack does not define. */
+/** A sentinel in `VALUE_BYTES` for the type byte 0xc1, which msgpack leaves undefined. */
 const UNDEFINED_VALUE = 255;
 
-/** For each first byte: how many bytes follow that say the size. */
+/** The width of the length field, indexed by type byte. */
 const SIZE_BYTES = new Uint8Array(256);
-/** For each first byte: how many more bytes the value has, besides those that the size counts. */
+/** The number of fixed payload bytes that the length field does not cover, indexed by type byte. */
 const VALUE_BYTES = new Uint8Array(256);
 
 for (const [first, bytes] of [

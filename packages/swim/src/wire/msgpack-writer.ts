@@ -1,22 +1,22 @@
 /**
- * Writes msgpack values in the form of the reference. See `msgpack-dialect.ts`.
+ * A msgpack encoder for memberlist's dialect. See `msgpack-dialect.ts`.
  *
- * Messages are written one after the other into a shared piece of memory, the *slab*. The results are views
- * of it. So memory for a hundred pings is allocated at once, and nothing is copied.
+ * Messages are written consecutively into a shared slab and returned as views, so one allocation
+ * serves about a hundred pings without any copying.
  */
 import { NIL, prefix } from "./msgpack-dialect.ts";
 import { nameByteLength, writeName } from "./utf8.ts";
 
-/** The size of a slab. It is not larger, because one message that is kept for long keeps the whole slab. */
+/** Slabs are kept small, because a single long-lived message retains its entire slab. */
 const SLAB_BYTES = 8192;
 
-/** Longer messages get their own memory. */
+/** Messages larger than this are copied out of the slab. */
 const SHARED_BYTES = 2048;
 
 const float = new DataView(new ArrayBuffer(8));
 
 /**
- * Builds one message after the other.
+ * Encodes messages one at a time. Call `finish` after each message.
  *
  * @internal
  * @example
@@ -28,11 +28,14 @@ const float = new DataView(new ArrayBuffer(8));
  */
 export class MsgpackWriter {
   #bytes: Uint8Array = new Uint8Array(SLAB_BYTES);
-  /** Where the current message begins. The bytes before it belong to finished messages and never change. */
+  /**
+   * The offset of the current message. Earlier bytes belong to finished messages and must not
+   * change.
+   */
   #start = 0;
   #at = 0;
 
-  /** Forgets what was written since the last `finish`. */
+  /** Discards everything written since the last `finish`. */
   reset(): void {
     this.#at = this.#start;
   }
@@ -42,12 +45,15 @@ export class MsgpackWriter {
     return this.#at - this.#start;
   }
 
-  /** @returns the message, which never changes, possibly a view of shared memory. Begins another one. */
+  /**
+   * Returns the current message and starts a new one. The result may be a view of the slab, but is
+   * never overwritten.
+   */
   finish(): Uint8Array {
     const { length } = this;
     if (length > SHARED_BYTES) {
       const message = this.#bytes.slice(this.#start, this.#at);
-      // Do not use a slab that had to grow: every small message in it would keep all of it.
+      // Discard an enlarged slab, because any small message written to it would retain all of it.
       if (this.#bytes.length > SLAB_BYTES) this.#replace(new Uint8Array(SLAB_BYTES));
       this.#at = this.#start;
       return message;
@@ -57,35 +63,35 @@ export class MsgpackWriter {
     return message;
   }
 
-  /** One byte as it is, such as a type byte. */
+  /** Writes one byte verbatim, such as a message type. */
   writeByte(byte: number): void {
     this.#reserve(1);
     this.#bytes[this.#at++] = byte;
   }
 
-  /** Bytes as they are, without a header. */
+  /** Writes bytes verbatim, without a msgpack header. */
   writeBytes(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#put(bytes);
   }
 
-  /** The header of a map; `size` keys, each with a value, must follow. */
+  /** Writes a map header, which must be followed by `size` key-value pairs. */
   writeMapHeader(size: number): void {
     this.#writeHeader(size, prefix.fixmap, 16, prefix.map16);
   }
 
-  /** The header of an array; `size` values must follow. */
+  /** Writes an array header, which must be followed by `size` values. */
   writeArrayHeader(size: number): void {
     this.#writeHeader(size, prefix.fixarray, 16, prefix.array16);
   }
 
-  /** @param key - from `encodeKey`. */
+  /** Writes a key that was pre-encoded by `encodeKey`. */
   writeKey(key: Uint8Array): void {
     this.#reserve(key.length);
     this.#put(key);
   }
 
-  /** A byte string: old raw, never bin. `undefined` is nil, and that is not the same as empty. */
+  /** Writes bytes as the legacy raw type, never as bin. Only `undefined` is written as nil. */
   writeRaw(bytes: Uint8Array | undefined): void {
     if (bytes === undefined) {
       this.writeNil();
@@ -96,7 +102,7 @@ export class MsgpackWriter {
     this.#put(bytes);
   }
 
-  /** Text as `encodeName` has it, as old raw, never str8. */
+  /** Writes a string losslessly (see `encodeName`) as the legacy raw type, never as str8. */
   writeString(text: string): void {
     const length = text.length;
     if (length < 32) {
@@ -121,7 +127,11 @@ export class MsgpackWriter {
     this.#at = writeName(text, this.#bytes, this.#at);
   }
 
-  /** In the shortest form. @throws {RangeError} unless it is an integer of 0 to 2⁵³ − 1. */
+  /**
+   * Writes an unsigned integer in its shortest encoding.
+   *
+   * @throws {RangeError} unless the value is an integer from 0 to 2⁵³ − 1.
+   */
   writeUnsigned(value: number): void {
     if (!Number.isSafeInteger(value) || value < 0) {
       throw new RangeError(`expected an unsigned integer of at most 53 bits, got ${value}`);
@@ -141,7 +151,11 @@ export class MsgpackWriter {
     }
   }
 
-  /** In the shortest form. @throws {RangeError} unless it is one of 0 to 2⁶⁴ − 1. */
+  /**
+   * Writes an unsigned 64-bit integer in its shortest encoding.
+   *
+   * @throws {RangeError} unless the value is between 0 and 2⁶⁴ − 1.
+   */
   writeUnsigned64(value: bigint): void {
     if (value < 0n || value > 0xffff_ffff_ffff_ffffn) {
       throw new RangeError(`expected an unsigned integer of at most 64 bits, got ${value}`);
@@ -155,10 +169,10 @@ export class MsgpackWriter {
   }
 
   /**
-   * A signed integer as the reference's codec has it: positive ones from 128 take the signed
-   * forms of two bytes and more, so 200 is `d1 00 c8`.
+   * Writes a signed integer as memberlist's codec does. Values of 128 and above use int16 or a
+   * wider signed type, so 200 is encoded as `d1 00 c8`.
    *
-   * @throws {RangeError} unless it is a safe integer, or a bigint of 64 bits.
+   * @throws {RangeError} unless the value is a safe integer or a signed 64-bit bigint.
    */
   writeSigned(value: number | bigint): void {
     if (typeof value === "bigint") {
@@ -184,12 +198,12 @@ export class MsgpackWriter {
     }
   }
 
-  /** `c3` or `c2`. */
+  /** Writes a boolean. */
   writeBoolean(value: boolean): void {
     this.writeByte(value ? prefix.true : prefix.false);
   }
 
-  /** Always eight bytes. */
+  /** Writes a number as a 64-bit float, even if it has a shorter encoding. */
   writeFloat64(value: number): void {
     float.setFloat64(0, value);
     this.#reserve(9);
@@ -208,7 +222,7 @@ export class MsgpackWriter {
     this.#at += count;
   }
 
-  /** @param wide - the prefix of the 16-bit form; the 32-bit form's is the next number. */
+  /** @param wide - the type byte of the 16-bit form. The 32-bit form uses `wide + 1`. */
   #writeHeader(size: number, narrow: number, narrowLimit: number, wide: number): void {
     if (!Number.isInteger(size) || size < 0 || size > 0xffff_ffff) {
       throw new RangeError(`expected a size of at most 32 bits, got ${size}`);
@@ -226,7 +240,7 @@ export class MsgpackWriter {
   #put(bytes: Uint8Array): void {
     const target = this.#bytes;
     const at = this.#at;
-    // For few bytes, as in a key or an address, a loop is faster than `set`.
+    // A loop is faster than `set` for short arrays such as keys and addresses.
     if (bytes.length > 24) {
       target.set(bytes, at);
     } else {
@@ -255,7 +269,8 @@ export class MsgpackWriter {
 
   #put64(first: number, high: number, low: number): void {
     this.#put32(first, high);
-    // The same five bytes again, of which the first is overwritten by the last of those above.
+    // `#put32` always writes a prefix byte. To append only the low word, step back one byte and
+    // pass the byte that is already there as the prefix.
     const last = this.#bytes[this.#at - 1] ?? 0;
     this.#at -= 1;
     this.#put32(last, low);

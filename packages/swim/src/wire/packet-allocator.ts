@@ -1,21 +1,22 @@
 /**
- * Memory for packets and their parts, which are dropped a moment after they were made.
+ * A bump allocator for short-lived packet buffers.
  *
- * V8 asks the system for the memory of each array above 64 bytes, and returns it on another thread. That takes
- * longer than to fill a packet. So packets are cut from a larger piece, one after the other. Nothing is used twice.
+ * V8 allocates typed arrays larger than 64 bytes off-heap and frees them on another thread, which
+ * takes longer than filling a packet. Packets are therefore carved out of a larger slab. Slab
+ * memory is never reused.
  *
- * Measured: this saves 18 % of the processor time of two agents in a flood of 20,000 events.
+ * This saved 18% of the CPU time of two agents handling a burst of 20,000 events.
  */
 
-/** One packet that is kept for long keeps its whole piece, so pieces are not larger. */
+/** Slabs are kept small, because a single long-lived packet retains its entire slab. */
 const SLAB_BYTES = 16_384;
-/** Longer packets get their own memory. */
+/** Packets larger than this are allocated separately. */
 const SHARED_BYTES = 2_048;
 
 let slab = new ArrayBuffer(SLAB_BYTES);
 let usedBytes = 0;
 
-/** @returns this many zeros, perhaps a view of shared memory. */
+/** Returns a zero-filled array, which may be a view of a shared slab. */
 export function allocatePacket(length: number): Uint8Array {
   if (length > SHARED_BYTES) return new Uint8Array(length);
   if (usedBytes + length > SLAB_BYTES) {

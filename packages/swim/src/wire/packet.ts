@@ -1,12 +1,13 @@
 /**
- * Encodes and decodes datagrams. From inside to outside, a datagram has these layers: message, compound
- * message, compression, checksum, encryption, label.
+ * Encodes and decodes datagrams. From innermost to outermost, the layers are message, compound
+ * message, compression, checksum, encryption and label.
  *
- * `sealPacket` adds the layers, `openPacket` removes them. `openPacket` never throws. It calls
- * `handleRejected` for each part that is refused, and still decodes the other parts.
+ * `sealPacket` adds the layers and `openPacket` removes them, like memberlist's `rawSendMsgPacket`
+ * and `ingestPacket`. Invalid input never makes `openPacket` throw. It reports each invalid part to
+ * `handleRejected` and continues with the remaining parts.
  *
- * The cost of one datagram is limited: how deeply envelopes are nested, how many parts are read, and how
- * many bytes there are after decompression (`wire-limits.ts`).
+ * To bound the cost of a datagram, `wire-limits.ts` limits its nesting depth, number of parts and
+ * decompressed size.
  *
  * Source: wire specification §2, §4.2, §5, §6, §12, §13.
  */
@@ -59,8 +60,9 @@ export interface PacketSettings {
 /** Receives the results of `openPacket`. */
 export interface PacketSink {
   /**
-   * Called for each message. `encoded`: type byte and body as received, to forward them unchanged. This and
-   * the payload of a user message are views into the memory of the packet: copy them to keep them.
+   * Called for each message. `encoded` holds the original type byte and body, so that the message
+   * can be forwarded unchanged. Both `encoded` and a user message's payload are views into the
+   * packet, so copy them if you need to keep them.
    */
   handleMessage(message: DatagramMessage, encoded: Uint8Array): void;
   /** Called before a part of a compound message is decoded. @returns true to skip the part. */
@@ -82,8 +84,8 @@ export interface SealPacketOptions {
 const CHECKSUM_HEADER_BYTES = 5;
 
 /**
- * The greatest ratio of decompressed to compressed bytes. It is reached if the longest string of a full
- * table, 3839 bytes, is repeated with codes of 12 bits. Source: wire specification §7.
+ * The maximum LZW expansion ratio, reached when every 12-bit code expands to the longest possible
+ * string of 3839 bytes. Source: wire specification §7.
  */
 const MAX_EXPANSION_RATIO = 2560;
 
@@ -91,8 +93,8 @@ const MAX_EXPANSION_RATIO = 2560;
  * Returns the maximum packet overhead in bytes: the label, encryption, checksum and the first two
  * bytes of a compound message. Each part needs `compoundPartOverheadBytes` more.
  *
- * Deviation: the reference does not count the checksum and two bytes of the first part, so that its packets
- * may be 7 bytes too long.
+ * Deviation: memberlist does not account for the checksum or the first part's two-byte length, so
+ * its packets can exceed the size limit by 7 bytes.
  *
  * Source: wire specification §12.
  */
@@ -108,8 +110,9 @@ export function packetOverheadBytes(settings: PacketSettings): number {
  * Encodes messages as one datagram.
  *
  * @param parts - 1 to 255 encoded messages. Several messages become one compound message.
- * @returns the datagram. Do not modify it: a single part may be returned as it is.
- * @throws {RangeError} for no part, too many, one of more than 65,535 bytes, or a label above 255.
+ * @returns the datagram. Do not modify it, because it may be the same array as `parts[0]`.
+ * @throws {RangeError} if the number of parts is out of range, a part exceeds 65,535 bytes, or the
+ *   label exceeds 255 bytes.
  */
 export function sealPacket(
   parts: readonly Uint8Array[],
@@ -118,7 +121,7 @@ export function sealPacket(
 ): Uint8Array {
   const first = parts[0];
   if (first === undefined) throw new RangeError("a packet must have at least one part");
-  let body = joined(parts, first, settings, options);
+  let body = buildPlaintext(parts, first, settings, options);
   const key = sealingKey(settings);
   if (key !== undefined) body = sealBytes(body, key, settings.label, settings);
   if (settings.label.length === 0) return body;
@@ -128,7 +131,11 @@ export function sealPacket(
   return packet;
 }
 
-/** The key to encrypt with; `undefined` if encryption is off. Source: wire specification §4.2. */
+/**
+ * Returns the key for outbound traffic, or `undefined` if outbound traffic is not encrypted.
+ *
+ * Source: wire specification §4.2.
+ */
 export function sealingKey(settings: PacketSettings): Uint8Array | undefined {
   return settings.verifyOutgoing ? settings.keyring?.primary : undefined;
 }
@@ -150,7 +157,7 @@ export function sealBytes(
   return seal(sealVersion(settings), key, nonce, plaintext, additionalData, requiredAead(settings));
 }
 
-/** @throws {TypeError} if there is a key but no `aead`, which is a mistake of the caller. */
+/** @throws {TypeError} if the caller configured a key without an `aead` implementation. */
 export function requiredAead(settings: PacketSettings): Aead {
   if (settings.aead === undefined) {
     throw new TypeError("a non-empty keyring requires an `aead` in the settings");
@@ -158,15 +165,15 @@ export function requiredAead(settings: PacketSettings): Aead {
   return settings.aead;
 }
 
-/** The parts with all layers inside the encryption: compound message, compression and checksum. */
-function joined(
+/** Builds the packet's plaintext by applying the compound, compression and checksum layers. */
+function buildPlaintext(
   parts: readonly Uint8Array[],
   first: Uint8Array,
   { crc32 = portableCrc32 }: PacketSettings,
   { checksum, compress }: SealPacketOptions,
 ): Uint8Array {
   if (parts.length > 1 && checksum && !compress) {
-    // In a large cluster most packets are of this kind, so write them without copying twice.
+    // Fast path for the most common packet in a large cluster, which avoids a second copy.
     const bytes = allocatePacket(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
     writeCompound(parts, bytes, CHECKSUM_HEADER_BYTES);
     writeChecksum(bytes, crc32);
@@ -188,7 +195,7 @@ function withChecksum(body: Uint8Array, crc32: Crc32): Uint8Array {
   return bytes;
 }
 
-/** Writes the checksum header for the bytes after it. */
+/** Checksums the body and fills in the header at the start of `bytes`. */
 function writeChecksum(bytes: Uint8Array, crc32: Crc32): void {
   const checksum = crc32(bytes.subarray(CHECKSUM_HEADER_BYTES));
   bytes[0] = MessageType.hasChecksum;
@@ -198,9 +205,12 @@ function writeChecksum(bytes: Uint8Array, crc32: Crc32): void {
   bytes[4] = checksum;
 }
 
-/** Passes the messages of a datagram to the sink, in order. Never throws because of the bytes. */
+/**
+ * Decodes a datagram and passes its messages to the sink in order. Invalid input is reported to the
+ * sink and never causes an exception.
+ */
 export function openPacket(bytes: Uint8Array, settings: PacketSettings, sink: PacketSink): void {
-  // `slice` of a Node `Buffer` returns a view, not a copy. So use a plain `Uint8Array`.
+  // Convert to a plain `Uint8Array`, because `slice` on a Node `Buffer` does not copy.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   const body = attempt(() => unwrap(plain, settings), sink);
   if (body !== undefined) new PacketWalk(settings.limits, sink).visit(body, 0);
@@ -234,15 +244,16 @@ function decrypt(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
   try {
     return open(bytes, keyring, settings.label, requiredAead(settings));
   } catch (error) {
-    // The first bytes 0 and 1 can be encryption versions or message types. Only decryption shows which.
+    // A leading 0 or 1 may be either an encryption version or a message type, so a plaintext packet
+    // can only be recognised by a failure to decrypt it.
     if (!(error instanceof WireError)) throw error;
     if (!settings.verifyIncoming) return bytes;
-    // An unencrypted packet can fail here for several reasons. Report the same code for all.
+    // Use a single error code, because a plaintext packet can fail decryption in several ways.
     throw new WireError("undecryptable", error.message);
   }
 }
 
-/** For each type: the beginning of the reference's log message when a part cannot be read. */
+/** The prefix that memberlist logs when it fails to decode each message type. */
 const FAILURES: ReadonlyMap<number | undefined, string> = new Map([
   [MessageType.ping, "Failed to decode ping request"],
   [MessageType.indirectPing, "Failed to decode indirect ping request"],
@@ -255,7 +266,7 @@ const FAILURES: ReadonlyMap<number | undefined, string> = new Map([
   [MessageType.compress, "Failed to decompress payload"],
 ]);
 
-/** Opens the envelopes of one datagram. The limits are for all of them together. */
+/** Recursively unpacks a datagram's envelopes, enforcing the limits across the whole datagram. */
 class PacketWalk {
   readonly #limits: WireLimits;
   readonly #sink: PacketSink;
@@ -308,17 +319,18 @@ class PacketWalk {
       part[0],
     );
     if (count === undefined) return true;
-    let goesOn = true;
+    let shouldContinue = true;
     const truncatedCount = walkCompound(part, (start, end) => {
-      goesOn = this.#passOver(part, start, end) || this.visit(part.subarray(start, end), depth + 1);
-      return goesOn;
+      shouldContinue =
+        this.#passOver(part, start, end) || this.visit(part.subarray(start, end), depth + 1);
+      return shouldContinue;
     });
     if (truncatedCount > 0) {
       this.#sink.handleRejected(
         new WireError("parts-missing", `Compound request had ${truncatedCount} truncated messages`),
       );
     }
-    return goesOn;
+    return shouldContinue;
   }
 
   #passOver(bytes: Uint8Array, start: number, end: number): boolean {
@@ -342,8 +354,8 @@ class PacketWalk {
 
   #expand(part: Uint8Array): Uint8Array {
     const rest = this.#limits.datagramExpandedBytes - this.#expandedBytes;
-    // First count the largest possible size, and correct it after success. An envelope that fails only at
-    // its end has cost as much time as a good one.
+    // Charge the worst-case size to the budget first, and refund the difference on success. An
+    // envelope that fails at its very end costs as much CPU time as a valid envelope.
     this.#expandedBytes += Math.min(rest, MAX_EXPANSION_RATIO * part.length);
     const expanded = openCompressEnvelope(part, rest);
     this.#expandedBytes = this.#limits.datagramExpandedBytes - rest + expanded.length;
@@ -358,7 +370,9 @@ class PacketWalk {
   }
 }
 
-/** Whether a type exists, but is not allowed inside other envelopes. Source: wire specification §1. */
+/**
+ * Whether a known message type is forbidden in a datagram's body. Source: wire specification §1.
+ */
 function isMisplaced(type: number): boolean {
   return (
     type === MessageType.pushPull ||
@@ -369,7 +383,11 @@ function isMisplaced(type: number): boolean {
   );
 }
 
-/** Reports a `WireError` of `step`, which must not call the sink. `type`: first byte of the part. */
+/**
+ * Runs a decoding step and reports any `WireError` to the sink. `step` must not call the sink.
+ *
+ * @param type - the part's type byte, which selects the prefix of the error message.
+ */
 function attempt<Result>(step: () => Result, sink: PacketSink, type?: number): Result | undefined {
   try {
     return step();

@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes push/pull messages: a header, one record for each member that the sender knows, and
- * the state of the layer above.
+ * Encodes and decodes push/pull messages, which consist of a header, one record per known member,
+ * and the delegate's state. See memberlist's `sendLocalState` and `readRemoteState`.
  *
  * Source: wire specification §11.2, §13.
  */
@@ -34,10 +34,11 @@ const member = record<PushPullNode>({
 /**
  * Encodes a push/pull message.
  *
- * In the reference, lengths and states are signed numbers, and its versions write them in two forms. All
- * members read both forms. We write the unsigned one, which is never longer.
+ * memberlist declares lengths and states as signed integers, and encodes them as signed or unsigned
+ * depending on its version. All versions read both encodings, so we write the unsigned encoding,
+ * which is never longer.
  *
- * @returns bytes that never change, possibly a view into shared memory.
+ * @returns the encoded bytes, which may be a view of the writer's slab but are never overwritten.
  */
 export function encodePushPull(message: PushPullMessage, writer: MsgpackWriter): Uint8Array {
   const { encodedNodes, isJoin, nodes, userState } = message;
@@ -51,13 +52,13 @@ export function encodePushPull(message: PushPullMessage, writer: MsgpackWriter):
   return writer.finish();
 }
 
-/** A push/pull message whose records are still arriving: first the header, then the members. */
+/** Incrementally decodes a push/pull message: first the header, then the member records. */
 export class PushPullDecoder {
   readonly #limits: WireLimits;
   readonly #nodes: PushPullNode[] = [];
   #hasHeader = false;
   #isJoin = false;
-  /** How many members have not arrived yet. */
+  /** The number of member records still expected. */
   #missingNodes = 0;
   #userStateBytes = 0;
   #usedBytes = 0;
@@ -67,7 +68,7 @@ export class PushPullDecoder {
     this.#limits = limits;
   }
 
-  /** Whether the next part is a record: the header or a member. Otherwise it is the user state. */
+  /** Whether a header or member record is expected next. If false, only the user state remains. */
   get wantsRecord(): boolean {
     return !this.#hasHeader || this.#missingNodes > 0;
   }
@@ -77,7 +78,7 @@ export class PushPullDecoder {
     return this.#hasHeader;
   }
 
-  /** How many bytes of user state the header announced. */
+  /** The size of the user state, as declared in the header. */
   get userStateBytes(): number {
     return this.#userStateBytes;
   }
@@ -87,7 +88,10 @@ export class PushPullDecoder {
     return this.#rejectedNodeCount;
   }
 
-  /** @throws {WireError} `too-large` if the records so far and `waitingBytes` more are above the limit. */
+  /**
+   * @throws {WireError} `too-large` if the bytes decoded so far plus `waitingBytes` exceed the
+   *   limit.
+   */
   checkSize(waitingBytes: number): void {
     if (this.#usedBytes + waitingBytes > this.#limits.pushPullBytes) {
       throw new WireError(
@@ -97,14 +101,16 @@ export class PushPullDecoder {
     }
   }
 
-  /** @throws {WireError} for a header beyond the limits, or a record that cannot be decoded. */
+  /**
+   * @throws {WireError} if the record is malformed, or the header declares sizes above the limits.
+   */
   readRecord(reader: MsgpackReader, recordBytes: number): void {
     this.#usedBytes += recordBytes;
     if (this.#hasHeader) this.#readNode(reader);
     else this.#readHeader(reader);
   }
 
-  /** The complete message. Call it when `wantsRecord` is false. */
+  /** Returns the complete message. Call this only once `wantsRecord` is false. */
   finish(userState: Uint8Array): PushPullMessage {
     return { kind: "push-pull", isJoin: this.#isJoin, nodes: this.#nodes, userState };
   }
@@ -133,7 +139,7 @@ export class PushPullDecoder {
     try {
       checkPushPullNode(node, this.#limits);
     } catch (error) {
-      // Skip only this member, and use the others.
+      // Skip the invalid record instead of rejecting the whole push/pull.
       if (!(error instanceof WireError)) throw error;
       this.#rejectedNodeCount += 1;
       return;

@@ -1,9 +1,9 @@
 /**
- * Describes the records of all messages, between members and on the RPC port, so that one description
- * serves for writing and reading. Start at `record`.
+ * Codec combinators for gossip and RPC messages. A single declarative schema drives both encoding
+ * and decoding. The main entry point is `record`.
  *
- * On the wire nil and empty are different, and a message that is encoded again must keep the
- * difference. So an `optional` value that is nil becomes `undefined`.
+ * Nil and empty values differ on the wire, and re-encoding a message must preserve the difference.
+ * `optional` therefore decodes nil as `undefined`.
  *
  * Source: wire specification §9.
  */
@@ -12,7 +12,7 @@ import { MsgpackFields, NIL } from "./msgpack-dialect.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
 
-/** How one kind of value is written and read. `read` throws only `WireError`. @internal */
+/** The msgpack codec for one type. `read` throws only `WireError`. @internal */
 export interface Format<Value> {
   write(writer: MsgpackWriter, value: Value): void;
   read(reader: MsgpackReader): Value;
@@ -23,7 +23,8 @@ export interface Format<Value> {
 const ONLY_NIL = Uint8Array.of(NIL);
 
 /**
- * What nil means in this format, and so the value of a missing field. Objects are new each time.
+ * Returns the format's zero value, which is used for nil and for missing fields. Each call creates
+ * new objects.
  *
  * @internal
  */
@@ -31,13 +32,13 @@ export function zeroValue<Value>(format: Format<Value>): Value {
   return format.read(new MsgpackReader(ONLY_NIL));
 }
 
-/** Text without loss (`decodeName`). @internal */
+/** A string, decoded losslessly with `decodeName`. @internal */
 export const text: Format<string> = {
   write: (writer, value) => writer.writeString(value),
   read: (reader) => reader.readString(),
 };
 
-/** A copy, so that a few kept bytes do not keep the whole packet in memory. @internal */
+/** A byte string. It is copied when read, so that it does not retain the whole packet. @internal */
 export const bytes: Format<Uint8Array> = {
   write: (writer, value) => writer.writeRaw(value),
   read: (reader) => reader.readRawCopy(),
@@ -49,13 +50,13 @@ export const flag: Format<boolean> = {
   read: (reader) => reader.readBoolean(),
 };
 
-/** Eight bytes each. @internal */
+/** A 64-bit float. @internal */
 export const float: Format<number> = {
   write: (writer, value) => writer.writeFloat64(value),
   read: (reader) => reader.readFloat64(),
 };
 
-/** A Lamport time. @internal */
+/** An unsigned 64-bit integer, such as a Lamport time. @internal */
 export const unsigned64: Format<bigint> = {
   write: (writer, value) => writer.writeUnsigned64(value),
   read: (reader) => reader.readUnsigned64(),
@@ -67,22 +68,22 @@ export const signed64: Format<bigint> = {
   read: (reader) => reader.readSigned64(),
 };
 
-/** A whole number from 0 to `greatest`. @internal */
-export function unsigned(greatest: number): Format<number> {
+/** An integer from 0 to `max`. @internal */
+export function unsigned(max: number): Format<number> {
   return {
     write(writer, value) {
-      if (value > greatest) {
-        throw new RangeError(`expected a number of at most ${greatest}, got ${value}`);
+      if (value > max) {
+        throw new RangeError(`expected a number of at most ${max}, got ${value}`);
       }
       writer.writeUnsigned(value);
     },
-    read: (reader) => reader.readUnsigned(greatest),
+    read: (reader) => reader.readUnsigned(max),
   };
 }
 
-/** A whole number in a field that is signed in the reference. @internal */
-export function signed(least: number, greatest: number): Format<number> {
-  return { write: writeSigned, read: (reader) => reader.readSigned(least, greatest) };
+/** An integer from `min` to `max`, for a field that has a signed type in Go. @internal */
+export function signed(min: number, max: number): Format<number> {
+  return { write: writeSigned, read: (reader) => reader.readSigned(min, max) };
 }
 
 /** @internal */
@@ -94,7 +95,13 @@ export function optional<Value>(format: Format<Value>): Format<Value | undefined
   };
 }
 
-/** @param limit - the most items that are read; `items` is their name in an error. @internal */
+/**
+ * An array.
+ *
+ * @internal
+ * @param limit - the maximum length accepted when decoding.
+ * @param items - the plural noun for the elements in error messages.
+ */
 export function list<Item>(
   item: Format<Item>,
   limit: number,
@@ -114,12 +121,18 @@ export function list<Item>(
   };
 }
 
-/** Entries of a map, perhaps decoded only while they are read. @internal */
+/** The entries of a map, which may be decoded lazily during iteration. @internal */
 export interface Entries<Value> extends Iterable<readonly [key: string, value: Value]> {
   readonly size: number;
 }
 
-/** A map from texts. @param limit - the most entries that are read, `entries` their name. @internal */
+/**
+ * A map with string keys.
+ *
+ * @internal
+ * @param limit - the maximum number of entries accepted when decoding.
+ * @param entries - the plural noun for the entries in error messages.
+ */
 export function mapOf<Value>(
   value: Format<Value>,
   limit: number,
@@ -140,24 +153,30 @@ export function mapOf<Value>(
   };
 }
 
-/** @throws {WireError} `too-many` above the limit. It is checked before anything is read. @internal */
+/**
+ * Validates a declared element count before any element is decoded.
+ *
+ * @internal
+ * @throws {WireError} `too-many` if `count` exceeds `limit`.
+ */
 export function checkedCount(count: number, limit: number, items: string): number {
   if (count > limit)
     throw new WireError("too-many", `${count} ${items} exceed the limit of ${limit}`);
   return count;
 }
 
-/** For each property its field name on the wire, and its format; as the reference declares them. */
+/** Maps each property to its wire name and format, in the declaration order of the Go struct. */
 type Fields<Value> = {
   readonly [Name in Exclude<keyof Value, "kind">]-?: readonly [string, Format<Value[Name]>];
 };
 
 /**
- * The format of a record. It is written as a map with sorted keys. A received one may have any order,
- * unknown and missing fields, or be a list in the order of the description.
+ * Creates the format of a record, which is encoded as a map with sorted keys. Decoding tolerates
+ * any key order, unknown fields and missing fields. It also accepts an array of the fields in
+ * declaration order.
  *
  * @internal
- * @param description - the fields, and the `kind` of the value if it has one; that is not on the wire.
+ * @param description - the fields, plus an optional `kind` discriminant that is not encoded.
  *
  * @example
  * const nack = record<NackMessage>({ kind: "nack", sequenceNumber: ["SeqNo", unsigned(0xffff_ffff)] });
@@ -167,13 +186,13 @@ export function record<Value extends object>(
 ): Format<Value> {
   const { kind, ...fields } = description as { readonly kind?: string };
   const start = kind === undefined ? () => ({}) : () => ({ kind });
-  // The fields complete the value.
+  // The cast is safe because `read` fills in the remaining fields.
   return new RecordFormat(start as () => Value, fields as Fields<Value>);
 }
 
 const MISSING = Symbol("missing");
 
-/** What `record` returns. @internal */
+/** The implementation of `record`. @internal */
 export class RecordFormat<Value extends object> implements Format<Value> {
   readonly #start: () => Value;
   readonly #fields: MsgpackFields;
@@ -181,7 +200,10 @@ export class RecordFormat<Value extends object> implements Format<Value> {
   readonly #formats: readonly Format<unknown>[];
   readonly #hasOmissions: boolean;
 
-  /** @param start - creates the value to fill. Its properties are the defaults of missing fields. */
+  /**
+   * @param start - creates the object to decode into. Its properties are defaults for missing
+   *   fields.
+   */
   constructor(start: () => Value, fields: Fields<Value>) {
     const parts = Object.entries<readonly [string, Format<unknown>]>(fields);
     this.#start = start;
@@ -210,7 +232,7 @@ export class RecordFormat<Value extends object> implements Format<Value> {
     reader.readRecord(this.#fields, (index) => {
       items[index] = formats[index]?.read(reader);
     });
-    // Filled afterwards, so that all values have their properties in one order, whatever was sent.
+    // Assign the properties in a second pass, so that their order does not depend on the input.
     const value = this.#start() as Record<string, unknown>;
     for (let index = 0; index < formats.length; index += 1) {
       const name = this.#names[index] as string;
@@ -234,11 +256,11 @@ export class RecordFormat<Value extends object> implements Format<Value> {
 const MAX_INT64 = 2n ** 63n - 1n;
 
 /**
- * Writes numbers from 0 in an unsigned form, negative ones in a signed form.
+ * Writes non-negative integers as unsigned msgpack types, and negative integers as signed types.
  *
- * Deviation: released versions of the reference write them this way, and our tests reproduce their
- * recorded bytes. The unreleased sources of the reference use another codec version, which writes
- * numbers from 128 in a signed form. Every version reads both.
+ * Deviation: this matches HashiCorp's releases, whose recorded bytes our tests reproduce.
+ * HashiCorp's unreleased sources use another codec version, which writes values of 128 and above as
+ * signed types. All versions read both encodings.
  */
 function writeSigned(writer: MsgpackWriter, value: number | bigint): void {
   if (value > MAX_INT64) throw new RangeError(`${value} does not fit a signed 64-bit field`);

@@ -1,25 +1,23 @@
-/**
- * Memory that a function needs only during its call. All calls share it, so that only their results are
- * allocated.
- */
+/** A scratch buffer that synchronous calls share, so that they allocate only their results. */
 
-/** Bytes, and a second view of the same memory, to copy several bytes at once. */
+/** A byte array, with a `DataView` of the same memory for copying several bytes at a time. */
 export interface ScratchBuffer {
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly view: DataView;
 }
 
-/** Creates new memory of this size. */
 export function newScratchBuffer(size: number): ScratchBuffer {
   const bytes = new Uint8Array(size);
   return { bytes, view: new DataView(bytes.buffer) };
 }
 
 let shared = newScratchBuffer(65_536);
-/** Larger memory is not kept for the next call. */
+/** Buffers larger than this are not retained for reuse. */
 const SHARED_LIMIT_BYTES = 262_144;
 
-/** The shared memory, or larger memory, which is kept if it is not too large. */
+/**
+ * Returns a buffer of at least `size` bytes, growing the shared buffer up to `SHARED_LIMIT_BYTES`.
+ */
 export function sharedScratchBuffer(size: number): ScratchBuffer {
   if (size <= shared.bytes.length) return shared;
   const larger = newScratchBuffer(size);

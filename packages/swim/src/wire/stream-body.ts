@@ -1,9 +1,9 @@
 /**
- * Reads a message of a stream, without envelopes: a type byte, records, and in some messages more bytes,
- * whose number is in a record. The message has no length, so it is read piece by piece as it arrives.
+ * Incrementally parses the body of a stream message. A body has a type byte, one or more records,
+ * and sometimes a payload whose size is declared in a record. It has no overall length prefix.
  *
- * Memory is never allocated for bytes that are only announced. A record is decoded when it is complete.
- * Each byte is scanned once, even if the pieces are very small.
+ * Memory is allocated only for bytes that have arrived, never for a declared size. Each byte is
+ * scanned once, however small the chunks are, and a record is decoded only when it is complete.
  *
  * Source: wire specification §10, §11, §13.
  */
@@ -20,22 +20,21 @@ import { decodeName } from "./utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 /**
- * Which end of a connection a member is.
- *
- * `dialler` opened the connection and sent the request; `acceptor` answers it.
+ * A member's role on a connection. The `dialler` opens the connection and sends the request, and
+ * the `acceptor` responds.
  */
 export type StreamRole = "dialler" | "acceptor";
 
-/** A user message on a stream: the size of the payload, which follows. */
+/** The header of a user message on a stream, which declares the size of the payload. */
 export const userHeader: Format<{ payloadBytes: number }> = record({
   payloadBytes: ["UserMsgLen", unsigned(Number.MAX_SAFE_INTEGER)],
 });
 export const errorRecord: Format<{ text: Uint8Array }> = record({ text: ["Error", bytes] });
 
-/** The next part of the message. */
+/** The part of the message that the parser expects next. */
 type Phase = "type" | "ping" | "ack" | "error" | "user" | "user-payload" | "push-pull" | "complete";
 
-/** Reads one message from a buffer, as far as its bytes have arrived. */
+/** Parses one message from a buffer, resuming as more bytes arrive. */
 export class StreamBodyReader {
   readonly #limits: WireLimits;
   readonly #role: StreamRole;
@@ -62,7 +61,11 @@ export class StreamBodyReader {
     return this.#pushPull?.rejectedNodeCount ?? 0;
   }
 
-  /** Reads what it can, but at most `maxNodes` members. @returns whether there is more. */
+  /**
+   * Parses the buffered bytes, decoding at most `maxNodes` member records.
+   *
+   * @returns true if parsing stopped at that limit and the caller should call again.
+   */
   read(buffer: StreamBuffer, maxNodes: number): boolean {
     if (this.#phase === "type" && !this.#readType(buffer)) return false;
     if (this.#phase === "complete") return false;
@@ -97,7 +100,10 @@ export class StreamBodyReader {
     return true;
   }
 
-  /** Removes the next record from the buffer. @returns a reader for it; `undefined` if it is incomplete. */
+  /**
+   * Consumes the next record and returns a reader for it, or `undefined` if the record is
+   * incomplete.
+   */
   #takeRecord(buffer: StreamBuffer): MsgpackReader | undefined {
     const { bytes, start, end } = buffer;
     this.#scannedBytes = this.#scanner.scan(bytes, start + this.#scannedBytes, end) - start;
@@ -142,22 +148,22 @@ export class StreamBodyReader {
   }
 
   #readPushPull(buffer: StreamBuffer, maxNodes: number): boolean {
-    const draft = this.#pushPull;
-    if (draft === undefined) return false;
-    draft.checkSize(buffer.length);
+    const decoder = this.#pushPull;
+    if (decoder === undefined) return false;
+    decoder.checkSize(buffer.length);
     let nodesLeft = maxNodes;
-    while (draft.wantsRecord) {
-      if (draft.hasHeader) {
+    while (decoder.wantsRecord) {
+      if (decoder.hasHeader) {
         if (nodesLeft <= 0) return true;
         nodesLeft -= 1;
       }
       const before = buffer.length;
       const reader = this.#takeRecord(buffer);
       if (reader === undefined) return false;
-      draft.readRecord(reader, before - buffer.length);
+      decoder.readRecord(reader, before - buffer.length);
     }
-    if (buffer.length >= draft.userStateBytes) {
-      this.#complete(draft.finish(buffer.view(draft.userStateBytes).slice()));
+    if (buffer.length >= decoder.userStateBytes) {
+      this.#complete(decoder.finish(buffer.view(decoder.userStateBytes).slice()));
     }
     return false;
   }
@@ -168,14 +174,18 @@ export class StreamBodyReader {
   }
 }
 
-/** The types of requests. Source: wire specification §1. */
+/** The message types that are valid as requests. Source: wire specification §1. */
 const REQUEST_PHASES: ReadonlyMap<number, Phase> = new Map([
   [MessageType.ping, "ping"],
   [MessageType.pushPull, "push-pull"],
   [MessageType.user, "user"],
 ]);
 
-/** The types of replies. Only our members reply with a user message. Source: wire specification §1. */
+/**
+ * The message types that are valid as responses. Responding with a user message is our extension.
+ *
+ * Source: wire specification §1.
+ */
 const REPLY_PHASES: ReadonlyMap<number, Phase> = new Map([
   [MessageType.ack, "ack"],
   [MessageType.pushPull, "push-pull"],

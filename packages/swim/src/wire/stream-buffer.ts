@@ -1,64 +1,66 @@
 /**
- * The memory of a stream while its message arrives.
+ * A growable receive buffer for streams, backed by a buffer pool.
  *
- * Large pieces of memory are used again for other streams. The state of ten thousand members needs a
- * megabyte, and many such exchanges would keep the garbage collector busy.
+ * A push/pull of 10,000 members takes about a megabyte, so large buffers are reused across streams
+ * to reduce garbage collection.
  */
 const NO_BYTES = new Uint8Array(0);
-/** Smaller pieces are not kept. */
 const MIN_POOLED_BYTES = 16 * 1024;
-/** The most memory that is kept in total: enough for two large exchanges. */
+/** The maximum total size of the pool, which is enough for two large push/pulls. */
 export const POOL_LIMIT_BYTES: number = 4 * 1024 * 1024;
 
-/** Memory of ended streams, for new ones. */
+/** Buffers released by earlier streams, sorted by ascending size. */
 const BUFFER_POOL: Uint8Array[] = [];
 
-/** How many bytes are kept for new streams. */
+/** Returns the total size of the pooled buffers. */
 export function pooledBytes(): number {
   return BUFFER_POOL.reduce((sum, { length }) => sum + length, 0);
 }
 
 /**
- * The bytes of a stream that have arrived and were not read yet.
+ * Holds the bytes that a stream has received but not yet consumed.
  *
- * It grows only when bytes arrive, never because a length is announced. Each byte is copied only a few
- * times, even if the pieces are very small.
+ * The buffer grows only when bytes arrive, never in response to a declared length. Appending takes
+ * amortised constant time per byte, however small the chunks are.
  *
  * @internal
  */
 export class StreamBuffer {
   #bytes: Uint8Array = NO_BYTES;
-  /** Whether the memory belongs to this buffer, so that it can be changed. */
-  #isOwn = false;
+  /** Whether this buffer owns `#bytes`, and may therefore modify it or return it to the pool. */
+  #ownsMemory = false;
   #start = 0;
   #end = 0;
 
-  /** The memory; only `start` to `end` is content. Changes with every `append`. */
+  /** The backing array, with unread data from `start` to `end`. Any `append` may replace it. */
   get bytes(): Uint8Array {
     return this.#bytes;
   }
 
-  /** Where the content begins. */
+  /** The offset of the first unread byte. */
   get start(): number {
     return this.#start;
   }
 
-  /** Where the content ends. */
+  /** The offset just past the last unread byte. */
   get end(): number {
     return this.#end;
   }
 
-  /** The size of the content. */
+  /** The number of unread bytes. */
   get length(): number {
     return this.#end - this.#start;
   }
 
-  /** The byte at `offset` in the content; `undefined` if it has not arrived. */
+  /** Returns the byte at `offset` from `start`, or `undefined` if that byte has not arrived. */
   at(offset: number): number | undefined {
     return offset < this.length ? this.#bytes[this.#start + offset] : undefined;
   }
 
-  /** The first `count` bytes, which must have arrived. A view, valid until the next `append` or `release`. */
+  /**
+   * Returns a view of the first `count` unread bytes, which must already be buffered. The view is
+   * valid until the next `append` or `release`.
+   */
   view(count: number): Uint8Array {
     return this.#bytes.subarray(this.#start, this.#start + count);
   }
@@ -70,10 +72,13 @@ export class StreamBuffer {
     this.#end += bytes.length;
   }
 
-  /** Makes `bytes` the content, without copying. They must not be changed afterwards. */
+  /**
+   * Replaces the contents with `bytes` without copying, so the caller must not modify `bytes`
+   * later.
+   */
   replace(bytes: Uint8Array): void {
     if (bytes.buffer !== this.#bytes.buffer) this.release();
-    this.#isOwn = false;
+    this.#ownsMemory = false;
     this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#start = 0;
     this.#end = bytes.length;
@@ -88,39 +93,41 @@ export class StreamBuffer {
     }
   }
 
-  /** Removes the content. All views become invalid. */
+  /** Empties the buffer and returns its memory to the pool, which invalidates all views. */
   release(): void {
-    if (this.#isOwn) releaseToPool(this.#bytes);
-    this.#isOwn = false;
+    if (this.#ownsMemory) releaseToPool(this.#bytes);
+    this.#ownsMemory = false;
     this.#bytes = NO_BYTES;
     this.#start = 0;
     this.#end = 0;
   }
 
-  /** Moves the content to the front if at least half of the memory is free, else doubles it. */
+  /**
+   * Compacts in place if that leaves half the array free, or else allocates twice the needed size.
+   */
   #makeRoom(count: number): void {
     const needed = this.length + count;
     const content = this.#bytes.subarray(this.#start, this.#end);
-    const hasRoom = this.#isOwn && 2 * needed <= this.#bytes.length;
+    const hasRoom = this.#ownsMemory && 2 * needed <= this.#bytes.length;
     const target = hasRoom ? this.#bytes : acquireBuffer(Math.max(256, 2 * needed));
     target.set(content);
-    if (this.#isOwn && !hasRoom) releaseToPool(this.#bytes);
-    this.#isOwn = true;
+    if (this.#ownsMemory && !hasRoom) releaseToPool(this.#bytes);
+    this.#ownsMemory = true;
     this.#bytes = target;
     this.#end -= this.#start;
     this.#start = 0;
   }
 }
 
-/** Memory of at least this size. It may have old content. */
+/** Returns an array of at least this size. A pooled array may contain stale data. */
 function acquireBuffer(bytes: number): Uint8Array {
   if (bytes < MIN_POOLED_BYTES) return new Uint8Array(bytes);
   const index = BUFFER_POOL.findIndex(({ length }) => length >= bytes);
-  const [spare] = index < 0 ? [] : BUFFER_POOL.splice(index, 1);
-  return spare ?? new Uint8Array(bytes);
+  const [pooled] = index < 0 ? [] : BUFFER_POOL.splice(index, 1);
+  return pooled ?? new Uint8Array(bytes);
 }
 
-/** Keeps memory for new streams. Larger pieces are preferred. */
+/** Adds an array to the pool, evicting the smallest arrays if the pool is over its limit. */
 function releaseToPool(bytes: Uint8Array): void {
   if (bytes.length < MIN_POOLED_BYTES || bytes.length > POOL_LIMIT_BYTES) return;
   BUFFER_POOL.push(bytes);

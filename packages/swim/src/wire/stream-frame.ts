@@ -1,10 +1,11 @@
 /**
- * Encodes and decodes messages on streams. From inside to outside, a message has these layers: body,
- * compression, encryption frame, label.
+ * Encodes and decodes messages on streams. From innermost to outermost, the layers are body,
+ * compression, encryption frame and label.
  *
- * `encodeStream` adds the layers, `StreamReader` removes them. A connection has one message in each
- * direction. The message has no length, and the side that opened the connection does not close it after
- * writing. So the reader must find the end of the message itself.
+ * `encodeStream` adds the layers and `StreamReader` removes them, like memberlist's
+ * `rawSendMsgStream` and `readStream`. A connection carries one message in each direction. There is
+ * no length prefix, and the dialler keeps the connection open after writing, so the reader must
+ * parse the message to find its end.
  *
  * Source: wire specification §2, §3, §4.3, §7, §11, §13.
  */
@@ -22,10 +23,12 @@ import { errorRecord, StreamBodyReader, userHeader, type StreamRole } from "./st
 import { StreamBuffer } from "./stream-buffer.ts";
 import { encodeName } from "./utf8.ts";
 
-/** Type byte and length of an encryption frame. Source: wire specification §4.3. */
+/**
+ * An encrypted frame starts with a type byte and a 32-bit length. Source: wire specification §4.3.
+ */
 const FRAME_HEADER_BYTES = 5;
 
-/** About how many bytes can be decompressed in the time that it takes to decode one member. */
+/** Decompressing this many bytes takes about as long as decoding one member record. */
 const EXPANDED_BYTES_PER_NODE = 512;
 
 const writer = new MsgpackWriter();
@@ -42,12 +45,12 @@ export interface EncodeStreamOptions {
 }
 
 /**
- * Encodes the message that we write to a connection.
+ * Encodes a message for a stream. An error message is truncated to `errorTextBytes`.
  *
- * Deviation: the reference compresses even if the result is longer. Receivers accept both.
+ * Deviation: memberlist compresses even if the result is larger. Receivers accept both forms.
  *
- * @returns bytes that never change.
- * @throws {RangeError} for a number its field cannot hold, a user message or an error text above its limit.
+ * @returns the encoded bytes, which later calls never overwrite.
+ * @throws {RangeError} if a number does not fit in its field, or a user message is too large.
  */
 export function encodeStream(
   message: StreamMessage,
@@ -65,14 +68,16 @@ export function encodeStream(
   return labelled;
 }
 
-/** Receivers have lower limits for a compressed message than for one that is not. */
+/**
+ * Compresses unless the result would exceed the receiver's stricter limits for compressed messages.
+ */
 function compressWithin(bytes: Uint8Array, limits: PacketSettings["limits"]): Uint8Array {
   if (bytes.length > limits.decompressedBytes) return bytes;
   const compressed = compressIfShorter(bytes);
   return compressed.length > limits.frameBytes ? bytes : compressed;
 }
 
-/** The message without other layers: type byte and body. */
+/** Encodes the type byte and body, without compression, encryption or a label. */
 export function encodeStreamBody(message: StreamMessage, settings: PacketSettings): Uint8Array {
   const { userMessageBytes, errorTextBytes } = settings.limits;
   switch (message.kind) {
@@ -114,27 +119,27 @@ export function sealFrame(
     length >>> 8,
     length,
   );
-  const payload = sealBytes(bytes, key, frameData(header, settings), settings);
+  const payload = sealBytes(bytes, key, frameAad(header, settings), settings);
   const frame = new Uint8Array(FRAME_HEADER_BYTES + payload.length);
   frame.set(header);
   frame.set(payload, FRAME_HEADER_BYTES);
   return frame;
 }
 
-/** The data that the encryption authenticates besides the message: the frame header, and the label. */
-function frameData(header: Uint8Array, settings: PacketSettings): Uint8Array {
+/** Builds the additional authenticated data (AAD) of a frame: its header followed by the label. */
+function frameAad(header: Uint8Array, settings: PacketSettings): Uint8Array {
   const data = new Uint8Array(FRAME_HEADER_BYTES + settings.label.length);
   data.set(header);
   data.set(settings.label, FRAME_HEADER_BYTES);
   return data;
 }
 
-/** The reply to a request that failed, if `StreamReader.needsErrorReply` returns true. */
+/** Builds the error response to send when `StreamReader.needsErrorReply` returns true. */
 export function errorReply(error: WireError): ErrorMessage {
   return { kind: "error", error: error.message };
 }
 
-/** An argument of `StreamReader` that programs may still pass. It is never called. */
+/** The type of an unused `StreamReader` argument, kept for backward compatibility. */
 interface KnownNodes {
   isKnown(
     layout: { readonly bytes: Uint8Array } & Record<
@@ -153,7 +158,7 @@ interface KnownNodes {
 type Phase = "label" | "frame" | "compression" | "body";
 
 /**
- * Reads the message that the other side writes to a connection.
+ * Incrementally decodes the message that a peer sends on a connection.
  *
  * @example
  * const reader = new StreamReader(settings, "acceptor");
@@ -167,18 +172,20 @@ export class StreamReader {
   readonly #scanner = new MsgpackScanner();
   readonly #body: StreamBodyReader;
   #phase: Phase;
-  /** How many bytes of a compress envelope were scanned, with the type byte. */
+  /** The number of compression envelope bytes scanned so far, including the type byte. */
   #scannedBytes = 1;
   /** The compress envelope that is being decompressed. */
   #envelope: CompressEnvelope | undefined;
-  /** Whether no more bytes will come: an envelope was opened, or the stream has ended. */
+  /**
+   * Whether all input has been received, because an envelope is complete or the stream has ended.
+   */
   #isFullyRead = false;
   #expandedBytes = 0;
   #hasMore = false;
   #failure: WireError | undefined;
   #needsErrorReply = false;
 
-  /** @param _known - has no effect: all members of a push/pull are decoded. */
+  /** @param _known - ignored. Every member record of a push/pull is decoded. */
   constructor(settings: PacketSettings, role: StreamRole, _known?: KnownNodes) {
     this.#settings = settings;
     this.#role = role;
@@ -188,11 +195,12 @@ export class StreamReader {
   }
 
   /**
-   * Adds received bytes; they are copied. Bytes after a complete message are ignored.
+   * Copies received bytes into the reader and decodes them. Bytes after a complete message are
+   * ignored.
    *
-   * @param maxNodes - the most members of a push/pull to decode now. Decompression is limited to about the
-   *   same time. Call `advance` for the rest.
-   * @throws {WireError} if the bytes are not a valid message. All later calls throw as well.
+   * @param maxNodes - the maximum number of push/pull member records to decode in this call.
+   *   Decompression gets a similar time budget. Call `advance` to process the remainder.
+   * @throws {WireError} if the message is invalid. Later calls throw the same error.
    */
   push(bytes: Uint8Array, maxNodes: number = Infinity): void {
     if (this.#failure !== undefined) throw this.#failure;
@@ -201,14 +209,16 @@ export class StreamReader {
     this.#run(maxNodes);
   }
 
-  /** Whether received bytes wait to be decoded by `advance`. */
+  /** Whether there is buffered input for `advance` to decode. */
   get hasMore(): boolean {
     return this.#hasMore;
   }
 
   /**
    * Decodes the bytes that `push` left unprocessed.
-   * @returns whether there is still more. @throws {WireError} as `push`.
+   *
+   * @returns whether unprocessed input remains.
+   * @throws {WireError} if the message is invalid.
    */
   advance(maxNodes: number): boolean {
     if (this.#failure !== undefined) throw this.#failure;
@@ -219,8 +229,8 @@ export class StreamReader {
   /**
    * Signals that the peer has finished writing.
    *
-   * @throws {WireError} if the message is incomplete: `truncated`, or `empty` if no byte has arrived. If
-   *   `hasMore` is true, only `advance` throws this.
+   * @throws {WireError} `truncated` if the message is incomplete, or `empty` if no bytes arrived.
+   *   If `hasMore` is true, the error is deferred to `advance`.
    */
   end(): void {
     if (this.#failure !== undefined) throw this.#failure;
@@ -245,14 +255,14 @@ export class StreamReader {
     return this.#body.rejectedNodeCount;
   }
 
-  /** How many bytes the message has after decryption and decompression, so far. */
+  /** The number of bytes that decryption and decompression have produced so far. */
   get expandedBytes(): number {
     return this.#expandedBytes;
   }
 
   /**
-   * Whether to answer an `error` of this reader before closing the connection. Only errors in the envelopes
-   * of a request are answered, and only if the label is right.
+   * Whether to send the peer an error response before closing the connection. This is true only if
+   * a request had the correct label but failed in its encryption or compression layer.
    *
    * Source: wire specification §11.4.
    */
@@ -278,7 +288,7 @@ export class StreamReader {
     }
   }
 
-  /** @returns whether all envelopes are opened. */
+  /** Removes the outer layers, and returns true once the body is ready to parse. */
   #unwrap(maxNodes: number): boolean {
     if (this.#phase === "label" && !this.#readLabel()) return false;
     if (this.#phase === "frame" && !this.#readFrame()) return false;
@@ -329,8 +339,8 @@ export class StreamReader {
     }
     if (this.#buffer.length < FRAME_HEADER_BYTES + length) return false;
     const payload = this.#buffer.view(FRAME_HEADER_BYTES + length).subarray(FRAME_HEADER_BYTES);
-    const data = frameData(header, this.#settings);
-    this.#holdWhole(open(payload, keyring, data, requiredAead(this.#settings)));
+    const data = frameAad(header, this.#settings);
+    this.#replaceInput(open(payload, keyring, data, requiredAead(this.#settings)));
     this.#phase = "compression";
     return true;
   }
@@ -363,8 +373,8 @@ export class StreamReader {
     return true;
   }
 
-  /** Replaces the buffer by the content of an envelope. No more bytes follow. */
-  #holdWhole(content: Uint8Array): void {
+  /** Replaces the buffered input with an envelope's contents, and marks the input as complete. */
+  #replaceInput(content: Uint8Array): void {
     this.#buffer.replace(content);
     this.#isFullyRead = true;
     this.#expandedBytes += content.length;

@@ -1,12 +1,12 @@
 /**
- * Converts names between bytes and text without loss.
+ * Lossless conversion between name bytes and strings, like Python's "surrogateescape" (PEP 383).
  *
- * A name may have any bytes, and members compare these bytes. If invalid bytes became U+FFFD in the text,
- * two different names could become equal. So a byte that is not part of valid UTF-8 becomes the lone
- * surrogate U+DC00 + byte (U+DC80…U+DCFF), and encodes back to that byte. Valid UTF-8 never decodes to such
- * a surrogate. Python's "surrogateescape" works the same way (PEP 383).
+ * Names are arbitrary bytes and are compared byte for byte. Replacing invalid UTF-8 with U+FFFD
+ * could make two different names equal. Instead, each invalid byte is decoded as the lone surrogate
+ * U+DC00 + byte (U+DC80…U+DCFF), which encodes back to the same byte. Valid UTF-8 never produces a
+ * lone surrogate.
  *
- * `TextEncoder` cannot do this. For short texts such as names, this code is also faster.
+ * `TextEncoder` does not support this scheme, and is also slower for short strings.
  */
 
 /** The size of `encodeName(text)`. @internal */
@@ -28,10 +28,8 @@ export function nameByteLength(text: string): number {
 }
 
 /**
- * Encodes a name.
- *
- * @param text - lone surrogates U+DC80…U+DCFF become the bytes 80…ff. Any other lone surrogate becomes
- *   U+FFFD; no decoded name has one.
+ * Encodes a name as UTF-8. The lone surrogates U+DC80…U+DCFF become the bytes 0x80…0xff. Other lone
+ * surrogates, which `decodeName` never produces, become U+FFFD.
  *
  * @example
  * [...encodeName("a\udcff")]; // => [97, 255]
@@ -42,7 +40,7 @@ export function encodeName(text: string): Uint8Array {
   return bytes;
 }
 
-/** Writes `nameByteLength(text)` bytes at `offset`. @returns the offset behind them. */
+/** Encodes a name into `target` at `offset`, and returns the offset after the last byte written. */
 export function writeName(text: string, target: Uint8Array, offset: number): number {
   let at = offset;
   for (let i = 0; i < text.length; i += 1) {
@@ -72,10 +70,10 @@ export function writeName(text: string, target: Uint8Array, offset: number): num
 }
 
 /**
- * Decodes any bytes; each byte that is not part of valid UTF-8 becomes U+DC00 + byte.
+ * Decodes UTF-8 losslessly, mapping each invalid byte to U+DC00 + byte.
  *
- * @param start - first byte, 0 by default.
- * @param end - behind the last byte, all by default.
+ * @param start - the offset of the first byte. Default 0.
+ * @param end - the exclusive end offset. Default: the length of `bytes`.
  *
  * @example
  * decodeName(Uint8Array.of(0x61, 0xff)); // => "a\udcff"
@@ -96,12 +94,11 @@ export function decodeName(
 }
 
 /**
- * Recently decoded names. Most names come again and again. If decoding returns the same string object, a
- * `Map` need not hash it again. Each name has one slot, which another name may overwrite. So there are at
- * most 1024 names of 64 bytes.
+ * A direct-mapped cache that interns up to 1024 recent names of at most 64 bytes. The same names
+ * recur constantly, and reusing a string object saves `Map` from hashing it again.
  */
 const RECENT_NAMES: string[] = [];
-// Use `push`: at the start of a process, `Array.from` takes twenty times as long.
+// Fill with `push`, because `Array.from` is twenty times slower during process startup.
 for (let slot = 0; slot < 1024; slot += 1) RECENT_NAMES.push("");
 const RECENT_NAME_BYTES = 64;
 
@@ -118,14 +115,16 @@ function decodeShortAscii(bytes: Uint8Array, start: number, end: number, hash: n
   return text;
 }
 
-/** `String.fromCharCode` gets its characters as arguments, and their number is limited by the stack. */
+/**
+ * Strings are built in chunks, as too many arguments to `String.fromCharCode` overflow the stack.
+ */
 const CHUNK_UNITS = 4096;
 
 function decodeAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   for (let at = start; at < end; at += CHUNK_UNITS) {
     const length = Math.min(CHUNK_UNITS, end - at);
-    // To spread an array takes half the time of spreading a `Uint8Array`.
+    // Spreading a plain array is twice as fast as spreading a `Uint8Array`.
     const units: number[] = [];
     for (let i = 0; i < length; i += 1) units.push(bytes[at + i] ?? 0);
     text += String.fromCharCode(...units);
@@ -161,7 +160,11 @@ function decodeAnyName(bytes: Uint8Array, start: number, end: number): string {
   return text + String.fromCharCode(...units);
 }
 
-/** Length of the valid sequence at `at`; 0 if there is none. Source: Unicode Standard, table 3-7. */
+/**
+ * Returns the length of the UTF-8 sequence at offset `at`, or 0 if the sequence is invalid.
+ *
+ * Source: Unicode Standard, table 3-7.
+ */
 function sequenceLength(bytes: Uint8Array, at: number, end: number): number {
   const lead = bytes[at] ?? 0;
   if (lead < 0x80) return 1;

@@ -1,7 +1,7 @@
 /**
- * Limits for data from the network.
+ * Resource limits for decoding network input.
  *
- * The defaults accept everything that a normally configured member of the reference sends.
+ * The defaults accept everything that a normally configured memberlist peer sends.
  *
  * Source: wire specification §4.3, §7, §11, §13.
  */

@@ -1,9 +1,12 @@
 /**
- * The address that this member announces to the others.
+ * Chooses the address that this member advertises to its peers. The counterpart in memberlist is
+ * `FinalAdvertiseAddr` in `net_transport.go`.
  *
- * Deviation: if the reference is bound to `::`, it advertises `::`, which cannot be reached; ours chooses a
- * private address, as for `0.0.0.0`. Deviation: without a private address the reference refuses to start; ours
- * takes a public one if all traffic is encrypted.
+ * Deviation: when bound to `::`, memberlist advertises `::`, which is unreachable. We choose a
+ * private address, as we do for `0.0.0.0`.
+ *
+ * Deviation: memberlist fails to start if the machine has no private address. We fall back to a
+ * public address, provided that all traffic is encrypted.
  *
  * Source: behaviour specification §17.
  */
@@ -26,23 +29,28 @@ export interface AdvertisedAddressOptions {
   /** The address that the sockets are bound to. */
   readonly bindAddress: string;
   readonly boundPort: number;
-  /** An IP address set by the user. If given, it is used in any case. */
+  /** An IP address configured by the user, which overrides automatic selection. */
   readonly advertiseAddress?: string;
   /** Default: `boundPort`. Used only with `advertiseAddress`. */
   readonly advertisePort?: number;
-  /** Only encrypted messages are accepted, so a public address may be chosen. Default false. */
+  /**
+   * Whether inbound traffic must be encrypted, in which case a public address may be chosen.
+   * Default false.
+   */
   readonly isEncrypted?: boolean;
-  /** The addresses of this machine. Default: asked from the system. */
+  /** The addresses of this machine. Default: read from the operating system. */
   readonly machineAddresses?: readonly InterfaceAddress[];
-  /** The interface of the default route. Default: asked from the system. */
+  /** The interface of the default route. Default: read from the operating system. */
   readonly defaultInterface?: string;
 }
 
 /**
+ * Returns the endpoint to advertise.
+ *
  * @internal
- * @throws {TypeError} if `advertiseAddress` is no IP address.
- * @throws {SwimError} `no-private-address` if all addresses are bound, none is set, and the
- *   machine has no private one, nor a public one with `isEncrypted`.
+ * @throws {TypeError} if `advertiseAddress` is not an IP address.
+ * @throws {SwimError} `no-private-address` if an address must be chosen automatically and the
+ *   machine has no private address. With `isEncrypted`, a public address is also accepted.
  *
  * @example
  * advertisedAddress({ bindAddress: "127.0.0.1", boundPort: 7946 }); // => { address: "127.0.0.1", port: 7946 }
@@ -81,7 +89,8 @@ export function advertisedAddress(options: AdvertisedAddressOptions): Endpoint {
 }
 
 /**
- * Whether pings must contain the advertised endpoint. If they are sent from it, that is not needed.
+ * Whether pings must carry an explicit reply address. The reply address can be omitted when the
+ * socket sends from the advertised endpoint.
  *
  * @param bound - the endpoint that the socket is bound to.
  *
@@ -94,7 +103,7 @@ export function mustNameSource(bound: Endpoint, advertised: Endpoint): boolean {
   return bound.address !== advertised.address || bound.port !== advertised.port;
 }
 
-/** Where a member listens and can be reached: options for its core. @internal */
+/** The core options that describe a member's bound and advertised addresses. @internal */
 export interface WhereFound {
   readonly bindPort: number;
   readonly advertiseEndpoint: Endpoint;
@@ -103,13 +112,15 @@ export interface WhereFound {
 }
 
 /**
- * Options of a member that listens at `bound`.
+ * Derives the core's address options for a member that listens on `bound`.
  *
  * @internal
- * @param found.advertise - the address that others must use, with or without a port, if the user set one.
- * @param found.isForeign - the user gave the transport, so we do not know from where it sends datagrams.
- * @param found.isEncrypted - only encrypted messages are accepted, so a public address may be chosen.
- * @throws {SwimError} `bad-address`, or `no-private-address` if none can be found.
+ * @param found.advertise - the advertise address configured by the user, with an optional port.
+ * @param found.isForeign - true for a custom transport, whose source address is unknown.
+ * @param found.isEncrypted - true if inbound traffic must be encrypted, in which case a public
+ *   address may be chosen.
+ * @throws {TypeError} if `advertise` is malformed.
+ * @throws {SwimError} `no-private-address` if there is no suitable address to advertise.
  */
 export function whereFound(found: {
   readonly bound: Endpoint;

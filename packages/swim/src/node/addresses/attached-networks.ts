@@ -1,24 +1,27 @@
-/** The addresses of this machine, and the networks that it reaches without a router. */
+/** Tracks this machine's addresses and directly attached subnets. */
 import { BlockList } from "node:net";
 import { networkInterfaces } from "node:os";
 import { isLoopback, withoutZone } from "../../address.ts";
 
-/** Interfaces may change, but reading them for each packet would cost more than the answer. */
+/** The interface list is cached, because reading it costs more than responding to a packet. */
 const CACHE_TTL_MS = 1_000;
 
-/** Tells a server whether a sender is near. It reads the interfaces again from time to time. */
+/** Lets a server check whether a client is on a directly attached subnet. */
 export class AttachedNetworks {
   #addresses: readonly string[] = [];
   #networks = new BlockList();
   #readMs = Number.NEGATIVE_INFINITY;
 
-  /** Reads the interfaces now. A link-local address has its interface after a `%`. */
+  /**
+   * Returns this machine's addresses, bypassing the cache. Link-local addresses include a `%zone`
+   * suffix.
+   */
   readAddresses(): readonly string[] {
     this.#read();
     return this.#addresses;
   }
 
-  /** Whether an IP address is this machine, or on one of its networks. */
+  /** Whether an IP address belongs to this machine or to a directly attached subnet. */
   has(address: string): boolean {
     if (isLoopback(address)) return true;
     if (performance.now() - this.#readMs > CACHE_TTL_MS) this.#read();
@@ -31,7 +34,7 @@ export class AttachedNetworks {
     try {
       interfaces = networkInterfaces();
     } catch {
-      // Without a free file descriptor, the last reading is the best there is.
+      // The call fails when the process is out of file descriptors. Keep using the cached list.
       return;
     }
     const entries = Object.entries(interfaces).flatMap(([name, all = []]) =>

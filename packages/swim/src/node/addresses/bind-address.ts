@@ -1,24 +1,24 @@
-/** Parses the address to listen on, as users write it. */
+/** Parses the `bind` option into an IP address and a port. */
 import { isIPv4, isIPv6 } from "node:net";
 import { portNumber, splitAddress } from "../../address.ts";
 
 /** An IP address and a port to bind. @internal */
 export interface BindAddress {
   readonly address: string;
-  /** 0 lets the system choose. */
+  /** Port 0 lets the operating system pick a free port. */
   readonly port: number;
 }
 
-/** The port members of the reference listen on. Source: behaviour specification §16. */
+/** The same default port as in memberlist. Source: behaviour specification §16. */
 export const DEFAULT_PORT = 7_946;
 
 /**
- * Parses `address`, `address:port`, `[v6]` or `[v6]:port`. Host names are not allowed, so that the start of a
- * member does not depend on DNS.
+ * Parses `address`, `address:port`, `[v6]` or `[v6]:port`. Host names are rejected so that startup
+ * does not depend on DNS.
  *
  * @internal
- * @param defaultPort - for texts without a port. Default 7946.
- * @throws {TypeError} if it is none of these.
+ * @param defaultPort - used if the string has no port. Default 7946.
+ * @throws {TypeError} if the string has any other format.
  *
  * @example
  * parseBindAddress("[::1]:0"); // => { address: "::1", port: 0 }
@@ -34,7 +34,7 @@ export function parseBindAddress(text: string, defaultPort: number = DEFAULT_POR
   return { address, port };
 }
 
-/** Counts colons first: `isIPv6` takes 5 ms when it is called for the first time. */
+/** Avoids calling `isIPv6` on strings with fewer than two colons, as its first call takes 5 ms. */
 function isAddress(text: string): boolean {
   return text.indexOf(":") === text.lastIndexOf(":") ? isIPv4(text) : isIPv6(text);
 }

@@ -1,17 +1,18 @@
 /**
- * Finds the addresses of interfaces that have no link, as at a boot before the switch is up.
+ * Lists interface addresses by running `ip` or `ifconfig`.
  *
- * Node lists only interfaces that are up and have a carrier. The system's own command lists all.
+ * Node's `networkInterfaces` omits interfaces that are down or have no carrier, for example when a
+ * machine boots before its switch. The system commands include those interfaces.
  */
 import type { InterfaceAddress } from "./private-address.ts";
 
 const COMMAND_TIMEOUT_MS = 2_000;
-/** A service may run without these folders in its path. */
+/** A system service may be started without these directories on its PATH. */
 const COMMAND_PATH = "/usr/sbin:/sbin:/usr/bin:/bin";
 
-/** Every address of every interface, whatever its state. Empty if the system has no command that says. */
+/** Returns the addresses of all interfaces, or an empty array if the command is unavailable. */
 export function configuredAddresses(): InterfaceAddress[] {
-  // Loaded only now: most starts find their address without it.
+  // Loaded lazily, because most members find an address without running a command.
   const { spawnSync } = process.getBuiltinModule("node:child_process");
   const run = (command: string, args: readonly string[]): string => {
     const env = { PATH: `${COMMAND_PATH}:${process.env["PATH"] ?? ""}`, LC_ALL: "C" };
@@ -27,7 +28,7 @@ export function configuredAddresses(): InterfaceAddress[] {
     : parseIfconfigAddresses(run("ifconfig", ["-a"]));
 }
 
-/** @param output - of `ip -o addr show`, of iproute2 or BusyBox. */
+/** Parses the output of `ip -o addr show` from iproute2 or BusyBox. */
 export function parseIpAddresses(output: string): InterfaceAddress[] {
   const lines = output.matchAll(/^\d+:\s+(\S+)\s+inet6?\s+([\da-f.:]+)(?:\/(\d+))?/gm);
   return Array.from(lines, ([, interfaceName = "", address = "", bits]) => {
@@ -35,7 +36,7 @@ export function parseIpAddresses(output: string): InterfaceAddress[] {
   });
 }
 
-/** @param output - of `ifconfig -a` on macOS and BSD. */
+/** Parses the output of `ifconfig -a` on macOS and BSD. */
 export function parseIfconfigAddresses(output: string): InterfaceAddress[] {
   return output.split(/^(?=\S)/m).flatMap((block) => {
     const interfaceName = /^(\S+):/.exec(block)?.[1] ?? "";

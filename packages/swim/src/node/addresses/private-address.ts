@@ -1,7 +1,8 @@
 /**
- * Finds an address of this machine that other machines can reach: a private one, or else a public one.
+ * Selects an address to advertise when the member is bound to a wildcard address. memberlist uses
+ * `GetPrivateIP` from go-sockaddr for this.
  *
- * Source: behaviour specification §17; RFC 6890 for what counts as private.
+ * Source: behaviour specification §17. RFC 6890 defines the private ranges.
  */
 import { readFileSync } from "node:fs";
 import { BlockList, isIPv4 } from "node:net";
@@ -9,18 +10,18 @@ import { networkInterfaces } from "node:os";
 import { isLinkLocal, isLoopback } from "../../address.ts";
 import { addressText } from "../../wire/ip.ts";
 
-/** One address of one interface of this machine. @internal */
+/** An IP address assigned to a local network interface. @internal */
 export interface InterfaceAddress {
   readonly interfaceName: string;
   readonly address: string;
-  /** The length of the network's prefix. */
+  /** The CIDR prefix length. */
   readonly prefixBits: number;
 }
 
 /**
- * The special-purpose networks of RFC 6890 that routers forward within a private network: shared address
- * space, private use, benchmarking, and unique local addresses. Routers do not forward the others, such as
- * loopback and link-local.
+ * The RFC 6890 ranges that are routable within a private network: shared address space, private
+ * use, benchmarking and unique local addresses. Non-routable ranges such as loopback and link-local
+ * are excluded.
  */
 const FORWARDED_PRIVATE_NETWORKS: readonly (readonly [string, number, "ipv4" | "ipv6"])[] = [
   ["10.0.0.0", 8, "ipv4"],
@@ -40,9 +41,9 @@ function privateNetworks(): BlockList {
 }
 
 /**
- * Prefers the interface of the default route, then IPv4, then the larger network. So the single address of
- * a VPN (`/32`) does not come before the machine's own network. The library of the reference has the same
- * order.
+ * Picks a private address in the same order of preference as go-sockaddr: the interface of the
+ * default route, then IPv4, then the larger subnet. The last rule ranks the LAN above a VPN's `/32`
+ * address.
  *
  * @returns `undefined` if the machine has no private address.
  */
@@ -58,9 +59,10 @@ export function choosePrivateAddress(
 }
 
 /**
- * Prefers the same as `choosePrivateAddress`, among the addresses that routers forward.
+ * Picks a routable address, in the same order of preference as `choosePrivateAddress`.
  *
- * @param temporary - IPv6 addresses that expire within days. They are taken only if there is no other.
+ * @param temporary - temporary IPv6 addresses. They expire within days, so they are chosen only if
+ *   no stable address exists.
  * @returns `undefined` if the machine has only loopback and link-local addresses.
  */
 export function choosePublicAddress(
@@ -69,8 +71,8 @@ export function choosePublicAddress(
   temporary: ReadonlySet<string> = temporaryAddresses(),
 ): string | undefined {
   const routed = addresses.filter(({ address }) => !isLoopback(address) && !isLinkLocal(address));
-  const lasting = routed.filter(({ address }) => !temporary.has(address));
-  return best(lasting.length > 0 ? lasting : routed, defaultInterface);
+  const stable = routed.filter(({ address }) => !temporary.has(address));
+  return best(stable.length > 0 ? stable : routed, defaultInterface);
 }
 
 function best(
@@ -96,7 +98,7 @@ export function machineAddresses(): InterfaceAddress[] {
   );
 }
 
-/** @returns the interface of the default route; `undefined` if the system does not say, as on Windows. */
+/** Returns the interface of the default route, or `undefined` if it is unknown, as on Windows. */
 export function defaultInterfaceName(): string | undefined {
   try {
     return SYSTEMS_WITH_ROUTE_COMMAND.has(process.platform)
@@ -104,7 +106,7 @@ export function defaultInterfaceName(): string | undefined {
       : (defaultRouteInterface(readProcNetFile("route")) ??
           defaultIpv6RouteInterface(readProcNetFile("ipv6_route")));
   } catch {
-    // Without an answer no interface is preferred.
+    // The default route is unknown, so all interfaces rank equally.
     return undefined;
   }
 }
@@ -118,7 +120,7 @@ const SYSTEMS_WITH_ROUTE_COMMAND: ReadonlySet<string> = new Set([
 const ROUTE_COMMAND_TIMEOUT_MS = 2_000;
 
 function runRouteCommand(): string {
-  // Loaded only on systems that need it.
+  // Loaded lazily, because only macOS and BSD need to run a command.
   const { execFileSync } = process.getBuiltinModule("node:child_process");
   return execFileSync("/sbin/route", ["-n", "get", "default"], {
     encoding: "utf8",
@@ -127,12 +129,15 @@ function runRouteCommand(): string {
   });
 }
 
-/** @param output - of `route -n get default` on macOS and BSD. */
+/** Extracts the interface name from the output of `route -n get default` on macOS and BSD. */
 export function routeCommandInterface(output: string): string | undefined {
   return /^\s*interface:\s*(\S+)\s*$/m.exec(output)?.[1];
 }
 
-/** @param routeTable - the text of `/proc/net/route`: interface, destination, gateway, … in hexadecimal. */
+/**
+ * Finds the default route's interface in the contents of `/proc/net/route`. Column 0 is the
+ * interface, and columns 1 and 7 are the destination and mask in hexadecimal.
+ */
 export function defaultRouteInterface(routeTable: string): string | undefined {
   for (const line of routeTable.split("\n").slice(1)) {
     const fields = line.trim().split(/\s+/);
@@ -141,16 +146,22 @@ export function defaultRouteInterface(routeTable: string): string | undefined {
   return undefined;
 }
 
-/** @param routeTable - the text of `/proc/net/ipv6_route`: destination, prefix length, …, interface. */
+/**
+ * Finds the default route's interface in the contents of `/proc/net/ipv6_route`. Each row starts
+ * with the destination and prefix length, and ends with the interface.
+ */
 export function defaultIpv6RouteInterface(routeTable: string): string | undefined {
-  // The kernel's entry for "unreachable" looks like a default route over `lo`.
+  // Skip `lo`, because the kernel's "unreachable" entry looks like a default route over `lo`.
   return /^0{32} 00 .* (?!lo$)(\S+)$/m.exec(routeTable)?.[1];
 }
 
 /** Source: `IFA_F_TEMPORARY` of Linux's `if_addr.h`. */
 const TEMPORARY_FLAG = 0x01;
 
-/** @param table - the text of `/proc/net/if_inet6`: address, index, prefix length, scope, flags, interface. */
+/**
+ * Returns the temporary IPv6 addresses listed in `/proc/net/if_inet6`. The columns are address,
+ * index, prefix length, scope, flags and interface.
+ */
 export function temporaryAddresses(
   table: string = readProcNetFile("if_inet6"),
 ): ReadonlySet<string> {
@@ -162,12 +173,12 @@ export function temporaryAddresses(
   );
 }
 
-/** A table of Linux about the network; empty on other systems, or without IPv6. */
+/** Reads a file in `/proc/net`, or returns an empty string if the file is unreadable. */
 function readProcNetFile(name: string): string {
   try {
     return readFileSync(`/proc/net/${name}`, "utf8");
   } catch {
-    // Without it no address is preferred.
+    // These files exist only on Linux, and some are missing when IPv6 is disabled.
     return "";
   }
 }

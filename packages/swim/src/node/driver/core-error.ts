@@ -1,17 +1,18 @@
-/** Tells errors of a protocol core from those of the program around it. */
+/** Distinguishes errors thrown by a protocol core from errors thrown by the application. */
 import { isError } from "../runtime/error-inspection.ts";
 
 const coreErrors = new WeakSet<object>();
 
-/** Remembers that `error` has left a core while it handled input or time. @returns the error. */
+/** Records that a core threw `error` while handling input or a timeout, and returns the error. */
 export function markCoreError(error: unknown): unknown {
   if (isError(error)) coreErrors.add(error);
   return error;
 }
 
 /**
- * Whether an uncaught error comes from a member's protocol core, which is a bug. A program that
- * survives other uncaught errors should end after this one: the member's state may be wrong.
+ * Whether an uncaught error was thrown by a protocol core. Such an error is a bug and may have
+ * corrupted the member's state, so the application should exit even if it normally tolerates
+ * uncaught errors.
  */
 export function isCoreError(error: unknown): boolean {
   return isError(error) && coreErrors.has(error);

@@ -1,16 +1,16 @@
 /**
- * Passes events to several readers, of which some may be slow.
+ * Fans events out to multiple consumers, preserving their order.
  *
- * Every reader has its own queue, with a limit of events and one of bytes. So a slow reader does not delay the others and does not use
- * up memory. Events that do not fit are dropped, and the reader gets an `overflow` item in their place with
- * their number. The order is kept.
+ * Each consumer has its own queue, bounded by both event count and size, so a slow consumer can
+ * neither delay other consumers nor exhaust memory. When a queue is full, new events are dropped
+ * and replaced by a single `overflow` marker that counts them.
  */
 import { AsyncQueue, BoundedQueue, type QueueLimits } from "../../core/bounded-queue.ts";
 
 /** A marker delivered in place of dropped events. */
 export interface Overflow {
   readonly kind: "overflow";
-  /** How many events were dropped at this place, at least 1. */
+  /** The number of events dropped at this point in the stream. It is at least 1. */
   readonly droppedCount: number;
 }
 
@@ -25,19 +25,24 @@ export interface SubscribeOptions {
    * `eventBufferLimit`.
    */
   readonly bufferLimit?: number;
-  /** @internal A reader that does not look at user events leaves the kept ones to the program's first. */
+  /**
+   * @internal Set by consumers that ignore user events. Events buffered during startup are then
+   *   saved for the application's first consumer.
+   */
   readonly isBystander?: boolean;
 }
 
-/** Options of a buffer. */
 export interface EventBufferOptions<Event> {
-  /** The most events that wait for one reader. Default 1,024. */
+  /** The maximum number of events buffered per consumer. Default 1,024. */
   readonly bufferLimit?: number;
-  /** The bytes of an event; the same at each call. Without it, bytes are not limited. */
+  /**
+   * Returns an event's size in bytes, and must be deterministic. If omitted, `bytesLimit` has no
+   * effect.
+   */
   readonly sizeOf?: (event: Event) => number;
-  /** The most bytes that wait for one reader. Default 16 MiB. */
+  /** The maximum number of bytes buffered per consumer. Default 16 MiB. */
   readonly bytesLimit?: number;
-  /** Called when an event is dropped, with the number of readers that had no room for it. */
+  /** Called when an event is dropped, with the number of consumers whose queue was full. */
   readonly onDrop?: (readerCount: number) => void;
 }
 
@@ -58,12 +63,12 @@ export class EventBuffer<Event> {
   readonly #readers = new Set<Subscription<Event>>();
   readonly #sizeOf: EventBufferOptions<Event>["sizeOf"];
   readonly #onDrop: EventBufferOptions<Event>["onDrop"];
-  /** Events from before anybody could subscribe. */
+  /** Events emitted before the application had a chance to subscribe. */
   #earlyEvents: BoundedQueue<Event> | undefined;
   #hasHadReader = false;
   #isClosed = false;
 
-  /** @throws {RangeError} if the limit is not a whole number of at least 1. */
+  /** @throws {RangeError} if `bufferLimit` is not a positive integer. */
   constructor(options: EventBufferOptions<Event> = {}) {
     this.#bufferLimit = checkedLimit(options.bufferLimit ?? DEFAULT_BUFFER_LIMIT);
     this.#bytesLimit = options.bytesLimit ?? DEFAULT_BYTES_LIMIT;
@@ -71,12 +76,11 @@ export class EventBuffer<Event> {
     this.#onDrop = options.onDrop;
   }
 
-  /** How many readers there are now. */
   get readerCount(): number {
     return this.#readers.size;
   }
 
-  /** Gives the event to every reader. Never waits. */
+  /** Queues the event for every consumer, without blocking. */
   push(event: Event): void {
     const bytes = this.#sizeOf?.(event) ?? 0;
     let droppedCount = 0;
@@ -85,8 +89,9 @@ export class EventBuffer<Event> {
   }
 
   /**
-   * Keeps an event from before anybody could subscribe, within the limits of a reader. The first reader gets it, and
-   * so do those that subscribe together with it, before any `await`. After that, this does nothing.
+   * Buffers an event emitted before the application could subscribe, subject to the per-consumer
+   * limits. The event is replayed to the first consumer, and to any others that subscribe before
+   * the next `await`. Does nothing once a consumer has subscribed.
    */
   keep(event: Event): void {
     if (this.#hasHadReader) return;
@@ -95,12 +100,12 @@ export class EventBuffer<Event> {
   }
 
   /**
-   * Creates a reader. It collects events from now on, even before the first read.
+   * Creates a consumer, which starts buffering events immediately, even before the first read.
    *
-   * Its queue is freed when the loop ends, when the signal aborts, or when the buffer is closed and all
-   * waiting events have been read.
+   * The consumer's queue is released when iteration stops, when the signal aborts, or when the
+   * buffer is closed and the queue has drained.
    *
-   * @throws {RangeError} if the limit is not a whole number of at least 1.
+   * @throws {RangeError} if `bufferLimit` is not a positive integer.
    */
   subscribe(options: SubscribeOptions = {}): AsyncIterableIterator<Event | Overflow> {
     const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
@@ -115,7 +120,7 @@ export class EventBuffer<Event> {
     return reader;
   }
 
-  /** Ends all readers, after they have read the waiting events. Idempotent. */
+  /** Ends every consumer's iterator once its queued events have been read. Idempotent. */
   close(): void {
     this.#isClosed = true;
     for (const reader of this.#readers) reader.end();
@@ -139,12 +144,14 @@ function checkedLimit(limit: number): number {
   return limit;
 }
 
-/** The queue of one reader. */
+/** The queue and iterator of a single consumer. */
 class Subscription<Event> implements AsyncIterableIterator<Event | Overflow> {
   readonly #queue: AsyncQueue<Event | Overflow>;
   readonly #signal: AbortSignal | undefined;
   readonly #unsubscribe: () => void;
-  /** The last overflow. It counts further events as long as it is the newest item that waits. */
+  /**
+   * The latest overflow marker. Further drops are added to its count while it is last in the queue.
+   */
   #overflow = { kind: "overflow" as const, droppedCount: 0 };
 
   constructor(limits: QueueLimits, signal: AbortSignal | undefined, unsubscribe: () => void) {

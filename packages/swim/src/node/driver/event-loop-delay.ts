@@ -1,8 +1,8 @@
 /**
- * Measures how late the event loop runs, with the timers that the driver sets anyway.
+ * Measures event loop delay from how late the driver's existing timers fire.
  *
- * A member that is slow itself must not suspect others. Lifeguard concludes that it is slow from missing
- * answers. A busy event loop can be measured directly.
+ * A member that is slow itself should not suspect its peers. Lifeguard infers local slowness from
+ * missed responses, but a busy event loop can be measured directly.
  *
  * Source: behaviour specification §14 ("measure loop delay").
  */
@@ -14,7 +14,7 @@ export interface LoopDelay {
   readonly meanMs: number;
   /** The maximum delay since startup. */
   readonly maxMs: number;
-  /** How many timers were measured. */
+  /** The number of timers measured so far. */
   readonly sampleCount: number;
 }
 
@@ -26,7 +26,10 @@ export class LoopDelayMeter {
   #maxMs = 0;
   #sampleCount = 0;
 
-  /** @param delayMs - below 0 counts as 0, because Node's timers may run slightly too early. */
+  /**
+   * Records a sample. Negative delays are clamped to 0, since Node's timers can fire slightly
+   * early.
+   */
   observe(delayMs: number): void {
     const delay = Math.max(0, delayMs);
     this.#lastMs = delay;

@@ -1,11 +1,12 @@
 /**
- * Runs one protocol core in real time: passes input to it, and carries out its directives.
+ * The I/O driver for a sans-I/O protocol core. It feeds network input to the core and executes the
+ * directives that the core produces.
  *
- * The driver works with any core. It does the three things that every core needs: it carries out the
- * directives in order after each call, it never lets the time go back, and it calls `handleTimeout` at
- * `nextDeadlineMs`. When nothing happens, it only has one timer.
+ * The driver works with any core and makes three guarantees: directives run in order after each
+ * call, time never goes backwards, and `handleTimeout` is called at `nextDeadlineMs`. An idle
+ * driver holds a single timer.
  *
- * Read next: `transport.ts` (below it), `start-swim.ts` (above it).
+ * See `transport.ts` for the network interface, and `start-swim.ts` for how a driver is set up.
  */
 import type { Directive } from "../../core/directive.ts";
 import type { TrafficQuantity } from "../../core/metrics.ts";
@@ -19,8 +20,8 @@ import { PauseDetector } from "./pause-detector.ts";
 import type { Transport, TransportHandler, TransportReport } from "../transport/transport.ts";
 
 /**
- * Receives the events and reports of the core. It is never called during a call of the core, so it may use
- * `call`. An error that it throws becomes an uncaught exception of the process.
+ * Receives the core's events and reports. Listeners never run while the core is executing, so they
+ * may use `NodeDriver.call`. An error thrown by a listener becomes an uncaught exception.
  *
  * @internal
  */
@@ -28,28 +29,28 @@ export interface DriverListener<Event, Report> {
   onEvent?(event: Event): void;
   onReport?(report: Report): void;
   onTransportReport?(report: TransportReport): void;
-  /** Numbers for metrics; see `core/metrics.ts`. */
+  /** Receives metric samples. See `core/metrics.ts`. */
   onMeasure?(quantity: TrafficQuantity, value: number): void;
 }
 
-/** Something for the listener. */
+/** An event or report to deliver to the listener. */
 type Notice<Event, Report> =
   | Extract<Directive<Event, Report>, { readonly kind: "emit" | "report" }>
   | { readonly kind: "transport"; readonly report: TransportReport };
 
-/** The longest time of a Node timer. A longer one would fire at once. */
+/** The maximum `setTimeout` delay. Node fires a timer with a longer delay immediately. */
 const MAX_TIMER_MS = 0x7fff_ffff;
 
-/** If the next deadline is at most this much later than the timer, the timer is not moved. */
+/** The timer is not rescheduled when the deadline is postponed by less than this. */
 const NEGLIGIBLE_WAIT_MS = 100;
 
-/** If a timer fires this much too late, the sockets are read before the core handles its timeouts. */
+/** If a timer is later than this, the driver polls the sockets before the core handles timeouts. */
 const STALL_MS = 10;
 
 /**
  * Connects a core to a transport.
  *
- * Bind the transport first, because the core must know its port to announce it.
+ * Bind the transport before creating the core, because the core advertises the bound port.
  *
  * @internal
  * @example
@@ -58,28 +59,26 @@ const STALL_MS = 10;
  * const driver = new NodeDriver(core, transport, { onEvent: (event) => console.log(event) });
  */
 export class NodeDriver<Event, Report> implements AsyncDisposable {
-  /** The time that the core gets: real, or that of a simulated transport. */
+  /** The core's clock: either the system clock or a simulated transport's virtual clock. */
   readonly clock: Clock;
   readonly pauses: PauseDetector;
   readonly #core: ProtocolCore<Event, Report>;
   readonly #transport: Transport;
   readonly #listener: DriverListener<Event, Report>;
   readonly #loopDelay = new LoopDelayMeter();
-  /** The time of the current call, for the core. */
+  /** The most recent timestamp passed to the core. */
   #lastNowMs: number;
-  /**
-   * How many calls of the core are running, one inside the other. Above 0 its directives are not complete.
-   */
+  /** The nesting depth of calls into the core. Directives are executed only at depth 0. */
   #callDepth = 0;
   #isPerforming = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
   #immediate: NodeJS.Immediate | undefined;
   #simulatedTimer: LongTimer | undefined;
-  /** When the timer fires. Never later than the next deadline of the core. */
+  /** When the timer is due to fire, which is never later than the core's next deadline. */
   #timerDueMs = Infinity;
 
-  /** Starts the transport, and carries out the directives that the core already has. */
+  /** Starts the transport and executes any directives that the core has already queued. */
   constructor(
     core: ProtocolCore<Event, Report>,
     transport: Transport,
@@ -109,16 +108,18 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     return this.#loopDelay.stats;
   }
 
-  /** The current time, as the core gets it. */
+  /** Returns the current time on the core's clock. */
   nowMs(): number {
     return this.#advance(this.clock.nowMs());
   }
 
   /**
-   * Calls the core, then carries out its directives. All other code must call the core this way. During a
-   * call from a listener or a hook, the directives wait until the outer call ends.
+   * Runs `enter`, which calls into the core, and then executes the resulting directives. All calls
+   * into the core must go through this method. In a nested call from a listener or hook, the
+   * directives are deferred until the outer call ends.
    *
-   * @throws {InvariantError} after `close`; and any error of `enter`, after the directives are carried out.
+   * @throws {InvariantError} if the driver is closed. An error from `enter` is rethrown after the
+   *   directives have been executed.
    */
   call<Result>(enter: (nowMs: number) => Result): Result {
     if (this.#isClosed) throw new InvariantError("call after close: the driver has stopped");
@@ -126,8 +127,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /**
-   * Stops the driver. Connections that the core has closed may still send their last bytes for a moment.
-   * Idempotent. Shut down the core before.
+   * Stops the driver. Shut down the core first. Connections that the core has already closed get a
+   * short grace period to flush. Idempotent.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -139,7 +140,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     await this.close();
   }
 
-  /** The functions that the transport calls. After `close` they do nothing. */
+  /** Creates the callbacks that forward transport input to the core until the driver is closed. */
   #transportHandler(): TransportHandler {
     const core = this.#core;
     const input = (timeMs: number, enter: (nowMs: number) => void): void => {
@@ -163,7 +164,10 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     };
   }
 
-  /** For input and time, where no caller can catch an error. */
+  /**
+   * Calls the core from a socket or timer callback. An error here will be uncaught, so it is marked
+   * for `isCoreError`.
+   */
   #enterFromEventLoop(timeMs: number, enter: (nowMs: number) => void): void {
     try {
       this.#enter(timeMs, enter);
@@ -182,14 +186,17 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     }
   }
 
-  /** Times come from several places. This makes sure that they never go back for the core. */
+  /**
+   * Keeps the core's time monotonic, since timestamps from different sources can arrive out of
+   * order.
+   */
   #advance(timeMs: number): number {
     this.#lastNowMs = Math.max(this.#lastNowMs, timeMs);
     this.pauses.observe(this.#lastNowMs);
     return this.#lastNowMs;
   }
 
-  /** Carries out all directives, also those that listeners cause by calling the core. */
+  /** Executes all queued directives, including any that listeners add by calling the core. */
   #drainDirectives(): void {
     if (this.#callDepth > 0 || this.#isPerforming) return;
     this.#isPerforming = true;
@@ -240,7 +247,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       else if (notice.kind === "report") this.#listener.onReport?.(notice.report);
       else this.#listener.onTransportReport?.(notice.report);
     } catch (error) {
-      // Carry out the other directives first, and do not hide the error.
+      // Rethrow asynchronously so that the remaining directives still run.
       queueMicrotask(() => {
         throw error;
       });
@@ -248,10 +255,12 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /**
-   * Sets the timer for the next deadline. A timer that is only slightly too early stays: to fire it for
-   * nothing costs less than to move it at every datagram. A timer that is much too early is moved, as after
-   * the answer to a ping. Otherwise it would wake up an idle process for nothing, which took a twelfth of
-   * its processor time.
+   * Schedules the timer for the core's next deadline.
+   *
+   * If the existing timer is only slightly early, it is kept, because one spurious wake-up is
+   * cheaper than rescheduling on every datagram. If it is much too early, for example after a ping
+   * has been acked, it is rescheduled. Those wake-ups would cost an idle process about 8% of its
+   * CPU time.
    */
   #arm(): void {
     if (this.#isClosed) return;
@@ -261,7 +270,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     if (dueMs > timerDueMs && dueMs < timerDueMs + NEGLIGIBLE_WAIT_MS) return;
     this.#disarm();
     if (dueMs === Infinity) return;
-    // Node's timers also count from the beginning of the current turn of the event loop.
+    // The cached time is enough, as Node's timers also count from the start of the loop iteration.
     const waitMs = dueMs - this.#lastNowMs;
     this.#timerDueMs = dueMs;
     if (this.clock !== systemClock) {
@@ -269,7 +278,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       return;
     }
     if (waitMs <= 0) {
-      // Sockets that are ready come first, so that they never wait for a core with much work.
+      // Yield to pending I/O first, so that a busy core cannot starve the sockets.
       this.#immediate = setImmediate(() => this.#fire());
       return;
     }
@@ -293,8 +302,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       this.#timer = undefined;
       this.#loopDelay.observe(lateMs);
       if (lateMs > STALL_MS) {
-        // In each turn the event loop runs timers before sockets. If this process was blocked, answers have
-        // arrived but are not read yet. Read them first, so that no member is suspected by mistake.
+        // The event loop runs timers before it polls sockets, so after a stall there may be unread
+        // acks. Read them before handling timeouts, to avoid suspecting healthy members.
         this.#immediate = setImmediate(() => this.#fire());
         return;
       }

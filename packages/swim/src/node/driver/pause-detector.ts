@@ -1,23 +1,30 @@
 /**
- * Notices that a core has not been run in time: its process was stopped, its event loop was blocked, or its
- * machine was suspended. It has no timer, so it knows of a pause before any other code runs.
+ * Detects process pauses: a stopped process, a blocked event loop or a suspended machine. The check
+ * runs whenever the driver reads the clock rather than on a timer, so a pause is detected before
+ * other code can act on stale state.
  */
 import type { DetectionTiming } from "../../option-defaults.ts";
 import { type Clock, systemClock } from "../runtime/clock.ts";
 
 /**
- * The range of the delay that counts as a pause. Ordinary timer jitter stays below the minimum, and a program that
- * is merely busy stays below the maximum.
+ * Bounds on the delay that counts as a pause. The minimum is above ordinary timer jitter, and the
+ * maximum is above the delays of an application that is merely busy.
  */
 const THRESHOLD_MS = { min: 100, max: 1_000 } as const;
 
-/** Compares the time with the deadlines of one core. @internal */
+/** Detects pauses by checking how far a core's next deadline is overdue. @internal */
 export class PauseDetector {
-  /** Called at each sign of a pause, before the core gets any input. It must not call the core's driver. */
+  /**
+   * Called whenever a pause is detected, before the core receives input. It must not call the
+   * driver.
+   */
   onPause: (() => void) | undefined;
   readonly #core: { nextDeadlineMs(): number };
   readonly #isRealTime: boolean;
-  /** A core that has work to do now may name any deadline in the past. It is late from this time at most. */
+  /**
+   * When the core was last known to be on schedule. Lateness is never measured from before this
+   * time, because a core with immediate work may report a deadline arbitrarily far in the past.
+   */
   #onTimeMs: number;
   #wallOffsetMs: number;
   #isLate = false;
@@ -30,20 +37,25 @@ export class PauseDetector {
     this.#wallOffsetMs = Date.now() - this.#onTimeMs;
   }
 
-  /** Whether the pause still lasted at the last `observe`: the core's timers had not run yet. */
+  /** Whether the core's timers were still overdue from a pause at the last call to `observe`. */
   get isLate(): boolean {
     return this.#isLate;
   }
 
-  /** Sets the threshold to half the suspicion timeout, so that every pause that could cause a failure is noticed. */
+  /**
+   * Sets the threshold to half the suspicion timeout, in order to detect every pause that is long
+   * enough for peers to declare this member failed.
+   */
   adaptTo({ probeIntervalMs, suspicionMultiplier }: DetectionTiming): void {
-    // The options of a member that does not probe say nothing about the timing of its peers.
+    // If probing is disabled locally, the peers' timing cannot be inferred, so keep the default.
     if (probeIntervalMs === 0) return;
     const halfMs = (suspicionMultiplier * probeIntervalMs) / 2;
     this.#thresholdMs = Math.min(THRESHOLD_MS.max, Math.max(THRESHOLD_MS.min, halfMs));
   }
 
-  /** Called with each time, before the core gets it. */
+  /**
+   * Checks for a pause. The driver calls this with every timestamp before passing it to the core.
+   */
   observe(nowMs: number): void {
     const deadlineMs = this.#core.nextDeadlineMs();
     if (deadlineMs > nowMs) this.#onTimeMs = nowMs;
@@ -51,12 +63,16 @@ export class PauseDetector {
     if (this.#suspendedMs(nowMs) >= this.#thresholdMs || this.#isLate) this.onPause?.();
   }
 
-  /** The core's timers run now. */
+  /** Records that the core's timers are running at `nowMs`. */
   noteOnTime(nowMs: number): void {
     this.#onTimeMs = nowMs;
   }
 
-  /** In a paused virtual machine the system clock may stand still too. Its date is set afterwards. */
+  /**
+   * Returns how far the wall clock has jumped ahead of the monotonic clock since the last call.
+   * This detects a paused VM, whose monotonic clock may freeze but whose wall clock is corrected
+   * later.
+   */
   #suspendedMs(nowMs: number): number {
     if (!this.#isRealTime) return 0;
     const beforeMs = this.#wallOffsetMs;

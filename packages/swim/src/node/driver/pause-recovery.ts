@@ -1,23 +1,24 @@
 /**
- * Brings a member's list up to date after a pause, for callers that must not act on an old one.
+ * Refreshes the member list after a process pause, for callers that must not act on a stale list.
  *
- * During a pause the others may have declared this member failed, and new members may have come. What waited
- * in the sockets proves nothing, since it may be as old as the pause. Only an exchange of state that began
- * afterwards does. It also makes this member refute its failure.
+ * During the pause, peers may have declared this member failed, and new members may have joined.
+ * Packets queued in the sockets may be as old as the pause, so the list counts as fresh only after
+ * a push/pull that started after the pause. That push/pull also lets this member refute its
+ * failure.
  */
 import type { Swim } from "../../swim.ts";
 import type { NodeDriver } from "./node-driver.ts";
 
-/** A member that does not answer must not hold up the next attempt. */
+/** A new push/pull may start after this interval, so an unresponsive peer cannot block recovery. */
 const ATTEMPT_INTERVAL_MS = 500;
 
 type Driver = Pick<NodeDriver<unknown, unknown>, "call" | "isClosed" | "nowMs" | "pauses">;
 
-/** Follows the pauses of one member. It sends nothing unless it is asked. @internal */
+/** Tracks a member's pauses. It sends traffic only when `catchUp` is called. @internal */
 export class PauseRecovery {
   readonly #core: Swim;
   readonly #driver: Driver;
-  /** The latest pause, until this member has caught up. */
+  /** The latest pause, or `undefined` once the member list has been refreshed. */
   #pause: { attemptMs: number } | undefined;
   #caughtUpMs = -Infinity;
 
@@ -26,15 +27,16 @@ export class PauseRecovery {
     this.#driver = driver;
     driver.pauses.adaptTo(core.detectionTiming);
     driver.pauses.onPause = () => {
-      if (this.#hasOthers()) this.#pause = { attemptMs: -Infinity };
+      if (this.#hasPeers()) this.#pause = { attemptMs: -Infinity };
     };
   }
 
   /**
-   * After a pause, asks another member for its state. Call it again until one has answered, or all have failed.
+   * Starts a push/pull if the member list is stale after a pause. Keep calling this function until
+   * a peer has responded or all peers have failed.
    *
-   * @returns for how many milliseconds the list has been up to date again: 0 until then, and `Infinity` if
-   *   this member was never paused while it knew others.
+   * @returns the milliseconds since the list was refreshed, 0 while it is still stale, or
+   *   `Infinity` if this member has never been paused while it had peers.
    */
   readonly catchUp = (): number => {
     const driver = this.#driver;
@@ -45,7 +47,7 @@ export class PauseRecovery {
     const end = (endMs: number): void => {
       if (this.#pause === pause) [this.#pause, this.#caughtUpMs] = [undefined, endMs];
     };
-    if (!this.#hasOthers()) end(nowMs);
+    if (!this.#hasPeers()) end(nowMs);
     else if (!driver.pauses.isLate && nowMs - pause.attemptMs >= ATTEMPT_INTERVAL_MS) {
       pause.attemptMs = nowMs;
       driver.call((atMs) => this.#core.refreshState(atMs, end));
@@ -53,7 +55,7 @@ export class PauseRecovery {
     return 0;
   };
 
-  #hasOthers(): boolean {
+  #hasPeers(): boolean {
     return this.#core.memberCount > (this.#core.localMember.state === "left" ? 0 : 1);
   }
 }

@@ -1,20 +1,19 @@
 /**
- * Calls that wait for an answer of a core. Each ends with the answer, when its signal aborts, or when the
- * member is closed. So no call waits for ever.
+ * Wraps a core's callback-based operations in promises. Each promise settles when the operation
+ * completes, its signal aborts or the member closes, so no call can hang forever.
  *
  * @internal
  */
 export class PendingCalls {
   readonly #rejecters = new Set<(reason: unknown) => void>();
 
-  /** How many calls wait now. */
   get count(): number {
     return this.#rejecters.size;
   }
 
   /**
-   * @param begin - starts the work. It may call `settled` at once; only the first call counts. If it
-   *   throws, the returned promise rejects with that error.
+   * @param begin - starts the operation, and may call `settled` synchronously. Only the first call
+   *   to `settled` has an effect. If `begin` throws, the returned promise rejects with that error.
    */
   add<Outcome>(
     signal: AbortSignal | undefined,
@@ -44,7 +43,6 @@ export class PendingCalls {
     });
   }
 
-  /** Rejects all waiting calls. */
   rejectAll(reason: unknown): void {
     for (const reject of this.#rejecters) reject(reason);
   }

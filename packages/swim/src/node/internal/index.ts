@@ -1,5 +1,6 @@
 /**
- * `@x/swim/internal`: what our own packages share with this one. Any version may change it.
+ * `@x/swim/internal`: exports for the other packages in this repository. They may change in any
+ * release.
  *
  * @internal
  * @packageDocumentation
@@ -21,7 +22,7 @@ export {
   type LogWriter,
 } from "../runtime/logger.ts";
 
-// Finding a cluster.
+// Joining a cluster.
 export { groupedTargets, type SeedListInfo } from "../joining/seed-groups.ts";
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
 export { ReadinessGate } from "../joining/readiness-gate.ts";
@@ -45,10 +46,10 @@ export { ipv4First, lookupHost, malformedIpv4Advice } from "../lookup/host-looku
 export { readResolverFile, searchedNames } from "../lookup/resolv-conf.ts";
 export { lookupSrv } from "../lookup/srv-lookup.ts";
 
-// Servers that answer only senders nearby.
+// Restricting a server to clients on directly attached subnets.
 export { AttachedNetworks } from "../addresses/attached-networks.ts";
 
-// Running another kind of member in a thread.
+// Running a member in a worker thread.
 export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";
 export { serveParentThread } from "../thread/serve-parent-thread.ts";
 export {
@@ -57,7 +58,7 @@ export {
   warnOfFailedThread,
 } from "../thread/run-in-thread.ts";
 
-// Addresses, timers and ciphers of a driver.
+// Address, timer and encryption support for drivers.
 export { isMalformedIpv4 } from "../../address.ts";
 export { advertisedAddress, whereFound } from "../addresses/advertised-address.ts";
 export { parseBindAddress } from "../addresses/bind-address.ts";

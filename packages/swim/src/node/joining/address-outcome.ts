@@ -1,4 +1,4 @@
-/** Says for each address of a join what became of it, in words that tell an operator what to check. */
+/** Classifies the result of a join for each seed address, so that operators know what to check. */
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinFailure, JoinOutcome, JoinTarget } from "../../exchange/join.ts";
 import type { WireErrorCode } from "../../wire/index.ts";
@@ -6,17 +6,17 @@ import { addressKey } from "../../exchange/address-key.ts";
 
 /** The possible results of contacting a seed address. */
 export type AddressOutcomeKind =
-  /** Another member answered. */
+  /** Another member responded. */
   | "joined"
-  /** This member itself answered. */
+  /** The address belongs to this member. */
   | "only-itself"
   /** The seed did not resolve to any address. */
   | "unresolved"
-  /** No answer in time, or no route. */
+  /** The attempt timed out, or the host is unreachable. */
   | "unanswered"
   /** The host is reachable, but nothing is listening on the port. */
   | "refused"
-  /** One side could not decrypt the other, or only one side encrypts. */
+  /** The encryption keys differ, or only one side has encryption enabled. */
   | "wrong-key"
   /** The peer closed the connection without responding, as happens when labels differ. */
   | "other-label"
@@ -34,21 +34,23 @@ const KEY_ERROR_CODES: ReadonlySet<WireErrorCode | undefined> = new Set([
 export interface AddressOutcome {
   /** The seed as the caller specified it. A host name may have several outcomes. */
   readonly text: string;
-  /** `ip:port`; empty if `unresolved`. */
+  /** The `ip:port` that was contacted, or an empty string if `kind` is `unresolved`. */
   readonly address: string;
   readonly kind: AddressOutcomeKind;
   /** The failure reason, or an empty string. It may contain text sent by the peer. */
   readonly message: string;
 }
 
-/** The member that has joined, after the join. */
+/** The state of the local member after a join. */
 export interface JoiningMember {
   readonly endpoint: Endpoint;
-  /** Whether it knows another live member. If not, whatever answered was the member itself. */
+  /**
+   * Whether the member has a live peer. If not, any successful join must have reached only itself.
+   */
   readonly hasCompany: boolean;
 }
 
-/** The outcome of each target that a join has contacted, in the given order. */
+/** Returns an outcome for each target that the join contacted, in the order of `targets`. */
 export function addressOutcomes(
   targets: readonly JoinTarget[],
   { failures, skipped }: JoinOutcome,
@@ -58,15 +60,15 @@ export function addressOutcomes(
   const uncontacted = new Set(skipped);
   const contacted = targets.filter((target) => !uncontacted.has(target));
   return contacted.map((target) => {
-    const place = { text: target.text, address: addressKey(target.endpoint) };
+    const seed = { text: target.text, address: addressKey(target.endpoint) };
     const failure = failureOf.get(target);
-    if (failure !== undefined) return { ...place, kind: kindOf(failure), message: failure.message };
-    const isSelf = !self.hasCompany || place.address === addressKey(self.endpoint);
-    return { ...place, kind: isSelf ? "only-itself" : "joined", message: "" };
+    if (failure !== undefined) return { ...seed, kind: kindOf(failure), message: failure.message };
+    const isSelf = !self.hasCompany || seed.address === addressKey(self.endpoint);
+    return { ...seed, kind: isSelf ? "only-itself" : "joined", message: "" };
   });
 }
 
-/** The outcome of a text that led to no address. */
+/** Returns the outcome for a seed that did not resolve to any address. */
 export function unresolvedOutcome(text: string, message: string): AddressOutcome {
   return { text, address: "", kind: "unresolved", message };
 }
@@ -74,7 +76,7 @@ export function unresolvedOutcome(text: string, message: string): AddressOutcome
 function kindOf({ code, wireCode }: JoinFailure): AddressOutcomeKind {
   if (code === "refused") return "refused";
   if (code === "timed-out" || code === "unreachable") return "unanswered";
-  // Closing a connection with unread bytes resets it.
+  // A peer that closes the connection with unread data causes a reset, so treat both alike.
   if (code === "closed" || code === "reset") return "other-label";
   return KEY_ERROR_CODES.has(wireCode) ? "wrong-key" : "failed";
 }

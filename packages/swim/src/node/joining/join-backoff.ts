@@ -1,55 +1,60 @@
 /**
- * Repeats a join until it has reached another member.
+ * Retries a join with exponential backoff until it reaches another member.
  *
- * The first waits are as long as the interval. After several failures they grow, so that many members do not
- * overload those that they try to join.
+ * The first retries use a fixed interval. The delay then grows, so that many joining members do not
+ * overload the seeds. After a successful join, `seed-poller.ts` takes over.
  *
- * Deviation: the reference stops when the member has reached only itself. With the same list on every
- * machine, a start while the network is down then leaves each of them alone for ever.
+ * Deviation: HashiCorp Serf stops retrying even if the member has reached only itself. If machines
+ * share a seed list and start during a network outage, each one then stays isolated forever.
  *
- * Source: agent specification §9. Read next: `seed-poller.ts`, which goes on afterwards.
+ * Source: agent specification §9.
  */
 
-/** What an attempt has come to, and what follows. */
+/** A progress notification from the retry loop. `waitMs` is the delay before the next attempt. */
 export type AttemptStep =
   | { readonly kind: "started" }
   | { readonly kind: "answered"; readonly count: number }
   | { readonly kind: "only-itself"; readonly waitMs: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly waitMs: number }
-  /** The last attempt has failed. */
+  /** The final attempt allowed by `maxAttempts` has failed. */
   | { readonly kind: "exhausted"; readonly hasCompany: boolean };
 
-/** How often something is repeated. */
+/** The interval, timer and jitter source of a retry loop. */
 export interface RetryTiming {
   readonly intervalMs: number;
-  /** Settles after this time, or as soon as the signal is aborted. */
+  /** Sleeps for `ms`, or until the signal aborts. */
   readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
   /** Returns numbers in [0, 1). */
   readonly random: () => number;
 }
 
-/** What is repeated, and until when. */
 export interface JoinAttemptsOptions extends RetryTiming {
-  /** One attempt. @returns how many addresses have answered. It rejects if none has. */
+  /**
+   * Makes one attempt. Resolves to the number of addresses that responded, or rejects if none did.
+   */
   readonly join: () => Promise<number>;
-  /** Whether another live member is known, no matter how. */
+  /** Whether the member has a live peer, including a peer that was found outside this loop. */
   readonly hasCompany: () => boolean;
-  /** Whether an attempt that has resolved ends the series. Default: `hasCompany`. */
+  /** Decides whether to stop after a successful attempt. Default: `hasCompany`. */
   readonly isDone?: () => boolean;
-  /** Stop after this many failures beyond the first; 0 = never. Reaching only itself is no failure. */
+  /**
+   * The number of failed retries after which to give up, or 0 for no limit. An attempt that reaches
+   * only the local member does not count as failed.
+   */
   readonly maxAttempts: number;
   readonly onStep?: (step: AttemptStep) => void;
   readonly signal: AbortSignal;
 }
 
-/** How many attempts use the plain interval before the waits grow. */
+/** The number of attempts at the fixed interval before exponential backoff begins. */
 const ATTEMPTS_BEFORE_BACKOFF = 10;
-/** The longest wait, as a multiple of the interval. */
+/** The maximum delay, as a multiple of the interval. */
 const MAX_BACKOFF_FACTOR = 8;
 
 /**
- * The wait after the given number of failures in a row: the interval for the first ten, then doubled each time
- * up to eight times the interval. It varies by a quarter, so that members do not all try at the same moment.
+ * Returns the delay after `failureCount` consecutive failures. The first ten delays equal the
+ * interval. Later delays double up to eight times the interval, with ±25% jitter so that members do
+ * not retry in lockstep.
  */
 export function retryWaitMs(
   failureCount: number,
@@ -61,7 +66,7 @@ export function retryWaitMs(
   return intervalMs * factor * (0.75 + random() * 0.5);
 }
 
-/** @returns whether this member is in a cluster; false after the last attempt or if the signal was aborted. */
+/** Resolves to true once the member has joined, or to false if it gives up or the signal aborts. */
 export async function joinWithBackoff(options: JoinAttemptsOptions): Promise<boolean> {
   const { hasCompany, intervalMs, maxAttempts, onStep, random, signal } = options;
   const { isDone = hasCompany } = options;
@@ -75,7 +80,7 @@ export async function joinWithBackoff(options: JoinAttemptsOptions): Promise<boo
       if (isDone()) return true;
       onStep?.({ kind: "only-itself", waitMs });
     } catch (error) {
-      // The member has joined in another way, or is leaving.
+      // The signal aborts when another join has succeeded or the member is leaving.
       if (signal.aborted) return false;
       failureCount += 1;
       if (maxAttempts > 0 && failureCount > maxAttempts) {
@@ -84,7 +89,7 @@ export async function joinWithBackoff(options: JoinAttemptsOptions): Promise<boo
       }
       onStep?.({ kind: "failed", error, waitMs });
     }
-    // A wait may reject when the signal is aborted, which ends the loop anyway.
+    // `wait` may reject on abort. Ignore that, because the loop condition checks the signal.
     await options.wait(waitMs, signal).catch(() => undefined);
   }
   return false;

@@ -1,37 +1,41 @@
 /**
- * Decides when a member's wait for its cluster is over: for programs, and for the agent.
+ * Decides when a newly started member is ready. Both the library and the agent use this gate.
  *
- * A member that has just started knows only itself. If it was told where to join, that list is probably
- * wrong. So it is *ready* only when it has met another member, or has found that it is its only seed, or
- * has waited long enough: somebody has to be the first.
+ * A new member knows only itself, so if it has seeds, its member list is probably incomplete. It
+ * becomes ready when it finds a peer, discovers that it is the only seed, or times out. The timeout
+ * allows the first member of a cluster to start.
  */
 import { durationText } from "../../words/duration.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
 
-/** The same as the agent's `ready_timeout`. */
+/** Matches the default of the agent's `ready_timeout` setting. */
 const DEFAULT_TIMEOUT_MS = 60_000;
-/** A join that works takes less. */
+/** The delay before warning that the member is not ready. A healthy join finishes sooner. */
 const WARNING_MS = 3_000;
-/** How many addresses the warning names. */
+/** The maximum number of addresses listed in the warning. */
 const WARNING_ADDRESS_LIMIT = 3;
 
-/** What a {@link ReadinessGate} waits for. */
 export interface ReadinessGateOptions {
-  /** Whether the member was given seeds. Without seeds and missing members, it is ready at once. */
+  /**
+   * Whether seeds are configured. With no seeds and no `missing` members, the gate opens
+   * immediately.
+   */
   readonly hasSeeds: boolean;
-  /** The members of its snapshot that have not answered. */
+  /** Returns the members recorded in the snapshot that have not responded yet. */
   readonly missing?: () => readonly { readonly address: string }[];
   readonly clock: Pick<Clock, "startTimer">;
   readonly timeoutMs?: number | undefined;
-  /** Whether the caller tells why the member waits. If not, a long wait causes a process warning. */
+  /**
+   * Suppresses the process warning about a long wait, for callers that report the wait themselves.
+   */
   readonly suppressesWarning?: boolean;
 }
 
-/** Waits until a member has met another one, or has waited long enough. */
+/** Delays readiness until the member finds a peer or the timeout expires. */
 export class ReadinessGate {
-  /** Rejects if the member is closed before it is ready. Nobody has to wait for it. */
+  /** Rejects if the member closes before it is ready, but never causes an unhandled rejection. */
   readonly ready: Promise<void>;
   readonly #missing: NonNullable<ReadinessGateOptions["missing"]>;
   readonly #timers: LongTimer[] = [];
@@ -61,7 +65,9 @@ export class ReadinessGate {
     return this.#isReady;
   }
 
-  /** Takes in the last outcome at every seed. */
+  /**
+   * Records the latest outcome for each seed, and opens the gate if there is no peer to wait for.
+   */
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
     if (this.#isReady) return;
     this.#seeds = outcomes;
@@ -70,14 +76,14 @@ export class ReadinessGate {
     if (isOnlySeed && this.#missing().length === 0) this.end();
   }
 
-  /** The member has met another one. */
+  /** Marks the member as ready. */
   end(): void {
     this.#isReady = true;
     for (const timer of this.#timers) timer.cancel();
     this.#settle?.resolve();
   }
 
-  /** The member is closed. */
+  /** Rejects `ready` because the member has closed. */
   abandon(reason: Error): void {
     for (const timer of this.#timers) timer.cancel();
     this.#settle?.reject(reason);

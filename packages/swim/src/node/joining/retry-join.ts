@@ -1,7 +1,6 @@
 /**
- * The option `retryJoin` of a program's member: joins in the background, and then keeps looking for others.
- *
- * Read next: `joining/seed-poller.ts`, which the agent uses too.
+ * Implements the library's `retryJoin` option, which joins in the background and then keeps polling
+ * the seeds. The loop itself is in `seed-poller.ts`, which is shared with the agent.
  */
 import { isIPv6 } from "node:net";
 import { endpointText } from "../../address.ts";
@@ -58,10 +57,10 @@ export interface RetryJoinOptions {
 }
 
 const DEFAULT_INTERVAL_MS = 5_000;
-/** Signs of a list, a URL, a path, or half a pair of brackets. */
+/** Characters that suggest a list, URL, path or unmatched bracket rather than a host name. */
 const NOT_IN_HOST = /[\s,;/[\]]/;
 
-/** The kinds of these options, for `checkOptions`. */
+/** Validators for `RetryJoinOptions`, for use with `checkOptions`. */
 export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKind>> = {
   retryJoin: {
     expected: "a string, an array of strings, or a function",
@@ -79,10 +78,11 @@ export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKin
 };
 
 /**
- * A wrong entry would only fail in the background, again and again. The result of a function can change, so its
- * faults go to `onRetryJoin`.
+ * Validates static seeds at startup, because a malformed entry would otherwise fail forever in the
+ * background. A discovery function's result can change, so its errors are reported through
+ * `onRetryJoin` instead.
  *
- * @throws {TypeError} naming an entry that can never be an address.
+ * @throws {TypeError} if an entry is malformed.
  * @internal
  */
 export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
@@ -101,17 +101,20 @@ export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
   }
 }
 
-/** Whether `retryJoin` names a place to look. */
+/** Whether `retryJoin` is a discovery function or contains at least one seed. */
 export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
   return typeof retryJoin === "function" || retryJoin.length > 0;
 }
 
-/** The options of a start that the search uses. */
+/** The startup options that seed polling uses. */
 export interface RetryJoinSetup extends RetryJoinOptions, SrvLookupOptions {
   readonly wait: Pick<ReadinessGate, "noteSeeds">;
 }
 
-/** Makes its first attempts with `join`. The caller stops it when the member leaves or closes. */
+/**
+ * Starts seed polling, using `join` for the initial attempts. The caller must stop the poller when
+ * the member leaves or closes.
+ */
 export function startRetryJoin(
   member: Omit<SearchingMember, "resolve">,
   join: InitialJoinAttempts["join"],
@@ -126,7 +129,7 @@ export function startRetryJoin(
     readList,
     onOutcomes(outcomes) {
       options.wait.noteSeeds(outcomes);
-      // An error of the program's callback must not look like a failed join.
+      // Defer the callback so that an error thrown by it is not mistaken for a failed join.
       queueMicrotask(() => options.onRetryJoin?.(outcomes));
     },
     intervalMs: options.retryJoinIntervalMs ?? DEFAULT_INTERVAL_MS,

@@ -1,15 +1,21 @@
-/** What distinguishes a join for `retryJoin` or `retry_join` from an explicit `join`. */
+/** Groups seeds by DNS name, so that a background join contacts only a sample of each group. */
 import type { JoinTarget } from "../../exchange/join.ts";
 
-/** Describes the list from which the addresses of a join were taken. */
+/** Describes the seed list that a join's addresses came from. */
 export interface SeedListInfo {
   /** Maps an address to the DNS or SRV name that it was resolved from. */
   readonly origins: ReadonlyMap<string, string> | undefined;
-  /** Whether the list is read again later, so that the member need not remember addresses that did not answer. */
+  /**
+   * Whether the seed list will be polled again. If so, the member does not need to remember
+   * unreachable addresses.
+   */
   readonly isPolled: boolean;
 }
 
-/** Groups the targets by DNS or SRV name, so that the join samples them. An explicit join contacts all targets. */
+/**
+ * Groups targets by DNS or SRV name for sampling. An explicit join has no `list`, so its targets
+ * stay ungrouped and are all contacted.
+ */
 export function groupedTargets(
   targets: readonly JoinTarget[],
   list: SeedListInfo | undefined,

@@ -1,14 +1,15 @@
 /**
- * The search with a list of addresses: `retryJoin` of a program, and `retry_join` of the agent.
+ * Seed polling, which implements the library's `retryJoin` and the agent's `retry_join`.
  *
- * It begins with attempts at the whole list, until the member has met another one (`join-backoff.ts`). Then it
- * goes on in rounds. A core tries the members that it has lost, but that does not help when they were replaced,
- * or when several clusters have formed from one list. Then only the list leads from one to the other.
+ * The poller first retries the whole seed list until the member finds a peer (`join-backoff.ts`).
+ * It then keeps polling the seeds in rounds. The core already reconnects to failed members, but
+ * only the seed list can help if those members were replaced or if separate clusters have formed.
  *
- * A member that is alone tries the whole list in each round. In a cluster, about two members per round read the
- * list and contact one address each (`seed-tracker.ts`), so the number of attempts does not grow with the cluster.
+ * An isolated member tries the whole list in every round. In a cluster, about two members per round
+ * read the list and contact one address each (`seed-tracker.ts`), so the load does not grow with
+ * cluster size.
  *
- * Deviation: the reference never reads the list again.
+ * Deviation: HashiCorp Serf never uses the seed list again after it has joined.
  */
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
@@ -26,71 +27,79 @@ import { SeedTracker } from "./seed-tracker.ts";
 
 type Outcomes = readonly AddressOutcome[];
 
-/** What the search needs from a running member. */
+/** The member operations that the seed poller depends on. */
 export interface SearchingMember {
   readonly endpoint: Endpoint;
-  /** How many members are alive, this one included. It is called in every round, so it must be cheap. */
+  /** Counts live members, including the local member. It runs every round, so it must be cheap. */
   liveCount(): number;
-  /** The addresses of the members that are alive, this one included, and of those that have left. */
+  /**
+   * Returns the addresses of live members (including the local member) and of members that left.
+   */
   endpoints(): { readonly live: readonly Endpoint[]; readonly left: readonly Endpoint[] };
   resolve(text: string, signal: AbortSignal): Promise<readonly JoinTarget[]>;
-  /** Joins without asking for old events. It may reject if no address answers. */
+  /** Joins without replaying old events. It may reject if no address responds. */
   readonly join: (addresses: readonly string[], options: SearchJoinOptions) => Promise<unknown>;
 }
 
-/** The options of one join of the search. */
+/** Options for a join started by the seed poller. */
 export interface SearchJoinOptions {
   readonly signal: AbortSignal;
   readonly listed?: SeedListInfo;
   readonly onOutcomes: (outcomes: readonly AddressOutcome[]) => void;
 }
 
-/** A list of addresses, as it is now. */
+/** A snapshot of the seed list. */
 export interface SeedList {
-  /** `[name/]host[:port]`. */
+  /** The seeds, as `[name/]host[:port]`. */
   readonly addresses: readonly string[];
-  /** The sources of the list that could not be read. */
+  /** An outcome for each seed source that failed, such as an SRV lookup or a discovery function. */
   readonly unresolved: Outcomes;
   /** Maps an address to the SRV name that it was resolved from. */
   readonly origins?: ReadonlyMap<string, string>;
 }
 
-/** Reads a list from its sources. Must not reject. */
+/** Fetches the current seed list. It must not reject. */
 type ReadSeedList = (signal: AbortSignal) => Promise<SeedList>;
 
-/** The attempts with which a search begins. */
+/** Configures the join attempts that precede periodic polling. */
 export interface InitialJoinAttempts {
   readonly readList: ReadSeedList;
-  /** @returns how many addresses have answered. It rejects if none has. */
+  /** Resolves to the number of addresses that responded, or rejects if none did. */
   readonly join: (list: SeedList, options: Required<SearchJoinOptions>) => Promise<number>;
-  /** The search ends after this many failures beyond the first, if the member is alone; 0 = never. */
+  /**
+   * The poller stops after this many failed retries if the member has no peers. 0 means no limit.
+   */
   readonly maxAttempts: number;
   readonly onStep?: (step: AttemptStep) => void;
 }
 
-/** Where to look, and how often. */
 export interface SeedPollerOptions extends RetryTiming {
   readonly member: SearchingMember;
-  /** `undefined`: the search begins with the rounds. */
+  /** If `undefined`, the poller skips the initial join and starts with periodic polling. */
   readonly attempts: InitialJoinAttempts | undefined;
-  /** The list for the rounds. `undefined`: the search ends after the attempts. */
+  /**
+   * Fetches the seeds for periodic polling. If `undefined`, the poller stops after the initial
+   * join.
+   */
   readonly readList: ReadSeedList | undefined;
-  /** What an earlier search has found out. */
+  /** Outcomes carried over from a previous poller. */
   readonly outcomes?: Outcomes;
-  /** Receives the last outcome at each address of the list, after each attempt and round. */
+  /** Called after each attempt or polling round with the latest outcome for every seed address. */
   readonly onOutcomes: (outcomes: Outcomes) => void;
-  /** Receives what a round has contacted or could not resolve, before `onOutcomes`. */
+  /**
+   * Called before `onOutcomes` with only the seeds that this round contacted or failed to resolve.
+   */
   readonly onRound?: (outcomes: Outcomes) => void;
 }
 
-/** How many members of a cluster read the list in one round, on average. */
+/** The average number of members in a cluster that poll the seeds in each round. */
 const POLLERS_PER_ROUND = 2;
 
-/** Runs from its construction until `stop`. */
+/** Joins and polls the seeds in the background, from construction until `stop` is called. */
 export class SeedPoller {
   readonly #options: SeedPollerOptions;
   readonly #running = new AbortController();
-  /** `undefined` once the attempts are over. */
+  /** Cancels the initial join attempts. It is `undefined` once they have finished. */
   #attempting: AbortController | undefined;
   #outcomes: Outcomes;
 
@@ -100,12 +109,15 @@ export class SeedPoller {
     void this.#run();
   }
 
-  /** Whether it still makes the first attempts. */
+  /** Whether the initial join attempts are still in progress. */
   get isAttempting(): boolean {
     return this.#attempting !== undefined;
   }
 
-  /** Another join was answered. That ends the attempts, unless it has reached only the member itself. */
+  /**
+   * Called when a join outside the poller succeeds. Cancels the initial attempts if the member now
+   * has a peer.
+   */
   noteJoined(): void {
     if (this.#hasPeers()) this.#attempting?.abort();
   }
@@ -129,7 +141,7 @@ export class SeedPoller {
     }
   }
 
-  /** @returns false if the search has given up. */
+  /** Runs the initial join attempts, and returns false if they ran out without finding a peer. */
   async #makeAttempts(attempts: InitialJoinAttempts): Promise<boolean> {
     const { signal } = (this.#attempting = new AbortController());
     const join = async (): Promise<number> => {
@@ -138,7 +150,7 @@ export class SeedPoller {
       signal.throwIfAborted();
       const onOutcomes = (each: Outcomes): void =>
         this.#publishOutcomes([...list.unresolved, ...each]);
-      // A join without addresses has no outcomes.
+      // `join` does not call `onOutcomes` for an empty list, so report any lookup failures here.
       if (list.addresses.length === 0) onOutcomes([]);
       const listed = { origins: list.origins, isPolled: this.#options.readList !== undefined };
       return attempts.join(list, { signal, listed, onOutcomes });
@@ -198,7 +210,8 @@ export class SeedPoller {
       listed: { origins, isPolled: true },
       onOutcomes,
     };
-    // The outcomes say why a join has failed. It has none only if the member is leaving.
+    // Ignore the rejection, because the outcomes already describe each failure. A join fails
+    // without outcomes only when the member is leaving.
     await this.#options.member.join([...origins.keys()], options).catch(() => undefined);
     return contacted;
   }

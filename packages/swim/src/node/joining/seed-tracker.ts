@@ -1,35 +1,35 @@
-/** Remembers what has happened at each address of a join list, and chooses the next one to contact. */
+/** Schedules seed polling, with a separate exponential backoff for each address. */
 import { randomIndex } from "../../core/random-choice.ts";
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import { addressKey } from "../../exchange/address-key.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
 
-/** The longest pause for an address at which something answers that is no new member, in rounds. */
+/** The maximum backoff for an address that responds but does not lead to a new member. */
 const MAX_BACKOFF_ROUNDS = 16;
 
 interface SeedState {
   outcome: AddressOutcome | undefined;
-  /** The place that has been due for the longest time is contacted first. */
+  /** The round in which this seed is next due. The most overdue seed is contacted first. */
   dueRound: number;
-  pauseRounds: number;
+  backoffRounds: number;
 }
 
-/** The addresses that the list had when it was last read. */
+/** Tracks the outcome and backoff of each address in the latest seed list. */
 export class SeedTracker {
   readonly #localAddress: string;
-  /** By `ip:port`. */
+  /** Keyed by `ip:port`. */
   #seeds = new Map<string, SeedState>();
   #round = 0;
 
   constructor(localEndpoint: Endpoint, outcomes: readonly AddressOutcome[]) {
     this.#localAddress = addressKey(localEndpoint);
     for (const outcome of outcomes) {
-      this.#seeds.set(outcome.address, { outcome, dueRound: 0, pauseRounds: 1 });
+      this.#seeds.set(outcome.address, { outcome, dueRound: 0, backoffRounds: 1 });
     }
   }
 
-  /** The last outcome at each address that has one. */
+  /** The latest known outcome for each address. */
   get outcomes(): readonly AddressOutcome[] {
     return [...this.#seeds.values()].flatMap(({ outcome }) => outcome ?? []);
   }
@@ -39,12 +39,11 @@ export class SeedTracker {
   }
 
   /**
-   * Takes in the list.
+   * Replaces the tracked seed list, and returns the targets that are worth contacting.
    *
-   * A seed that has left may have been retired and run again on its own, so its address is skipped. That holds
-   * only while another listed address belongs to a live member, through which the seed could rejoin by itself.
-   *
-   * @returns the targets that are worth contacting.
+   * Seeds that left gracefully are skipped, because they may have been retired and restarted as
+   * standalone members. However, if no seed is a live member, a restarted seed has no way to rejoin
+   * by itself, so it is contacted after all.
    */
   refreshCandidates(
     targets: readonly JoinTarget[],
@@ -61,9 +60,9 @@ export class SeedTracker {
       if (liveKeys.has(address)) {
         const kind = address === this.#localAddress ? "only-itself" : "joined";
         const outcome = { text: target.text, address, kind, message: "" } as const;
-        seeds.set(address, { outcome, dueRound: 0, pauseRounds: 1 });
+        seeds.set(address, { outcome, dueRound: 0, backoffRounds: 1 });
       } else if (!retiredKeys.has(address)) {
-        const fresh = { outcome: undefined, dueRound: -1, pauseRounds: 1 };
+        const fresh = { outcome: undefined, dueRound: -1, backoffRounds: 1 };
         seeds.set(address, this.#seeds.get(address) ?? fresh);
         candidates.push(target);
       }
@@ -72,7 +71,9 @@ export class SeedTracker {
     return candidates;
   }
 
-  /** One of the targets that have been due for the longest time, at random; or none. */
+  /**
+   * Picks the most overdue target, breaking ties at random. Returns an empty array if none is due.
+   */
   choose(targets: readonly JoinTarget[], random: () => number): readonly JoinTarget[] {
     const dueRoundOf = ({ endpoint }: JoinTarget): number =>
       this.#seeds.get(addressKey(endpoint))?.dueRound ?? Infinity;
@@ -84,11 +85,12 @@ export class SeedTracker {
   note(outcome: AddressOutcome): void {
     const seed = this.#seeds.get(outcome.address);
     if (seed === undefined) return;
-    // A silent address costs nobody anything. Another cluster logs each attempt, and a second address of a
-    // member, such as that of a load balancer, costs a whole push/pull.
-    const isSilent = outcome.kind === "unanswered" || outcome.kind === "refused";
+    // Retrying an unreachable address is cheap, so back off only from addresses that respond. A
+    // foreign cluster logs every attempt, and an alias of a known member (such as a load balancer)
+    // costs a full push/pull.
+    const isUnreachable = outcome.kind === "unanswered" || outcome.kind === "refused";
     seed.outcome = outcome;
-    seed.pauseRounds = isSilent ? 1 : Math.min(MAX_BACKOFF_ROUNDS, seed.pauseRounds * 2);
-    seed.dueRound = this.#round + seed.pauseRounds;
+    seed.backoffRounds = isUnreachable ? 1 : Math.min(MAX_BACKOFF_ROUNDS, seed.backoffRounds * 2);
+    seed.dueRound = this.#round + seed.backoffRounds;
   }
 }

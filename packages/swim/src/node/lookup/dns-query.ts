@@ -1,41 +1,40 @@
 /**
- * Asks one DNS server for the addresses of a name.
+ * Queries a specific DNS server for a name's addresses, like memberlist's `tcpLookupIP`.
  *
- * One name may have more addresses than fit into a datagram, for example the name of a whole cluster. Node's
- * `Resolver` then asks again over TCP.
+ * A name that covers a whole cluster may have more addresses than fit in a datagram. In that case
+ * Node's `Resolver` retries over TCP.
  *
- * Deviation: the reference asks for records of any type (ANY) over TCP. Many servers no longer answer that
- * completely (RFC 8482), so this function asks for A and AAAA records.
+ * Deviation: memberlist sends an ANY query over TCP. Many servers no longer answer ANY queries in
+ * full (RFC 8482), so we query A and AAAA records instead.
  *
  * Source: behaviour specification §9.
  */
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { endpointText } from "../../address.ts";
 
-/** One question. */
 export interface AddressQuery {
   readonly server: Endpoint;
-  /** An absolute name; a final dot may be missing. */
+  /** A fully qualified name. The trailing dot is optional. */
   readonly hostName: string;
-  /** How long the server may take. */
+  /** The timeout for the whole query, including any TCP retry. */
   readonly timeoutMs: number;
-  /** Rejects with `signal.reason`. */
+  /** Cancels the query, which then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * @returns the addresses of the name, IPv4 before IPv6; possibly none.
- * @throws the error of the resolver if the server gives no address of either family.
+ * @returns the name's addresses, with IPv4 before IPv6. The array may be empty.
+ * @throws the resolver's error if a query fails and no address was found.
  */
 export async function queryAddresses(query: AddressQuery): Promise<string[]> {
   const { server, hostName, timeoutMs, signal } = query;
   signal?.throwIfAborted();
-  // Load the module only now: most members are given IP addresses and do not need it.
+  // Loaded lazily, because most members are configured with IP addresses.
   const { Resolver } = process.getBuiltinModule("node:dns").promises;
   const resolver = new Resolver({ timeout: timeoutMs, tries: 1 });
   resolver.setServers([endpointText(server)]);
   const cancel = (): void => resolver.cancel();
-  // The resolver's own time limit is only for one datagram. A second question over TCP takes longer.
+  // The resolver's timeout covers only the UDP query, so add a deadline that covers a TCP retry.
   const timer = setTimeout(cancel, timeoutMs);
   signal?.addEventListener("abort", cancel, { once: true });
   try {

@@ -1,15 +1,15 @@
-/** Chooses how a member looks up the addresses that it is told to join. */
+/** Selects the resolver for join addresses: real DNS or the simulated network's resolver. */
 import type { JoinTarget } from "../../exchange/join.ts";
 import { resolveJoinAddress } from "./resolve-join-address.ts";
 import type { Transport } from "../transport/transport.ts";
 
-/** Finds the endpoints of `[name/]host[:port]`. @throws {SwimError} if there are none. */
+/** Resolves `[name/]host[:port]` to endpoints. @throws {SwimError} if resolution fails. */
 export type JoinResolver = (
   text: string,
   signal: AbortSignal | undefined,
 ) => Promise<readonly JoinTarget[]>;
 
-/** Asks the name servers, or a simulated network. Without a port, the transport's own is used. */
+/** Creates a resolver for `transport`. The port defaults to the transport's bound port. */
 export function joinResolver(transport: Transport, dnsConfigPath?: string): JoinResolver {
   const { localEndpoint, simulation } = transport;
   return async (text, signal) =>

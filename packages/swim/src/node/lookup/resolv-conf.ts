@@ -1,5 +1,5 @@
 /**
- * Reads which DNS servers this machine asks, and with which domains it completes a name.
+ * Parses the name servers and search domains in `resolv.conf`.
  *
  * Source: resolv.conf(5); behaviour specification §9 rule 4.
  */
@@ -9,12 +9,12 @@ import { endpointText, portNumber, splitAddress } from "../../address.ts";
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { errorCode } from "../runtime/error-inspection.ts";
 
-/** What the resolver file says. */
+/** The parsed contents of `resolv.conf`. */
 export interface ResolverFile {
-  /** `ip:port`, in the order in which they are asked. */
+  /** The name servers as `ip:port`, in query order. */
   readonly servers: readonly string[];
   readonly searchDomains: readonly string[];
-  /** A name with fewer dots than this is completed before it is tried as it is. */
+  /** A name with fewer dots than this is tried with the search domains first. */
   readonly ndots: number;
 }
 
@@ -24,8 +24,8 @@ const DNS_PORT = 53;
 const FILE_LIMIT_BYTES = 64 * 1024;
 
 /**
- * @returns the first `nameserver` of the text; a port may follow it (`10.0.0.1:8600`,
- *   `[fd00::1]:8600`), as service discovery tools need it.
+ * Returns the first `nameserver` entry. The entry may include a port (`10.0.0.1:8600` or
+ * `[fd00::1]:8600`), because service discovery tools often serve DNS on a non-standard port.
  */
 export function firstNameServer(resolverFile: string): Endpoint | undefined {
   for (const line of resolverFile.split("\n")) {
@@ -35,12 +35,18 @@ export function firstNameServer(resolverFile: string): Endpoint | undefined {
   return undefined;
 }
 
-/** Reads the file at `path`. @throws the system's error if it cannot be read. */
+/**
+ * Returns the first name server in the file. @throws the system error if the file is unreadable.
+ */
 export async function readFirstNameServer(path: string): Promise<Endpoint | undefined> {
   return firstNameServer(await readStart(path));
 }
 
-/** Reads the file at `path`. A missing file counts as empty. @throws the system's other errors. */
+/**
+ * Reads and parses `resolv.conf`, treating a missing file as empty.
+ *
+ * @throws the system error for any other read failure.
+ */
 export async function readResolverFile(
   path: string = DEFAULT_DNS_CONFIG_PATH,
 ): Promise<ResolverFile> {
@@ -52,7 +58,7 @@ export async function readResolverFile(
   }
 }
 
-/** Of several `search` and `domain` lines, the last one counts. */
+/** Parses `resolv.conf`. If there are several `search` or `domain` lines, the last one wins. */
 export function parseResolverFile(text: string): ResolverFile {
   const servers: string[] = [];
   let searchDomains: readonly string[] = [];
@@ -71,7 +77,8 @@ export function parseResolverFile(text: string): ResolverFile {
 }
 
 /**
- * The names to ask for, in order. A name that ends with a dot is never completed.
+ * Expands a name with the search domains, and returns the candidates in query order. A name with a
+ * trailing dot is never expanded.
  *
  * @example
  * searchedNames("_serf._tcp.web", { servers: [], searchDomains: ["prod.svc"], ndots: 5 }); // => ["_serf._tcp.web.prod.svc", "_serf._tcp.web"]

@@ -1,5 +1,5 @@
 /**
- * Finds the addresses to contact for a text that a user gave to `join`.
+ * Resolves an argument of `join` to endpoints, like memberlist's `resolveAddr`.
  *
  * Source: behaviour specification §9, "Address syntax".
  */
@@ -16,13 +16,15 @@ import { errorCode, isError } from "../runtime/error-inspection.ts";
 
 /** @internal */
 export interface ResolveOptions {
-  /** Used if the text has no port: this member's own bind port, as in the reference. */
+  /** Used if the address has no port. As in memberlist, this is the member's own bind port. */
   readonly defaultPort: number;
-  /** The resolver file whose first server is asked. Default `/etc/resolv.conf`. */
+  /** The file whose first name server is queried. Default `/etc/resolv.conf`. */
   readonly dnsConfigPath?: string;
-  /** How long that server may take before the system's resolver is asked instead. Default 2 s. */
+  /**
+   * How long to wait for the name server before falling back to the system resolver. Default 2 s.
+   */
   readonly dnsTimeoutMs?: number;
-  /** Aborting rejects with `signal.reason`. */
+  /** Cancels the lookup, which then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
   /** The system's resolver. Default: `lookupHost`. */
   readonly systemLookup?: (hostName: string) => Promise<readonly string[]>;
@@ -33,13 +35,13 @@ const DEFAULT_DNS_TIMEOUT_MS = 2_000;
 /**
  * Resolves `[name/]host[:port]`.
  *
- * For a host name with a dot, the first server in `dnsConfigPath` is asked. If that fails or finds
- * nothing, and for names without a dot, the system's resolver is asked.
+ * A host name that contains a dot is looked up on the first name server in `dnsConfigPath`. The
+ * system resolver is used if that lookup fails or finds nothing, and for names without a dot.
  *
  * @internal
- * @returns one target for each address, at least one.
- * @throws {SwimError} `invalid-address` if the text has another form; `unresolved-address` if no resolver
- *   knows the name. Then `cause` is an `AggregateError` with the error of each resolver.
+ * @returns one target per resolved address. The array is never empty.
+ * @throws {SwimError} `invalid-address` if the string is malformed, or `unresolved-address` if all
+ *   resolvers fail. In the latter case, `cause` is an `AggregateError` of the resolvers' errors.
  *
  * @example
  * await resolveJoinAddress("blue/10.0.0.1", { defaultPort: 7946 });
@@ -76,7 +78,7 @@ async function resolveHost(
       if (addresses.length > 0) return addresses;
     } catch (error) {
       options.signal?.throwIfAborted();
-      // Keep the error for the message, and ask the system's resolver.
+      // Record the error and fall back to the system resolver.
       errors.push(error);
     }
   }
@@ -109,7 +111,9 @@ async function queryNameServer(
   );
 }
 
-/** Rejects when the signal aborts. The system's resolver cannot be stopped, but nobody waits for it. */
+/**
+ * Races `work` against the signal. A system lookup cannot be cancelled, so it is abandoned instead.
+ */
 async function unlessAborted<Result>(
   work: Promise<Result>,
   signal: AbortSignal | undefined,
@@ -118,7 +122,7 @@ async function unlessAborted<Result>(
   const { promise: aborted, reject } = withRejecter();
   const abort = (): void => reject(signal.reason);
   signal.addEventListener("abort", abort, { once: true });
-  // The signal may have aborted while the work was started.
+  // The signal may have aborted before the listener was added.
   if (signal.aborted) abort();
   try {
     return await Promise.race([work, aborted]);

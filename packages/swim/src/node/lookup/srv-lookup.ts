@@ -1,29 +1,32 @@
 /**
- * Looks up SRV records as the system looks up addresses: with the search list of the current resolver file.
+ * Looks up SRV records using the current name servers and search domains from `resolv.conf`.
  *
- * Node's own `resolveSrv` ignores the search list, and keeps the servers that it found at its first use. The file
- * may be written later than that, when a machine gets its network.
+ * Node's global `resolveSrv` ignores the search domains and caches the name servers on first use.
+ * That cache goes stale if `resolv.conf` is written later, when the network comes up.
  *
  * Source: resolv.conf(5); RFC 2782.
  */
 import { readResolverFile, searchedNames } from "./resolv-conf.ts";
 import { errorCode } from "../runtime/error-inspection.ts";
 
-/** The host and port that one record names. */
+/** The target host and port of an SRV record. */
 export interface SrvTarget {
   readonly name: string;
   readonly port: number;
 }
 
-/** Where the lookup asks. */
+/** Options for `lookupSrv`. */
 export interface SrvLookupOptions {
-  /** Default `/etc/resolv.conf`. Without this file, as on Windows, the system's servers are asked. */
+  /**
+   * The resolver configuration file. If the file is missing, as on Windows, the system's name
+   * servers are used. Default `/etc/resolv.conf`.
+   */
   readonly dnsConfigPath?: string;
 }
 
 const TIMEOUT_MS = 2_000;
 const TRIES = 2;
-/** After these answers the next name of the search list is tried. */
+/** The DNS errors after which the lookup moves on to the next search domain. */
 const CONTINUE_SEARCH_CODES: ReadonlySet<string> = new Set([
   "ENOTFOUND",
   "ENODATA",
@@ -32,22 +35,23 @@ const CONTINUE_SEARCH_CODES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * @returns the targets of the first name of the search list that has records.
- * @throws the resolver's error if none has.
+ * Tries `name` with each search domain, and returns the first set of SRV targets found.
+ *
+ * @throws the resolver's error if no candidate name has records.
  */
 export async function lookupSrv(
   name: string,
   options: SrvLookupOptions = {},
 ): Promise<readonly SrvTarget[]> {
   const file = await readResolverFile(options.dnsConfigPath);
-  // Load the module only now: most members are given IP addresses and do not need it.
+  // Loaded lazily, because most members are configured with IP addresses.
   const { Resolver } = process.getBuiltinModule("node:dns").promises;
   const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES });
   if (file.servers.length > 0) resolver.setServers(file.servers);
   let failure: unknown;
   for (const candidate of searchedNames(name, file)) {
     try {
-      // The target "." says that the service is not offered. Node gives it as an empty name.
+      // Skip the target ".", which means "service unavailable". Node reports it as an empty name.
       return (await resolver.resolveSrv(candidate)).filter((record) => record.name !== "");
     } catch (error) {
       if (!CONTINUE_SEARCH_CODES.has(errorCode(error))) throw error;

@@ -1,5 +1,5 @@
 /**
- * AES-GCM by Node's own crypto.
+ * Implements AES-GCM with `node:crypto`.
  *
  * Source: wire specification §4.1.
  */
@@ -8,7 +8,7 @@ import type { Aead } from "../../wire/aead.ts";
 
 const TAG_BYTES = 16;
 
-/** AES-GCM by OpenSSL; the key's length chooses AES-128, AES-192 or AES-256. @internal */
+/** AES-GCM backed by OpenSSL. The key length selects AES-128, AES-192 or AES-256. @internal */
 export const nodeAead: Aead = {
   seal(key, nonce, plaintext, additionalData) {
     const cipher = createCipheriv(algorithm(key), key, nonce);
@@ -30,7 +30,7 @@ export const nodeAead: Aead = {
     try {
       decipher.final();
     } catch {
-      // The only thing that can fail here is the tag: a wrong key, or changed bytes.
+      // Authentication failed, so either the key is wrong or the data was modified.
       return undefined;
     }
     return new Uint8Array(plaintext.buffer, plaintext.byteOffset, plaintext.length);
@@ -38,8 +38,8 @@ export const nodeAead: Aead = {
 };
 
 /**
- * Loads OpenSSL, which takes five milliseconds. Call it at the start, so that the first packet need not
- * wait. If many processes on one machine join at once, these times add up.
+ * Warms up OpenSSL, which takes about 5 ms. Call this at startup to avoid delaying the first
+ * packet. Such delays add up when many processes on one machine join at once.
  *
  * @internal
  */

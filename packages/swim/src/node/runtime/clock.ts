@@ -1,4 +1,6 @@
-/** The time of a member. Code that takes its timers from here also runs on a test network. */
+/**
+ * The clock abstraction. Code that uses it for timers can run in virtual time on a test network.
+ */
 import { uptime } from "node:os";
 import { performance } from "node:perf_hooks";
 import { startLongTimer, type LongTimer } from "./long-timer.ts";
@@ -6,9 +8,9 @@ import { SuspendMeter } from "./suspend-meter.ts";
 
 /** A time source with its timers. */
 export interface Clock {
-  /** Monotonic milliseconds, with fractions. */
+  /** Returns monotonic time in fractional milliseconds. */
   nowMs(): number;
-  /** Calls back once, after `delayMs`, and never during this call. */
+  /** Calls `callback` once after `delayMs`. The callback never runs synchronously. */
   startTimer(callback: () => void, delayMs: number): LongTimer;
 }
 
@@ -18,7 +20,9 @@ const suspendMeter = new SuspendMeter({
   uptimeMs,
 });
 
-/** Real time. Unlike `performance.now()`, it goes on while the machine is suspended. */
+/**
+ * The real monotonic clock. Unlike `performance.now()`, it includes time spent in system suspend.
+ */
 export const systemClock: Clock = {
   nowMs() {
     const monotonicMs = performance.now();
@@ -27,7 +31,7 @@ export const systemClock: Clock = {
   startTimer: (callback, delayMs) => startLongTimer(callback, delayMs),
 };
 
-/** The time of `systemClock` for a recent value of `performance.now()`, as a transport gives it. */
+/** Converts a recent `performance.now()` timestamp from a transport to `systemClock` time. */
 export function systemTimeOf(performanceMs: number): number {
   return performanceMs + suspendMeter.suspendedMs(performance.now());
 }
@@ -36,7 +40,7 @@ function uptimeMs(): number {
   try {
     return uptime() * 1_000;
   } catch {
-    // A sandbox may forbid it. The clock then stands still during a suspend.
+    // A sandbox may block access to the uptime, in which case suspended time is not counted.
     return Number.NaN;
   }
 }

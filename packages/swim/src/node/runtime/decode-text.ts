@@ -1,22 +1,22 @@
 /**
- * Decodes text files in the encodings that people use: UTF-8 or UTF-16, with or without a byte-order mark.
+ * Decodes UTF-8 and UTF-16 files, with or without a byte-order mark (BOM).
  *
- * PowerShell's `>` writes UTF-16; editors on Windows put a byte-order mark before UTF-8.
+ * This matters on Windows, where PowerShell's `>` writes UTF-16 and editors add a BOM to UTF-8.
  */
 
-/** The text of a file. @internal */
+/** The decoded contents of a file. @internal */
 export interface DecodedText {
-  /** Without a byte-order mark. */
+  /** The contents, without the byte-order mark. */
   readonly text: string;
   /**
-   * The first line, counted from 1, with bytes that are not valid in the file's encoding. They
-   * are `U+FFFD` in the text. Such a file was probably saved in an older encoding (Windows-1252).
+   * The 1-based number of the first line with invalid bytes, which are decoded as `U+FFFD`. Invalid
+   * bytes usually mean that the file uses a legacy encoding such as Windows-1252.
    */
   readonly invalidLine?: number;
 }
 
 /**
- * Decodes the bytes of a text file. Without a byte-order mark, it detects the encoding.
+ * Decodes a text file, detecting the encoding from its byte-order mark or first character.
  *
  * @internal
  */
@@ -34,13 +34,13 @@ function encodingOf(bytes: Uint8Array): Encoding {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return "utf-16le";
   if (first === 0xfe && second === 0xff) return "utf-16be";
-  // Without a mark: all files that we read begin with ASCII, which has a zero byte only in UTF-16.
+  // There is no BOM. Our files start with an ASCII character, so a zero byte indicates UTF-16.
   if (bytes.length >= 2 && first !== 0 && second === 0) return "utf-16le";
   if (bytes.length >= 2 && first === 0 && second !== 0) return "utf-16be";
   return "utf-8";
 }
 
-/** Undefined if the text itself has `U+FFFD`, which is valid. */
+/** Returns `undefined` if all bytes are valid, as when the file contains a literal `U+FFFD`. */
 function firstInvalidLine(bytes: Uint8Array, encoding: Encoding): number | undefined {
   const strict = new TextDecoder(encoding, { fatal: true });
   const isValid = (end: number): boolean => {
@@ -52,7 +52,8 @@ function firstInvalidLine(bytes: Uint8Array, encoding: Encoding): number | undef
     }
   };
   if (isValid(bytes.length)) return undefined;
-  // Find the first line end up to which the bytes are invalid. A line end never divides a character.
+  // Binary-search the line boundaries for the shortest invalid prefix. Cutting at a newline is safe
+  // because it never splits a character.
   const width = encoding === "utf-8" ? 1 : 2;
   const ends: number[] = [];
   for (let at = 0; at + width <= bytes.length; at += width) {

@@ -1,19 +1,19 @@
 /**
- * Reads what was thrown, by its shape. `instanceof Error` is false for an error of another realm, and under
- * Jest all errors of Node itself are of another realm.
+ * Inspects thrown values without relying on `instanceof Error`, which is false for errors from
+ * another realm. Under Jest, all errors created by Node itself come from another realm.
  */
 
-/** Whether this is an error, of any realm. */
+/** Whether the value is an `Error` from any realm. */
 export function isError(thrown: unknown): thrown is Error {
   return thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";
 }
 
-/** The message of an error, or else the value as text. */
+/** Returns an error's message, or converts any other value to a string. */
 export function messageOf(thrown: unknown): string {
   return isError(thrown) ? thrown.message : String(thrown);
 }
 
-/** @returns the system's code of an error, such as `ECONNREFUSED`, or an empty string. */
+/** Returns the system error code, such as `ECONNREFUSED`, or an empty string if there is none. */
 export function errorCode(thrown: unknown): string {
   return isError(thrown) && "code" in thrown && typeof thrown.code === "string" ? thrown.code : "";
 }

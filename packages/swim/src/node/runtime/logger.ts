@@ -32,7 +32,10 @@ export function loggerOf(write: LogWriter): Logger {
   };
 }
 
-/** If the logger throws or rejects, the line is lost. The first failure emits a process warning. */
+/**
+ * Wraps a logger so that a throw or rejection only drops the line. The first such failure emits a
+ * process warning.
+ */
 export function guardedWriter(logger: Logger): LogWriter {
   let hasWarned = false;
   const warn = (error: unknown): void => {

@@ -1,11 +1,11 @@
 /**
- * Timers for any length of time.
+ * Timers that support arbitrarily long delays.
  *
- * Node fires a timer of more than 2^31 − 1 ms (24.8 days) at once. So use these timers for every time that an
- * operator can set, such as a handler's time limit or a retry interval.
+ * Node fires a timer immediately if its delay exceeds 2^31 − 1 ms (24.8 days). Use these timers for
+ * any duration that an operator can configure, such as a handler timeout or retry interval.
  */
 
-/** The longest time of Node's own timers. */
+/** The maximum delay that `setTimeout` supports. */
 const LONGEST_WAIT_MS = 2_147_483_647;
 
 /** A running timer. @internal */
@@ -14,18 +14,18 @@ export interface LongTimer {
   cancel(): void;
 }
 
-/** Options of a timer. @internal */
+/** Options for `startLongTimer`. @internal */
 export interface LongTimerOptions {
   /** Whether the timer keeps the process running. Default true, as with `setTimeout`. */
   readonly keepsAlive?: boolean;
 }
 
 /**
- * Calls back once, after `delayMs`.
+ * Calls `callback` once after `delayMs`.
  *
  * @internal
- * @param delayMs - `Infinity` waits for ever.
- * @throws {RangeError} if `delayMs` is not a number.
+ * @param delayMs - may be `Infinity`, in which case the timer never fires.
+ * @throws {RangeError} if `delayMs` is `NaN`.
  */
 export function startLongTimer(
   callback: () => void,
@@ -46,11 +46,11 @@ export function startLongTimer(
 }
 
 /**
- * Resolves after `delayMs`, or at once when `signal` is aborted.
+ * Sleeps for `delayMs`, or until `signal` aborts.
  *
  * @internal
- * @param startTimer - that of a test network, if its time counts.
- * @returns whether the whole time has passed.
+ * @param startTimer - the timer implementation, which can be replaced to use virtual time.
+ * @returns true if the delay elapsed, or false if the signal aborted.
  */
 export function longDelay(
   delayMs: number,

@@ -1,19 +1,20 @@
 /**
- * Provides random bytes in small portions.
+ * A pool of cryptographically secure random bytes.
  *
- * Every encrypted packet needs a nonce of 12 bytes. To ask the system for each one takes longer than to
- * encrypt a small packet. So many bytes are fetched at once. Each is used only once, and then deleted.
+ * Every encrypted packet needs a 12-byte nonce, and generating nonces one at a time takes longer
+ * than encrypting a small packet. The pool is therefore refilled in bulk. Each byte is handed out
+ * once and then zeroed.
  */
 import { randomFillSync } from "node:crypto";
 
 const POOL_BYTES = 8_192;
-/** For more bytes than this, the system is asked directly. */
+/** Requests larger than this bypass the pool. */
 const PORTION_LIMIT_BYTES = 256;
 
 const POOL = new Uint8Array(POOL_BYTES);
 let usedBytes = POOL_BYTES;
 
-/** Fills with unpredictable bytes from the operating system's generator. @internal */
+/** Fills `bytes` with cryptographically secure random data. @internal */
 export function fillRandom(bytes: Uint8Array): void {
   if (bytes.length > PORTION_LIMIT_BYTES) {
     randomFillSync(bytes);

@@ -1,27 +1,31 @@
 /**
  * Measures how long the machine has been suspended.
  *
- * On Linux the monotonic clock stands still during a suspend. A member that took its ages from it would tell the others
- * that it had joined later than it did, and lose the events of its sleep. The date goes on during a suspend, but it
- * also jumps when somebody sets it. The uptime does only the first, but it is coarse and slow to read. So a jump of
- * the date counts as sleep as far as the uptime confirms it.
+ * On Linux, the monotonic clock stops during a suspend. Without a correction, a member would report
+ * too recent a join time to its peers, and would miss the events sent while it was suspended.
+ *
+ * The wall clock keeps running during a suspend, but also jumps when it is set. The uptime keeps
+ * running and cannot be set, but is coarse and slow to read. We therefore watch for wall-clock
+ * jumps, and count only the part of a jump that the uptime confirms.
  */
 
-/** The uptime of some systems has whole seconds, so a shorter sleep cannot be told from none. */
+/** Some systems report uptime in whole seconds, so shorter suspends cannot be detected. */
 const MIN_SUSPEND_MS = 1_000;
 
-/** The clocks that a `SleepMeter` compares, in milliseconds. */
+/** The clocks that a `SuspendMeter` compares, in milliseconds. */
 export interface MachineClocks {
   monotonicMs(): number;
   dateMs(): number;
-  /** `NaN` if the system does not tell. */
+  /** Returns `NaN` if the uptime is unavailable. */
   uptimeMs(): number;
 }
 
-/** Adds up the time in which the monotonic clock has stood still. */
+/** Accumulates the time during which the monotonic clock was stopped. */
 export class SuspendMeter {
   readonly #clocks: MachineClocks;
-  /** How far each clock was ahead of the monotonic one, when it was last read. */
+  /**
+   * The offsets of the wall clock and the uptime from the monotonic clock, at their last readings.
+   */
   #dateLeadMs: number;
   #uptimeLeadMs: number;
   #suspendedMs = 0;
@@ -33,7 +37,11 @@ export class SuspendMeter {
     this.#uptimeLeadMs = clocks.uptimeMs() - monotonicMs;
   }
 
-  /** @param monotonicMs - the present time. @returns the length of all sleeps so far. It never falls. */
+  /**
+   * Returns the total time spent suspended, which never decreases.
+   *
+   * @param monotonicMs - the current monotonic time.
+   */
   suspendedMs(monotonicMs: number): number {
     const dateLeadMs = this.#clocks.dateMs() - monotonicMs;
     if (Math.abs(dateLeadMs - this.#dateLeadMs) < MIN_SUSPEND_MS) this.#dateLeadMs = dateLeadMs;
@@ -41,7 +49,10 @@ export class SuspendMeter {
     return this.#suspendedMs;
   }
 
-  /** Reads all clocks anew, since the process may have been stopped between the two readings. */
+  /**
+   * Measures a suspected suspend. All clocks are read again, because the apparent jump may only
+   * mean that the process was stopped between two clock readings.
+   */
   #measure(): void {
     const clocks = this.#clocks;
     const monotonicMs = clocks.monotonicMs();
@@ -50,7 +61,7 @@ export class SuspendMeter {
     this.#dateLeadMs += jumpMs;
     this.#uptimeLeadMs += gainMs;
     if (jumpMs > 0 && gainMs > MIN_SUSPEND_MS) {
-      // If both agree, the date is more exact.
+      // If the wall clock and the uptime agree, use the wall clock, which is more precise.
       this.#suspendedMs += jumpMs <= gainMs + MIN_SUSPEND_MS ? jumpMs : gainMs;
     }
   }

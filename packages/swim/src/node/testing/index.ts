@@ -1,6 +1,6 @@
 /**
- * A network in memory for the tests of your program: with a clock that the test advances, and with
- * loss, partitions and crashes. Read `test-network.ts`.
+ * An in-memory network for testing applications, with virtual time and injectable packet loss,
+ * partitions and crashes. See `test-network.ts`.
  *
  * @packageDocumentation
  */

@@ -1,16 +1,16 @@
-/** The sockets of one process on a test network. */
+/** Simulates the UDP and TCP sockets of one process on a test network. */
 import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "../../core/protocol-core.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import type { Transport, TransportHandler, TransportSimulation } from "../transport/transport.ts";
 
-/** What a transport needs of its network. Hosts are named by their addresses. */
+/** The simulated network as seen by a transport. Hosts are identified by IP address. */
 export interface NetworkFabric extends TransportSimulation {
   readonly latencyMs: number;
-  /** The open transport at this endpoint. */
+  /** Returns the open transport at this endpoint, if any. */
   find(endpoint: Endpoint): MemoryTransport | undefined;
   isPartitioned(source: string, target: string): boolean;
-  /** Decides by chance about one datagram. */
+  /** Decides at random whether to drop the next datagram. */
   losesDatagram(): boolean;
 }
 
@@ -19,7 +19,7 @@ interface StreamEnd {
   readonly transport: MemoryTransport;
   readonly streamId: StreamId;
   other?: StreamEnd;
-  /** Whether something for this end was lost in a partition. Then nothing arrives any more. */
+  /** Set when a partition drops an event bound for this end. All later events are dropped too. */
   isBroken?: boolean;
 }
 
@@ -27,10 +27,10 @@ const RESET: StreamFailure = { code: "reset", message: "connection reset by peer
 const REFUSED: StreamFailure = { code: "refused", message: "connection refused" };
 const TIMED_OUT: StreamFailure = { code: "timed-out", message: "i/o timeout" };
 
-/** How many datagrams wait for a paused process. A real socket has room for about as many. */
+/** The maximum number of datagrams queued for a paused process, similar to a real socket buffer. */
 const WAITING_DATAGRAM_LIMIT = 256;
 
-/** What waits for a paused process. */
+/** The input and timer callbacks deferred while a process is paused. */
 interface Backlog {
   readonly inputs: (() => void)[];
   readonly timers: (() => void)[];
@@ -45,7 +45,7 @@ export class MemoryTransport implements Transport {
   #handler: TransportHandler | undefined;
   #lastAcceptedId = 0;
   #state: "open" | "closed" | "crashed" = "open";
-  /** Only during a pause. */
+  /** Defined only while the transport is paused. */
   #backlog: Backlog | undefined;
 
   constructor(fabric: NetworkFabric, localEndpoint: Endpoint) {
@@ -119,17 +119,17 @@ export class MemoryTransport implements Transport {
     return Promise.resolve();
   }
 
-  /** As `close`, and the timers of this transport's clock never run again. */
+  /** Closes the transport and permanently stops its timers. */
   crash(): void {
     this.#end("crashed");
   }
 
-  /** Holds back all input, and the timers of this transport's clock. */
+  /** Defers all input and timers until `resume` is called. */
   pause(): void {
     this.#backlog ??= { inputs: [], timers: [] };
   }
 
-  /** As in a real process, the sockets are read before the timers run. */
+  /** Delivers deferred input before deferred timers, as the driver does in a real process. */
   resume(): void {
     const { inputs = [], timers = [] } = this.#backlog ?? {};
     this.#backlog = undefined;
@@ -173,7 +173,7 @@ export class MemoryTransport implements Transport {
     });
   }
 
-  /** @returns the other end. */
+  /** Removes the local end of a stream and returns the remote end. */
   #drop(streamId: StreamId): StreamEnd | undefined {
     const other = this.#ends.get(streamId)?.other;
     this.#ends.delete(streamId);

@@ -1,9 +1,8 @@
 /**
- * A network in memory, with a clock that the test advances. It opens no socket and asks no name server.
+ * A deterministic in-memory network that runs in virtual time, without real sockets or DNS.
  *
- * Each member runs on a host of its own, whose host name is the member's name.
- *
- * Read next: `memory-transport.ts`, `virtual-clock.ts`.
+ * Each member runs on its own simulated host, which has the same name as the member. The network is
+ * built on `memory-transport.ts` and `virtual-clock.ts`.
  */
 import { types } from "node:util";
 import { parseJoinAddress } from "../../calls/parse-join-address.ts";
@@ -20,7 +19,7 @@ import type { Transport } from "../transport/transport.ts";
 import { MemoryTransport, type NetworkFabric } from "./memory-transport.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-/** How a test network behaves. */
+/** Options for a test network. */
 export interface TestNetworkOptions {
   /**
    * The integer seed for the random number generator. The same seed and calls reproduce the same
@@ -38,13 +37,13 @@ export interface TestNetworkOptions {
   readonly lossRatio?: number;
 }
 
-/** What the network needs of a running member. */
+/** The member methods that a test network depends on. */
 export interface TestMember {
   join(address: string): Promise<unknown>;
   close(): Promise<void>;
 }
 
-/** One member for each name of a list. */
+/** A tuple with one member for each name in `Names`. */
 export type MembersNamed<Names extends readonly string[], Member> = {
   -readonly [Index in keyof Names]: Member;
 };
@@ -57,10 +56,10 @@ interface Host<Member> {
 
 const PORT = 7946;
 const DEFAULT_WAIT_MS = 600_000;
-/** How long a new cluster runs before a test gets it, so that news of its joins has spread. */
+/** How long `startCluster` lets the join broadcasts propagate before it returns. */
 const SETTLE_MS = 2_000;
 
-/** Runs members on a network in memory, in virtual time. `createTestNetwork` makes one. */
+/** An in-memory network that runs members in virtual time. Create one with `createTestNetwork`. */
 export class TestNetwork<Member extends TestMember, Options> implements AsyncDisposable {
   readonly #start: (
     options: Options,
@@ -70,11 +69,14 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   readonly #fabric: NetworkFabric;
   readonly #hosts = new Map<string, Host<Member>>();
   readonly #hostsByAddress = new Map<string, Host<Member>>();
-  /** The side of a partition for each address. Those without one are together. */
+  /** Maps each address to its partition group. Addresses without an entry form one more group. */
   #sides = new Map<string, number>();
   #lossRatio = 0;
 
-  /** @param start - starts a member on a host. @throws {TypeError | RangeError} naming an option. */
+  /**
+   * @param start - starts a member on a host.
+   * @throws {TypeError | RangeError} if an option is invalid.
+   */
   constructor(
     start: (options: Options, host: { name: string; transport: Transport }) => Promise<Member>,
     options: TestNetworkOptions = {},
@@ -99,7 +101,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     };
   }
 
-  /** The time of this network. It begins at 0. */
+  /** The network's virtual clock, which starts at 0. */
   get clock(): Clock {
     return this.#clock;
   }
@@ -116,10 +118,10 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   /**
-   * The transport for a member that your program starts itself. After a crash or a close, the same name
-   * gets the same address again.
+   * Creates a transport for a member that the application starts itself. A member that restarts
+   * under the same name keeps its address.
    *
-   * @throws {RangeError} while a member of this name runs.
+   * @throws {RangeError} if a member with this name is still running.
    */
   transport(name: string): Transport {
     checkArgument("name", name, argumentKinds.text);
@@ -139,7 +141,12 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
    * work that takes no virtual time is complete on return. With zero latency, that includes the
    * join and its events.
    */
-  async start(options: Options & { readonly name: string }): Promise<Member> {
+  async start(
+    options: Options & {
+      /** The name of the member and of its simulated host. */
+      readonly name: string;
+    },
+  ): Promise<Member> {
     const { name } = options;
     const transport = this.transport(name);
     try {
@@ -178,15 +185,23 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
    * Advances virtual time until a condition holds or a promise settles. Use it for calls that wait
    * for gossip, such as `leave`. The clock pauses for file I/O, but not for real sockets or timers.
    *
-   * @param options.withinMs - default ten minutes.
-   * @returns the value of the promise.
-   * @throws {SwimError} `timed-out`; or the reason of the promise.
+   * @returns the value of the promise. If the promise rejects, this call rejects too.
+   * @throws {SwimError} `timed-out`.
    */
   until<Value>(
     promise: PromiseLike<Value>,
-    options?: { readonly withinMs?: number },
+    options?: {
+      /** The timeout in milliseconds of virtual time. Default 600,000. */
+      readonly withinMs?: number;
+    },
   ): Promise<Value>;
-  until(condition: () => boolean, options?: { readonly withinMs?: number }): Promise<void>;
+  until(
+    condition: () => boolean,
+    options?: {
+      /** The timeout in milliseconds of virtual time. Default 600,000. */
+      readonly withinMs?: number;
+    },
+  ): Promise<void>;
   async until(
     goal: PromiseLike<unknown> | (() => boolean),
     { withinMs = DEFAULT_WAIT_MS }: { readonly withinMs?: number } = {},
@@ -268,7 +283,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 }
 
-/** Source: RFC 2544, which reserves 198.18.0.0/15 for tests. */
+/** Allocates addresses from 198.18.0.0/15, which is reserved for testing. Source: RFC 2544. */
 function nthHostAddress(number: number): string {
   return `198.18.${number >> 8}.${number & 0xff}`;
 }
@@ -278,7 +293,7 @@ function checkedTime(name: string, ms: number): number {
   throw new RangeError(`${name} must be a number of milliseconds >= 0, got ${shownValue(ms)}`);
 }
 
-/** A counter, mixed by the finaliser of MurmurHash3 (Austin Appleby). */
+/** A seeded PRNG that passes a counter through the MurmurHash3 finaliser (Austin Appleby). */
 function seededRandom(seed: number): () => number {
   if (!Number.isSafeInteger(seed)) throw new RangeError(`seed must be an integer, got ${seed}`);
   let counter = seed | 0;
@@ -290,7 +305,10 @@ function seededRandom(seed: number): () => number {
   };
 }
 
-/** @throws {TypeError} for an async condition: its promise would count as true, and the test would pass. */
+/**
+ * @throws {TypeError} if the condition is async. A promise is always truthy, so the test would
+ *   otherwise pass by mistake.
+ */
 function evaluateCondition(condition: () => boolean): boolean {
   const answer: unknown = condition();
   if (!types.isPromise(answer)) return Boolean(answer);

@@ -1,10 +1,10 @@
-/** A time that stands still until a test moves it. What is due now happens without that. */
+/** Virtual time, which advances only on request. Timers that are already due fire automatically. */
 import * as timers from "node:timers";
 import { TimerTable } from "../../core/timer-table.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 
-/** Taken at once, so that the fake timers of a test runner do not stop the network. */
+/** Captured at import time, so that a test runner's fake timers cannot stall the network. */
 const { setImmediate, setTimeout } = timers;
 
 const FILE_REQUEST = /^(FSReq|CloseReq)/;
@@ -27,10 +27,10 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Moves from timer to timer. At each moment, promises, work on files and everything that is due come to their end
-   * before the time moves on.
+   * Advances time from one timer to the next. Before each step, it waits for promise callbacks,
+   * file I/O and due timers to finish.
    *
-   * @returns true as soon as `isDone` says so; false at `endMs`.
+   * @returns true as soon as `isDone` returns true, or false if `endMs` is reached first.
    */
   async runUntil(endMs: number, isDone: () => boolean): Promise<boolean> {
     for (;;) {
@@ -60,9 +60,12 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** A member waits for its snapshot and keyring files, which must not cost it hours of virtual time. */
+/**
+ * Whether file I/O is in flight. The clock waits for it, because hours of virtual time could
+ * otherwise pass while a member accesses its snapshot or keyring file.
+ */
 function isWorkingOnFiles(): boolean {
-  // Not every runtime can tell.
+  // Some runtimes do not implement `getActiveResourcesInfo`.
   const resources = (process as Partial<NodeJS.Process>).getActiveResourcesInfo?.() ?? [];
   return resources.some((resource) => FILE_REQUEST.test(resource));
 }

@@ -1,5 +1,6 @@
 /**
- * A member in a worker thread, which keeps answering while its program is blocked.
+ * Runs a member in a worker thread, so that it keeps answering probes while the application's event
+ * loop is blocked.
  *
  * Read `thread-swim.ts`, then `member-thread.ts` and `serve-parent-thread.ts`.
  *

@@ -1,9 +1,8 @@
 /**
- * The program's side of a thread that runs a member.
+ * The parent side of the RPC channel to a member's worker thread.
  *
- * The thread's code comes as one text, so it needs no file, and no bundler has to know of it.
- *
- * Read next: `thread-messages.ts`, `serve-parent-thread.ts`.
+ * The worker's code is passed as a string, so it needs no separate file or bundler configuration.
+ * See `thread-messages.ts` for the protocol and `serve-parent-thread.ts` for the worker side.
  */
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { argumentKinds, shownValue } from "../../core/argument-validation.ts";
@@ -24,7 +23,7 @@ import {
   type ThreadData,
 } from "./thread-messages.ts";
 
-/** What a member in a thread has besides the options of any member. */
+/** Additional options for a member that runs in a worker thread. */
 export interface ThreadOptions {
   /**
    * If the application is blocked for this long, the member stops responding until the application
@@ -34,17 +33,17 @@ export interface ThreadOptions {
   readonly blockedLimitMs?: number;
 }
 
-/** How a {@link MemberThread} is made. */
+/** The constructor options of {@link MemberThread}. */
 export interface MemberThreadParts extends ThreadOptions {
-  /** A script that calls `serveProgram`. */
+  /** The source of the worker script, which must call `serveParentThread`. */
   readonly code: string;
-  /** Further classes of errors that the thread throws, by their `name`. */
+  /** Additional error classes that the worker may throw, keyed by `name`. */
   readonly errorClasses?: Readonly<Record<string, ErrorClass>>;
-  /** The error of calls after the end. */
+  /** Creates the error thrown by calls made after the worker has stopped. */
   readonly closedError: () => Error;
 }
 
-/** The functions among the options of a running call. */
+/** The callbacks that belong to an in-flight request. */
 interface Callbacks {
   readonly options: Readonly<Record<string, unknown>>;
   readonly backlogs: ReadonlyMap<string, Int32Array>;
@@ -52,19 +51,22 @@ interface Callbacks {
   readonly settled: (result: Result) => void;
 }
 
-/** A function among the options whose result the thread needs. Its signal aborts when the thread ends. */
+/**
+ * An option function that runs in the parent and returns its result to the worker. The signal
+ * aborts when the worker stops.
+ */
 type RemoteFunction = (signal: AbortSignal) => unknown;
 
 const ERROR_CLASSES = { TypeError, RangeError, SwimError, KeyringError, InvariantError };
 const SHORTEST_BLOCKED_LIMIT_MS = 100;
 const LONGEST_BLOCKED_LIMIT_MS = 86_400_000;
-/** How often the program shows that it runs, within `blockedLimitMs`. */
+/** The number of heartbeats that the parent sends per `blockedLimitMs`. */
 const HEARTBEATS_PER_LIMIT = 8;
-/** A thread that does not answer within so many waits has died, for example for lack of memory. */
+/** After this many waits without a response, the worker is presumed dead (out of memory, say). */
 const RESPONSE_WAIT_LIMIT = 30;
 const RESPONSE_WAIT_MS = 1_000;
 
-/** Starts the thread of a member, and carries calls to it and their results back. */
+/** Starts a member's worker thread and proxies calls to it. */
 export class MemberThread {
   readonly #parts: MemberThreadParts;
   readonly #worker: Worker;
@@ -73,20 +75,21 @@ export class MemberThread {
   readonly #pending = new PendingCalls();
   readonly #running = new Map<number, Callbacks>();
   readonly #heartbeat: NodeJS.Timeout | undefined;
-  /** What `read` has returned last. */
+  /** The last value that `read` returned for each property. */
   readonly #lastValues = new Map<string, unknown>();
   readonly #ended = new AbortController();
   #lastId = 0;
   #ending: Promise<unknown> | undefined;
 
-  /** @throws {RangeError} naming a wrong limit. */
+  /** @throws {RangeError} if `blockedLimitMs` is out of range. */
   constructor(parts: MemberThreadParts) {
     const { blockedLimitMs = 0, code } = parts;
     checkBlockedLimit(blockedLimitMs);
     this.#parts = parts;
     const results = this.#results.port2;
     const workerData: ThreadData = { results, cells: this.#cells, blockedLimitMs };
-    // The program's own flags, also in NODE_OPTIONS, may load its modules, or make Node take the code for one.
+    // Do not inherit the application's Node flags or NODE_OPTIONS. They could preload application
+    // modules, or make Node treat the worker script as an ES module.
     this.#worker = new Worker(code, {
       eval: true,
       execArgv: [],
@@ -94,7 +97,7 @@ export class MemberThread {
       workerData,
       transferList: [results],
     });
-    this.#worker.on("message", (notice: WorkerMessage) => this.#receive(notice));
+    this.#worker.on("message", (message: WorkerMessage) => this.#receive(message));
     this.#worker.on("error", (error) => void this.#end(error));
     this.#worker.on(
       "exit",
@@ -111,13 +114,17 @@ export class MemberThread {
     return this.#ending !== undefined;
   }
 
-  /** Reads a property or calls a method, and waits for the result. @throws its error. */
-  call<Value>(name: string, ...words: readonly unknown[]): Value {
+  /**
+   * Synchronously reads a property or calls a method in the worker.
+   *
+   * @throws any error that the method throws.
+   */
+  call<Value>(name: string, ...args: readonly unknown[]): Value {
     if (this.isEnded) throw this.#parts.closedError();
     const cells = this.#cells;
     Atomics.compareExchange(cells, Cell.call, CallState.done, CallState.running);
-    this.#post({ kind: "now", name, words });
-    // Waits are counted and not timed, since this whole process may be stopped for a while.
+    this.#post({ kind: "now", name, args });
+    // Count waits instead of using a deadline, so that a process pause does not cause a timeout.
     for (let count = 0; count < RESPONSE_WAIT_LIMIT; count += 1) {
       this.#sendHeartbeat();
       if (Atomics.wait(cells, Cell.call, CallState.running, RESPONSE_WAIT_MS) === "not-equal")
@@ -129,36 +136,36 @@ export class MemberThread {
     throw this.#parts.closedError();
   }
 
-  /** As `call`, for what can still be read after the end: then it returns its last value. */
+  /** Reads a property in the worker. After the worker has stopped, returns the last value read. */
   read<Value>(name: string): Value {
     if (!this.isEnded) this.#lastValues.set(name, this.call(name));
     return this.#lastValues.get(name) as Value;
   }
 
   /**
-   * Calls a method that returns a promise. Its options may have a `signal`, and functions. These are
-   * called until the promise settles.
+   * Calls an async method in the worker. A `signal` and any functions in `options` are proxied
+   * until the returned promise settles.
    *
-   * @param onDropped - told when calls of such a function were dropped, because this program was blocked.
+   * @param onDropped - called if callback invocations were dropped while the parent was blocked.
    */
   async request<Value>(
     name: string,
-    words: readonly unknown[],
+    args: readonly unknown[],
     options: object = {},
     onDropped?: Callbacks["onDropped"],
   ): Promise<Value> {
     if (this.isEnded) throw this.#parts.closedError();
     const id = (this.#lastId += 1);
-    const { plain, signal, standIns } = splitOptions(options);
+    const { plain, signal, proxies } = splitOptions(options);
     const backlogs = new Map(
-      standIns.flatMap((each) =>
+      proxies.flatMap((each) =>
         each.kind === "callback" ? [[each.option, each.backlog] as const] : [],
       ),
     );
     try {
       const result = await this.#pending.add<Result>(signal, (settled) => {
         this.#running.set(id, { options: { ...options }, backlogs, onDropped, settled });
-        this.#post({ kind: "later", id, name, words: [...words, plain], standIns });
+        this.#post({ kind: "later", id, name, args: [...args, plain], proxies });
       });
       return this.#valueOf(result);
     } finally {
@@ -166,7 +173,7 @@ export class MemberThread {
     }
   }
 
-  /** Ends the thread at once, and rejects all waiting calls. Idempotent. */
+  /** Terminates the worker and rejects all pending calls. Idempotent. */
   async end(): Promise<void> {
     await this.#end(undefined);
   }
@@ -190,38 +197,38 @@ export class MemberThread {
     try {
       this.#worker.postMessage(call);
     } catch (error) {
-      if (!("words" in call) || (error as Error).name !== "DataCloneError") throw error;
-      this.#worker.postMessage({ ...call, words: call.words.map(toCloneable) });
+      if (!("args" in call) || (error as Error).name !== "DataCloneError") throw error;
+      this.#worker.postMessage({ ...call, args: call.args.map(toCloneable) });
     }
   }
 
-  #receive(notice: WorkerMessage): void {
-    if (notice.kind === "warning") return process.emitWarning(notice.message, notice.options);
-    const call = this.#running.get(notice.id);
+  #receive(message: WorkerMessage): void {
+    if (message.kind === "warning") return process.emitWarning(message.message, message.options);
+    const call = this.#running.get(message.id);
     if (call === undefined) return;
-    if (notice.kind === "result") {
-      this.#running.delete(notice.id);
-      return call.settled(notice.result);
+    if (message.kind === "result") {
+      this.#running.delete(message.id);
+      return call.settled(message.result);
     }
-    if (notice.kind === "question") {
+    if (message.kind === "question") {
       return void this.#runRemoteFunction(
-        notice.questionId,
-        call.options[notice.option] as RemoteFunction,
+        message.requestId,
+        call.options[message.option] as RemoteFunction,
       );
     }
-    const backlog = call.backlogs.get(notice.option) as Int32Array;
-    if (notice.kind === "dropped") {
-      return call.onDropped?.(notice.option, Atomics.exchange(backlog, Backlog.droppedCount, 0));
+    const backlog = call.backlogs.get(message.option) as Int32Array;
+    if (message.kind === "dropped") {
+      return call.onDropped?.(message.option, Atomics.exchange(backlog, Backlog.droppedCount, 0));
     }
-    Atomics.sub(backlog, Backlog.bytes, notice.bytes);
-    (call.options[notice.option] as (...words: readonly unknown[]) => void)(...notice.words);
+    Atomics.sub(backlog, Backlog.bytes, message.bytes);
+    (call.options[message.option] as (...args: readonly unknown[]) => void)(...message.args);
   }
 
-  async #runRemoteFunction(questionId: number, remoteFunction: RemoteFunction): Promise<void> {
+  async #runRemoteFunction(requestId: number, remoteFunction: RemoteFunction): Promise<void> {
     const result = await resultOf(async () =>
       structuredClone(await remoteFunction(this.#ended.signal)),
     );
-    this.#post({ kind: "answer", questionId, result });
+    this.#post({ kind: "answer", requestId, result });
   }
 
   #valueOf<Value>(result: Result): Value {
@@ -242,33 +249,35 @@ function sharedCells(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
 }
 
-/** Takes the functions and the signal out. Wrong options stay, so that the member names them. */
+/**
+ * Separates functions and the signal, which need proxies, from the cloneable options. Invalid
+ * options are passed through so that the member's own validation reports them.
+ */
 function splitOptions(options: object): {
   plain: unknown;
   signal: AbortSignal | undefined;
-  standIns: OptionProxy[];
+  proxies: OptionProxy[];
 } {
-  const standIns: OptionProxy[] = [];
-  if (!argumentKinds.record.accepts(options))
-    return { plain: options, signal: undefined, standIns };
+  const proxies: OptionProxy[] = [];
+  if (!argumentKinds.record.accepts(options)) return { plain: options, signal: undefined, proxies };
   const plain: Record<string, unknown> = {};
   let signal: AbortSignal | undefined;
   for (const [option, value] of Object.entries(options)) {
     if (typeof value === "function" && option.startsWith("on")) {
-      standIns.push({ kind: "callback", option, backlog: sharedCells() });
+      proxies.push({ kind: "callback", option, backlog: sharedCells() });
     } else if (typeof value === "function") {
-      standIns.push({ kind: "question", option });
+      proxies.push({ kind: "question", option });
     } else if (option === "signal" && argumentKinds.signal.accepts(value)) {
       signal = value as AbortSignal;
-      standIns.push({ kind: "signal", option });
+      proxies.push({ kind: "signal", option });
     } else plain[option] = value;
   }
-  return { plain, signal, standIns };
+  return { plain, signal, proxies };
 }
 
 /**
- * Replaces what cannot be copied to a thread by an empty object. The member then ignores it as an
- * unknown option, or refuses it by name.
+ * Replaces values that cannot be cloned with empty objects. The member then either ignores the
+ * option as unknown, or rejects it with an error that includes the option's name.
  */
 function toCloneable(argument: unknown): unknown {
   const copy = (value: unknown): unknown => {

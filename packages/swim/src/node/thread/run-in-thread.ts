@@ -1,28 +1,28 @@
-/** What the start of a member in a thread has in common, whichever kind of member it is. */
+/** Worker startup logic shared by SWIM and Serf members. */
 import { argumentKinds, checkArgument } from "../../core/argument-validation.ts";
 import { type Logger, logOptionWriter } from "../runtime/logger.ts";
 import type { MemberThread } from "./member-thread.ts";
 
-/** What the program does for its member while that runs. */
+/** Callbacks that notify the parent thread about a running member. */
 export interface RunListener {
-  /** Told how many events were dropped at this place, because the program was blocked. */
+  /** Called in place of events that were dropped while the parent thread was blocked. */
   readonly onOverflow: (droppedCount: number) => void;
-  /** Called once, when the member has stopped; with the error if that has failed, or its thread. */
+  /** Called once when the member stops. `error` is set if the member or its worker failed. */
   readonly onEnd: (error?: Error) => void;
 }
 
 /**
- * Calls `run` in the thread, which starts the member, calls `onStarted`, and returns when the member
- * has stopped.
+ * Invokes the worker's `run` method, which starts the member, calls `onStarted`, and keeps running
+ * until the member stops.
  *
- * @returns when the member has started. Otherwise the thread is ended, and the error is thrown.
+ * Resolves once the member has started. If startup fails, terminates the worker and rethrows.
  */
 export async function runInThread(
   thread: MemberThread,
   { signal, log, ...options }: { readonly signal?: AbortSignal; readonly log?: Logger },
   listener: RunListener,
 ): Promise<void> {
-  // The caller's signal only counts during the start.
+  // Use a separate controller, because the caller's signal must have no effect after startup.
   const starting = new AbortController();
   const abort = (): void => starting.abort(signal?.reason);
   const onDropped = (option: string, droppedCount: number): void => {
@@ -61,8 +61,8 @@ export async function runInThread(
 }
 
 /**
- * @param options - those that only work on the program's own thread, by their names.
- * @throws {TypeError} if one is given.
+ * @param options - the options that are not supported in a worker thread, keyed by name.
+ * @throws {TypeError} if any of these options is set.
  */
 export function rejectMainThreadOptions(options: Readonly<Record<string, unknown>>): void {
   const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
@@ -72,7 +72,7 @@ export function rejectMainThreadOptions(options: Readonly<Record<string, unknown
   );
 }
 
-/** Tells a program that its member is gone, since nothing else would. */
+/** Emits a process warning about a failed worker, which the application might otherwise miss. */
 export function warnOfFailedThread({ cause }: Error): void {
   process.emitWarning(
     `this member has shut down, because its thread has failed: ${String(cause)}`,

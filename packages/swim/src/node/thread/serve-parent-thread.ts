@@ -1,8 +1,4 @@
-/**
- * The thread's side: carries out the calls of the program.
- *
- * Read next: `member-thread.ts`, the program's side.
- */
+/** The worker side of the RPC channel. See `member-thread.ts` for the parent side. */
 import { parentPort, workerData } from "node:worker_threads";
 import {
   Backlog,
@@ -17,25 +13,28 @@ import {
   type ThreadData,
 } from "./thread-messages.ts";
 
-/** How much may wait for each callback of a blocked program. Then its calls are dropped and counted. */
+/**
+ * The maximum size of unread messages per callback. If a blocked parent lets the backlog reach this
+ * size, further invocations are dropped and counted.
+ */
 const BACKLOG_LIMIT_BYTES = 32 * 1024 * 1024;
-/** About what a notice needs besides its payload. */
-const NOTICE_BYTES = 512;
-/** About what each member in a notice needs. */
+/** The estimated size of a callback message, excluding its payload. */
+const MESSAGE_BYTES = 512;
+/** The estimated size of each member in a callback message. */
 const MEMBER_BYTES = 1_024;
-/** How often the thread looks whether the program runs, within `blockedLimitMs`. */
+/** The number of times that the worker checks the parent's heartbeat per `blockedLimitMs`. */
 const CHECKS_PER_LIMIT = 8;
 
 /**
- * Serves the program until it ends the thread.
+ * Handles calls from the parent thread until the worker is terminated.
  *
- * @param root - the object whose properties the program reads and whose methods it calls, by
- *   names such as `member.keys.list`.
+ * @param root - the object exposed to the parent, which addresses its properties and methods by
+ *   dotted paths such as `member.keys.list`.
  */
 export function serveParentThread(root: object): void {
   const { results, cells, blockedLimitMs } = workerData as ThreadData;
   const running = new Map<number, AbortController>();
-  // A thread's own warnings would not reach the listeners of the program.
+  // Forward warnings, because the parent's listeners do not receive warnings emitted in a worker.
   process.emitWarning = (message: string | Error, options?: unknown) => {
     postToParent({
       kind: "warning",
@@ -46,12 +45,12 @@ export function serveParentThread(root: object): void {
   if (blockedLimitMs > 0) stopWhileBlocked(cells, blockedLimitMs);
 
   const pendingRequests = new Map<number, (result: Result) => void>();
-  let lastQuestionId = 0;
+  let lastRequestId = 0;
   const callParent = async (id: number, option: string): Promise<unknown> => {
-    const questionId = (lastQuestionId += 1);
-    postToParent({ kind: "question", id, option, questionId });
-    const result = await new Promise<Result>((resolve) => pendingRequests.set(questionId, resolve));
-    pendingRequests.delete(questionId);
+    const requestId = (lastRequestId += 1);
+    postToParent({ kind: "question", id, option, requestId });
+    const result = await new Promise<Result>((resolve) => pendingRequests.set(requestId, resolve));
+    pendingRequests.delete(requestId);
     if ("error" in result) throw deserializeError(result.error, {});
     return result.value;
   };
@@ -59,18 +58,18 @@ export function serveParentThread(root: object): void {
   const runAsync = async ({
     id,
     name,
-    words,
-    standIns,
+    args,
+    proxies,
   }: Extract<ParentMessage, { kind: "later" }>) => {
     const abort = new AbortController();
     running.set(id, abort);
-    for (const standIn of standIns) {
-      const options = words.at(-1) as Record<string, unknown>;
-      if (standIn.kind === "signal") options[standIn.option] = abort.signal;
-      else if (standIn.kind === "callback") options[standIn.option] = callback(id, standIn);
-      else options[standIn.option] = () => callParent(id, standIn.option);
+    for (const proxy of proxies) {
+      const options = args.at(-1) as Record<string, unknown>;
+      if (proxy.kind === "signal") options[proxy.option] = abort.signal;
+      else if (proxy.kind === "callback") options[proxy.option] = callback(id, proxy);
+      else options[proxy.option] = () => callParent(id, proxy.option);
     }
-    const result = await resultOf(() => invoke(root, name, words));
+    const result = await resultOf(() => invoke(root, name, args));
     running.delete(id);
     postToParent({ kind: "result", id, result });
   };
@@ -81,10 +80,10 @@ export function serveParentThread(root: object): void {
   };
   parentPort?.on("message", (call: ParentMessage) => {
     if (call.kind === "abort") return running.get(call.id)?.abort();
-    if (call.kind === "answer") return pendingRequests.get(call.questionId)?.(call.result);
+    if (call.kind === "answer") return pendingRequests.get(call.requestId)?.(call.result);
     if (call.kind === "later") return void runAsync(call);
     try {
-      results.postMessage({ value: invoke(root, call.name, call.words) } satisfies Result);
+      results.postMessage({ value: invoke(root, call.name, call.args) } satisfies Result);
     } catch (error) {
       results.postMessage({ error: serializeError(error) } satisfies Result);
     }
@@ -93,52 +92,55 @@ export function serveParentThread(root: object): void {
   process.on("exit", () => wakeParent(CallState.threadEnded));
 }
 
-function postToParent(notice: WorkerMessage): void {
-  parentPort?.postMessage(notice);
+function postToParent(message: WorkerMessage): void {
+  parentPort?.postMessage(message);
 }
 
-function invoke(root: object, name: string, words: readonly unknown[]): unknown {
+function invoke(root: object, name: string, args: readonly unknown[]): unknown {
   let owner: unknown;
   let value: unknown = root;
   for (const part of name.split(".")) {
     owner = value;
     value = (owner as Record<string, unknown>)[part];
   }
-  return typeof value === "function" ? Reflect.apply(value, owner, words) : value;
+  return typeof value === "function" ? Reflect.apply(value, owner, args) : value;
 }
 
 function callback(
   id: number,
   { option, backlog }: { readonly option: string; readonly backlog: Int32Array },
-): (...words: unknown[]) => void {
+): (...args: unknown[]) => void {
   return (...given) => {
     const [first] = given as [{ payload?: Uint8Array; members?: readonly unknown[] } | undefined];
     const { payload, members = [] } = first ?? {};
     const contentBytes = textBytes(first) + textBytes(given.slice(1)) + (payload?.length ?? 0);
-    const bytes = NOTICE_BYTES + contentBytes + MEMBER_BYTES * members.length;
-    // Nothing may pass a gap that the program has not heard of, or its count would be misplaced.
+    const bytes = MESSAGE_BYTES + contentBytes + MEMBER_BYTES * members.length;
+    // After a drop, keep dropping until the parent has read the drop count. Otherwise later drops
+    // would be reported at the wrong position in the stream.
     const hasGap = Atomics.load(backlog, Backlog.droppedCount) > 0;
     if (hasGap || Atomics.load(backlog, Backlog.bytes) >= BACKLOG_LIMIT_BYTES) {
       if (Atomics.add(backlog, Backlog.droppedCount, 1) === 0)
         postToParent({ kind: "dropped", id, option });
       return;
     }
-    // A payload may be a view of a whole packet or state, which would be copied with it.
-    const words = payload ? [{ ...first, payload: new Uint8Array(payload) }] : given;
+    // Copy the payload, because posting a view would clone its entire underlying buffer.
+    const args = payload ? [{ ...first, payload: new Uint8Array(payload) }] : given;
     Atomics.add(backlog, Backlog.bytes, bytes);
-    postToParent({ kind: "callback", id, option, words, bytes });
+    postToParent({ kind: "callback", id, option, args, bytes });
   };
 }
 
-/** Names come from other members, and may be as long as a payload. */
-function textBytes(notice: object | undefined): number {
-  const texts = Object.values(notice ?? {}).filter((value) => typeof value === "string");
+/**
+ * Sums the lengths of string fields, since names received from peers can be as large as payloads.
+ */
+function textBytes(message: object | undefined): number {
+  const texts = Object.values(message ?? {}).filter((value) => typeof value === "string");
   return texts.reduce((sum, text) => sum + text.length, 0);
 }
 
 /**
- * Blocks this thread too while the program stays blocked for longer than the limit. The others then
- * find the member as they find any that hangs, and it comes back when the program does.
+ * Starts a watchdog that blocks the worker once the parent has been blocked for `limitMs`, so that
+ * peers detect the hang. The worker resumes on the parent's next heartbeat.
  */
 function stopWhileBlocked(cells: Int32Array, limitMs: number): void {
   let lastBeat = Atomics.load(cells, Cell.beat);

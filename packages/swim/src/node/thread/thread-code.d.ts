@@ -1,2 +1,2 @@
-/** `thread-main.ts` and all that it imports, as one script. `tools/run/thread-code.mjs` writes it. */
+/** `thread-main.ts` bundled into a single script by `tools/run/thread-code.mjs`. */
 export declare const threadCode: string;

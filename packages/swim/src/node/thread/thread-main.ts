@@ -1,4 +1,4 @@
-/** The code of the thread that `startSwimThread` starts. The build turns it into `#thread-code`. */
+/** The worker entry point for `startSwimThread`. The build bundles it into `#thread-code`. */
 import { Keyring } from "../../keyring.ts";
 import type { SwimEvent } from "../../swim-event.ts";
 import type { Overflow } from "../driver/event-buffer.ts";
@@ -14,7 +14,9 @@ interface RunOptions extends StartSwimOptions {
   readonly onStarted: () => void;
 }
 
-/** The reader below takes each event at once, but one packet can cause very many. */
+/**
+ * Events are forwarded immediately, but the buffer must absorb large bursts from a single packet.
+ */
 const BURST_EVENTS = 1_048_576;
 
 const root = {

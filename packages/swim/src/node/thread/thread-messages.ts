@@ -1,56 +1,65 @@
 /**
- * What a program and its member's thread say to each other.
+ * The RPC protocol between the parent thread and a member's worker thread.
  *
- * The program calls the thread by name. It either waits for the result, with `Atomics.wait`, or gets it
- * later as a notice. The thread never blocks for the program: it calls back with notices.
+ * The parent calls worker methods by name. It either blocks on `Atomics.wait` for the result, or
+ * receives the result later in a message. Calls from the worker to the parent are always
+ * asynchronous.
  */
 import type { MessagePort } from "node:worker_threads";
 import { isError } from "../runtime/error-inspection.ts";
 
-/** What a thread gets when it starts. */
+/** The `workerData` passed to the worker at startup. */
 export interface ThreadData {
-  /** Carries the results that the program waits for. */
+  /** The port that carries the results of synchronous calls. */
   readonly results: MessagePort;
-  /** Shared memory with the cells of `Cell`. */
+  /** Shared memory, indexed by `Cell`. */
   readonly cells: Int32Array;
-  /** 0 = no limit. */
+  /** See `ThreadOptions.blockedLimitMs`. 0 disables the check. */
   readonly blockedLimitMs: number;
 }
 
-/** Places in `ThreadData.cells`. `call` holds a `CallState`. `beat` changes while the program runs. */
+/**
+ * Indices into `ThreadData.cells`. `call` holds a `CallState`, and `beat` holds the parent's
+ * heartbeat counter.
+ */
 export const Cell = { call: 0, beat: 1 } as const;
 
-/** What has become of the last call that the program waits for. `threadEnded` never changes again. */
+/** The state of the parent's latest synchronous call. `threadEnded` is a terminal state. */
 export const CallState = { done: 0, running: 1, threadEnded: 2 } as const;
 
 /**
- * Places in the shared memory of one callback: the size of its notices that the program has not read,
- * and how many were dropped because of that.
+ * Indices into a callback's shared memory. `bytes` is the size of the messages that the parent has
+ * not read yet, and `droppedCount` counts the messages dropped because the backlog was full.
  */
 export const Backlog = { bytes: 0, droppedCount: 1 } as const;
 
-/** A function or signal among the options, which cannot be copied. */
+/** Describes a function or signal option, which is proxied because it cannot be cloned. */
 export type OptionProxy =
   | { readonly kind: "callback"; readonly option: string; readonly backlog: Int32Array }
-  /** A function whose name does not begin with `on`. In the thread it returns a promise of its result. */
+  /**
+   * A function option whose name does not start with `on`. Its proxy in the worker returns a
+   * promise of the function's result.
+   */
   | { readonly kind: "question"; readonly option: string }
   | { readonly kind: "signal"; readonly option: string };
 
-/** From the program to the thread. */
+/** A message from the parent to the worker. `now` is a synchronous call and `later` is async. */
 export type ParentMessage =
-  | { readonly kind: "now"; readonly name: string; readonly words: readonly unknown[] }
+  | { readonly kind: "now"; readonly name: string; readonly args: readonly unknown[] }
   | {
       readonly kind: "later";
       readonly id: number;
       readonly name: string;
-      /** The last one is an object of options, without its stand-ins. */
-      readonly words: readonly unknown[];
-      readonly standIns: readonly OptionProxy[];
+      /**
+       * The call's arguments. The last argument is the options object, minus the proxied options.
+       */
+      readonly args: readonly unknown[];
+      readonly proxies: readonly OptionProxy[];
     }
   | { readonly kind: "abort"; readonly id: number }
-  | { readonly kind: "answer"; readonly questionId: number; readonly result: Result };
+  | { readonly kind: "answer"; readonly requestId: number; readonly result: Result };
 
-/** An error with the fields that copying would lose. */
+/** A serialised error, including the fields that structured cloning would drop. */
 export interface ErrorData {
   readonly name: string;
   readonly message: string;
@@ -58,33 +67,32 @@ export interface ErrorData {
   readonly cause?: ErrorData;
 }
 
-/** How a call has ended. */
+/** The return value or error of a call. */
 export type Result = { readonly value: unknown } | { readonly error: ErrorData };
 
-/** From the thread to the program. */
+/** A message from the worker to the parent. */
 export type WorkerMessage =
   | { readonly kind: "result"; readonly id: number; readonly result: Result }
   | {
       readonly kind: "callback";
       readonly id: number;
       readonly option: string;
-      readonly words: readonly unknown[];
+      readonly args: readonly unknown[];
       readonly bytes: number;
     }
   | {
       readonly kind: "question";
       readonly id: number;
       readonly option: string;
-      readonly questionId: number;
+      readonly requestId: number;
     }
-  /** Takes the place of dropped callbacks. Their number is in the backlog. */
+  /** Sent in place of dropped callback messages. The count is stored at `Backlog.droppedCount`. */
   | { readonly kind: "dropped"; readonly id: number; readonly option: string }
   | { readonly kind: "warning"; readonly message: string; readonly options: object | undefined };
 
-/** A class of errors. */
 export type ErrorClass = { readonly name: string; readonly prototype: Error };
 
-/** Makes an error ready to be copied. */
+/** Converts an error to plain data that can be posted to another thread. */
 export function serializeError(error: unknown): ErrorData {
   if (!isError(error)) return { name: "Error", message: String(error), fields: {} };
   const { name, message, cause } = error;
@@ -92,7 +100,10 @@ export function serializeError(error: unknown): ErrorData {
   return { name, message, fields, ...(cause !== undefined && { cause: serializeError(cause) }) };
 }
 
-/** The error again, of the class with its name. Bundlers rename classes, so the table has the names. */
+/**
+ * Rebuilds an error with its original class. `classes` is keyed by explicit names because bundlers
+ * may rename the constructors.
+ */
 export function deserializeError(
   data: ErrorData,
   classes: Readonly<Record<string, ErrorClass>>,
@@ -105,7 +116,7 @@ export function deserializeError(
   return Object.assign(Object.setPrototypeOf(error, prototype) as Error, data.fields);
 }
 
-/** Runs a function to its end. */
+/** Awaits `run` and captures its return value or error. */
 export async function resultOf(run: () => unknown): Promise<Result> {
   try {
     return { value: await run() };

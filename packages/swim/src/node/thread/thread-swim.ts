@@ -1,4 +1,4 @@
-/** A member whose calls go to its thread. `RunningSwim` documents them. */
+/** A proxy for a member in a worker thread. The methods are documented on `RunningSwim`. */
 import { threadCode } from "#thread-code";
 import { argumentKinds, checkArgument } from "../../core/argument-validation.ts";
 import { SwimError } from "../../errors.ts";
@@ -20,11 +20,11 @@ export interface StartSwimThreadOptions
 
 /** The member returned by `startSwimThread`, which has the full `RunningSwim` interface. */
 export interface ThreadSwim extends Omit<RunningSwim, "keyring"> {
-  /** The member's own copy of the option `keyring`. Change the keys here. */
+  /** The worker's copy of the `keyring` option. Rotate keys on this copy, not on the original. */
   readonly keyring: Pick<Keyring, keyof Keyring> | undefined;
 }
 
-/** What can still be read when the thread has ended. */
+/** The properties that are cached so that they stay readable after the worker has stopped. */
 const FINAL_VALUES = [
   "localMember",
   "members",
@@ -39,7 +39,8 @@ const FINAL_VALUES = [
  * Like `startSwim`, but runs the member in a worker thread. The member keeps answering probes while
  * the application is blocked, and events are buffered.
  *
- * @throws as `startSwim`; and {TypeError} for an option that needs the program's own thread.
+ * @throws the same errors as `startSwim`, or a `TypeError` for an option that is not supported in a
+ *   worker thread.
  *
  * @example
  * await using swim = await startSwimThread({ name: "blue", blockedLimitMs: 60_000 });
@@ -125,7 +126,7 @@ function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>)
     send: (target, payload) => thread.call("member.send", target, payload),
     sendReliable: (target, payload, options) =>
       thread.request("member.sendReliable", [target, payload], options),
-    // A member in a thread has no delegate, and so no broadcasts of the program.
+    // A member in a worker has no delegate, so there are no application broadcasts to send.
     requestGossip: () => undefined,
     close,
     [Symbol.asyncDispose]: close,

@@ -1,13 +1,12 @@
 /**
- * Finds one port that is free for two protocols.
+ * Binds two sockets, such as TCP and UDP, to the same port number.
  *
  * Source: behaviour specification §15 ("bind with port 0").
  */
 import { errorCode } from "../runtime/error-inspection.ts";
 
-/** How to bind the two sockets, and how to close the first one. */
 export interface SamePortOptions<First, Second> {
-  /** 0 lets the system choose. */
+  /** Port 0 lets the operating system pick a free port. */
   readonly bindPort: number;
   readonly bindFirst: (port: number) => Promise<First>;
   readonly portOf: (first: First) => number;
@@ -17,14 +16,15 @@ export interface SamePortOptions<First, Second> {
   readonly signal?: AbortSignal;
 }
 
-/** How many ports are tried if the other protocol's port is taken. */
+/** The maximum number of ephemeral ports to try. */
 export const BIND_ATTEMPTS = 10;
 
 /**
- * With port 0 the first socket chooses and the second takes the same number; if that one is taken,
- * both choose again, ten times at most. A given port is tried once.
+ * Binds the first socket, and then binds the second to the same port. With port 0, a conflict on
+ * the second socket causes a retry on a new port, up to `BIND_ATTEMPTS` attempts. An explicit port
+ * is tried only once.
  *
- * @throws the system's error, or `signal.reason`; then neither socket is left open.
+ * @throws the system error or `signal.reason`. Neither socket is left open on failure.
  */
 export async function bindSamePort<First, Second>(
   options: SamePortOptions<First, Second>,

@@ -1,8 +1,8 @@
 /**
- * The transport for real networks: UDP and TCP on the same address and port.
+ * UDP and TCP sockets on the same address and port, like memberlist's `NetTransport`.
  *
- * `0.0.0.0` is every address of both families, as in the reference. It takes a second pair of sockets for IPv6,
- * since some systems do not let one socket serve both.
+ * As in memberlist, `0.0.0.0` listens on both IPv4 and IPv6. We open a second pair of sockets for
+ * IPv6, because some systems do not support dual-stack sockets.
  *
  * Source: behaviour specification §15 (binding), §14 (buffers).
  */
@@ -16,7 +16,7 @@ import type { Transport, TransportHandler } from "./transport.ts";
 import { UdpSocket } from "./udp-socket.ts";
 import { errorCode } from "../runtime/error-inspection.ts";
 
-/** Where a `SocketTransport` listens, and its limits. */
+/** The listen address and limits of a `SocketTransport`. */
 export interface SocketTransportOptions {
   /** The IP address to listen on. Both `0.0.0.0` and `::` listen on all IPv4 and IPv6 addresses. */
   readonly bindAddress: string;
@@ -37,11 +37,11 @@ export interface SocketTransportOptions {
   readonly sendQueueLimitBytes?: number;
 }
 
-/** How long closed connections may still send their last bytes when the transport closes. */
+/** How long closing connections may keep flushing after the transport is closed. */
 const CLOSE_GRACE_MS = 1_000;
 
 const EVERY_ADDRESS = "0.0.0.0";
-/** The errors of a machine without IPv6, or of a service that is not allowed to use it. */
+/** Bind errors that mean IPv6 is unavailable, or that this process is not allowed to use it. */
 const NO_IPV6: ReadonlySet<string> = new Set([
   "EAFNOSUPPORT",
   "EPROTONOSUPPORT",
@@ -60,7 +60,7 @@ interface SocketPair {
 export class SocketTransport implements Transport {
   readonly localEndpoint: Endpoint;
   readonly #udp: UdpSocket;
-  /** Only beside `0.0.0.0`. */
+  /** The additional IPv6 socket, which exists only when the bind address is `0.0.0.0`. */
   readonly #ipv6Udp: UdpSocket | undefined;
   readonly #pairs: readonly SocketPair[];
   readonly #limits: Partial<TcpStreamLimits>;
@@ -86,7 +86,8 @@ export class SocketTransport implements Transport {
    * Binds both sockets. With port 0, the system picks a TCP port and UDP binds the same number. If
    * that UDP port is in use, a new port is picked, up to ten times.
    *
-   * @throws {TypeError} if the address is no IP address, the system's error if it cannot be bound.
+   * @throws {TypeError} if `bindAddress` is not an IP address.
+   * @throws the system error if the address cannot be bound.
    */
   static async bind(options: SocketTransportOptions): Promise<SocketTransport> {
     const { bindAddress, bindPort, signal } = options;
@@ -109,7 +110,7 @@ export class SocketTransport implements Transport {
     return transport;
   }
 
-  /** The size of the kernel's buffer for received datagrams, as the kernel counts it. */
+  /** The size of the UDP receive buffer in bytes, as reported by the kernel. */
   get receiveBufferBytes(): number {
     return this.#udp.receiveBufferBytes;
   }
@@ -186,7 +187,7 @@ async function bindPair(
   return { listener, udp };
 }
 
-/** @returns `undefined` if there is no IPv6. */
+/** Binds the IPv6-only sockets, or returns `undefined` if IPv6 is unavailable. */
 async function bindIpv6Pair(
   options: SocketTransportOptions,
   bindPort: number,

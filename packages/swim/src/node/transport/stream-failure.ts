@@ -1,14 +1,14 @@
 /**
- * Converts errors of sockets to failures for the protocol core.
+ * Converts socket errors to `StreamFailure` values for the protocol core.
  *
- * The messages have the same form as those of the reference, so that operators find them in their logs:
+ * Messages use the same format as in HashiCorp Serf, so that existing log searches keep working:
  * `dial tcp 127.0.0.1:7946: connect: connection refused`.
  */
 import { endpointText } from "../../address.ts";
 import type { Endpoint, StreamFailure } from "../../core/protocol-core.ts";
 import { errorCode } from "../runtime/error-inspection.ts";
 
-/** For each error code of the system: our code, and the usual message. */
+/** Maps each system error code to a failure code and the conventional error message. */
 const FAILURE_BY_ERROR_CODE: Readonly<Record<string, readonly [StreamFailure["code"], string]>> = {
   ECONNREFUSED: ["refused", "connection refused"],
   ETIMEDOUT: ["timed-out", "connection timed out"],
@@ -25,17 +25,15 @@ const FAILURE_BY_ERROR_CODE: Readonly<Record<string, readonly [StreamFailure["co
   ECONNABORTED: ["reset", "software caused connection abort"],
 };
 
-/** What the connection did when it failed. */
+/** The operation that was in progress when a connection failed. */
 export type StreamPhase = "dial" | "read" | "write";
 
-/** @returns the failure an error of a socket means. */
 export function streamFailure(error: Error, phase: StreamPhase, remote: Endpoint): StreamFailure {
-  const [code, words] = FAILURE_BY_ERROR_CODE[errorCode(error)] ?? ["aborted", error.message];
+  const [code, reason] = FAILURE_BY_ERROR_CODE[errorCode(error)] ?? ["aborted", error.message];
   const step = phase === "dial" ? "connect: " : `${phase}: `;
-  return { code, message: `${phase} tcp ${endpointText(remote)}: ${step}${words}` };
+  return { code, message: `${phase} tcp ${endpointText(remote)}: ${step}${reason}` };
 }
 
-/** @returns the failure of a dial that took too long. */
 export function dialTimeout(remote: Endpoint): StreamFailure {
   return { code: "timed-out", message: `dial tcp ${endpointText(remote)}: i/o timeout` };
 }

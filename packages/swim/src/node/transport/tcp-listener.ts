@@ -1,10 +1,10 @@
 /**
- * A listening TCP socket that continues after errors.
+ * A TCP listener that backs off after accept errors, like memberlist's `tcpListen`.
  *
- * If the system has no file descriptor or memory left, it cannot accept a connection. While that connection
- * waits, the same error would come again at once, and the process would do nothing else. Node cannot pause
- * a listener. So we close it, and open it again on the same port after a pause of 5 ms, which doubles each
- * time up to 1 s. Open connections are not affected.
+ * When the system runs out of file descriptors or memory, accepting a pending connection fails
+ * repeatedly, which would cause a busy loop. Node cannot pause a listener, so we close it and
+ * reopen it on the same port, with exponential backoff from 5 ms to 1 s. Established connections
+ * are not affected.
  *
  * Source: behaviour specification §15 (accept back-off).
  */
@@ -13,11 +13,11 @@ import { createServer, type ListenOptions, type Server, type Socket } from "node
 
 export interface TcpListenerOptions {
   readonly bindAddress: string;
-  /** 0 lets the system choose. */
+  /** Port 0 lets the operating system pick a free port. */
   readonly bindPort: number;
-  /** Bound to `::`, it leaves IPv4 to another socket. Default false. */
+  /** Disables dual-stack mode, so that binding `::` does not also bind IPv4. Default false. */
   readonly isIpv6Only?: boolean;
-  /** Makes the server. Tests make it fail. Default: `createServer` of node:net. */
+  /** The server factory, which tests replace to inject errors. Default: `net.createServer`. */
   readonly createServer?: typeof createServer;
 }
 
@@ -28,7 +28,7 @@ export interface TcpListenerHandler {
 
 const FIRST_RETRY_MS = 5;
 const LAST_RETRY_MS = 1_000;
-/** How many connections may wait in the kernel to be accepted. The system may lower this. */
+/** The length of the kernel's accept queue. The operating system may apply a lower cap. */
 const BACKLOG = 1_024;
 
 export class TcpListener {
@@ -65,7 +65,7 @@ export class TcpListener {
     return this.#port;
   }
 
-  /** Sets the handler. Connections that come earlier are closed. */
+  /** Sets the handler. Connections that arrive before this call are closed. */
   start(handler: TcpListenerHandler): void {
     this.#handler = handler;
   }
@@ -104,7 +104,7 @@ export class TcpListener {
 }
 
 function openServer(options: TcpListenerOptions): Server {
-  // Half open: the other side may stop writing before we have answered.
+  // Allow half-open connections, because the peer may finish writing before we have responded.
   return (options.createServer ?? createServer)({ allowHalfOpen: true, noDelay: true });
 }
 

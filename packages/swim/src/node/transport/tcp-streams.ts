@@ -1,10 +1,10 @@
 /**
- * The TCP connections of one member. Accepted ones have even numbers; the core gives odd numbers to the
- * others.
+ * Manages a member's TCP connections. Inbound streams get even IDs here, and outbound streams get
+ * odd IDs from the core.
  *
- * The core has the time limits of the protocol. This class limits how many connections are open and how
- * many bytes wait to be written. And it makes sure that a closed connection is freed, even if the other
- * side never answers.
+ * Protocol timeouts are enforced by the core. This module limits the number of connections and the
+ * size of their write buffers. It also ensures that a closed connection is released even if the
+ * peer never responds.
  */
 import { connect, isIP, type Socket } from "node:net";
 import { performance } from "node:perf_hooks";
@@ -51,17 +51,17 @@ interface Stream {
   readonly id: StreamId;
   readonly socket: Socket;
   readonly remote: Endpoint;
-  /** Key of the per-source count; absent for streams we dialled. */
+  /** The key into `#inboundBySource`. It is absent for outbound streams. */
   readonly source?: string;
   phase: StreamPhase;
-  /** While a connection is closing, the core gets no more events of it. */
+  /** Once this is set, the core receives no more events for the stream. */
   isClosing: boolean;
   hasRemoteEnded: boolean;
-  /** Dial timeout, later flush or linger timeout. */
+  /** The dial, flush or linger timer, depending on the state of the stream. */
   timer: NodeJS.Timeout | undefined;
 }
 
-/** Longest wait of a Node timer. */
+/** The maximum delay that `setTimeout` supports. */
 const LONGEST_TIMER_MS = 0x7fff_ffff;
 
 export class TcpStreams {
@@ -70,7 +70,7 @@ export class TcpStreams {
   readonly #streams = new Map<StreamId, Stream>();
   readonly #inboundBySource = new Map<string, number>();
   #inboundCount = 0;
-  /** Closed connections whose failure is reported in the next turn of the event loop. */
+  /** Streams whose `failed` event is scheduled for the next event loop iteration. */
   readonly #failing = new Set<StreamId>();
   #nextAcceptedId = 2;
   #isClosed = false;
@@ -81,12 +81,12 @@ export class TcpStreams {
     this.#limits = { ...defaultTcpStreamLimits, ...limits };
   }
 
-  /** Connections whose socket still exists, closing ones included. */
+  /** The number of open sockets, including those that are still closing. */
   get openCount(): number {
     return this.#streams.size;
   }
 
-  /** Takes a connection the listener accepted, or refuses it at a limit. */
+  /** Registers an inbound connection, or resets it if a connection limit has been reached. */
   accept(socket: Socket): void {
     const remote = {
       address: unmappedAddress(socket.remoteAddress ?? ""),
@@ -107,11 +107,11 @@ export class TcpStreams {
     this.#inboundBySource.set(remote.address, (this.#inboundBySource.get(remote.address) ?? 0) + 1);
     const stream = this.#add({ id, socket, remote, source: remote.address, phase: "read" });
     this.#emit({ kind: "accepted", streamId: id, remote });
-    // Read data only now, because the core must know the connection first.
+    // Start reading last, so that the core sees `accepted` before any data.
     this.#listen(stream);
   }
 
-  /** Dials an IP address. Answered by `opened` or `failed`. */
+  /** Connects to an IP address. An `opened` or `failed` event follows. */
   open(id: StreamId, target: Endpoint, timeoutMs: number): void {
     if (this.#isClosed) return;
     if (isIP(target.address) === 0 || !(target.port >= 1 && target.port <= 65_535)) {
@@ -140,7 +140,7 @@ export class TcpStreams {
     this.#listen(stream);
   }
 
-  /** Queues bytes. A stream whose reader is too slow to stay within the limits is reset. */
+  /** Queues bytes for sending. Resets the stream if a write buffer limit would be exceeded. */
   write(id: StreamId, bytes: Uint8Array): void {
     const stream = this.#streams.get(id);
     if (stream === undefined || stream.isClosing || bytes.length === 0) return;
@@ -157,7 +157,7 @@ export class TcpStreams {
     stream.socket.write(bytes);
   }
 
-  /** Sends the waiting bytes, closes the connection, and makes sure that the socket is freed. */
+  /** Flushes and closes a stream. Timeouts ensure that the socket is eventually released. */
   end(id: StreamId): void {
     this.#failing.delete(id);
     const stream = this.#streams.get(id);
@@ -166,8 +166,8 @@ export class TcpStreams {
     const { socket } = stream;
     clearTimeout(stream.timer);
     stream.timer = setTimeout(() => this.#discard(stream), this.#limits.flushTimeoutMs);
-    // Read and ignore what still arrives. If a socket is closed with unread bytes, the system resets the
-    // connection, and the other side could lose our answer.
+    // Discard further input. Closing a socket with unread data resets the connection, which could
+    // make the peer lose our response.
     socket.resume();
     socket.end(() => {
       if (stream.hasRemoteEnded) {
@@ -179,14 +179,14 @@ export class TcpStreams {
     });
   }
 
-  /** Drops the connection. */
+  /** Aborts the connection without flushing it. */
   reset(id: StreamId): void {
     this.#failing.delete(id);
     const stream = this.#streams.get(id);
     if (stream !== undefined) this.#discard(stream);
   }
 
-  /** Ends everything; streams that are closing may flush for `graceMs`. */
+  /** Closes all streams. Streams that were already closing get `graceMs` to finish flushing. */
   async close(graceMs: number): Promise<void> {
     this.#isClosed = true;
     for (const stream of this.#streams.values()) {
@@ -205,7 +205,7 @@ export class TcpStreams {
   }
 
   #refusal(socket: Socket, remote: Endpoint): RefusalReason | undefined {
-    // If the other side has already closed the connection, its address is unknown.
+    // `remoteAddress` is undefined if the peer has already disconnected.
     if (this.#isClosed || socket.remoteAddress === undefined) return "gone";
     if (this.#inboundCount >= this.#limits.inboundStreamLimit) return "inbound-stream-limit";
     const fromSource = this.#inboundBySource.get(remote.address) ?? 0;
@@ -240,7 +240,7 @@ export class TcpStreams {
     });
   }
 
-  /** Removes the stream and tells the core, unless it has closed it itself. */
+  /** Discards the stream, and reports the failure unless the core has already closed the stream. */
   #fail(stream: Stream, failure: StreamFailure): void {
     if (!this.#streams.has(stream.id)) return;
     const isUnexpected = !stream.isClosing;
@@ -248,16 +248,18 @@ export class TcpStreams {
     if (isUnexpected) this.#emit({ kind: "failed", streamId: stream.id, failure });
   }
 
-  /** Reports the failure later, because a driver must not be called during its own call. */
+  /** Reports a failure asynchronously, because a transport must not re-enter the driver. */
   #failLater(streamId: StreamId, failure: StreamFailure): void {
     this.#failing.add(streamId);
     setImmediate(() => {
-      // If the core has closed the connection in the meantime, it must get no more events of it.
+      // Skip the event if the core has closed the stream in the meantime.
       if (this.#failing.delete(streamId)) this.#emit({ kind: "failed", streamId, failure });
     });
   }
 
-  /** Every connection ends here: frees its socket and timer, and updates the counts. */
+  /**
+   * Releases a stream's socket and timer and updates the counters. Every stream is cleaned up here.
+   */
   #discard(stream: Stream): void {
     if (!this.#streams.delete(stream.id)) return;
     stream.isClosing = true;
@@ -269,7 +271,7 @@ export class TcpStreams {
       else this.#inboundBySource.set(stream.source, left);
     }
     const { socket } = stream;
-    // Ignore all further events. Without a listener, an error would throw.
+    // Ignore further events, but keep an error listener so that a late error does not throw.
     socket.removeAllListeners();
     socket.on("error", ignoreError);
     if (socket.writableFinished || socket.connecting) socket.destroy();
@@ -291,5 +293,5 @@ export class TcpStreams {
 type RefusalReason = Extract<TransportReport, { kind: "stream-refused" }>["reason"] | "gone";
 
 function ignoreError(): void {
-  // Nothing to do: the connection was closed before, and that was reported.
+  // The connection has already been discarded, so there is nothing left to report.
 }

@@ -1,16 +1,15 @@
 /**
- * The interface through which a driver sends and receives datagrams and streams.
+ * The interface through which a driver sends and receives datagrams and streams. It corresponds to
+ * memberlist's `Transport`.
  *
- * `SocketTransport` is the implementation for real networks. This package works with any other implementation
- * too, such as a proxy, a tunnel or memory. All implementations must pass the same test suite.
+ * `SocketTransport` uses real sockets. A custom transport can use a proxy, a tunnel or memory
+ * instead. Every implementation must pass the same test suite and follow these rules:
  *
- * Rules for an implementation:
- *
- * - No method throws because of the network. Failures are reported to the handler.
- * - The handler is never called during a method call of the driver.
- * - Accepted streams get even numbers, each only once: 2, 4, 6 and so on. The member opens streams with odd ones.
- *   The handler throws a `RangeError` for a number that is taken.
- * - After `closeStream`, `resetStream` or a `failed` event, no event of that stream follows.
+ * - Report network failures to the handler instead of throwing.
+ * - Never call the handler synchronously from a transport method.
+ * - Give inbound streams even IDs (2, 4, 6 and so on), and never reuse an ID. Outbound streams have
+ *   odd IDs. The handler throws a `RangeError` if an ID is already in use.
+ * - Emit no more events for a stream after `closeStream`, `resetStream` or a `failed` event.
  */
 import type {
   Datagram,
@@ -22,8 +21,10 @@ import type {
 import type { JoinTarget } from "../../exchange/join.ts";
 import type { Clock } from "../runtime/clock.ts";
 
-/** Receives everything that happens on a transport. All times come from `performance.now()`, or
- * from the clock of its simulation. */
+/**
+ * Receives a transport's input and failures. Timestamps come from `performance.now()`, or from the
+ * virtual clock on a simulated transport.
+ */
 export interface TransportHandler {
   /** @param receivedAtMs - when the packet was read, before it was decoded. */
   handleDatagram(datagram: Datagram, receivedAtMs: number): void;
@@ -42,7 +43,7 @@ export type TransportReport =
     }
   /** A connection could not be accepted. The listener opens again after `retryMs`. */
   | { readonly kind: "accept-failed"; readonly message: string; readonly retryMs: number }
-  /** The UDP socket has an error. It may still send and receive datagrams. */
+  /** The UDP socket reported an error, but may still be able to send and receive. */
   | { readonly kind: "datagram-socket-failed"; readonly message: string };
 
 /**
@@ -53,19 +54,25 @@ export interface TransportSimulation {
   readonly clock: Clock;
   /** Returns a random number in [0, 1). It is never used for keys or nonces. */
   readonly random: () => number;
-  /** @throws {SwimError} if `[name/]host[:port]` is no address of the network. */
+  /**
+   * Resolves `[name/]host[:port]`. @throws {SwimError} if the simulated network has no such host.
+   */
   resolve(text: string): readonly JoinTarget[];
 }
 
 /** The network transport for a member's datagrams and streams. */
 export interface Transport {
-  /** Absent on a real network. */
+  /** Set only by simulated transports. */
   readonly simulation?: TransportSimulation;
-  /** The address, and the port for both datagrams and streams. */
+  /** The local address and port, which datagrams and streams share. */
   readonly localEndpoint: Endpoint;
   /** Sets the handler and starts delivering to it. Called once. */
   start(handler: TransportHandler): void;
-  /** @param isCopy - if true, a failure need not be reported (`core/directive.ts`). */
+  /**
+   * Sends a datagram.
+   *
+   * @param isCopy - if true, a send failure need not be reported. See `core/directive.ts`.
+   */
   sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy?: boolean): void;
   /** Opens a connection. An `opened` or `failed` event follows. */
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void;
@@ -73,10 +80,13 @@ export interface Transport {
    * Writes to a stream. Unknown stream IDs are ignored, because the stream may already have failed.
    */
   writeStream(streamId: StreamId, bytes: Uint8Array): void;
-  /** Sends all written bytes, then closes the connection. */
+  /** Flushes pending writes and then closes the connection. */
   closeStream(streamId: StreamId): void;
-  /** Closes the connection at once. Bytes that are not sent yet are lost. */
+  /** Closes the connection immediately, discarding unsent data. */
   resetStream(streamId: StreamId): void;
-  /** Stops at once and frees everything. Closed streams may still send their last bytes. Idempotent. */
+  /**
+   * Stops the transport and releases its resources. Streams that were already closing may finish
+   * flushing. Idempotent.
+   */
   close(): Promise<void>;
 }

@@ -1,8 +1,8 @@
 /**
- * A UDP socket for IPv4 or IPv6. Bound to `::`, it is for both.
+ * A UDP socket for IPv4, IPv6 or, when bound to `::`, both.
  *
- * Callers always see IPv4 addresses in their plain form (`10.0.0.1`), even if the socket uses another one
- * (`::ffff:10.0.0.1`). So a member never has two addresses.
+ * IPv4-mapped addresses (`::ffff:10.0.0.1`) are normalised to plain IPv4 (`10.0.0.1`), so that a
+ * member never appears under two addresses.
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
@@ -12,32 +12,32 @@ import { endpointText, unmappedAddress } from "../../address.ts";
 import type { Datagram, DatagramFailure, Endpoint } from "../../core/protocol-core.ts";
 
 export interface UdpSocketOptions {
-  /** IP address; a zone may follow `%`. */
+  /** An IP address, with an optional `%zone` suffix. */
   readonly bindAddress: string;
-  /** 0 lets the system choose. */
+  /** Port 0 lets the operating system pick a free port. */
   readonly bindPort: number;
-  /** Bound to `::`, it leaves IPv4 to another socket. Default false. */
+  /** Disables dual-stack mode, so that binding `::` does not also bind IPv4. Default false. */
   readonly isIpv6Only?: boolean;
   /**
-   * The size of the kernel's buffer for datagrams that wait while the event loop is busy. Halved until the
-   * system accepts it. Default 2 MiB (behaviour specification §14).
+   * The size of the kernel's receive buffer, which holds datagrams while the event loop is busy.
+   * The size is halved until the operating system accepts it. Default 2 MiB (behaviour
+   * specification §14).
    */
   readonly receiveBufferBytes?: number;
-  /** The most bytes that wait to be sent. Above it, sending fails. Default 4 MiB. */
+  /** The maximum size of the send queue. Sends fail while the queue is full. Default 4 MiB. */
   readonly sendQueueLimitBytes?: number;
 }
 
 export interface UdpSocketHandler {
   handleDatagram(datagram: Datagram, receivedAtMs: number): void;
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void;
-  /** The socket itself has an error. */
+  /** Called for socket errors that are not tied to a particular datagram. */
   handleSocketFailure(error: Error): void;
 }
 
 const DEFAULT_RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 const DEFAULT_SEND_QUEUE_LIMIT_BYTES = 4 * 1024 * 1024;
-/** The smallest buffer that we ask for. */
-const LEAST_RECEIVE_BUFFER_BYTES = 4 * 1024;
+const MIN_RECEIVE_BUFFER_BYTES = 4 * 1024;
 
 export class UdpSocket {
   readonly #socket: Socket;
@@ -64,9 +64,9 @@ export class UdpSocket {
       lookup: (hostname, _options, callback) => callback(null, hostname, isIpv6 ? 6 : 4),
     });
     try {
-      // With this `lookup`, `bind` may finish at once. So wait for the event before calling it.
+      // Subscribe first, because the synchronous `lookup` lets `bind` emit the event immediately.
       const listening = once(socket, "listening");
-      // A worker of node:cluster must not share the port: each member has its own.
+      // Bind exclusively, so that members in `node:cluster` workers do not share a port.
       socket.bind({ address: bindAddress, port: bindPort, exclusive: true });
       await listening;
     } catch (error) {
@@ -85,7 +85,7 @@ export class UdpSocket {
     return this.#socket.address().port;
   }
 
-  /** The size of the kernel's buffer, as the kernel counts it. */
+  /** The size of the receive buffer, as reported by the kernel. */
   get receiveBufferBytes(): number {
     return this.#socket.getRecvBufferSize();
   }
@@ -95,7 +95,7 @@ export class UdpSocket {
     this.#handler = handler;
     this.#socket.on("message", (bytes: Buffer, remote: RemoteInfo) => {
       const receivedAtMs = performance.now();
-      // Node allocates new memory for every datagram, so the core may keep it.
+      // No copy is needed, because Node allocates a new buffer for every datagram.
       const address = this.#isIpv6 ? unmappedAddress(remote.address) : remote.address;
       const source = { address, port: remote.port };
       handler.handleDatagram({ bytes, source }, receivedAtMs);
@@ -103,9 +103,9 @@ export class UdpSocket {
   }
 
   /**
-   * Sends one packet. Failures are reported to the handler later.
+   * Sends a datagram. Failures are reported to the handler asynchronously.
    *
-   * @param isCopy - if true, the system is not asked for the result, which Node would deliver in an extra turn.
+   * @param isCopy - if true, omits the send callback, which would cost an extra tick.
    */
   send(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     if (this.#isClosed) return;
@@ -118,7 +118,7 @@ export class UdpSocket {
       this.#fail(target, "cannot send to port 0");
       return;
     }
-    // Deno does not tell the size of its queue.
+    // Deno does not implement `getSendQueueSize`.
     const queuedBytes = (this.#socket as Partial<Socket>).getSendQueueSize?.() ?? 0;
     if (queuedBytes + bytes.length > this.#sendQueueLimitBytes) {
       this.#fail(target, `send queue is full (${this.#sendQueueLimitBytes} bytes)`);
@@ -147,7 +147,7 @@ export class UdpSocket {
     return isIPv4(plain) ? plain : undefined;
   }
 
-  /** Reports a failure later, because a driver must not be called during its own call. */
+  /** Reports a failure asynchronously, because a transport must not re-enter the driver. */
   #fail(target: Endpoint, message: string): void {
     setImmediate(() => {
       if (!this.#isClosed) this.#report(target, message);
@@ -163,7 +163,7 @@ export class UdpSocket {
 }
 
 /**
- * Asks for `wantedBytes`, then for half of it, until the system accepts.
+ * Sets the receive buffer to `wantedBytes`, halving the size until the operating system accepts it.
  *
  * Source: behaviour specification §14.
  */
@@ -171,16 +171,12 @@ export function enlargeReceiveBuffer(
   socket: Pick<Socket, "setRecvBufferSize">,
   wantedBytes: number,
 ): void {
-  for (
-    let bytes = wantedBytes;
-    bytes >= LEAST_RECEIVE_BUFFER_BYTES;
-    bytes = Math.floor(bytes / 2)
-  ) {
+  for (let bytes = wantedBytes; bytes >= MIN_RECEIVE_BUFFER_BYTES; bytes = Math.floor(bytes / 2)) {
     try {
       socket.setRecvBufferSize(bytes);
       return;
     } catch {
-      // The size is above the system's limit: try half of it.
+      // The size exceeds the system limit, so retry with half the size.
     }
   }
 }
