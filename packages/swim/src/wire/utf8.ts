@@ -137,6 +137,10 @@ function decodeAnyName(bytes: Uint8Array, start: number, end: number): string {
   let units: number[] = [];
   let at = start;
   while (at < end) {
+    if (units.length >= CHUNK_UNITS) {
+      text += String.fromCharCode(...units);
+      units = [];
+    }
     const length = sequenceLength(bytes, at, end);
     const lead = bytes[at] ?? 0;
     if (length === 0) {
@@ -152,10 +156,6 @@ function decodeAnyName(bytes: Uint8Array, start: number, end: number): string {
       units.push(0xd7c0 + (point >>> 10), 0xdc00 + (point & 0x3ff));
     }
     at += length;
-    if (units.length >= CHUNK_UNITS) {
-      text += String.fromCharCode(...units);
-      units = [];
-    }
   }
   return text + String.fromCharCode(...units);
 }
