@@ -9,6 +9,8 @@ import { loadTrustStore } from "./trust-store.ts";
 
 /** Loaded on first use and shared by all checks, because parsing the certificates is slow. */
 let trustStore: SecureContext | undefined;
+/** Problems found in the configured CA files when the trust store was loaded. */
+let caFileProblems: readonly string[] = [];
 
 /**
  * @param tls - `undefined` for a plain connection.
@@ -23,7 +25,7 @@ export async function connectCheck(
   // Loaded only here, since it takes megabytes.
   const { connect } = await import("node:tls");
   const name = tls.serverName ?? address.host;
-  const trust = tls.skipsVerify ? {} : { secureContext: (trustStore ??= loadTrustStore()) };
+  const trust = tls.skipsVerify ? {} : { secureContext: sharedTrustStore() };
   const secure = connect({
     ...trust,
     socket: await connectHost(address, signal),
@@ -32,6 +34,17 @@ export async function connectCheck(
     ...(tls.protocol !== undefined && { ALPNProtocols: [tls.protocol] }),
     rejectUnauthorized: !tls.skipsVerify,
   });
-  await once(secure, "secureConnect", { signal });
+  await once(secure, "secureConnect", { signal }).catch((error: Error) => {
+    throw Object.assign(error, { caFileProblems });
+  });
   return secure;
+}
+
+function sharedTrustStore(): SecureContext {
+  if (trustStore === undefined) {
+    const problems: string[] = [];
+    trustStore = loadTrustStore(process.env, undefined, (problem) => problems.push(problem));
+    caFileProblems = problems;
+  }
+  return trustStore;
 }

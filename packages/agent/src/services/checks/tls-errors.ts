@@ -4,6 +4,8 @@
 interface TlsError extends NodeJS.ErrnoException {
   readonly host?: string;
   readonly cert?: { readonly subjectaltname?: string };
+  /** Added by `connectCheck`. A CA file that failed to load is the likely cause of a trust error. */
+  readonly caFileProblems?: readonly string[];
 }
 
 const TRUST = "to the system's CA store or to SSL_CERT_FILE, and restart the agent";
@@ -17,15 +19,24 @@ export function explainTlsError(error: TlsError, kind: "http" | "grpc"): string 
   return reason === undefined ? explainCertificate(error) : explainHandshake(reason, kind);
 }
 
-function explainCertificate({ code = "", host, cert }: TlsError): string | undefined {
+function explainCertificate({
+  code = "",
+  host,
+  cert,
+  caFileProblems = [],
+}: TlsError): string | undefined {
+  const remedy = (usual: string): string =>
+    caFileProblems.length === 0
+      ? usual
+      : `${caFileProblems.join(". ")}. Fix the file, and restart the agent`;
   switch (code) {
     case "DEPTH_ZERO_SELF_SIGNED_CERT":
-      return `the server has a self-signed certificate. Add the certificate ${TRUST}, or set 'tls_skip_verify'`;
+      return `the server has a self-signed certificate. ${remedy(`Add the certificate ${TRUST}, or set 'tls_skip_verify'`)}`;
     case "SELF_SIGNED_CERT_IN_CHAIN":
     case "UNABLE_TO_GET_ISSUER_CERT":
     case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
     case "UNABLE_TO_VERIFY_LEAF_SIGNATURE":
-      return `the server's certificate is signed by an unknown CA. Add the root CA ${TRUST}. The server must also send any intermediate certificates`;
+      return `the server's certificate is signed by an unknown CA. ${remedy(`Add the root CA ${TRUST}`)}. The server must also send any intermediate certificates`;
     case "CERT_HAS_EXPIRED":
       return "a certificate in the server's chain has expired. Renew the certificate, or correct this machine's clock";
     case "CERT_NOT_YET_VALID":

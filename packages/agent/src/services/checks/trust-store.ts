@@ -1,6 +1,7 @@
 /** The CAs that HTTPS and gRPC checks trust. By default, Node ignores the system's CA store. */
 import { readFileSync } from "node:fs";
 import type * as NodeTls from "node:tls";
+import { errnoText } from "@x/serf/node/internal";
 
 /** Where systems keep their CA bundle. The first readable file is used. */
 const SYSTEM_BUNDLES = [
@@ -19,20 +20,30 @@ type Tls = typeof NodeTls & { getCACertificates?: (type: "system") => string[] }
  * Creates a TLS context that trusts Node's default CAs, the system's CA store, `SSL_CERT_FILE` and
  * `NODE_EXTRA_CA_CERTS`. Unreadable files and malformed certificates are skipped.
  *
+ * @param onProblem - called if either variable points to a file that cannot be fully loaded.
  * @throws if the process is out of file descriptors, so that an incomplete store is never cached.
  */
 export function loadTrustStore(
   environment: NodeJS.ProcessEnv = process.env,
   systemBundles: readonly string[] = SYSTEM_BUNDLES,
+  onProblem?: (problem: string) => void,
 ): NodeTls.SecureContext {
   const tls: Tls = process.getBuiltinModule("node:tls");
   const hasNativeStore = process.platform === "darwin" || process.platform === "win32";
+  const readConfigured = (variable: string): string => {
+    const path = environment[variable];
+    if (!path) return "";
+    const { content, readError } = readBundle(path);
+    const problem = readError ? `cannot be read: ${readError}` : contentProblem(content);
+    if (problem !== undefined) onProblem?.(`${variable} (${path}) ${problem}`);
+    return content;
+  };
   const bundles = [
-    systemBundles.reduce((found, path) => found || readBundle(path), ""),
+    systemBundles.reduce((found, path) => found || readBundle(path).content, ""),
     ...(hasNativeStore ? (tls.getCACertificates?.("system") ?? []) : []),
-    readBundle(environment["SSL_CERT_FILE"]),
+    readConfigured("SSL_CERT_FILE"),
     // Node 20 drops these certificates from a context as soon as another CA is added.
-    readBundle(environment["NODE_EXTRA_CA_CERTS"]),
+    readConfigured("NODE_EXTRA_CA_CERTS"),
   ];
   // The `ca` option would replace Node's defaults, including those from `--use-openssl-ca`.
   const store = tls.createSecureContext();
@@ -41,12 +52,33 @@ export function loadTrustStore(
   return store;
 }
 
-function readBundle(path: string | undefined): string {
+function readBundle(path: string): { readonly content: string; readonly readError?: string } {
   try {
-    return path ? readFileSync(path, "latin1") : "";
+    return { content: readFileSync(path, "latin1") };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EMFILE" || code === "ENFILE") throw error;
-    return "";
+    return { content: "", readError: errnoText(error) };
+  }
+}
+
+function contentProblem(content: string): string | undefined {
+  const beginCount = content.match(/-----BEGIN (?:TRUSTED )?CERTIFICATE/g)?.length ?? 0;
+  if (beginCount === 0) {
+    return isCertificate(content)
+      ? "is in DER format, not PEM (convert it with 'openssl x509 -inform der')"
+      : "contains no PEM certificate";
+  }
+  const validCount = content.match(PEM_CERTIFICATE)?.filter(isCertificate).length ?? 0;
+  return validCount < beginCount ? "contains a damaged or truncated certificate" : undefined;
+}
+
+/** Whether the content parses as a certificate, in either PEM or DER format. */
+function isCertificate(content: string): boolean {
+  const { X509Certificate } = process.getBuiltinModule("node:crypto");
+  try {
+    return new X509Certificate(Buffer.from(content, "latin1")).raw.length > 0;
+  } catch {
+    return false;
   }
 }
