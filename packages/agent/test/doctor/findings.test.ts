@@ -431,6 +431,16 @@ describe("findings about joins", () => {
     ]);
   });
 
+  it("advises removing the retired key from a keyring, on either side of a missed rotation", () => {
+    const settings = { bind: "", advertise: "", keyringFile: "/etc/serf/keyring" };
+    const rejected = { paths: [], joinAttempts: [attempt("wrong-key")] };
+    const rotation = /-install=KEY.*-use=KEY.*serf keys -remove=OLD_KEY$/;
+
+    expect(find({ ...rejected, settings })[0]?.fix).toMatch(rotation);
+    expect(find({ paths: onlyB({ udp: "lost", refusal: "key" }) })[0]?.fix).toMatch(rotation);
+    expect(find(rejected)[0]?.fix).not.toContain("-remove");
+  });
+
   it("blame the key of this agent only if most members refuse it, tested or not", () => {
     const paths = all({ udp: "lost", refusal: "key" });
     const blamed = (...well: ObservedMember[]): string[] =>

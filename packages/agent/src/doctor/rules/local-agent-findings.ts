@@ -8,7 +8,13 @@ import { isUnencryptedResponse } from "../facts/log-parser.ts";
 import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
 import { at, quoted, quoteIfNeeded, formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
-import { type AgentCommand, installKey, remedy, restartWith } from "./remedies.ts";
+import {
+  type AgentCommand,
+  installKey,
+  remedy,
+  removeOldKeyAdvice,
+  restartWith,
+} from "./remedies.ts";
 
 /** @returns the one fault that explains every broken path, if there is one. */
 export function findLocalRootCause(
@@ -92,7 +98,8 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
       : "The cluster is encrypted, and this agent has no key.";
     const evidence = `This agent cannot decrypt the responses from ${names}.`;
     const command = settings?.keyringFile ? installKey(serf) : restartWith("-encrypt=KEY");
-    const comment = "here. To get the KEY, run 'serf keys -list' on a member of the cluster";
+    const cleanup = settings?.keyringFile ? `. ${removeOldKeyAdvice(serf)}` : "";
+    const comment = `here. To get the KEY, run 'serf keys -list' on a member of the cluster${cleanup}`;
     return { kind: "other-key", member, problem, evidence, fix: remedy(command, comment) };
   }
   if (otherLabel.length === 0) return undefined;

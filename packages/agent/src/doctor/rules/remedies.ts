@@ -79,6 +79,11 @@ export function installKey(serf: AgentCommand): string {
   return `${serf("keys", ["-install=KEY"])} && ${serf("keys", ["-use=KEY"])}`;
 }
 
+/** The last step of a missed key rotation, without which the agent still accepts the retired key. */
+export function removeOldKeyAdvice(serf: AgentCommand): string {
+  return `Afterwards, remove the retired key: ${serf("keys", ["-remove=OLD_KEY"])}`;
+}
+
 /** Gives the label of the examined agent to another one. */
 export function copyLabelRemedy(place: string): string {
   const comment = `on ${place}, with the label that 'serf config' shows here`;
@@ -96,6 +101,6 @@ export function copyKeyRemedy(
   }
   return remedy(
     restartWith("-encrypt=KEY"),
-    `on ${place}; to get the KEY, run 'serf keys -list' here. If that agent has a keyring file, instead: ${installKey(agentCommand())}`,
+    `on ${place}; to get the KEY, run 'serf keys -list' here. If that agent has a keyring file, instead: ${installKey(agentCommand())}. ${removeOldKeyAdvice(agentCommand())}`,
   );
 }
