@@ -1,9 +1,8 @@
 /**
- * Decides which mDNS packets are decoded.
+ * Drops malformed mDNS packets before they reach the decoder.
  *
- * The header of a packet contains the number of its records, and the decoder does not check it. A
- * packet of two hundred bytes that claimed 65,535 records kept a processor busy for a tenth of a
- * second. So the number is compared with the packet's length first.
+ * The decoder trusts the record count in the packet header. A 200-byte packet that claims 65,535
+ * records costs 100 ms of CPU time, so the count is first checked against the packet length.
  *
  * Source: RFC 1035 §4.1; RFC 6762 §17.
  */
@@ -13,21 +12,24 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 export const MDNS_PACKET_BYTES_LIMIT = 9_000;
 
 const HEADER_BYTES = 12;
-/** An empty name, a type and a class. */
+/** The size of a question with an empty name: name, type and class. */
 const MIN_QUESTION_BYTES = 5;
-/** An empty name, a type, a class, a time to live, and the length of empty data. */
+/** The size of a record with an empty name and no data: name, type, class, TTL and data length. */
 const MIN_RECORD_BYTES = 11;
 
-/** Whether a packet is long enough for the number of its records, and not too long. */
+/** Whether a packet is within the size limit and long enough to hold the records that it claims. */
 export function isPlausiblePacket(bytes: Uint8Array): boolean {
   if (bytes.length < HEADER_BYTES || bytes.length > MDNS_PACKET_BYTES_LIMIT) return false;
   const header = new DataView(bytes.buffer, bytes.byteOffset);
   const recordCount = header.getUint16(6) + header.getUint16(8) + header.getUint16(10);
-  const leastBytes = header.getUint16(4) * MIN_QUESTION_BYTES + recordCount * MIN_RECORD_BYTES;
-  return HEADER_BYTES + leastBytes <= bytes.length;
+  const minBytes = header.getUint16(4) * MIN_QUESTION_BYTES + recordCount * MIN_RECORD_BYTES;
+  return HEADER_BYTES + minBytes <= bytes.length;
 }
 
-/** A socket for mDNS that drops implausible packets, and those from port 0: it takes no answer. */
+/**
+ * Creates a socket that drops implausible packets. It also drops packets from port 0, because no
+ * reply can be sent to that port.
+ */
 export function createFilteredSocket(type: "udp4" | "udp6"): Socket {
   // Without `ipv6Only` the IPv6 socket would also receive, and answer, every IPv4 question.
   const socket = createSocket({ type, reuseAddr: true, ipv6Only: type === "udp6" });

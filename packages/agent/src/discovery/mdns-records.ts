@@ -1,5 +1,5 @@
 /**
- * Creates the mDNS records of a member, and reads those of others.
+ * Builds the local member's DNS-SD records, and parses the records of other members.
  *
  * Source: agent specification §10.
  */
@@ -18,7 +18,7 @@ export interface Announcer {
   readonly cluster: string;
   readonly memberName: string;
   readonly hostName: string;
-  /** The address of this member for others. */
+  /** The address at which other members reach this member. */
   readonly advertised: { readonly address: string; readonly port: number };
 }
 
@@ -28,8 +28,9 @@ export function serviceName(cluster: string): string {
 }
 
 /**
- * A member's name may be no name of DNS, and nobody could then read the answer. It is cut to one
- * label in that case: others use only the address and the port. Source: RFC 1035 §2.3.4.
+ * Builds the DNS-SD instance name. A member name that is not a valid DNS name would make the
+ * response unparseable, so it is reduced to one valid label. This is safe because peers use only
+ * the address and port. Source: RFC 1035 §2.3.4.
  */
 function instanceName(memberName: string, service: string): string {
   const whole = `${memberName}.${service}`;
@@ -39,8 +40,8 @@ function instanceName(memberName: string, service: string): string {
 }
 
 /**
- * The answer of this member to one question, or nothing. A PTR question for the service gets PTR,
- * SRV, A or AAAA, and TXT records, as in the reference.
+ * Returns the records that answer one question, if any. As in HashiCorp Serf, a PTR question for
+ * the service gets PTR, SRV, A or AAAA, and TXT records.
  */
 export function answersTo(
   question: { readonly name: string; readonly type?: string },
@@ -85,8 +86,8 @@ export function answersTo(
 }
 
 /**
- * The answer of this member to all questions of a packet. Each name is answered once, whatever
- * types are asked for, so that a packet full of questions does not cause a much larger answer.
+ * Returns the records that answer all questions in a packet. To limit traffic amplification, each
+ * name is answered only once, regardless of the requested types.
  */
 export function answersToQuery(
   packet: Pick<QueryPacket, "questions">,

@@ -1,6 +1,6 @@
 /**
- * The sockets of mDNS. For each IP family, one listens on the well-known port and one sends
- * questions from another port.
+ * Opens the mDNS sockets. Each IP family has one socket that listens on the well-known port, and
+ * one that sends queries from an ephemeral port.
  */
 import { networkInterfaces } from "node:os";
 import multicastDns, { type MulticastDNS } from "multicast-dns";
@@ -9,15 +9,15 @@ import { createFilteredSocket } from "./mdns-packet-filter.ts";
 /** IPv4 and IPv6 are handled separately, since either may be unavailable. */
 export type IpFamily = "ipv4" | "ipv6";
 
-/** The address for questions. Source: RFC 6762 §3. */
+/** The multicast groups to which queries are sent. Source: RFC 6762 §3. */
 export const multicastGroups: Readonly<Record<IpFamily, string>> = {
   ipv4: "224.0.0.251",
   ipv6: "ff02::fb",
 };
 
 /**
- * @param port - 0 = chosen by the system, for sending questions.
- * @param interfaceName - absent = chosen by the system.
+ * @param port - 0 selects an ephemeral port, for sending queries.
+ * @param interfaceName - if undefined, the operating system chooses the interface.
  * @throws the system's error, or `no IPv4 address on eth0`.
  */
 export async function openMulticast(
@@ -43,8 +43,8 @@ export async function openMulticast(
 }
 
 /**
- * The library lists the interfaces in a timer, every five seconds. That throws while the process has
- * no free file descriptor.
+ * Catches errors in the timer with which the mDNS library lists the network interfaces every five
+ * seconds. The listing throws when the process is out of file descriptors.
  */
 function guardUpdates(socket: MulticastDNS & { update?: () => void }): void {
   const { update } = socket;
@@ -72,7 +72,8 @@ function familyOptions(family: IpFamily, interfaceName: string | undefined): mul
 }
 
 /**
- * @returns the given interface if it has an IPv6 address; without a name, the first external one.
+ * Returns the requested interface if it has an IPv6 address. If no interface is requested, returns
+ * the first external interface with an IPv6 address.
  */
 function ipv6Interface(wanted: string | undefined): string | undefined {
   return Object.entries(networkInterfaces()).find(

@@ -1,8 +1,8 @@
 /**
- * Finds the members of a cluster on the local network by mDNS, and answers their questions.
+ * Peer discovery on the local network with multicast DNS (mDNS).
  *
- * Answers questions for `_serf_NAME._tcp.local.` and asks the same question every minute. IPv4 and
- * IPv6 are independent: if one cannot be used, that is reported and the other continues.
+ * The agent responds to queries for `_serf_NAME._tcp.local.`, and sends the same query every
+ * minute. If IPv4 or IPv6 is unavailable, it logs a warning and uses the other family.
  *
  * Deviation: the agent does not join its own address, and hosts whose join failed are tried again
  * in the next round.
@@ -18,14 +18,16 @@ import { type IpFamily, multicastGroups, openMulticast } from "./mdns-sockets.ts
 import { type Announcer, announcedHost, answersToQuery, serviceName } from "./mdns-records.ts";
 
 const MULTICAST_PORT = 5353;
-/** How many hosts are remembered. A network that announces more is flooding. */
+/** The maximum number of discovered hosts to remember, as protection against floods. */
 export const DISCOVERED_HOST_LIMIT = 1024;
 
 /** Describes this member, and how to join hosts that were found. */
 export interface MdnsOptions extends Announcer {
-  /** Interface to use; absent = the system's choice. */
+  /** The network interface to use. By default, the operating system chooses. */
   readonly interfaceName?: string;
-  /** Ask no questions over this family. Questions are answered over both. */
+  /**
+   * Disables outgoing queries over IPv4. Incoming queries are still answered over both families.
+   */
   readonly disableIpv4: boolean;
   readonly disableIpv6: boolean;
   /** Joins hosts. @returns how many were contacted. */
@@ -42,7 +44,7 @@ interface Querier {
   readonly group: string;
 }
 
-/** Answers and asks mDNS questions. */
+/** Sends and responds to mDNS queries, and joins the hosts that it discovers. */
 export class MdnsDiscovery {
   readonly #options: MdnsOptions;
   readonly #listeners: readonly MulticastDNS[];
@@ -56,16 +58,16 @@ export class MdnsDiscovery {
   private constructor(
     options: MdnsOptions,
     listeners: readonly MulticastDNS[],
-    askers: readonly Querier[],
+    queriers: readonly Querier[],
   ) {
     this.#options = options;
     this.#listeners = listeners;
-    this.#queriers = askers;
+    this.#queriers = queriers;
     this.#knownHosts.add(joinHostPort(options.advertised.address, options.advertised.port));
     for (const listener of listeners) {
       listener.on("query", (packet, source) => this.#handleQuery(listener, packet, source));
     }
-    for (const { socket } of askers) {
+    for (const { socket } of queriers) {
       socket.on("response", (packet, source) => this.#handleResponse(packet, source));
     }
     this.#sendQuery();
@@ -81,21 +83,21 @@ export class MdnsDiscovery {
     const options = { ...given, log: limitLines("mDNS", given.log) };
     const { disableIpv4, disableIpv6, port = MULTICAST_PORT } = options;
     const listeners: MulticastDNS[] = [];
-    const askers: Querier[] = [];
+    const queriers: Querier[] = [];
     const failures: string[] = [];
     for (const family of ["ipv4", "ipv6"] as const) {
       const listener = await open(family, port, options, (reason) => failures.push(reason));
       if (listener !== undefined) listeners.push(listener);
       if (family === "ipv4" ? disableIpv4 : disableIpv6) continue;
       const socket = await open(family, 0, options, () => {});
-      if (socket !== undefined) askers.push({ socket, group: multicastGroups[family] });
+      if (socket !== undefined) queriers.push({ socket, group: multicastGroups[family] });
     }
     if (listeners.length === 0) {
-      for (const { socket } of askers) socket.destroy();
+      for (const { socket } of queriers) socket.destroy();
       throw new Error(`No multicast listeners could be started (${failures.join("; ")})`);
     }
     for (const reason of failures) options.log("WARN", `mDNS is unavailable over ${reason}`);
-    return new MdnsDiscovery(options, listeners, askers);
+    return new MdnsDiscovery(options, listeners, queriers);
   }
 
   close(): void {
@@ -117,8 +119,8 @@ export class MdnsDiscovery {
   }
 
   /**
-   * Packets from other networks are ignored. Link-local senders count even if this
-   * machine has no such address. Source: RFC 6762 §11.
+   * Whether a sender is on the local link. Link-local senders are accepted even if this machine has
+   * no link-local address. Source: RFC 6762 §11.
    */
   #isLocal(address: string): boolean {
     return isLinkLocal(address) || this.#networks.has(address);
@@ -172,7 +174,8 @@ async function open(
 ): Promise<MulticastDNS | undefined> {
   try {
     const socket = await openMulticast(family, port, interfaceName);
-    // For example, an interface has disappeared. The other sockets continue.
+    // Errors, such as an interface disappearing, are only logged, so the other sockets keep
+    // working.
     socket.on("warning", (error) => log("DEBUG", `mDNS over ${family}: ${error.message}`));
     socket.on("error", (error) => log("ERR", `mDNS over ${family}: ${error.message}`));
     return socket;

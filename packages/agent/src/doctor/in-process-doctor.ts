@@ -1,6 +1,6 @@
 /**
- * The doctor inside one of our agents. There it sees the agent's own network, files and settings,
- * wherever the operator is, and can send from the member's socket.
+ * Runs the doctor inside the agent. This gives it the agent's network, files, settings and gossip
+ * socket, even when the operator is on another machine.
  */
 import type { RunningSerf } from "@x/serf/node";
 import { followServices } from "@x/serf/services/node";
@@ -20,7 +20,7 @@ import type { Diagnosis } from "./rules/finding.ts";
 
 const ACCEPTED_METRIC = "serf-agent.memberlist.tcp.accept";
 
-/** What the doctor uses of its agent. */
+/** The parts of the agent that the doctor uses. */
 export interface ExaminedAgent {
   readonly serf: RunningSerf;
   readonly config: CompleteAgentConfig;
@@ -34,7 +34,7 @@ export interface ExaminedAgent {
   };
 }
 
-/** Examines one agent. A failure is the caller's error, and does not touch the agent. */
+/** Examines one agent. Errors are returned to the caller and do not affect the agent. */
 export class InProcessDoctor {
   readonly #agent: ExaminedAgent;
   readonly #metrics: Metrics;
@@ -46,7 +46,7 @@ export class InProcessDoctor {
   }
 
   /**
-   * Callers that ask at the same time share one examination.
+   * Runs the diagnostics. Concurrent callers share one examination.
    *
    * @param rpcAddress - where the operator reaches the agent.
    */
@@ -61,7 +61,8 @@ export class InProcessDoctor {
 function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
   const { backend, config, serf } = agent;
   const ask: Ask = ({ name, payload, ...options }) => serf.query(name, payload, options);
-  // The log keeps only its last lines, and the tests write many.
+  // Copy the log now, because the tests write enough lines to evict older ones from the ring
+  // buffer.
   const earlier = readMarkedLog(backend);
   const acceptedCount = (): number =>
     metrics.snapshot().counters.find(({ name }) => name === ACCEPTED_METRIC)?.sum ?? 0;
@@ -96,7 +97,7 @@ function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
   };
 }
 
-/** The age of a line is counted from the last one, so that must be of this moment. */
+/** Writes a marker before reading the log, because line ages are measured from the newest line. */
 function readMarkedLog(backend: ExaminedAgent["backend"]): readonly string[] {
   backend.log("DEBUG", "The doctor reads the log");
   return backend.recentLogLines();

@@ -1,8 +1,9 @@
 /**
- * Finds problems of a cluster, as plain data for `serf doctor`, the dashboard and other programs.
+ * Cluster diagnostics, returned as plain data for `serf doctor`, the dashboard and other
+ * applications.
  *
- * `collect/` talks to the network and the system, and decides nothing. It fills in
- * `facts/examination.ts`. `rules/` reads only those facts, and makes findings: start at `diagnosis.ts`.
+ * `collect/` does all I/O and gathers the facts defined in `facts/examination.ts`. `rules/` turns
+ * those facts into findings, starting in `diagnosis.ts`.
  *
  * @packageDocumentation
  */

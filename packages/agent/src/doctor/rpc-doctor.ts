@@ -1,4 +1,7 @@
-/** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
+/**
+ * Runs the doctor over RPC, for agents without a built-in doctor: HashiCorp Serf and older
+ * releases.
+ */
 import { isLoopback } from "@x/swim/address/internal";
 import { followServices } from "../services/reader/follow-services.ts";
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
@@ -37,7 +40,7 @@ export async function diagnoseOverRpc(
   const reading = (async () => {
     for await (const line of monitor) if (log.length < LOG_LINE_LIMIT) log.push(line);
   })();
-  // If the log ends early, the calls below report the reason.
+  // Ignore a failure of the log stream, because the RPC calls below report its cause.
   reading.catch(() => undefined);
   const doctorTarget: DoctorTarget = {
     isHere: agent !== undefined || isLoopback(address) || localAddresses().has(address),
@@ -55,8 +58,8 @@ export async function diagnoseOverRpc(
     return diagnosisOf(await examine(doctorTarget), rpcAddress);
   } finally {
     monitor.close();
-    // One more call, so that all earlier data of the agent has been read. Otherwise the agent would
-    // log a lost connection.
+    // Make one more round trip to consume everything that the agent has sent. Otherwise the agent
+    // would log a lost connection.
     await client.stats(cancellable).catch(() => undefined);
   }
 }

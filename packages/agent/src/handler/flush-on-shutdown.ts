@@ -1,8 +1,8 @@
-/** Stops the member of an agent in such an order that its last events still reach their scripts. */
+/** Orders the agent's shutdown so that queued events still reach their handler scripts. */
 import type { RunningSerf } from "@x/serf/node";
 import type { HandlerRunner } from "./handler-runner.ts";
 
-/** The events that wait for a script get this long. */
+/** How long shutdown waits for scripts to process their queued events. */
 const FLUSH_TIMEOUT_MS = 10_000;
 
 /**
@@ -15,9 +15,9 @@ export async function stopAndFlushEvents(
   closeRpc: () => Promise<void>,
 ): Promise<void> {
   const deadlineMs = performance.now() + FLUSH_TIMEOUT_MS;
-  // The log has a line about events that were not sent.
+  // Ignore unsent events here, because they are already logged.
   const stop = (): Promise<void> => serf.close({ onUnsent: () => undefined });
-  // The stop ends the flow of events, and delivers those that were being coalesced.
+  // Stopping the member prevents new events, and flushes the events that were being coalesced.
   const stopAndFinish = async (): Promise<void> => {
     await Promise.allSettled([stop()]);
     await handlers.finish(deadlineMs);

@@ -4,8 +4,8 @@
  * Each script has its own queue. Its events keep their order, and a slow script delays neither the
  * other scripts nor the agent.
  *
- * Deviation: the reference runs all scripts one after the other, so a script that hangs blocks all
- * events (agent specification §5).
+ * Deviation: HashiCorp Serf runs all scripts sequentially, so a script that hangs blocks all events
+ * (agent specification §5).
  */
 import type { Member } from "@x/serf";
 import { eventBytes } from "@x/serf/internal";
@@ -22,32 +22,34 @@ import { scriptEnvironment } from "./script-environment.ts";
 import { scriptInput } from "./script-input.ts";
 import { runScript, SCRIPT_OUTPUT_LIMIT } from "./script-runner.ts";
 
-/** How many events may wait for one script. Further ones are dropped and counted. */
+/** The maximum number of queued events per script. Excess events are dropped and counted. */
 export const HANDLER_QUEUE_LIMIT = 1024;
-/** The same for their bytes. */
+/** The maximum total size of the queued events per script. */
 export const HANDLER_QUEUE_BYTES_LIMIT: number = 8 * 1_048_576;
 
 /** What the runner needs from the agent. */
 export interface HandlerRunnerOptions {
   readonly self: () => Member;
   readonly log: (level: LogLevel, text: string) => void;
-  /** Further variables for every script. */
+  /** Returns additional environment variables for every script. */
   readonly environment?: () => Environment;
-  /** Kill a script after this time; 0 = never. */
+  /** A script is killed after this many milliseconds. 0 disables the timeout. */
   readonly timeoutMs: number;
   /** Receives the duration of each run in milliseconds, for the metrics. */
   readonly onRun?: (script: string, durationMs: number) => void;
-  /** Called for each event that a script does not get because it is too slow, for the metrics. */
+  /** Called for each event that is dropped because a script's queue is full. */
   readonly onDrop?: () => void;
   readonly nowMs: () => number;
 }
 
-/** A script that runs longer causes a warning. */
+/** A warning is logged when a script runs longer than this. */
 const SLOW_SCRIPT_MS = 1_000;
-/** A slow script delays the answers of later handlers by this at most. */
+/** The longest time that a slow script can delay the query responses of later handlers. */
 const RESPONSE_TURN_TIMEOUT_MS = 60_000;
 
-/** An event for one script; queries have a turn for their answer. */
+/**
+ * An event queued for one script. A query also carries the script's place in the response order.
+ */
 interface QueuedEvent {
   readonly event: EventOrLoss;
   readonly turn: ResponseTurn | undefined;
@@ -60,7 +62,7 @@ export class HandlerRunner {
   readonly #queues = new Map<string, BoundedQueue<QueuedEvent>>();
   #handlers: readonly HandlerSpec[];
   #closed = false;
-  /** Called when a script has no more events, and at the close. */
+  /** Called when a script's queue has drained, and when the runner closes. */
   #onIdle: (() => void) | undefined;
 
   constructor(handlers: readonly HandlerSpec[], options: HandlerRunnerOptions) {
@@ -88,12 +90,15 @@ export class HandlerRunner {
     }
   }
 
-  /** Whether events wait for a script that is still busy with an earlier one. */
+  /** Whether any script has queued events. */
   get hasWaitingEvents(): boolean {
     return [...this.#queues.values()].some(({ length }) => length > 0);
   }
 
-  /** Resolves when the scripts for which events wait have handled them all, at the latest at the deadline or `close`. */
+  /**
+   * Waits until the currently non-empty queues have drained, the deadline passes, or the runner
+   * closes.
+   */
   async finish(deadlineMs: number): Promise<void> {
     const busy = [...this.#queues].filter(([, { length }]) => length > 0);
     if (busy.length === 0) return;
@@ -114,7 +119,7 @@ export class HandlerRunner {
     clearTimeout(timer);
   }
 
-  /** Starts no more scripts. Running ones may finish. */
+  /** Discards the queued events. Scripts that are already running are not killed. */
   close(): void {
     this.#closed = true;
     for (const [script, waiting] of this.#queues) {
@@ -137,7 +142,7 @@ export class HandlerRunner {
     this.#options.log("WARN", text);
   }
 
-  /** Runs the script for `first`, and then for all events that come meanwhile. */
+  /** Runs the script for `first`, and then for each queued event until the queue is empty. */
   async #drain(script: string, first: QueuedEvent): Promise<void> {
     const limits = { count: HANDLER_QUEUE_LIMIT, bytes: HANDLER_QUEUE_BYTES_LIMIT };
     const queue = new BoundedQueue<QueuedEvent>(limits);
@@ -187,7 +192,8 @@ export class HandlerRunner {
     }
     if (outcome.failure !== undefined) this.#logFailure(script, outcome, text);
     else if (kind === "query" && outcome.output.length > 0) {
-      // Not awaited: the next event of this script need not wait for other scripts.
+      // Do not await the response, so that this script's next event does not wait for other
+      // scripts.
       void turn?.comes(Math.min(event.timeoutMs / 2, RESPONSE_TURN_TIMEOUT_MS)).then(() => {
         this.#respond(event, outcome.output);
         turn.end();

@@ -7,7 +7,7 @@ export interface HandlerSpec {
   readonly script: string;
 }
 
-/** `message` is the text for the operator. */
+/** An invalid event handler specification. The message is suitable for showing to the operator. */
 export class InvalidHandlerError extends Error {
   override readonly name = "InvalidHandlerError";
 }

@@ -1,21 +1,21 @@
 /**
- * Lets several scripts answer one query in the order of their handlers, though they run side by side.
+ * Orders the responses of concurrent scripts to a query by their position in the configuration.
  *
- * A query takes one answer of each member. The reference runs its scripts one after the other, so the
- * first handler that prints something gives it.
+ * A member can respond to a query only once. HashiCorp Serf runs scripts sequentially, so the first
+ * handler that prints output provides the response. This file preserves that behaviour.
  *
  * Source: agent specification §6.
  */
 
-/** When a script may answer. */
+/** A script's place in the response order. */
 export interface ResponseTurn {
-  /** Resolves when all scripts of earlier handlers have ended, or after `patienceMs`. */
-  readonly comes: (patienceMs: number) => Promise<void>;
-  /** To be called when the script has ended and has answered, or never will. */
+  /** Resolves when all earlier handlers have finished, or after `timeoutMs`. */
+  readonly comes: (timeoutMs: number) => Promise<void>;
+  /** Lets the next handler respond. Call it once the script has responded or is known not to. */
   readonly end: () => void;
 }
 
-/** The turns of one query. */
+/** The response order for one query. */
 export class ResponseOrder {
   #earlier: Promise<unknown> = Promise.resolve();
 
@@ -24,10 +24,10 @@ export class ResponseOrder {
     let end = (): void => {};
     const ended = new Promise<void>((resolve) => (end = resolve));
     this.#earlier = Promise.all([earlier, ended]);
-    const comes = async (patienceMs: number): Promise<void> => {
+    const comes = async (timeoutMs: number): Promise<void> => {
       let timer: NodeJS.Timeout | undefined;
-      const patience = new Promise((resolve) => (timer = setTimeout(resolve, patienceMs)));
-      await Promise.race([earlier, patience]);
+      const timeout = new Promise((resolve) => (timer = setTimeout(resolve, timeoutMs)));
+      await Promise.race([earlier, timeout]);
       clearTimeout(timer);
     };
     return { comes, end };

@@ -1,16 +1,18 @@
 /**
- * The variables with which `serf`, called by a script, reaches the agent that runs the script.
- * `SERF_RPC_ADDR` and `SERF_RPC_AUTH` stay the operator's, as with the reference.
+ * Environment variables that let a script's `serf` commands reach the agent that runs the script.
+ * As in HashiCorp Serf, the agent does not modify `SERF_RPC_ADDR` and `SERF_RPC_AUTH`.
  */
 import { isAbsolute, resolve } from "node:path";
 
-/** Variables beside those of the agent's own process. `undefined` removes one. */
+/** Overrides for the agent's environment. A value of `undefined` unsets the variable. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * @param address - as the agent listens at it. A script may change its folder, and on some systems a
- *   client cannot connect to the address that means "all".
- * @param token - empty = none.
+ * Builds the variables. A socket path is made absolute because a script may change directory. A
+ * wildcard address becomes loopback because some systems cannot connect to a wildcard.
+ *
+ * @param address - the address on which the agent's RPC server listens.
+ * @param token - the RPC token, or an empty string if there is none.
  */
 export function rpcEnvironment(address: string, token: string): Environment {
   const path = /^unix:(.+?)(?:,mode=.*)?$/s.exec(address)?.[1];

@@ -6,20 +6,20 @@
 import type { Member } from "@x/serf";
 import type { EventOrLoss } from "../events/agent-event.ts";
 
-/** A variable ends at a NUL, so all NULs are removed. */
+/** Removes NUL characters, which an environment variable cannot contain. */
 function withoutNul(text: string): string {
   return text.replaceAll("\0", "");
 }
 
-/** `SERF_TAG_MY_TAG_X` for the tag `my-tag.x`. */
+/** Converts a tag name to a variable name, for example `my-tag.x` to `SERF_TAG_MY_TAG_X`. */
 export function tagVariable(name: string): string {
   return `SERF_TAG_${name.toUpperCase().replaceAll(/[^A-Z0-9_]/g, "_")}`;
 }
 
 /**
- * Only the additional variables. The script also gets the agent's environment.
+ * Returns the variables that a script gets in addition to the agent's environment.
  *
- * The reference does not have `SERF_SELF_IP` and `SERF_SELF_PORT`.
+ * HashiCorp Serf does not set `SERF_SELF_IP` and `SERF_SELF_PORT`.
  *
  * @param self - the current record of this member.
  */

@@ -1,12 +1,12 @@
 /**
- * Runs the script of a handler or a check, and words a failure as the reference does.
+ * Runs a handler or health check script, and describes failures in HashiCorp Serf's wording.
  *
  * Source: agent specification §6.
  */
 import { runShell, type ShellOutcome, type ShellRun } from "../shell/shell.ts";
 import type { Environment } from "./rpc-environment.ts";
 
-/** Only the last bytes of a script's output are kept, up to this number. */
+/** The number of bytes that are kept from the end of a script's output. */
 export const SCRIPT_OUTPUT_LIMIT = 8192;
 
 const SIGNAL_DESCRIPTIONS: Partial<Record<NodeJS.Signals, string>> = {
@@ -20,7 +20,7 @@ const SIGNAL_DESCRIPTIONS: Partial<Record<NodeJS.Signals, string>> = {
   SIGQUIT: "quit",
 };
 
-/** One run of one script. */
+/** Options for one script execution. */
 export interface ScriptRun extends Pick<ShellRun, "leftovers" | "signal" | "timeoutMs"> {
   /** Variables in addition to the agent's own environment. */
   readonly environment: Environment;
@@ -28,11 +28,12 @@ export interface ScriptRun extends Pick<ShellRun, "leftovers" | "signal" | "time
 }
 
 /**
- * The output has standard error too, in the order written. Never rejects: errors are in the outcome.
+ * Runs a script with standard error merged into its output. Never rejects: errors are returned in
+ * the outcome.
  *
- * Deviation: the reference also waits until every process that holds the script's output has closed
- * it, so a script that starts a service blocks the agent. Here that process may continue to write,
- * but its output is ignored.
+ * Deviation: HashiCorp Serf waits until every process that inherited the script's output has closed
+ * it, so a script that starts a service blocks the agent. Here, such a process may keep writing,
+ * but its output is discarded.
  */
 export function runScript(script: string, run: ScriptRun): Promise<ShellOutcome> {
   return runShell(script, {

@@ -2,10 +2,10 @@
 import { oneLine, shortened } from "../log/log-line.ts";
 import { runShell } from "../shell/shell.ts";
 
-/** When the command is killed, with all that it has started. */
+/** Limits beyond which the command and its descendants are killed. */
 export interface CommandLimits {
   readonly timeoutMs: number;
-  /** For standard output. */
+  /** The maximum size of standard output. */
   readonly limitBytes: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -13,7 +13,11 @@ export interface CommandLimits {
 /** How much of standard error goes into the message of a failure, in characters. */
 const STDERR_EXCERPT_LIMIT = 256;
 
-/** @returns standard output. @throws {Error} with the reason, in one line, unless the exit status is 0. */
+/**
+ * Runs a command and returns its standard output.
+ *
+ * @throws {Error} with a one-line reason, unless the exit status is 0.
+ */
 export async function commandOutput(command: string, limits: CommandLimits): Promise<Uint8Array> {
   const { failure, heldOutputs, output } = await runShell(command, {
     ...limits,

@@ -1,6 +1,6 @@
 /**
- * Runs the search of `@x/swim` (`seed-poller.ts`) for `retry_join`. It adds the agent's sources of addresses
- * (`join-sources.ts`), its log lines, and reloads.
+ * Implements `retry_join` on top of the seed poller of `@x/swim` (`seed-poller.ts`). It adds the
+ * address sources in `join-sources.ts`, logging and configuration reloads.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -19,7 +19,7 @@ import type { LogLevel } from "../log/log-level.ts";
 import { outcomeText } from "./readiness-tracker.ts";
 import { attemptLine } from "./retry-join.ts";
 
-/** The configuration values that it uses. */
+/** The settings that restart the poller when a reload changes them. */
 const KEYS = [
   "retryJoin",
   "retryIntervalMs",
@@ -31,9 +31,9 @@ type RetryConfig = Pick<CompleteAgentConfig, (typeof KEYS)[number]>;
 
 type Outcomes = readonly AddressOutcome[];
 
-/** What it needs from the agent. */
+/** The parts of the agent that `JoinRetries` uses. */
 export interface JoinRetriesOptions {
-  /** A join with the reference's log lines and error texts. */
+  /** Joins the addresses, with HashiCorp Serf's log lines and error messages. */
   readonly join: (
     addresses: readonly string[],
     options: {
@@ -45,18 +45,18 @@ export interface JoinRetriesOptions {
   ) => Promise<number>;
   readonly member: SearchingMember;
   readonly log: (level: LogLevel, text: string) => void;
-  /** Receives the last outcome at each address of the list. */
+  /** Receives the latest join outcome for each seed address. */
   readonly onOutcomes: (outcomes: Outcomes) => void;
   /** Called when all attempts have failed and the agent is alone. */
   readonly onExhausted: () => void;
 }
 
-/** Runs one search at a time. */
+/** Owns the agent's seed poller, and replaces it when the configuration changes. */
 export class JoinRetries {
   readonly #options: JoinRetriesOptions;
   #config: RetryConfig;
   /** `undefined` after `stop`. */
-  #search: SeedPoller | undefined;
+  #poller: SeedPoller | undefined;
   #outcomes: Outcomes = [];
 
   constructor(options: JoinRetriesOptions, config: RetryConfig) {
@@ -66,32 +66,32 @@ export class JoinRetries {
   }
 
   /**
-   * Called after a reload. A changed list replaces the current one. If the agent has joined
-   * already, only new addresses are tried at once.
+   * Applies a reloaded configuration. If the agent has already joined, only newly added addresses
+   * are tried immediately.
    */
   reload(config: RetryConfig): void {
     const previous = this.#config;
     this.#config = config;
     const isSame = KEYS.every((key) => isDeepStrictEqual(config[key], previous[key]));
-    if (isSame || this.#search === undefined) return;
-    const tried = this.#search.isAttempting ? [] : previous.retryJoin;
+    if (isSame || this.#poller === undefined) return;
+    const tried = this.#poller.isAttempting ? [] : previous.retryJoin;
     this.stop();
     if (config.retryJoin.length === 0) this.#note([]);
     this.#start(config.retryJoin.filter((entry) => !tried.includes(entry)));
   }
 
-  /** Called after any join that was answered. */
+  /** Called after any successful join. */
   noteJoined(): void {
-    this.#search?.noteJoined();
+    this.#poller?.noteJoined();
   }
 
   /** Called when the agent leaves or closes. */
   stop(): void {
-    this.#search?.stop();
-    this.#search = undefined;
+    this.#poller?.stop();
+    this.#poller = undefined;
   }
 
-  /** @param first - the entries that are tried at once. */
+  /** @param first - the entries to try immediately. */
   #start(first: readonly string[]): void {
     const { join, log, member, onExhausted } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
@@ -120,11 +120,11 @@ export class JoinRetries {
         if (step.kind === "exhausted" && !step.hasCompany) onExhausted();
       },
     };
-    const keepsLooking = retryJoin.length > 0 && !retryJoinOnce;
-    this.#search = new SeedPoller({
+    const keepsPolling = retryJoin.length > 0 && !retryJoinOnce;
+    this.#poller = new SeedPoller({
       member,
       attempts: first.length > 0 ? attempts : undefined,
-      readList: keepsLooking ? (signal) => readJoinList(retryJoin, { signal }) : undefined,
+      readList: keepsPolling ? (signal) => readJoinList(retryJoin, { signal }) : undefined,
       outcomes: this.#outcomes,
       onOutcomes: (outcomes) => this.#note(outcomes),
       onRound: (outcomes) => this.#logRound(outcomes),
@@ -134,7 +134,10 @@ export class JoinRetries {
     });
   }
 
-  /** A command that hangs must not keep the agent from the other seeds. A success ends the attempts (`noteJoined`). */
+  /**
+   * Joins the seeds found so far, so that a slow lookup does not delay them. A successful join ends
+   * the retries through `noteJoined`.
+   */
   #joinMeanwhile(slow: readonly string[], { addresses, origins }: SeedList): void {
     const { join, log } = this.#options;
     log("INFO", `Still looking up members to join: ${redactUrls(slow.join(", "))}`);
@@ -142,11 +145,11 @@ export class JoinRetries {
     const { replayOnJoin, retryJoinOnce } = this.#config;
     const listed = { origins, isPolled: !retryJoinOnce };
     const onOutcomes = (outcomes: Outcomes): void => this.#note(outcomes);
-    // The join logs its failure, and the attempt tries these addresses again.
+    // Ignore errors: `join` logs them, and the current attempt will try these addresses again.
     join(addresses, { ignoreOldEvents: !replayOnJoin, listed, onOutcomes }).catch(() => undefined);
   }
 
-  /** Only changes are logged above DEBUG, since a seed may be away for weeks. */
+  /** Logs unchanged outcomes only at DEBUG level, because a seed may be down for weeks. */
   #logRound(outcomes: Outcomes): void {
     const before = new Set(this.#outcomes.map(outcomeText));
     for (const outcome of outcomes) {

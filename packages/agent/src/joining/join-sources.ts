@@ -17,34 +17,39 @@ import { readInputFile } from "../formats/input-file.ts";
 import { commandOutput } from "./exec-source.ts";
 
 /**
- * At most this many addresses of one entry are used. A few members are enough to find all others.
+ * The maximum number of addresses used per entry. A few seeds are enough to discover the cluster.
  */
 export const ADDRESS_LIMIT = 100;
-/** A command that takes longer is stopped, and the attempt continues without it. */
+/**
+ * After this timeout, an `exec:` command is killed and the attempt continues without its addresses.
+ */
 const COMMAND_TIMEOUT_MS = 30_000;
-/** After this time, the addresses that were found need not wait for the other entries. */
+/** After this delay, the addresses found so far are reported without waiting for slower entries. */
 const SLOW_MS = 1_000;
-/** The most bytes of a file, or of the output of a command. */
+/** The maximum size of a seed file or of a command's output. */
 export const SOURCE_LIMIT_BYTES = 1_048_576;
 
-/** No address has more characters: a member's name, a host name, a port, and the marks between them. */
+/** The length of the longest valid `name/host:port`, including both separators. */
 const MAX_ADDRESS_LENGTH = 255 + 253 + 5 + 2;
 
-/** What lookups need from the system. */
+/** Options for resolving `retry_join` entries. */
 export interface JoinSourceOptions {
-  /** Absent = the system's resolver. */
+  /** Resolves SRV records. Defaults to the system's resolver. */
   readonly resolveSrv?: (
     name: string,
   ) => Promise<readonly { readonly name: string; readonly port: number }[]>;
-  /** Ends a command that still runs. */
+  /** Kills any command that is still running. */
   readonly signal?: AbortSignal;
-  /** Returns numbers in [0, 1). Absent = `Math.random`. */
+  /** Returns numbers in [0, 1). Defaults to `Math.random`. */
   readonly random?: () => number;
-  /** Called once if some entries are slow: with those, and with the addresses that the others gave. */
+  /** Called once if lookups are slow, with the pending entries and the addresses found so far. */
   readonly onSlow?: (entries: readonly string[], found: SeedList) => void;
 }
 
-/** Only with a path: `file:7946` is a host called `file`. */
+/**
+ * Matches `file:` and `exec:` entries, except `file:7946` and the like, which are a host and a
+ * port.
+ */
 const SOURCE_PATTERN = /^(file|exec):(?!\d*$)(.+)$/s;
 
 /** Finds the current addresses. Never rejects: an entry whose lookup fails is in `unresolved`. */
@@ -76,7 +81,8 @@ async function readEntry(entry: string, options: JoinSourceOptions): Promise<See
   try {
     const words = await addressesOf(entry, options);
     if (words.length === 0) throw new Error("no addresses");
-    // Each error about an address quotes it several times, at every attempt.
+    // Drop overlong addresses, which would flood the log by appearing in the errors of every
+    // attempt.
     const addresses = words.filter((word) => word.length <= MAX_ADDRESS_LENGTH);
     const fault = `an entry of more than ${MAX_ADDRESS_LENGTH} characters is not a valid address`;
     return {
@@ -92,7 +98,8 @@ async function readEntry(entry: string, options: JoinSourceOptions): Promise<See
 async function addressesOf(entry: string, options: JoinSourceOptions): Promise<readonly string[]> {
   const [, kind, place = ""] = SOURCE_PATTERN.exec(entry) ?? [];
   if (kind === "file") {
-    // Reading a pipe would never end. With a full path, `-` is not standard input.
+    // Reject pipes, which could block forever. Resolve the path so that `-` is not read as standard
+    // input.
     await refuseSpecialFile(place);
     return addressesIn(await readInputFile(resolve(place), SOURCE_LIMIT_BYTES));
   }
@@ -105,7 +112,7 @@ async function addressesOf(entry: string, options: JoinSourceOptions): Promise<r
   return records.map(({ name, port }) => joinHostPort(name, port));
 }
 
-/** The words of a text, without comments, which begin with `#`. */
+/** Splits the content at white space and commas, ignoring `#` comments. */
 function addressesIn(bytes: Uint8Array): readonly string[] {
   return decodeText(bytes)
     .text.replaceAll(/#.*$/gm, "")

@@ -1,8 +1,8 @@
 /**
- * Finds out whether an agent still waits for its cluster, and why.
+ * Tracks whether an agent is still waiting to join its cluster, and why.
  *
- * A load balancer that used the list of an agent that has just started would lose all its servers.
- * The member has the rule (`serf.ready`); this file adds what the agent knows about its joins.
+ * A load balancer that trusted the empty list of a freshly started agent would drop all its
+ * backends. The readiness gate itself is `serf.ready`. This file adds the agent's join outcomes.
  */
 import type { Member, SerfReport } from "@x/serf";
 import type { LocalSerf } from "@x/serf/node";
@@ -13,12 +13,12 @@ import type { LogLevel } from "../log/log-level.ts";
 import type { AgentKnowledge, Readiness } from "../readiness.ts";
 import { durationText } from "@x/swim/words/internal";
 
-/** The settings that name addresses to join. */
+/** The settings that provide addresses to join. */
 export type JoinSetting = "start_join" | "retry_join" | "discover";
 
-/** How many outcomes are kept for each setting; the latest ones. */
+/** The number of most recent join outcomes that are kept per setting. */
 export const OUTCOME_LIMIT = 256;
-/** How many addresses the reason names. */
+/** The maximum number of addresses listed in the readiness reason. */
 const NAMED_LIMIT = 3;
 
 const OUTCOME_DESCRIPTIONS: Readonly<Record<AddressOutcome["kind"], string>> = {
@@ -32,7 +32,7 @@ const OUTCOME_DESCRIPTIONS: Readonly<Record<AddressOutcome["kind"], string>> = {
   failed: "cannot be joined",
 };
 
-/** What it needs from the agent. */
+/** The parts of the agent that the tracker uses. */
 export interface ReadinessTrackerOptions {
   readonly serf: Pick<
     LocalSerf,
@@ -45,13 +45,16 @@ export interface ReadinessTrackerOptions {
   readonly log: (level: LogLevel, text: string) => void;
 }
 
-/** Follows the joins and the members of one agent. */
+/** Derives an agent's readiness from its join outcomes and membership changes. */
 export class ReadinessTracker {
   readonly #options: ReadinessTrackerOptions;
-  /** By setting, and then by address, or by text if there is no address. */
+  /** Join outcomes by setting and address. An entry that did not resolve is keyed by its text. */
   readonly #outcomes = new Map<JoinSetting, Map<string, AddressOutcome>>();
   readonly #suspects = new Set<string>();
-  /** The name of each living member, by its address. Readers ask at every change, so no list is searched. */
+  /**
+   * An index of live members, so that reading the readiness after each change needs no linear
+   * search.
+   */
   readonly #liveNamesByAddress = new Map<string, string>();
   readonly #listeners = new Set<() => void>();
   readonly #knowledgeListeners = new Set<() => void>();
@@ -72,9 +75,9 @@ export class ReadinessTracker {
       this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#hadReachedNoPeer = this.#hasJoinTargets && !this.#hasMetOthers;
     this.#wasWaiting = this.#hadReachedNoPeer;
-    // Its snapshot may have had nobody but its former name.
+    // Tell the member not to wait for seeds, since its snapshot may list only its own former name.
     if (!this.#hasJoinTargets) serf.noteSeeds?.([]);
-    // It rejects when the agent stops.
+    // `serf.ready` rejects when the agent stops, which needs no handling here.
     serf.ready.then(
       () => this.#noteReady(),
       () => undefined,
@@ -94,9 +97,10 @@ export class ReadinessTracker {
     };
   }
 
-  /** What the agent's catalogue needs to know. It costs the same in any cluster. */
+  /** The readiness facts that the catalogue needs. The cost is independent of the cluster size. */
   get knowledge(): AgentKnowledge {
-    // Nothing tells whether discovery has no more to find.
+    // With mDNS, only a push/pull sets this flag, because discovery never signals that it is
+    // finished.
     this.#hasExchanged ||= this.#options.config.discover === "" && !this.#expectsPeers();
     const [isReady, hasExchanged] = [this.#options.serf.isReady, this.#hasExchanged];
     return { isReady, isInDoubt: this.#hasReachedNoPeer(), reason: this.#reason(), hasExchanged };
@@ -113,14 +117,14 @@ export class ReadinessTracker {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Takes in an attempt at all addresses of a setting. Those that it no longer has are forgotten. */
+  /** Replaces a setting's outcomes after an attempt to join all of its addresses. */
   replaceOutcomes(setting: JoinSetting, outcomes: readonly AddressOutcome[]): void {
     if (outcomes.length === 0) this.#outcomes.delete(setting);
     else this.#outcomes.set(setting, new Map());
     this.addOutcomes(setting, outcomes);
   }
 
-  /** Takes in an attempt at some addresses of a setting. */
+  /** Records an attempt to join some of a setting's addresses. */
   addOutcomes(setting: JoinSetting, outcomes: readonly AddressOutcome[]): void {
     const known = this.#outcomes.get(setting) ?? new Map<string, AddressOutcome>();
     for (const outcome of outcomes) {
@@ -132,7 +136,9 @@ export class ReadinessTracker {
     this.#reevaluate();
   }
 
-  /** Takes in any join, such as one by hand. An address that has answered has failed no longer. */
+  /**
+   * Clears the recorded failures of addresses that responded to any join, including a manual join.
+   */
   noteAnswers(outcomes: readonly AddressOutcome[]): void {
     for (const known of this.#outcomes.values()) {
       for (const { address, kind, message } of outcomes.filter(hasAnswered)) {
@@ -143,7 +149,7 @@ export class ReadinessTracker {
     this.#reevaluate();
   }
 
-  /** Reports are used since events wait for others to be coalesced with. */
+  /** Tracks membership through reports, because coalescing delays member events. */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind === "member-suspected") {
       if (report.member.status !== "failed") this.#suspects.add(report.member.name);
@@ -183,7 +189,10 @@ export class ReadinessTracker {
     this.#notify();
   }
 
-  /** Every other end of the wait has been told at once, so this is the timeout. */
+  /**
+   * Warns that `ready_timeout` has expired. Every other cause of readiness has already cleared
+   * `#wasWaiting`.
+   */
   #noteReady(): void {
     if (!this.#wasWaiting) return;
     const { config, log } = this.#options;
@@ -192,7 +201,10 @@ export class ReadinessTracker {
     this.#notify();
   }
 
-  /** After a change that may have changed the reason, or ended the doubt. */
+  /**
+   * Updates the readiness gate and notifies listeners after the join outcomes or missing members
+   * change.
+   */
   #reevaluate(): void {
     const { config, serf } = this.#options;
     const hasTriedAll = [...this.#outcomes.values()].every((known) => known.size > 0);
@@ -209,7 +221,10 @@ export class ReadinessTracker {
     this.#notifyKnowledge();
   }
 
-  /** A report comes while the member is still busy with a message. */
+  /**
+   * Defers the listeners, because reports are emitted while the member is still processing a
+   * message.
+   */
   #notifyKnowledge(): void {
     for (const listener of this.#knowledgeListeners) queueMicrotask(listener);
   }
@@ -254,7 +269,7 @@ export class ReadinessTracker {
   }
 }
 
-/** `10.0.0.1:7946 does not answer`. */
+/** Formats an outcome, for example as `10.0.0.1:7946 does not respond`. */
 export function outcomeText(outcome: AddressOutcome): string {
   return `${keyOf(outcome)} ${OUTCOME_DESCRIPTIONS[outcome.kind]}`;
 }

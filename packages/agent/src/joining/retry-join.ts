@@ -1,13 +1,15 @@
-/** The reference's log lines for the attempts of `retry_join`. Source: agent specification §9. */
+/**
+ * Retries a join, with HashiCorp Serf's log lines for `retry_join`. Source: agent specification §9.
+ */
 import { type AttemptStep, joinWithBackoff } from "@x/swim/internal";
 import { durationText } from "@x/swim/words/internal";
 import type { LogLevel } from "../log/log-level.ts";
 
-/** The addresses, the number of attempts, and the functions that it needs. */
+/** Options for `retryJoin`. */
 export interface RetryJoinOptions {
   readonly addresses: readonly string[];
   readonly intervalMs: number;
-  /** Stop after this many attempts beyond the first; 0 = never. */
+  /** The maximum number of retries after the first attempt. 0 means unlimited. */
   readonly maxAttempts: number;
   /** Whether user events from before the join are delivered. Only used for the log. */
   readonly isReplaying: boolean;
@@ -17,18 +19,18 @@ export interface RetryJoinOptions {
   readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
   readonly signal: AbortSignal;
   /**
-   * Whether another live member is known, no matter how. If so, the agent does not stop after the
-   * last attempt. Absent = no.
+   * Returns whether another live member is known. If so, running out of attempts is not fatal. By
+   * default, the member is assumed to be alone.
    */
   readonly hasCompany?: () => boolean;
-  /** Continue if a join has reached only this member itself. Absent = no. */
+  /** Keeps retrying if a join reaches only the local member. Default `false`. */
   readonly mustFindOthers?: boolean;
   /** Returns numbers in [0, 1). */
   readonly random: () => number;
 }
 
 /**
- * Tries to join until it succeeds, for programs that make the join themselves.
+ * Retries a caller-supplied join function with backoff until it succeeds.
  *
  * @returns whether this member has joined a cluster; false after the last attempt or if the signal
  * was aborted.
@@ -43,7 +45,7 @@ export function retryJoin(options: RetryJoinOptions): Promise<boolean> {
   });
 }
 
-/** The level and the text for one step. */
+/** Returns the log level and message for one step of the retry loop. */
 export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel, string] {
   switch (step.kind) {
     case "started":

@@ -1,8 +1,8 @@
 /**
  * Sends the log of an agent to the terminal, syslog and the monitors.
  *
- * Until the agent has started, lines for the terminal wait behind a gate, so that they do not
- * interrupt the start banner. Monitors and syslog get every line at once.
+ * Terminal output is buffered ("gated") until the agent has started, so that it does not interrupt
+ * the startup banner. Monitors and syslog receive every line immediately.
  *
  * Source: agent specification §3 (gate), §4; RPC specification §7 (ring).
  */
@@ -16,7 +16,7 @@ export interface LogSink {
   close(): void;
 }
 
-/** The terminal, the clock, and the log level. */
+/** Options for an `AgentLog`. */
 export interface AgentLogOptions {
   /**
    * The lowest log level that is written to the terminal. Each log monitor chooses its own level.
@@ -32,7 +32,9 @@ export interface AgentLogOptions {
   readonly now: () => Date;
 }
 
-/** How many lines may wait behind the gate. Beyond that, the oldest are dropped. */
+/**
+ * The maximum number of lines buffered during startup. Beyond that, the oldest lines are dropped.
+ */
 export const GATED_LINE_LIMIT = 10_000;
 
 /** The log of one agent. */
@@ -81,10 +83,10 @@ export class AgentLog {
   }
 
   /**
-   * Shows the waiting lines in order. Later lines appear at once. A second call has no effect.
+   * Writes the lines buffered during startup to the terminal, and stops buffering. Idempotent.
    *
-   * The lines are formatted only now. The first use of local time loads the engine's time zones,
-   * which takes as long as the rest of the start until the ports are open.
+   * Formatting is deferred until now because the first use of local time loads the time zone data,
+   * which would double the time until the agent's ports are open.
    */
   openGate(): void {
     const waiting = this.#gated ?? [];
@@ -124,7 +126,7 @@ class LazyRecord implements LogRecord, LogEntry {
   get text(): string {
     if (typeof this.#text === "string" && this.#isFinal) return this.#text;
     const text = typeof this.#text === "string" ? this.#text : this.#text();
-    // The formatted line ends with a newline, so one is removed here. Further ones stay.
+    // Strip one trailing newline, because formatting appends one.
     this.#text = text.endsWith("\n") ? text.slice(0, -1) : text;
     this.#isFinal = true;
     return this.#text;

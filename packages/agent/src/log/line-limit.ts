@@ -1,6 +1,6 @@
 /**
- * Limits the log lines that other members can cause. Further lines within the period are counted,
- * and the number is logged once.
+ * Rate-limits log lines that other members can trigger. Excess lines are suppressed, and their
+ * count is logged once.
  *
  * Source: wire specification §13 (logs are rate-limited).
  */
@@ -9,18 +9,18 @@ import type { LogLevel } from "./log-level.ts";
 
 export { LineLimit };
 
-/** The usual limit: this many lines of one kind … */
+/** The default number of lines of one kind that are allowed per window. */
 export const LINE_LIMIT = 500;
-/** … within this many milliseconds. */
+/** The length of the rate limit window. */
 export const LINE_WINDOW_MS = 10_000;
 
 /** Writes one log line. */
 export type WriteLine = (level: LogLevel, text: string) => void;
 
 /**
- * Applies the usual limit to the lines of one job, for each level separately.
+ * Wraps a log function with the default rate limit, applied separately to each level.
  *
- * @param subject - completes `12 more lines about …`.
+ * @param subject - completes the message `Suppressed 12 more lines about …`.
  */
 export function limitLines(subject: string, write: WriteLine): WriteLine {
   const limit = new LineLimit(LINE_LIMIT, LINE_WINDOW_MS);
@@ -31,7 +31,7 @@ export function limitLines(subject: string, write: WriteLine): WriteLine {
   };
 }
 
-/** Writes lines under the agent's own name. @internal */
+/** Returns a function that logs under the `agent` component. @internal */
 export function agentLines(log: {
   log(level: LogLevel, source: "agent", text: string): void;
 }): WriteLine {

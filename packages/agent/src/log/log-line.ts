@@ -1,8 +1,8 @@
 /**
  * Formats log lines.
  *
- * Operators search for these lines, so their format is exactly the reference's. Control characters
- * other than newline are escaped, so that received text cannot change the terminal.
+ * The format matches HashiCorp Serf's exactly, because operators search for these lines. Control
+ * characters other than newline are escaped to prevent terminal injection.
  *
  * Source: agent specification §4.
  */
@@ -28,7 +28,7 @@ function twoDigits(value: number): string {
 }
 
 /**
- * `2026/11/23 21:02:54 [INFO] agent: Serf agent starting`, local time.
+ * Formats a record as a text line, with a timestamp in local time.
  *
  * @example
  * formatLogLine({ time: new Date(2026, 10, 23, 21, 2, 54), level: "INFO", component: "agent", text: "x" }); // => "2026/11/23 21:02:54 [INFO] agent: x"
@@ -40,7 +40,7 @@ export function formatLogLine(record: LogRecord): string {
   return `${date} ${clock} [${record.level}] ${record.component}: ${harmless(record.text)}`;
 }
 
-/** One JSON object on one line, for programs. */
+/** Formats a record as a single line of JSON. */
 export function formatLogJson(record: LogRecord): string {
   return JSON.stringify({
     time: record.time.toISOString(),
@@ -53,7 +53,7 @@ export function formatLogJson(record: LogRecord): string {
 /** The longest name in a log line, in characters. */
 export const LOGGED_NAME_LIMIT = 256;
 
-/** The name of an event, a query or a member for a log line. Other members may have chosen it. */
+/** Sanitises and truncates an untrusted event, query or member name for logging. */
 export function nameForLog(name: string): string {
   return shortened(oneLine(name), LOGGED_NAME_LIMIT);
 }

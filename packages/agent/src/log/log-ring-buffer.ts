@@ -15,7 +15,7 @@ export interface LogEntry {
 /** How many lines are kept. */
 export const LOG_RING_LIMIT = 512;
 
-/** Keeps the newest lines, and passes every new one to the listeners. */
+/** A ring buffer of recent log lines, which also passes each new line to its subscribers. */
 export class LogRing {
   readonly #entries: BoundedQueue<LogEntry>;
   readonly #listeners = new Set<(entry: LogEntry) => void>();
@@ -32,7 +32,7 @@ export class LogRing {
     for (const listener of this.#listeners) listener(entry);
   }
 
-  /** Oldest first. */
+  /** Returns the buffered lines, oldest first. */
   entries(): readonly LogEntry[] {
     return this.#entries.peek();
   }

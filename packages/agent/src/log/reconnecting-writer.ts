@@ -1,31 +1,31 @@
 /**
- * Writes lines to a program that may stop and restart: a syslog daemon, or a program that sends to
- * it.
- * Lines wait while the program is away, up to a limit. Dropped lines are counted, and the number is
- * written in a line of its own.
+ * Writes lines to a receiver that may restart, such as a syslog daemon or a `logger` process.
+ *
+ * While the receiver is down, lines are buffered up to a limit. Excess lines are dropped, and a
+ * later line reports how many.
  */
 import type { Writable } from "node:stream";
 import { BoundedQueue } from "@x/swim/queue/internal";
 
-/** How many bytes may wait. Further lines are dropped and counted. */
+/** The maximum size of the buffered lines. Excess lines are dropped and counted. */
 export const PENDING_BYTES_LIMIT: number = 1024 * 1024;
-/** Wait before a lost output is opened again, in milliseconds. */
+/** The delay before a closed output is reopened. */
 const REOPEN_DELAY_MS = 1_000;
 
-/** What a {@link ReconnectingWriter} needs. */
+/** Options for a {@link ReconnectingWriter}. */
 export interface ReconnectingWriterOptions {
   /** Opens the output again. The stream must emit `close` when its reader is gone. */
   readonly reopen: () => Promise<Writable>;
   readonly lossLine: (count: number) => string;
 }
 
-/** Writes lines in order, each once, unless the reader stops in the middle. */
+/** Delivers each line once and in order, unless the receiver exits during a write. */
 export class ReconnectingWriter {
   readonly #options: ReconnectingWriterOptions;
   #output: Writable | undefined;
   /** Lines that the system has not accepted yet, oldest first. */
   readonly #pending = new BoundedQueue<string>({ bytes: PENDING_BYTES_LIMIT });
-  /** How many of these were passed to the current output, counted from the first. */
+  /** The number of lines at the head of `#pending` that are being written to the current output. */
   #inFlightCount = 0;
   #droppedCount = 0;
   #isClosed = false;
@@ -61,7 +61,7 @@ export class ReconnectingWriter {
   #attach(output: Writable): void {
     this.#output = output;
     this.#inFlightCount = 0;
-    // The `close` event handles the loss, so the error itself is not needed.
+    // Ignore errors, because the `close` event that follows triggers the reconnect.
     output.on("error", () => {});
     output.once("close", () => {
       this.#output = undefined;

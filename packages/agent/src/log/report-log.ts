@@ -1,5 +1,5 @@
 /**
- * Writes the reports of the protocol cores to the log. Every kind has a limit, so that others
+ * Logs the reports of the protocol cores. Each kind of report is rate-limited, so that remote peers
  * cannot fill the disk.
  *
  * Source: wire specification §13 (logs are rate-limited).
@@ -15,20 +15,20 @@ import type { LogLevel } from "./log-level.ts";
 import { LINE_LIMIT, LineLimit } from "./line-limit.ts";
 import { type LogComponent, oneLine, shortened } from "./log-line.ts";
 
-/**
- * How many lines of one such kind may appear within the period. Further ones are counted, and the
- * number is logged once.
- */
+/** The number of lines allowed per window for each kind in `PEER_TRIGGERED_KINDS`. */
 export const PEER_TRIGGERED_LINE_LIMIT = 20;
-/** The period of that limit, in milliseconds. */
+/** The length of the rate limit window. */
 export const PEER_TRIGGERED_WINDOW_MS = 10_000;
 
-/** The limit for joins, for leaves, for failures and for reaps: a whole cluster may have each. */
+/**
+ * The limit for each of joins, leaves, failures and reaps. It is high because these can affect the
+ * whole cluster at once.
+ */
 export const MEMBER_LINE_LIMIT = 2_000;
-/** The limit for changes of tags, which one member can repeat at any rate. */
+/** The limit for tag updates. It is lower because a single member can send them at any rate. */
 export const UPDATE_LINE_LIMIT = 100;
 
-/** The longest line, in characters. Names in it may be as long as a packet. */
+/** Lines are truncated to this many characters, because a name can be as long as a packet. */
 export const REPORT_TEXT_LIMIT = 1_024;
 
 const LEVELS: Readonly<Record<ReportLevel, LogLevel>> = {
@@ -38,7 +38,7 @@ const LEVELS: Readonly<Record<ReportLevel, LogLevel>> = {
   error: "ERR",
 };
 
-/** Kinds of reports that others on the network can cause without limit. */
+/** The kinds of report that a remote peer can trigger at will. */
 const PEER_TRIGGERED_KINDS: ReadonlySet<string> = new Set([
   "stream-accepted",
   "stream-rejected",
@@ -76,8 +76,8 @@ const PEER_TRIGGERED_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Each name in conflict has its own limit for lines, so that one conflict does not hide another.
- * Beyond this number of limits, further names share one.
+ * Name conflicts are rate-limited per name, so that one conflict cannot hide another. Once this
+ * many rate limit keys exist, additional names share one key.
  */
 const SEPARATE_NAME_LIMIT = 64;
 
@@ -114,7 +114,7 @@ export class ReportLog {
     this.#write(level, component, shortened(oneLine(text), REPORT_TEXT_LIMIT));
   }
 
-  /** For what the sockets report: refused streams and errors. */
+  /** Logs a transport report, such as a rejected stream or a socket error. */
   handleTransport(report: TransportReport, nowMs: number): void {
     const reportHidden = this.#suppressedLine("WARN", "memberlist", report.kind);
     if (!this.#limits.allows(report.kind, nowMs, reportHidden)) return;
@@ -141,7 +141,9 @@ export class ReportLog {
       this.#write(level, component, `Suppressed ${count} more lines of this kind: ${kind}`);
   }
 
-  /** Both layers report name conflicts, each with its own text. */
+  /**
+   * The key includes the component, because memberlist and Serf each log the same name conflict.
+   */
   #conflictKey(component: LogComponent, name: string): string {
     const own = `${component} ${name}`;
     return this.#limits.has(own) || this.#limits.kindCount < SEPARATE_NAME_LIMIT ? own : component;

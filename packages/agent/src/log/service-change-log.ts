@@ -1,8 +1,9 @@
 /**
- * Logs the drains of other members, and each change of their instances. So the log of any agent tells
- * what happened, also after the drained machine is gone.
+ * Logs other members' drains and instance changes, so that any agent's log shows what happened even
+ * after the affected machine is gone.
  *
- * An agent fetches no document for its log. So it names the ids only once its catalogue has a reader.
+ * The agent never fetches service documents just for logging. Instance IDs therefore appear only
+ * once the catalogue has a consumer.
  */
 import type { SerfReport, Tags } from "@x/serf";
 import type { CatalogueView, Instance } from "@x/serf/services";
@@ -17,20 +18,24 @@ import {
   tagInstanceFacts,
 } from "./service-change-messages.ts";
 
-/** What was seen last of a member. */
+/** The last observed state of a member. */
 interface LastSeen {
   readonly tags: Tags;
   /**
-   * What a member has when it is first seen, or what its tags have told already, is no change, though
-   * its document comes later.
+   * Prevents a late service document from being logged as a change. `first` means that the member
+   * is unchanged since it was discovered, and `logged` that its state was already logged from its
+   * tags.
    */
-  readonly stage: "first" | "told" | "changed";
+  readonly stage: "first" | "logged" | "changed";
 }
 
-/** The own member is left out, since the agent knows more of it than it announces. */
+/** Skips the local member, whose changes are logged in more detail elsewhere. */
 export class ServiceChangeLog {
   readonly #localName: string;
-  /** Each has its own limit, so that flapping services cannot hide a drain. */
+  /**
+   * Drains and state changes have separate rate limits, so that flapping services cannot hide a
+   * drain.
+   */
   readonly #logDrain: WriteLine;
   readonly #logState: WriteLine;
   readonly #seen = new Map<string, LastSeen>();
@@ -42,7 +47,7 @@ export class ServiceChangeLog {
     this.#logState = limitLines("services of other members", log);
   }
 
-  /** Takes reports and not events, since those are coalesced and would miss a short drain. */
+  /** Uses reports because member events are coalesced, which could hide a short drain. */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind !== "member-changed" || report.member.name === this.#localName) return;
     const { name, tags } = report.member;
@@ -56,16 +61,19 @@ export class ServiceChangeLog {
     const [old, now] = [tagInstanceFacts(before), tagInstanceFacts(report.member)];
     this.#drains(drainLines(old, now));
     if (seen === undefined) return;
-    // Port tags and letters are told differently, but a service does not go when its member gets a document.
+    // Members with and without a service document are logged in different forms. When the form
+    // changes, ignore the old states so that they are not logged as removed.
     const isSameForm = hasDocument(before.tags) === hasDocument(tags) || now.states.size === 0;
     this.#states(stateLines(isSameForm ? old : { ...old, states: new Map() }, now));
   }
 
-  /** Takes the instances from this catalogue from now on. Only the first call counts. */
+  /**
+   * Switches from tags to the catalogue as the source of instance changes. Later calls are ignored.
+   */
   follow(catalogue: CatalogueView): void {
     if (this.#hasCatalogue) return;
     this.#hasCatalogue = true;
-    for (const [name, { tags }] of this.#seen) this.#seen.set(name, { tags, stage: "told" });
+    for (const [name, { tags }] of this.#seen) this.#seen.set(name, { tags, stage: "logged" });
     const known = new Map<string, readonly Instance[]>(
       catalogue.members().map(({ name }) => [name, catalogue.instancesOn(name)]),
     );
@@ -78,9 +86,9 @@ export class ServiceChangeLog {
         }
         known.set(name, after);
         const [old, now] = [instanceFacts(before), instanceFacts(after)];
-        // A missing member has not been seen.
-        const { stage = "told" } = this.#seen.get(name) ?? {};
-        if (stage !== "told") this.#drains(drainLines(old, now));
+        // A missing member has no entry in `#seen`, so nothing is logged for it.
+        const { stage = "logged" } = this.#seen.get(name) ?? {};
+        if (stage !== "logged") this.#drains(drainLines(old, now));
         if (stage === "changed") this.#states(stateLines(old, now));
       }
     });

@@ -1,4 +1,7 @@
-/** The log lines about a change of another member's services, from its tags or from its document. */
+/**
+ * Builds the log messages for changes to another member's services, from its tags or its service
+ * document.
+ */
 import type { Member, Tags } from "@x/serf";
 import { type Instance, instancesOf } from "@x/serf/services";
 import {
@@ -12,24 +15,26 @@ import {
 } from "@x/services/internal";
 import { nameForLog } from "./log-line.ts";
 
-/** A line names at most so many services of a member. */
+/** The maximum number of service names in one line. */
 const SERVICES_LIMIT = 4;
 
-/** What is logged of a member, at one moment. The lines are the differences of two of these. */
+/** A snapshot of a member's drains and states. Log lines come from comparing two snapshots. */
 export interface LoggedFacts {
   readonly drains: ReadonlyMap<string, LoggedDrain>;
-  /** By the beginning of a sentence, such as `Service web on a is`: its end. */
+  /** Maps a message prefix, such as `Service web on a is`, to the state that completes it. */
   readonly states: ReadonlyMap<string, string>;
 }
 
 interface LoggedDrain {
-  /** Such as `the service web on a`. */
+  /** What is drained, for example `the service web on a`. */
   readonly subject: string;
-  /** That of one instance is announced only while there is room. */
+  /**
+   * May be undefined for an instance drain, whose reason is announced only if the tags have room.
+   */
   readonly reason: string | undefined;
 }
 
-/** The drains of the whole member and of whole services, which every agent sees in tags. */
+/** Extracts member drains and service drains, which are always visible in tags. */
 export function tagDrainFacts({ name, tags }: Pick<Member, "name" | "tags">): LoggedFacts {
   const drains = drainsInTags(tags).map((drain): [string, LoggedDrain] => {
     const what = drain.service === undefined ? "the member" : `${describeTarget(drain)} on`;
@@ -39,8 +44,8 @@ export function tagDrainFacts({ name, tags }: Pick<Member, "name" | "tags">): Lo
 }
 
 /**
- * What tags show of instances, for an agent that has no documents. It only counts the letters, since a
- * position means nothing without its document.
+ * Extracts instance states from tags alone. For a member with a service document, the states are
+ * only counted, because matching them to instances would require the document.
  */
 export function tagInstanceFacts({ name, tags }: Pick<Member, "name" | "tags">): LoggedFacts {
   const portTags = portTagInstances(tags);
@@ -78,7 +83,7 @@ export function tagInstanceFacts({ name, tags }: Pick<Member, "name" | "tags">):
   return { drains, states: new Map([[`The instances on ${nameForLog(name)} are`, state]]) };
 }
 
-/** The instances of one member as a catalogue has them, with their services and ids. */
+/** Extracts the states and drains of one member's instances from the catalogue. */
 export function instanceFacts(instances: readonly Instance[]): LoggedFacts {
   const [drains, states] = [new Map<string, LoggedDrain>(), new Map<string, string>()];
   for (const { service, id, member, check, withheld, ownDrainReason } of instances) {
@@ -91,7 +96,7 @@ export function instanceFacts(instances: readonly Instance[]): LoggedFacts {
   return { drains, states };
 }
 
-/** The drains that have started or ended, and those with a new reason. */
+/** Returns a line for each drain that has started, ended or changed its reason. */
 export function drainLines({ drains: old }: LoggedFacts, { drains: now }: LoggedFacts): string[] {
   const line = (what: string, { subject, reason }: LoggedDrain): string =>
     `Drain ${what}: ${subject}${reason === undefined ? "" : `, reason ${JSON.stringify(reason)}`}`;
@@ -103,14 +108,17 @@ export function drainLines({ drains: old }: LoggedFacts, { drains: now }: Logged
   ];
 }
 
-/** The states that have changed. A drain has a line of its own. */
+/** Returns a line for each state change, except for drains, which `drainLines` covers. */
 export function stateLines({ states: old }: LoggedFacts, { states: now }: LoggedFacts): string[] {
   return [...new Set([...old.keys(), ...now.keys()])]
     .filter((what) => old.get(what) !== now.get(what) && now.get(what) !== "drained")
     .map((what) => `${what} ${now.get(what) ?? "no longer announced"}`);
 }
 
-/** A tag `role` has no state. */
+/**
+ * Returns the instances declared by port tags. The `role` tag is ignored because it has no health
+ * state.
+ */
 function portTagInstances(tags: Tags): ReturnType<typeof instancesOf> {
   return instancesOf({ name: "", status: "alive", tags: { ...tags, role: "" } });
 }

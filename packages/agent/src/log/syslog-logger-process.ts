@@ -2,14 +2,14 @@
  * Uses the system's `logger` program to send lines to a syslog daemon with a datagram socket, which
  * Node cannot open.
  *
- * Several programs have this name. The one of util-linux reads a priority at the start of each line
- * and can use any socket path. Those of BusyBox (Alpine), macOS and the BSDs have one priority for
- * all lines and use only the default socket.
+ * Implementations of `logger` differ. The util-linux version reads a priority from each line and
+ * accepts any socket path. The BusyBox (Alpine), macOS and BSD versions use a fixed priority and
+ * the default socket.
  */
 import { execFile, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 
-/** Which options the installed `logger` has. */
+/** The installed implementation of `logger`. */
 export type LoggerKind = "util-linux" | "plain";
 
 /** @returns which `logger` is installed. @throws the system's error if there is none. */
@@ -25,10 +25,10 @@ export function findLogger(): Promise<LoggerKind> {
 /**
  * Starts a `logger`, which reads lines until its input ends.
  *
- * It runs in its own session and ignores the usual signals. Otherwise a signal to all processes of
- * the agent, from a terminal or a supervisor, would also stop the agent's last lines. The option
- * `--id` is not used: it sends the agent's process number, which the system refuses in a container
- * without root.
+ * The process runs in its own session and ignores termination signals. Otherwise a terminal or
+ * supervisor that signals all of the agent's processes would cut off the last log lines.
+ *
+ * `--id` is not used, because the system rejects sending the agent's PID in a rootless container.
  */
 export function startLogger(words: readonly string[]): Promise<Writable> {
   return new Promise((resolve, reject) => {

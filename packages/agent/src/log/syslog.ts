@@ -27,7 +27,9 @@ const SEVERITIES: Readonly<Record<LogLevel, readonly [number, string]>> = {
 };
 const SOCKET_PATHS = ["/dev/log", "/var/run/syslog", "/var/run/log"];
 
-/** @returns the number of a facility, in upper or lower case; `undefined` if it does not exist. */
+/**
+ * Returns the number for a case-insensitive facility name, or `undefined` if the name is unknown.
+ */
 export function facilityNumber(name: string): number | undefined {
   const upper = name.toUpperCase();
   const local = /^LOCAL([0-7])$/.exec(upper);
@@ -38,7 +40,7 @@ export function facilityNumber(name: string): number | undefined {
 
 const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
-/** `agent: Serf agent starting`, on one line and without control characters. */
+/** Formats a record as `component: message`, on one line and without control characters. */
 function messageOf(record: LogRecord): string {
   return `${record.component}: ${harmless(record.text.replaceAll("\n", " "))}`;
 }
@@ -47,7 +49,7 @@ function priorityOf(record: LogRecord, facility: number): number {
   return facility * 8 + SEVERITIES[record.level][0];
 }
 
-/** `<133>Nov 23 21:34:21 serf[5736]: agent: Serf agent starting` and a newline. */
+/** Formats a line such as `<133>Nov 23 21:34:21 serf[5736]: agent: Serf agent starting`. */
 export function formatSyslogLine(record: LogRecord, facility: number, pid: number): string {
   const { time } = record;
   const clock = [time.getHours(), time.getMinutes(), time.getSeconds()]
@@ -89,7 +91,7 @@ function connectStream(path: string): Promise<Writable> {
   });
 }
 
-/** One `logger` for all levels. Each line begins with its priority. */
+/** Uses a single `logger` process, and prefixes each line with its priority. */
 async function utilLinuxSink(path: string, facility: number): Promise<LogSink> {
   const tag = `serf[${process.pid}]`;
   const start = (): Promise<Writable> =>
@@ -102,8 +104,8 @@ async function utilLinuxSink(path: string, facility: number): Promise<LogSink> {
 }
 
 /**
- * One `logger` for each level, since each has a fixed priority. Lines of different levels may
- * change their order.
+ * Uses one `logger` process per level, because each process has a fixed priority. Lines of
+ * different levels may be reordered.
  */
 async function plainLoggerSink(facilityName: string): Promise<LogSink> {
   const sinks = new Map<LogLevel, LogSink>();
@@ -151,7 +153,7 @@ export async function openSyslog(
         formatSyslogLine(record, facility, process.pid),
       );
     } catch {
-      // A datagram socket refuses a stream connection. The system's `logger` can use it.
+      // The path may be a datagram socket, which Node cannot open, so fall back to `logger`.
       try {
         return await openLogger(path, facilityName, facility);
       } catch (error) {

@@ -1,8 +1,8 @@
 /**
- * The query that asks a reader whether it shows a member's drain.
+ * The query that asks catalogue consumers whether they have seen a member's drain.
  *
- * Question and answer are JSON. The question names its member, since a program beside HashiCorp's agent
- * does not learn who has sent a query.
+ * The request and the response are JSON. The request includes the member's name, because HashiCorp
+ * Serf does not tell RPC clients who sent a query.
  */
 import {
   type CatalogueView,
@@ -14,37 +14,42 @@ import {
 import { parsedObject } from "../formats/json.ts";
 import { CONFIRM_QUERY } from "../rpc/commands/service-queries.ts";
 
-/** An answer names at most so many services, so that it always fits. */
+/** The maximum number of services in a response, which keeps it within the size limit. */
 const NAME_LIMIT = 5;
 
-/** The drain that a reader is asked about. */
+/** The drain to confirm. */
 export interface ConfirmRequest extends DrainTarget {
   readonly member: string;
 }
 
-/** What a reader shows. Its texts come from another member: escape them before you show them. */
+/** A consumer's view of the drain. The strings are untrusted, so escape them before display. */
 export interface ConfirmResponse {
-  /** Whether it has a list. Without one it leaves its files as they are, whatever it has heard. */
+  /**
+   * False while the consumer's list state is `unknown`. It then leaves its files unchanged, even if
+   * it has seen the drain.
+   */
   readonly hasList: boolean;
   readonly showsDrain: boolean;
-  /** The services of the drained instances that have no usable instance left there. */
+  /** The drained services for which the consumer sees no usable instance. */
   readonly emptyServices: readonly string[];
 }
 
-/** What answers the query: the list of an agent, or of a gateway beside it. */
+/** The catalogue of the responding agent or gateway. */
 export interface ConfirmingReader {
   readonly catalogue: CatalogueView;
   readonly state: ListState;
 }
 
-/** The payload of the query. */
+/** Encodes the query payload. */
 export function encodeConfirmRequest({ member, service, id }: ConfirmRequest): Uint8Array {
   return Buffer.from(JSON.stringify({ member, service, id }));
 }
 
 /**
- * @param read - is called only for this query, since an agent fetches no documents before it is read.
- * @returns `undefined` for any other query. Do not answer then.
+ * Builds the response to a drain confirmation query.
+ *
+ * @param read - called lazily, because reading the catalogue makes the agent fetch documents.
+ * @returns `undefined` for any other query, to which the caller must not respond.
  */
 export function confirmResponse(
   query: { readonly name: string; readonly payload: Uint8Array },
@@ -64,7 +69,9 @@ export function confirmResponse(
   return Buffer.from(JSON.stringify(answer));
 }
 
-/** @returns `undefined` for any other answer, such as that of a handler for all queries. */
+/**
+ * Returns `undefined` for an unrelated payload, such as the output of a catch-all query handler.
+ */
 export function parseConfirmResponse(payload: Uint8Array): ConfirmResponse | undefined {
   const { hasList, showsDrain, emptyServices } = parsedObject(Buffer.from(payload).toString());
   if (typeof hasList !== "boolean" || typeof showsDrain !== "boolean") return undefined;
@@ -72,7 +79,7 @@ export function parseConfirmResponse(payload: Uint8Array): ConfirmResponse | und
   return { hasList, showsDrain, emptyServices: names.filter((name) => typeof name === "string") };
 }
 
-/** The services of the instances that a drain covers, if they have no usable instance. */
+/** Returns the services that the drain affects and that have no usable instance left. */
 export function emptyServices(catalogue: CatalogueView, drain: ConfirmRequest): string[] {
   const names = catalogue
     .instancesOn(drain.member)
@@ -82,7 +89,9 @@ export function emptyServices(catalogue: CatalogueView, drain: ConfirmRequest): 
   return [...new Set(names)];
 }
 
-/** An instance that the reader does not list is no proof: it may still learn of it from an older announcement. */
+/**
+ * An unlisted instance does not count as drained, because an older announcement could still add it.
+ */
 function showsDrain(catalogue: CatalogueView, { member, service, id }: ConfirmRequest): boolean {
   if (id === undefined)
     return drainReason(catalogue.member(member)?.tags ?? {}, service) !== undefined;

@@ -1,8 +1,9 @@
 /**
- * The query that asks one member what is not gossiped about one of its instances.
+ * The query that fetches instance details that are not gossiped, such as check output.
  *
- * Its payload is the id, or empty for the member itself. An answer is a line of JSON, and then the
- * output of the checks. Times come with the member's own clock, so they can be shifted to the reader's.
+ * The payload is the instance ID, or empty for the member itself. The response is a line of JSON
+ * followed by the check output. It includes the responder's current time, so that the requester can
+ * correct for clock skew.
  */
 import type { ServiceInstance } from "@x/serf/services";
 import { DOCUMENT_TAG, type Drain } from "@x/services/internal";
@@ -14,23 +15,28 @@ import {
 } from "../rpc/client/check-output-query.ts";
 import { INSTANCE_QUERY } from "../rpc/commands/service-queries.ts";
 
-/** Members of earlier releases do not answer, so this is also how long they delay a reader. */
+/**
+ * Kept short, because members of earlier releases never respond and always cost the full timeout.
+ */
 const RESPONSE_TIMEOUT_MS = 1_000;
-/** Each instance takes one query, and other members decide how many there are. */
+/**
+ * Caps the queries, because each instance needs one and members can announce any number of
+ * instances.
+ */
 const QUERIED_INSTANCE_LIMIT = 64;
-/** A reason is cut to this, so that the line always fits into an answer. */
+/** Drain reasons are truncated to this length, so that the JSON line always fits in a response. */
 const REASON_LENGTH = 100;
 
 /**
- * What a member says of an instance. Times are Unix milliseconds on the reader's clock. Texts come
- * from another member: escape them before you show them.
+ * The details that a member reports for an instance. Times are Unix milliseconds, adjusted to the
+ * local clock. The strings are untrusted, so escape them before display.
  */
 export interface InstanceDetails {
-  /** Of the checks that do not pass. */
+  /** The output of the checks that are not passing. */
   readonly output?: string | undefined;
-  /** Since when a check has not passed. */
+  /** When the instance stopped passing its checks. */
   readonly sinceMs?: number | undefined;
-  /** When its hold for flapping ends if it stays stable. */
+  /** When flap damping will release the instance, provided that it stays stable. */
   readonly heldUntilMs?: number | undefined;
   readonly drain?: Drain | undefined;
 }
@@ -39,38 +45,44 @@ export interface InstanceDetails {
 type QueriedInstance = ServiceInstance & { readonly id?: string };
 
 /**
- * Fetches the outputs of those instances whose member is alive and whose check does not pass: for at
- * most 32 services, and 64 instances of members with a document. It ends as soon as all have
- * answered, and after two seconds otherwise.
+ * Fetches the check output of non-passing instances on alive members. It covers at most 32 services
+ * declared by port tags, and 64 instances declared in service documents. Resolves when all members
+ * have responded, or after two seconds.
  *
- * An output is text from another member: escape it before you show it.
+ * The output is untrusted, so escape it before display.
  *
- * @returns no entry for an instance that was not asked or did not answer.
+ * @returns the output by instance, omitting instances that were skipped or got no response.
  * @throws what `ask` throws.
  */
 export async function fetchCheckOutputs<Instance extends ServiceInstance>(
   instances: readonly Instance[],
   ask: AskCluster,
 ): Promise<ReadonlyMap<Instance, string>> {
-  const troubled = instances.filter(({ check }) => check !== "passing");
-  const details = await fetchDetails(troubled, troubled.filter(hasDocument), ask);
+  const unhealthy = instances.filter(({ check }) => check !== "passing");
+  const details = await fetchDetails(unhealthy, unhealthy.filter(hasDocument), ask);
   return new Map(
     [...details].flatMap(([each, { output }]) => (output === undefined ? [] : [[each, output]])),
   );
 }
 
-/** As {@link fetchCheckOutputs}, with times and drains for at most 64 instances. */
+/**
+ * Like {@link fetchCheckOutputs}, but also fetches timestamps and drains for up to 64 instances.
+ */
 export function fetchInstanceDetails<Instance extends ServiceInstance>(
   instances: readonly Instance[],
   ask: AskCluster,
 ): Promise<ReadonlyMap<Instance, InstanceDetails>> {
   const notable = instances.filter((each) => each.check !== "passing" || each.state === "draining");
-  // The others have their output also without a query of their own.
+  // Prioritise instances from service documents, because a separate query already fetches the
+  // output for port tags.
   const first = notable.toSorted((left, right) => +hasDocument(right) - +hasDocument(left));
   return fetchDetails(notable, first, ask);
 }
 
-/** The drain of a whole member; `undefined` if it has none, or does not answer. */
+/**
+ * Fetches a member-wide drain. Returns `undefined` if the member is not drained or does not
+ * respond.
+ */
 export async function fetchMemberDrain(
   member: string,
   ask: AskCluster,
@@ -78,7 +90,7 @@ export async function fetchMemberDrain(
   return (await queryDetails(member, "", ask))?.drain;
 }
 
-/** The answer to the query, with as much of the output as fits into `byteLimit`. */
+/** Encodes the response, truncating the output to fit `byteLimit`. */
 export function encodeDetailsResponse(details: InstanceDetails, byteLimit: number): Uint8Array {
   const { output, drain, ...times } = details;
   const shortDrain = drain && { ...drain, reason: drain.reason.slice(0, REASON_LENGTH) };
@@ -92,7 +104,7 @@ function hasDocument({ member }: ServiceInstance): boolean {
   return DOCUMENT_TAG in member.tags;
 }
 
-/** @param singles - those that are asked one by one. */
+/** @param singles - the instances to query individually. */
 async function fetchDetails<Instance extends QueriedInstance>(
   instances: readonly Instance[],
   singles: readonly Instance[],
@@ -129,24 +141,26 @@ async function queryDetails(
   return answer && readDetails(answer.toString());
 }
 
-/** @returns `undefined` for any other text, such as that of a handler for all queries. */
+/**
+ * Returns `undefined` for an unrelated payload, such as the output of a catch-all query handler.
+ */
 function readDetails(answer: string): InstanceDetails | undefined {
   const [, line = "", output] = /^([^\n]*)(?:\n(.*))?$/s.exec(answer) ?? [];
-  const said = parsedObject(line);
-  if (typeof said["nowMs"] !== "number") return undefined;
-  const shiftMs = Date.now() - said["nowMs"];
+  const fields = parsedObject(line);
+  if (typeof fields["nowMs"] !== "number") return undefined;
+  const shiftMs = Date.now() - fields["nowMs"];
   const time = (value: unknown): number | undefined => {
     const timeMs = typeof value === "number" ? new Date(value + shiftMs).getTime() : Number.NaN;
     return Number.isNaN(timeMs) ? undefined : timeMs;
   };
   const text = (value: unknown): string | undefined =>
     typeof value === "string" ? value : undefined;
-  const drain = Object(said["drain"]) as Readonly<Record<string, unknown>>;
+  const drain = Object(fields["drain"]) as Readonly<Record<string, unknown>>;
   const reason = text(drain["reason"]);
   return {
     ...(output !== undefined && { output }),
-    sinceMs: time(said["sinceMs"]),
-    heldUntilMs: time(said["heldUntilMs"]),
+    sinceMs: time(fields["sinceMs"]),
+    heldUntilMs: time(fields["heldUntilMs"]),
     ...(reason !== undefined && {
       drain: {
         service: text(drain["service"]),

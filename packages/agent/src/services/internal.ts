@@ -1,8 +1,8 @@
 /**
- * `@x/agent/services/internal`: what runs checks, for the agent and for the commands. An agent without
- * instances does not load it. Any version may change it.
+ * `@x/agent/services/internal`: the health check runners, for the agent and the CLI. An agent
+ * without instances never loads this module. It has no stability guarantee.
  *
- * The rules are in `@x/services`. Their driver is `services/member/member-driver.ts`.
+ * The pure state machine is in `@x/services`, and `services/member/member-driver.ts` drives it.
  *
  * @internal
  * @packageDocumentation

@@ -1,7 +1,7 @@
-/** What is wrong with the files that keep an agent's services, as keys of its statistics. */
+/** Encodes state file errors as entries in the agent's statistics, where the doctor reads them. */
 import type { Tags } from "@x/serf";
 
-/** A file that the agent could not use gets this ending. */
+/** The suffix that is appended to a damaged file to quarantine it. */
 export const QUARANTINE_SUFFIX = ".damaged";
 
 const UNWRITTEN = "unwritten_file:";
@@ -9,13 +9,13 @@ const SET_ASIDE = "damaged_file:";
 const BROKEN = "broken_file:";
 const RELOAD_FAILED_AT = "reload_failed_at";
 
-/** The faults of one agent. */
+/** The problems with one agent's state and configuration files. */
 export interface StateFileErrors {
-  /** Files whose last write has failed, with the system's words. */
+  /** The files whose last write failed, each with the system's error message. */
   readonly unwritten: readonly { readonly path: string; readonly fault: string }[];
-  /** The paths of files that were set aside, and are still there. */
+  /** The paths of quarantined files that still exist. */
   readonly setAside: readonly string[];
-  /** The paths of configuration files whose services or checks the start has left out. */
+  /** The paths of configuration files whose services or checks were skipped at startup. */
   readonly broken?: readonly string[];
   /**
    * The time of the last reload, if it failed. The errors are omitted because they may quote the
@@ -24,7 +24,7 @@ export interface StateFileErrors {
   readonly reloadFailedAt?: string | undefined;
 }
 
-/** Keys for the group `agent`; none if nothing is wrong. */
+/** Returns the entries for the `agent` section of the statistics. Empty if there are no errors. */
 export function stateFileErrorStats({
   unwritten = [],
   setAside = [],
@@ -39,7 +39,7 @@ export function stateFileErrorStats({
   ]);
 }
 
-/** The reverse of `fileFaultStats`. */
+/** The inverse of `stateFileErrorStats`. */
 export function readStateFileErrors(stats: Tags): StateFileErrors {
   const having = (start: string): StateFileErrors["unwritten"] =>
     Object.entries(stats).flatMap(([key, fault]) =>

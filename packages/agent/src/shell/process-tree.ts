@@ -1,9 +1,9 @@
 /**
- * Finds what a command has started outside its process group, as `timeout` and `setsid` do. Linux
- * only. Source: proc_pid_stat(5), proc_loadavg(5).
+ * Finds a command's descendants that have left its process group, as happens with `timeout` and
+ * `setsid`. Linux only. Source: proc_pid_stat(5), proc_loadavg(5).
  *
- * A process is found if it is in the command's session, or a descendant of one that is. So only a
- * daemon escapes: it has a session of its own, and its parent has ended.
+ * The search covers every process in the command's session, and all their descendants. Only a
+ * daemon escapes, because it has its own session and its parent has exited.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
@@ -15,9 +15,9 @@ interface ProcessStat {
 }
 
 /**
- * @param pid - of the command.
- * @returns targets for `process.kill`. A whole group is a negative number, which also reaches the
- *   children that it has started since. The command's own group is left out.
+ * @param pid - the PID of the command.
+ * @returns targets for `process.kill`, excluding the command's own process group. A negative number
+ * targets a whole group, including any children that start after the search.
  */
 export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }): number[] {
   const [own] = readProcessStat(process.pid);
@@ -26,7 +26,7 @@ export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }
   const found = new Set(
     candidates.filter((each) => each.session === pid || (each.pid === pid && !hasEnded)),
   );
-  // The loop also visits what it adds.
+  // Iterating a `Set` also visits the entries added during the loop, so this finds all descendants.
   for (const parent of found) {
     for (const each of candidates) if (each.parent === parent.pid) found.add(each);
   }
@@ -37,29 +37,29 @@ export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }
 }
 
 /**
- * @param after - list only the processes that were started after this one. Checks ask after every
- *   run, and reading all processes of a busy machine takes many milliseconds.
+ * @param after - lists only processes that started after this PID. The filter matters because this
+ * runs after every script check, and reading all processes can take many milliseconds.
  */
 function listProcesses(after: number | undefined): number[] {
   try {
-    // In a container, `/proc` may show the numbers of another namespace.
+    // In a container, `/proc` may belong to a different PID namespace.
     if (Number(readlinkSync("/proc/self")) !== process.pid) return [];
     const all = readdirSync("/proc").map(Number).filter(Number.isInteger);
     if (after === undefined) return all;
-    // Numbers rise, and start again when they have reached their limit.
+    // PIDs increase until they wrap around, so use the most recent PID to detect a wrap.
     const newest = Number(readFileSync("/proc/loadavg", "utf8").split(" ")[4]);
     return all.filter((pid) => pid > after || (newest < after && pid <= newest));
   } catch {
-    // Without `/proc`, or a free descriptor, only the command's group can be ended.
+    // Without `/proc` or a free file descriptor, only the command's process group can be killed.
     return [];
   }
 }
 
-/** @returns nothing if the process has ended meanwhile. */
+/** Returns an empty array if the process has already exited. */
 function readProcessStat(pid: number): ProcessStat[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
-    // The name of the program, in parentheses, may contain anything.
+    // Skip past the last parenthesis, because the process name may contain any character.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     const [, parent = 0, group = 0, session = 0] = fields.map(Number);
     return [{ pid, parent, group, session }];

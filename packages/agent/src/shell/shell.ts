@@ -1,8 +1,8 @@
 /**
  * Runs an operator's command in the system's shell: `/bin/sh`, or `cmd.exe` on Windows.
  *
- * Handlers, checks, `exec:` entries of `retry_join` and the commands of templates all use
- * {@link runShell}. Each of them only chooses limits, and words a failure in its own way.
+ * Event handlers, health checks, `exec:` entries of `retry_join` and template commands all use
+ * {@link runShell}. They differ only in their limits and error messages.
  *
  * @packageDocumentation
  */
@@ -12,10 +12,10 @@ import { startLongTimer } from "@x/swim/internal";
 import { findDescendants } from "./process-tree.ts";
 
 const TASKKILL_LIMIT_MS = 10_000;
-/** After a command has ended, its output counts as complete when nothing has come for this long. */
+/** After a command exits, its output is considered complete once it has been idle for this long. */
 const QUIET_MS = 100;
 
-/** What decides which shell is used. `process` is one. */
+/** The parts of `process` that determine which shell is used. */
 export interface ShellSystem {
   readonly platform: NodeJS.Platform;
   readonly env: NodeJS.ProcessEnv;
@@ -23,63 +23,76 @@ export interface ShellSystem {
 
 /** Options of {@link startShell}. */
 export interface ShellOptions extends Pick<SpawnOptions, "cwd" | "env" | "stdio"> {
-  /** The command gets a process group of its own, so that {@link killShell} ends its children too. */
+  /**
+   * Starts the command in its own process group, so that {@link killShell} also kills its children.
+   * Default `false`.
+   */
   readonly hasOwnGroup?: boolean;
   /**
-   * Standard error goes to standard output, so that their order is kept. Windows cannot do this:
-   * read standard error as well.
+   * Redirects standard error to standard output, preserving their order. This has no effect on
+   * Windows, so read standard error as well. Default `false`.
    */
   readonly mergesOutput?: boolean;
 }
 
-/** One run of a command. @internal */
+/** Options for {@link runShell}. @internal */
 export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   readonly input?: Uint8Array;
-  /** How many bytes are kept of the output, and of standard error if that is not merged. */
+  /**
+   * The number of output bytes to keep. Unmerged standard error has a separate limit of the same
+   * size.
+   */
   readonly limitBytes: number;
-  /** What happens when the output has more. */
+  /** What to do when the output exceeds `limitBytes`. */
   readonly whenFull: "keep-first" | "keep-last" | "stop";
-  /** Stops the command after this time; 0 = never. */
+  /** The command is stopped after this many milliseconds. 0 disables the timeout. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Sent to all that the command has started. SIGKILL follows SIGTERM at the end. Default SIGKILL. */
+  /**
+   * The signal that stops the command and its descendants. SIGTERM is later followed by SIGKILL.
+   * Default SIGKILL.
+   */
   readonly stopSignal?: "SIGKILL" | "SIGTERM";
-  /** The longest wait for a stopped command. Default: until it has ended. */
+  /** How long to wait for the command to exit after `stopSignal`. By default, there is no limit. */
   readonly stopWaitMs?: number;
   /**
-   * What becomes of processes that outlive the command. With `wait` the run lasts until they have
-   * closed the output.
+   * What to do with processes that outlive the command. `wait` waits until they close the output.
    */
   readonly leftovers: "kill" | "leave" | "wait";
-  /** Without `wait`: how long the output is read at most after the command's end. Default 1,000. */
+  /**
+   * The longest time to keep reading output after the command exits, unless `leftovers` is `wait`.
+   * Default 1,000.
+   */
   readonly lastOutputMs?: number;
-  /** The failure of a command that was stopped by `timeoutMs`. */
+  /** The failure message if the command times out. */
   readonly timeoutText: string;
-  /** The same for `signal`. Default "it was stopped". */
+  /** The failure message if `signal` is aborted. Default "it was stopped". */
   readonly abortText?: string;
-  /** The failure of a command that has ended with another exit code than 0, or by a signal. */
+  /**
+   * Builds the failure message if the command exits with a non-zero code or is killed by a signal.
+   */
   readonly exitText: (end: Pick<ChildProcess, "exitCode" | "signalCode">, stderr: string) => string;
 }
 
-/** How a run has ended. @internal */
+/** The result of {@link runShell}. @internal */
 export interface ShellOutcome {
-  /** Why the run has failed; absent if the exit code was 0. */
+  /** Why the command failed, or `undefined` if it succeeded. */
   readonly failure: string | undefined;
   readonly exitCode: number | null;
-  /** The command did not read all of its input. That alone is no failure. */
+  /** Set if the command did not read all of its input, which is not a failure in itself. */
   readonly inputError: string | undefined;
   readonly output: Buffer;
   /** Length of the whole output, including the part that was not kept. */
   readonly outputBytes: number;
   /**
-   * The outputs that some process still holds. They are read and ignored, since it would block on a
-   * full pipe, but they do not keep this process running.
+   * The output pipes that another process still holds open. Their data is discarded so that the
+   * writer does not block, and they do not keep the event loop alive.
    */
   readonly heldOutputs: readonly Socket[];
 }
 
 /**
- * Runs a command until it has ended or is stopped. Never rejects: errors are in the outcome.
+ * Runs a command until it exits or is stopped. Never rejects: errors are returned in the outcome.
  *
  * @internal
  */
@@ -124,7 +137,9 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
   };
 }
 
-/** Waits for the end of a run, and stops the command if it must. @returns why it was stopped. */
+/**
+ * Waits for the command to exit, enforcing its limits. Returns the reason if it had to be stopped.
+ */
 function waitForExit(
   child: ChildProcess,
   run: ShellRun,
@@ -169,18 +184,18 @@ function waitForExit(
   });
 }
 
-/** Calls `done` when no more output has come for a while, or after `leftMs`. */
+/** Calls `done` once the output has been idle for `QUIET_MS`, or after `leftMs`. */
 function afterLastOutput(output: OutputBuffer, leftMs: number, done: () => void): void {
   const { totalBytes } = output;
-  const look = (): void => {
+  const poll = (): void => {
     if (output.totalBytes === totalBytes || leftMs <= QUIET_MS) done();
     else afterLastOutput(output, leftMs - QUIET_MS, done);
   };
-  // In a turn of the event loop timers run before sockets, so look after the sockets.
-  setTimeout(() => setImmediate(look), QUIET_MS).unref();
+  // Timers run before I/O in the event loop, so use `setImmediate` to read pending output first.
+  setTimeout(() => setImmediate(poll), QUIET_MS).unref();
 }
 
-/** The first or the last bytes of an output. */
+/** A bounded buffer that keeps either the start or the end of the output. */
 class OutputBuffer {
   totalBytes = 0;
   readonly #limitBytes: number;
@@ -217,8 +232,8 @@ export function startShell(
   system: ShellSystem = process,
 ): ChildProcess {
   if (system.platform === "win32") {
-    // With `/s`, cmd.exe removes the outer quotes and leaves all others. It does not understand
-    // the backslashes that Node would put before them. Source: the help text of `cmd /?`.
+    // With `/s`, cmd.exe strips only the outer quotes. The arguments are passed verbatim because
+    // cmd.exe does not understand Node's backslash escapes. Source: the help text of `cmd /?`.
     return spawn(system.env["ComSpec"] ?? "cmd.exe", ["/d", "/s", "/c", `"${command}"`], {
       ...options,
       windowsVerbatimArguments: true,
@@ -230,8 +245,8 @@ export function startShell(
 }
 
 /**
- * Ends a command and what it has started, as far as that can be found: on Linux also processes in
- * other groups. Windows has no signals, and always ends them at once.
+ * Kills a command and its descendants. On Linux, this includes descendants in other process groups.
+ * Windows has no signals, so the processes are always terminated immediately.
  */
 export function killShell(
   child: ChildProcess,
@@ -240,12 +255,12 @@ export function killShell(
 ): void {
   if (child.pid === undefined) return;
   if (system.platform === "win32") {
-    // The number of a process that has ended may belong to another one by now.
+    // The PID of an exited process may already have been reused.
     if (child.exitCode !== null || child.signalCode !== null) return;
     const words = ["/pid", String(child.pid), "/t", "/f"];
     const options = { env: system.env, windowsHide: true, timeout: TASKKILL_LIMIT_MS };
     execFile("taskkill", words, options, (error) => {
-      // `kill` fails if the shell has ended meanwhile.
+      // Do not warn if `kill` fails too, which means that the shell has already exited.
       if (error === null || !child.kill(signal)) return;
       const why = error.message.trim().replaceAll(/\s+/g, " ");
       process.emitWarning(
@@ -254,15 +269,15 @@ export function killShell(
     });
     return;
   }
-  // First, since the children of a process that has ended get another parent.
+  // Find the descendants before killing, because orphaned processes are reparented.
   const hasEnded = child.exitCode !== null || child.signalCode !== null;
   const others = system.platform === "linux" ? findDescendants(child.pid, { hasEnded }) : [];
-  // The group has ended already, or the command has none of its own.
+  // Signal the child alone if its process group is gone or was never created.
   if (!sendSignal(-child.pid, signal)) child.kill(signal);
   for (const target of others) sendSignal(target, signal);
 }
 
-/** @returns whether there was such a process or group, and this account may end it. */
+/** Returns false if the target does not exist or permission is denied. */
 function sendSignal(target: number, signal: NodeJS.Signals): boolean {
   try {
     return process.kill(target, signal);
@@ -272,8 +287,8 @@ function sendSignal(target: number, signal: NodeJS.Signals): boolean {
 }
 
 /**
- * Quotes the name of a file as one word of a command. Not for texts of other members: cmd.exe
- * replaces `%NAME%` inside quotes too.
+ * Quotes a file name as one shell argument. Do not use it for untrusted strings, because cmd.exe
+ * expands `%NAME%` even inside quotes.
  */
 export function shellWord(text: string, system: ShellSystem = process): string {
   if (system.platform === "win32") return `"${text.replaceAll('"', '""')}"`;

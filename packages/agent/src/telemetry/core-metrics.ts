@@ -1,6 +1,5 @@
 /**
- * Converts the measurements and reports of the protocol cores to metrics with the reference's
- * names.
+ * Converts the protocol cores' measurements and reports to metrics with HashiCorp Serf's names.
  *
  * Source: Serf specification §16 rule 8, agent specification §12.
  */
@@ -18,8 +17,8 @@ const MEMBER_NAMES = {
 } as const;
 
 /**
- * How many names of events, and of queries, have their own counter. Further ones are only counted
- * in the total, since members may send any number of names.
+ * Bounds metric cardinality: this many event names and this many query names get their own counter.
+ * Additional names count only towards the total.
  */
 export const SUBJECT_LIMIT = 1_000;
 /** Events and queries with longer names have no counter of their own. */
@@ -27,7 +26,9 @@ export const SUBJECT_LENGTH_LIMIT = 128;
 
 type Recorder = (value: number) => void;
 
-/** Reports without a metric of their own are counted by their kind. */
+/**
+ * Records the cores' metrics. A report without a dedicated metric is counted under `reports.KIND`.
+ */
 export class CoreMetrics {
   readonly #metrics: Metrics;
   readonly #nowMs: () => number;
@@ -49,7 +50,7 @@ export class CoreMetrics {
     this.#gossipMs = metrics.recorder("sample", ["memberlist", "gossip"]);
   }
 
-  /** Receives a number from a core. The subject is the name of an event or a query. */
+  /** Records a measurement from a core. `subject` is the name of the event or query, if any. */
   measure(quantity: SerfQuantity, value: number, subject: string = ""): void {
     switch (quantity) {
       case "gossip-begun":
@@ -63,7 +64,7 @@ export class CoreMetrics {
       case "query":
         return this.#countSubject("queries", subject);
       case "probe-ms":
-        // As in the reference, each probe sets the gauge, even if the score has not changed.
+        // As in memberlist, each probe sets the gauge, even if the score has not changed.
         this.#metrics.gauge(["memberlist", "health", "score"], this.#healthScore);
     }
     const known = this.#recorders.get(quantity);
@@ -91,7 +92,7 @@ export class CoreMetrics {
         this.#metrics.gauge(["memberlist", "health", "score"], report.score);
         break;
       case "message-received":
-        // Its size is measured as a sample already.
+        // The `message-received-bytes` sample already covers this report.
         break;
       case "response-dropped":
         if (report.reason === "duplicate-ack") {

@@ -1,5 +1,5 @@
 /**
- * Formats one interval of metrics like the reference's output on the signal USR1.
+ * Formats one interval of metrics as HashiCorp Serf prints it on SIGUSR1.
  *
  * Source: agent specification §12.
  */
@@ -46,7 +46,7 @@ function timeText(ms: number): string {
 
 function formatSeries({ count, sum, squares, min, max, lastMs }: MetricSeries): string {
   const last = `LastUpdated: ${timeText(lastMs)}`;
-  // If all values are equal, the reference omits the fields that are then redundant.
+  // If all values are equal, HashiCorp Serf omits the redundant fields.
   if (min === max) return `Count: ${count} Sum: ${sum.toFixed(3)} ${last}`;
   const variance = Math.max(0, (count * squares - sum * sum) / (count * (count - 1)));
   return (

@@ -1,12 +1,15 @@
 /**
- * The reference's names for the measurements of the protocol cores.
+ * HashiCorp Serf's metric names for the measurements of the protocol cores.
  *
  * Source: Serf specification §16 rule 8, agent specification §12. `docs/rpc.md` lists the names.
  */
 import type { SerfQuantity } from "@x/serf";
 import type { MetricKind } from "./metrics.ts";
 
-/** Quantities with exactly one metric. `core-metrics.ts` handles the others. */
+/**
+ * The quantities that map to exactly one metric. `core-metrics.ts` handles the remaining
+ * quantities.
+ */
 export type NamedQuantity = Exclude<
   SerfQuantity,
   "gossip-begun" | "gossip-ended" | "user-event" | "query"
@@ -16,7 +19,7 @@ const counter = (...parts: string[]): Metric => ({ kind: "counter", parts });
 const sample = (...parts: string[]): Metric => ({ kind: "sample", parts });
 const gauge = (...parts: string[]): Metric => ({ kind: "gauge", parts });
 
-/** The kind of a metric, and its name without the prefix of the program. */
+/** A metric's kind, and its name without the `serf-agent` prefix. */
 export interface Metric {
   readonly kind: MetricKind;
   readonly parts: readonly string[];

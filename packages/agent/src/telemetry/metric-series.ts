@@ -12,7 +12,7 @@ export interface MetricSummary {
   readonly max: number;
 }
 
-/** Updates the statistics with each value. */
+/** Running statistics that are updated with each value. */
 export class MetricSeries implements MetricSummary {
   count = 0;
   sum = 0;

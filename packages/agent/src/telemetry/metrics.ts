@@ -6,7 +6,7 @@
 import { byName, formatInterval, type MetricInterval } from "./metric-dump.ts";
 import { MetricSeries, type MetricSummary } from "./metric-series.ts";
 
-/** All metrics since a moment. */
+/** The metrics recorded since `startMs`. */
 class MetricTables implements MetricInterval {
   readonly startMs: number;
   readonly gauges: Map<string, number> = new Map();
@@ -17,7 +17,7 @@ class MetricTables implements MetricInterval {
     this.startMs = startMs;
   }
 
-  /** Adds the counters and samples of a later time. */
+  /** Merges in the counters and samples of a later interval. */
   merge(later: MetricTables): void {
     for (const group of ["counters", "samples"] as const) {
       for (const [name, series] of later[group]) seriesOf(this[group], name)?.merge(series);
@@ -26,8 +26,8 @@ class MetricTables implements MetricInterval {
 }
 
 /**
- * The values of a counter are added, a sample is one measurement of many, and a gauge replaces its
- * last value.
+ * The kind of a metric. A counter sums its values, a sample summarises individual measurements, and
+ * a gauge keeps its latest value.
  */
 export type MetricKind = "counter" | "sample" | "gauge";
 
@@ -41,7 +41,9 @@ export interface MetricSink {
 export const METRIC_INTERVAL_MS = 10_000;
 /** How many intervals are kept: one minute. */
 export const METRIC_INTERVAL_LIMIT = 6;
-/** How many names of each kind are stored. Further ones are only passed to the sinks. */
+/**
+ * The maximum number of names stored per kind. Additional metrics are only forwarded to the sinks.
+ */
 export const METRIC_NAME_LIMIT = 4096;
 
 /** One counter or sample. `count` and `sum` never decrease, as Prometheus requires. */
@@ -56,7 +58,7 @@ export interface MetricTotal {
   readonly min: number;
   /** Largest value since the start of the agent. */
   readonly max: number;
-  /** The same for the last minute; `undefined` if it had no values. */
+  /** The statistics for the last minute, or `undefined` if no values were recorded in that time. */
   readonly lastMinute: MetricSummary | undefined;
 }
 
@@ -78,13 +80,10 @@ const SERVICE = "serf-agent";
 
 const SEPARATORS = /[:|\s]/;
 
-/**
- * Names must not contain `:`, `|` and white space, since these separate fields and lines on the
- * wire.
- */
+/** Joins the parts of a metric name, replacing the characters that statsd uses as separators. */
 export function metricName(parts: readonly string[]): string {
   const name = parts.join(".");
-  // The test takes a fifth of the time of `replaceAll`, and names rarely need a change.
+  // Test first, because it is five times faster than `replaceAll` and names rarely need escaping.
   return SEPARATORS.test(name) ? name.replaceAll(/[:|\s]/g, "_") : name;
 }
 
@@ -102,8 +101,8 @@ export class Metrics {
 
   /**
    * @param now - wall-clock milliseconds.
-   * @param host - part of the names of gauges if there is a sink, since a sink may receive metrics
-   *   from many hosts.
+   * @param host - the host name. It is added to gauge names when there is a sink, because a sink
+   * may receive metrics from many hosts.
    */
   constructor(now: () => number, host: string) {
     this.#now = now;
@@ -123,7 +122,7 @@ export class Metrics {
     this.recorder("counter", parts)(value);
   }
 
-  /** Records one measurement: milliseconds, bytes or a number of things. */
+  /** Records one measurement, such as a duration in milliseconds, a size in bytes or a count. */
   sample(parts: readonly string[], value: number): void {
     this.recorder("sample", parts)(value);
   }
@@ -135,7 +134,8 @@ export class Metrics {
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);
     const group = kind === "counter" ? "counters" : "samples";
-    // Not the interval itself: a recorder that is rarely used would keep all its metrics in memory.
+    // Remember the interval by number. A reference would let an idle recorder keep an expired
+    // interval in memory.
     let intervalCount = 0;
     let series: MetricSeries | undefined;
     return (value) => {
@@ -159,7 +159,7 @@ export class Metrics {
     for (const sink of this.#sinks) sink.write("gauge", name, value);
   }
 
-  /** All metrics since the start, for example for a Prometheus page. */
+  /** Returns all metrics since startup, for example for a Prometheus endpoint. */
   snapshot(): MetricsSnapshot {
     // This removes intervals that are older than a minute.
     this.#current(this.#now());
@@ -172,7 +172,7 @@ export class Metrics {
     };
   }
 
-  /** The complete intervals and the current one, with one line for each metric. */
+  /** Formats the retained intervals, including the current interval, with one line per metric. */
   dump(): string {
     this.#current(this.#now());
     return this.#intervals.map(formatInterval).join("");
@@ -198,7 +198,8 @@ export class Metrics {
     this.#intervalCount += 1;
     this.#intervals.push(interval);
     const oldestMs = startMs - (METRIC_INTERVAL_LIMIT - 1) * METRIC_INTERVAL_MS;
-    // The number is limited too: if the clock was set back, old intervals do not expire in time.
+    // Limit the count as well as the age, because intervals would not expire if the clock were set
+    // back.
     while (
       this.#intervals.length > METRIC_INTERVAL_LIMIT ||
       (this.#intervals[0]?.startMs ?? startMs) < oldestMs

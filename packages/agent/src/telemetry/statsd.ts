@@ -12,22 +12,22 @@ import type { MetricKind, MetricSink } from "./metrics.ts";
 /** Lines are combined in packets of at most this many bytes. */
 export const STATSD_PACKET_BYTES = 1400;
 const FLUSH_INTERVAL_MS = 100;
-/** How many bytes may wait while a statsite daemon is away. Further lines are dropped. */
+/** The maximum number of bytes buffered for a statsite daemon. Excess lines are dropped. */
 export const STATSITE_PENDING_LIMIT: number = 1024 * 1024;
 const RECONNECT_DELAY_MS = 5_000;
-/** How long the address of a statsd daemon's name is used before the name is looked up again. */
+/** How long the resolved address of a statsd daemon is cached. */
 const LOOKUP_INTERVAL_MS = 5_000;
-/** How many packets may wait for the first lookup. Further ones are dropped. */
+/** The maximum number of packets queued during the first DNS lookup. Excess packets are dropped. */
 export const STATSD_WAITING_LIMIT = 64;
 
 const SUFFIXES: Readonly<Record<MetricKind, string>> = { counter: "c", sample: "ms", gauge: "g" };
 
-/** `name:1.000000|c` and a newline. */
+/** Formats a statsd line, such as `name:1.000000|c`. */
 export function formatMetric(kind: MetricKind, name: string, value: number): string {
   return `${name}:${value.toFixed(6)}|${SUFFIXES[kind]}\n`;
 }
 
-/** Collects lines, and passes them on at most once every `FLUSH_INTERVAL_MS`. */
+/** Batches lines, and flushes them after `FLUSH_INTERVAL_MS` or when the batch is full. */
 class LineBatch {
   readonly #send: (text: string) => void;
   readonly #limitBytes: number;
@@ -66,7 +66,7 @@ export function daemonAddress(address: string): { readonly host: string; readonl
   return { host: host === "" ? "localhost" : host, port: number };
 }
 
-/** What a sink needs besides its address. */
+/** Options for the statsd and statsite sinks. */
 export interface SinkOptions {
   /**
    * Called when metrics start being dropped. It is not called again until the daemon has been
@@ -77,7 +77,7 @@ export interface SinkOptions {
   readonly lookup?: (host: string) => Promise<readonly LookupAddress[]>;
 }
 
-/** Tells of a fault once, however long it lasts. */
+/** Reports each outage once, however long it lasts. */
 class OutageReporter {
   readonly #report: (error: NodeJS.ErrnoException) => void;
   #isReported = false;
@@ -99,8 +99,8 @@ class OutageReporter {
 }
 
 /**
- * Sends packets to a name or an address. Node would look a name up for each packet, and with a slow
- * resolver these lookups would pile up before those of a join.
+ * Sends UDP packets, caching the DNS lookup. Node would otherwise resolve the name for every
+ * packet, and with a slow resolver those lookups would delay the lookups for joins.
  */
 class PacketSender {
   readonly #host: string;
@@ -110,7 +110,7 @@ class PacketSender {
   readonly #sockets = new Map<number, DatagramSocket>();
   readonly #waiting: string[] = [];
   #target: LookupAddress | undefined;
-  /** `Infinity` while a lookup runs, or if none is needed any more. */
+  /** `Infinity` while a lookup is in progress, or if the host is an IP address. */
   #nextLookupMs = 0;
   #isClosed = false;
 
@@ -146,12 +146,12 @@ class PacketSender {
     });
   }
 
-  /** While lookups fail, the last address is used. */
+  /** Resolves the host. If the lookup fails, the previous address stays in use. */
   async #findTarget(): Promise<void> {
     this.#nextLookupMs = Number.POSITIVE_INFINITY;
     try {
       const found = await this.#lookup(this.#host);
-      // Nothing tells whether a daemon listens, and most listen on IPv4.
+      // Prefer IPv4, which most daemons listen on, because UDP does not reveal which address works.
       this.#target = found.find(({ family }) => family === 4) ?? found[0];
     } catch (error) {
       if (this.#target === undefined) this.#outage.begin(error as Error);
@@ -178,8 +178,8 @@ function lookUpAll(host: string): Promise<readonly LookupAddress[]> {
  * Opens a sink that sends metrics to a statsd server over UDP.
  *
  * @param address - `host:port`.
- * @throws {AddressError} if it is invalid. Deviation: the reference reports that only when it
- *   sends.
+ * @throws {AddressError} if the address is invalid. Deviation: HashiCorp Serf reports an invalid
+ * address only when it sends metrics.
  */
 export function openStatsd(address: string, options: SinkOptions = {}): MetricSink {
   const sender = new PacketSender(address, options);
@@ -209,7 +209,8 @@ export function openStatsite(address: string, options: SinkOptions = {}): Metric
   const dial = (): void => {
     const dialled = connect({ host, port });
     dialled.unref();
-    // Unread bytes would hide that the daemon has closed the connection.
+    // Discard incoming data, because unread bytes would prevent Node from noticing a closed
+    // connection.
     dialled.resume();
     dialled.once("connect", () => outage.end());
     dialled.on("error", (error) => outage.begin(error));

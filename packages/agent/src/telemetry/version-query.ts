@@ -1,8 +1,8 @@
 /**
- * The query with which each agent says what program it is.
+ * The query through which an agent reports its implementation and version.
  *
- * Its name does not start with `_serf_`, since HashiCorp's agent would refuse to send it. That agent
- * does not answer it, unless it has the handler `query:serf.version=serf version`.
+ * The name does not start with `_serf_`, because HashiCorp Serf refuses to send such queries. A
+ * HashiCorp Serf agent responds only if it has the handler `query:serf.version=serf version`.
  */
 import { programBuild } from "../config/program-build.ts";
 import { programVersion } from "../config/program-version.ts";
@@ -11,14 +11,14 @@ import type { AgentLog } from "../log/agent-log.ts";
 
 /** The name of the query. */
 export const VERSION_QUERY = "serf.version";
-/** How this program calls itself in its answer. */
+/** The implementation name in the response. */
 const PROGRAM_NAME = "TypeScript Serf";
 
-/** The answer, as JSON. */
+/** The JSON payload of the response. */
 export interface VersionResponse {
   readonly program: string;
   readonly version: string;
-  /** Such as `node v22.12.0`. */
+  /** The JavaScript runtime, for example `node v22.12.0`. */
   readonly runtime: string;
   readonly packet_size: number;
   readonly build?: string | undefined;
@@ -27,22 +27,25 @@ export interface VersionResponse {
 }
 
 /**
- * What a restart does to an agent's keys.
+ * Whether an agent's encryption keys survive a restart.
  *
- * - `file`: it has a keyring file, which keeps every change.
- * - `configured`: it has only `encrypt_key`, and would forget a change.
- * - `unsaved`: it has only `encrypt_key`, and its keys have changed since its start.
+ * - `file`: the agent has a keyring file, which persists every change.
+ * - `configured`: the agent has only `encrypt_key`, so a key change would be lost.
+ * - `unsaved`: the agent has only `encrypt_key`, and its keys have changed since startup.
  */
 export type KeyKeeping = "file" | "configured" | "unsaved";
 
-/** What an answer needs of the agent. */
+/** The parts of the agent that the response is built from. */
 interface VersionQueryParts {
   readonly config: { readonly packetSizeBytes: number };
   readonly log: Pick<AgentLog, "log">;
   readonly keyKeeping: () => KeyKeeping | undefined;
 }
 
-/** @returns whether the event was this query. Scripts do not get it then. */
+/**
+ * Responds if the event is the version query. Returns true in that case, and scripts must not
+ * receive the event.
+ */
 export function handleVersionQuery(event: AgentEvent, parts: VersionQueryParts): boolean {
   if (event.kind !== "query" || event.name !== VERSION_QUERY) return false;
   const { config, log } = parts;
@@ -58,7 +61,7 @@ export function handleVersionQuery(event: AgentEvent, parts: VersionQueryParts):
   try {
     event.respond(JSON.stringify(answer));
   } catch (error) {
-    // Others choose the deadline of a query, so this must not fill the log.
+    // Log at DEBUG level, because any member could flood the log by sending expired queries.
     log.log("DEBUG", "agent", `Failed to respond to ${VERSION_QUERY}: ${(error as Error).message}`);
   }
   return true;

@@ -11,7 +11,7 @@ const agents = new RunningAgents();
 afterEach(() => agents.close());
 
 /**
- * Examines an agent with one other member, whose port opens or closes during the first test of its path.
+ * Examines an agent whose only peer opens or closes its port during the first connectivity test.
  *
  * @returns the kinds of the findings.
  */
@@ -52,7 +52,7 @@ describe("an examination during which another agent restarts", () => {
     ["starts", []],
     ["stops", ["unreachable-address"]],
     ["blocks TCP", ["tcp-blocked"]],
-  ] as const)("blames a firewall only if there is one: it %s", async (change, kinds) => {
+  ] as const)("blames a firewall only if there is one: the peer %s", async (change, kinds) => {
     expect(await findingsIfOther(change)).toEqual(kinds);
   });
 });

@@ -28,17 +28,17 @@ function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
   };
 }
 
-describe("findings about paths", () => {
-  it("are none for a healthy cluster, nor for members that left", () => {
+describe("connectivity diagnosis", () => {
+  it("reports nothing for a healthy cluster, or for members that left", () => {
     const gone = member("gone", 9, { status: "left" });
 
     expect(find()).toEqual([]);
     expect(find({ paths: [path(b), path(gone, { tcp: "refused", udp: "lost" })] })).toEqual([]);
-    // Another cluster has got its address.
+    // An agent of another cluster has reused the address.
     expect(find({ paths: [path(b), path(gone, { udp: "lost" })] })).toEqual([]);
   });
 
-  it("name the member that lives at the address of a failed one", () => {
+  it("reports which member has taken over a failed member's address", () => {
     const former = { ...b, name: "former", status: "failed" as const };
     const members = [self, b, c, d, former];
 
@@ -57,7 +57,7 @@ describe("findings about paths", () => {
     ["this agent's own address", self.address, "on b and here"],
     ["loopback", "127.0.0.1", "on b,"],
     ["loopback of IPv6", "::1", "on b,"],
-  ])("name -advertise and -iface for a member that announces %s", (_, address, place) => {
+  ])("suggests -advertise and -iface for a member that advertises %s", (_, address, place) => {
     const twin = { ...b, address, status: "failed" as const };
 
     const findings = find({ members: [self, twin], paths: [path(twin, { udp: "lost" })] });
@@ -68,7 +68,7 @@ describe("findings about paths", () => {
     );
   });
 
-  it("take a failed member at this agent's address for replaced, if others reach this agent there", () => {
+  it("treats a failed member at this agent's address as replaced if peers can reach this agent", () => {
     const former = { ...self, name: "former", status: "failed" as const };
     const paths = [path(b), path(former, { tcp: "untried", udp: "lost" })];
 
@@ -77,13 +77,13 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("are none for a member on loopback that answers", () => {
+  it("reports nothing for a responsive member on loopback", () => {
     const local = { ...b, address: "127.0.0.1", port: 7_947 };
 
     expect(find({ members: [self, local], paths: [path(local)] })).toEqual([]);
   });
 
-  it("blame this machine once if it gets no datagram, although only our members can tell the direction", () => {
+  it("reports blocked inbound UDP once, even if only some peers reveal the direction", () => {
     const paths = [
       path(b, { udp: "inward-lost" }),
       path(c, { udp: "inward-lost" }),
@@ -95,7 +95,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("do not take a member that flaps for a split", () => {
+  it("does not mistake a flapping member for a partition", () => {
     const paths = [path({ ...b, status: "failed" }), path(c), path(d)];
     const line =
       "[WARN] serf: b has failed 2 times in a row: it counts as failed until it has been well for 30s";
@@ -104,7 +104,7 @@ describe("findings about paths", () => {
     expect(find({ paths, ...logOf(line) })).toMatchObject([{ kind: "slow", member: "b" }]);
   });
 
-  it("blame this machine once if the same is lost with all members, and otherwise the member", () => {
+  it("blames this machine if all paths share a symptom, and the peer otherwise", () => {
     expect(brief({ paths: all({ udp: "outward-lost" }), healthScore: 7 })).toEqual([
       "udp-blocked a: nft insert rule inet filter output udp sport 7946 accept",
     ]);
@@ -116,7 +116,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("do not let a member that is down hide a fault of this machine", () => {
+  it("still detects a local problem when a member is down", () => {
     const paths = [
       path(b, { udp: "inward-lost" }),
       path(c, { udp: "inward-lost" }),
@@ -129,7 +129,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("name the direction in which all packets are lost, and call no living member down", () => {
+  it("reports the direction of total packet loss, without calling a live member down", () => {
     const cut = (udp: "inward-lost" | "outward-lost" | "lost") =>
       find({ paths: onlyB({ udp, tcp: "unanswered", worksWithOthers: true }) }).flatMap(
         ({ problem, fix }) => [problem, fix.split(/[;,]/)[0]],
@@ -145,7 +145,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("do not blame this machine for two paths that alone are cut", () => {
+  it("does not blame this machine if only two of three paths are broken", () => {
     const cut = { udp: "lost", tcp: "unanswered", worksWithOthers: true } as const;
 
     expect(find({ paths: [path(b, cut), path(c, cut), path(d)] })).toMatchObject([
@@ -154,7 +154,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("name the chains that this machine's firewall has, and use iptables for its own", () => {
+  it("targets the local firewall's chains, and uses iptables for iptables chains", () => {
     const chains = parseChains(
       "table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n" +
         "\tchain ufw-user {\n\t}\n}\ntable inet host {\n\tchain in {\n\t\ttype filter hook input priority 0;\n\t}\n}\n",
@@ -165,7 +165,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("offer the packet size only where every member has that key, and TCP needs no help", () => {
+  it("suggests -packet-size only if all members support it and TCP is unaffected", () => {
     const paths = onlyB({ passingBytes: 1_050 });
 
     expect(brief({ paths, canShrinkPackets: true })).toEqual([
@@ -179,7 +179,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("never lower the MTU below what IPv6 needs if the members use it", () => {
+  it("never suggests an MTU below the IPv6 minimum in an IPv6 cluster", () => {
     const onIpv6 = (passingBytes: number, change: Partial<Examination>): string[] =>
       brief({
         self: { ...self, address: "fd00::1" },
@@ -203,7 +203,7 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("call a member slow only beside faster ones, and this agent only if nothing else is wrong", () => {
+  it("reports a peer as slow relative to other peers, and this agent as slow by its health score", () => {
     expect(brief({ paths: onlyB({ delayMs: 1_500 }) })).toEqual(["slow b: top"]);
     expect(brief({ paths: all({ delayMs: 1_500 }) })).toEqual([]);
     expect(brief({ healthScore: 5 })).toEqual(["slow a: top"]);
@@ -211,7 +211,7 @@ describe("findings about paths", () => {
 });
 
 describe("a jump of a Lamport clock", () => {
-  it("comes before the members that may not answer because of it", () => {
+  it("is reported before the unresponsive members that it may explain", () => {
     const kinds = find({ lamportTime: 2e14, paths: onlyB({ udp: "lost" }) }).map(
       ({ kind }) => kind,
     );
@@ -221,10 +221,10 @@ describe("a jump of a Lamport clock", () => {
   });
 });
 
-describe("findings about addresses", () => {
+describe("address diagnosis", () => {
   const silent = { udp: "lost", tcp: "unanswered" } as const;
 
-  it("take a silent member for down, unless something shows that its address is wrong", () => {
+  it("treats an unresponsive member as down unless there is evidence of a wrong address", () => {
     const docker = member("b", 2, { address: "172.17.0.2" });
     const seen = { callers: ["10.0.0.7"], answeringAddresses: new Set(["10.0.0.7:7946"]) };
     const members = [self, { ...b, status: "failed" }, c, d];
@@ -241,7 +241,7 @@ describe("findings about addresses", () => {
     expect(brief({ paths: [path(docker), path(c)] })).toEqual([]);
   });
 
-  it("are one for a wrong own address, and none behind a router that translates it", () => {
+  it("reports a wrong local address once, but accepts a working NAT address", () => {
     const moved = {
       ...network,
       interfaces: new Map([["10.0.0.9", "ens5"]]),
@@ -255,14 +255,14 @@ describe("findings about addresses", () => {
     expect(brief({ network: moved })).toEqual([]);
   });
 
-  it("open TCP too where no datagram arrives, since nobody can be asked to connect then", () => {
+  it("also suggests opening TCP if no datagram arrives, because inbound TCP cannot be tested", () => {
     const [finding] = find({ paths: all({ udp: "lost" }), network });
 
     expect(finding?.problem).not.toContain("TCP works");
     expect(finding?.fix).toMatch(/udp dport 7946 accept.*tcp dport 7946 accept/s);
   });
 
-  it("name a blocked port as a cause where nothing answers, but not where connections are refused", () => {
+  it("suspects a firewall if connections time out, but not if they are refused", () => {
     const about = (tcp: "unanswered" | "refused") =>
       find({ paths: [path(b), path(c), path({ ...d, status: "failed" }, { udp: "lost", tcp })] });
 
@@ -275,7 +275,7 @@ describe("findings about addresses", () => {
     expect(JSON.stringify(about("refused"))).not.toMatch(/firewall|open port/);
   });
 
-  it("show a member that only the snapshot knows as missing", () => {
+  it("reports a member known only from the snapshot as missing", () => {
     const paths = [path(b), path(member("db", 5, { status: "missing" }), { tcp: "refused" })];
 
     expect(find({ paths })).toMatchObject([
@@ -284,7 +284,7 @@ describe("findings about addresses", () => {
   });
 });
 
-describe("findings about IPv4 and IPv6", () => {
+describe("IP family diagnosis", () => {
   const onIpv6 = (to: ObservedMember): ObservedMember => ({ ...to, address: `fd00::${to.name}` });
   const having = (...addresses: string[]): Examination["network"] => ({
     ...network,
@@ -292,7 +292,7 @@ describe("findings about IPv4 and IPv6", () => {
     sourceAddress: addresses[0],
   });
 
-  it("are one on a machine with both, whose address some members cannot reach", () => {
+  it("reports one finding if some members cannot reach a dual-stack agent's address", () => {
     const failed = { ...onIpv6(d), status: "failed" };
     const paths = [path(b), path(onIpv6(c), { udp: "lost" }), path(failed, { udp: "lost" })];
 
@@ -301,7 +301,7 @@ describe("findings about IPv4 and IPv6", () => {
     ]);
   });
 
-  it("are one on a machine that lacks a family, and hide no other fault", () => {
+  it("reports a missing IP family once, without hiding other problems", () => {
     const silent = { udp: "lost", tcp: "unanswered" } as const;
     const stopped = path({ ...onIpv6(d), status: "failed" }, { udp: "lost", tcp: "refused" });
     const found = find({
@@ -323,7 +323,7 @@ describe("findings about IPv4 and IPv6", () => {
     );
   });
 
-  it("are none if a firewall here drops the datagrams of both", () => {
+  it("blames the local firewall if datagrams of both families are lost", () => {
     const paths = [b, onIpv6(c)].map((to) => path(to, { udp: "inward-lost" }));
 
     expect(find({ paths, network: having("10.0.0.1", "fd00::a") })).toMatchObject([
@@ -331,7 +331,7 @@ describe("findings about IPv4 and IPv6", () => {
     ]);
   });
 
-  it("are none where both families work, also if a member is down", () => {
+  it("reports no mismatch if both families work, even when a member is down", () => {
     const paths = [
       path(onIpv6(b)),
       path({ ...onIpv6(c), status: "failed" }, { udp: "lost", tcp: "unanswered" }),
@@ -345,7 +345,7 @@ describe("findings about IPv4 and IPv6", () => {
 });
 
 describe("an agent that has restarted under a new name", () => {
-  it("blames no firewall while its former name still counts as alive", () => {
+  it("does not blame a firewall while its former name is still listed as alive", () => {
     const former = path(member("former", 1), { udp: "outward-lost" });
 
     expect(brief({ paths: [path(b), former] })).toEqual([
@@ -364,7 +364,7 @@ describe("a member that is still alive at the end of the run", () => {
     ["several members do not respond", [path(b, silent), path(c, silent), path(d)]],
     ["no member responds", all(silent)],
     ["it advertises this agent's address", [path({ ...b, address: self.address }, silent)]],
-  ])("is neither called down nor offered to force-leave if %s", (_, paths) => {
+  ])("is not reported as down or suggested for force-leave if %s", (_, paths) => {
     const found = find({ paths });
 
     expect(found).toHaveLength(1);
@@ -398,7 +398,7 @@ describe("the remedy for many dead members", () => {
       "untried",
       dead.map((_, at) => path(member(`m${at}`, 10 + at))),
     ],
-  ] as const)("names all %s", (_, tcp, others) => {
+  ] as const)("lists all members %s", (_, tcp, others) => {
     const found = find({ paths: [...others, ...dead.map((to) => path(to, { udp: "lost", tcp }))] });
 
     expect(found).toHaveLength(1);
@@ -408,7 +408,7 @@ describe("the remedy for many dead members", () => {
   });
 });
 
-describe("findings about joins", () => {
+describe("join diagnosis", () => {
   const attempt = (kind: JoinAttempt["kind"]): JoinAttempt => ({
     text: "seed",
     address: "10.0.0.2:7946",
@@ -416,7 +416,7 @@ describe("findings about joins", () => {
     message: "no",
   });
 
-  it("put a wrong key before a seed that is down, with a remedy for a keyring file too", () => {
+  it("reports a wrong key in preference to a dead seed, with or without a keyring file", () => {
     const joinAttempts = [
       { ...attempt("refused"), address: "10.0.0.3:7946" },
       attempt("wrong-key"),
@@ -441,7 +441,7 @@ describe("findings about joins", () => {
     expect(find(rejected)[0]?.fix).not.toContain("-remove");
   });
 
-  it("blame the key of this agent only if most members refuse it, tested or not", () => {
+  it("blames this agent's key only if a majority rejects it, counting untested members", () => {
     const paths = all({ udp: "lost", refusal: "key" });
     const blamed = (...well: ObservedMember[]): string[] =>
       find({ paths, members: [self, b, c, d, ...well] }).map((finding) => finding.member);
@@ -450,7 +450,7 @@ describe("findings about joins", () => {
     expect(blamed(member("e", 5), member("f", 6))).toEqual(["b", "c", "d"]);
   });
 
-  it("take the key away from an agent whose cluster has none", () => {
+  it("suggests removing the agent's key if the cluster is unencrypted", () => {
     const failing = (message: string): string[] =>
       brief({ paths: [], joinAttempts: [{ ...attempt("wrong-key"), message }] });
     const plain = "Encryption is configured but remote state is not encrypted";
@@ -464,7 +464,7 @@ describe("findings about joins", () => {
     ]).toEqual([without, without, without, withKey].map((fix) => `other-key a: ${fix}`));
   });
 
-  it("keep a command of retry_join and its errors out of what every reader may see", () => {
+  it("shows a retry_join command and its errors only in the restricted evidence", () => {
     const failed = { text: "exec:seeds --token=s3cret", address: "", message: "bad s3cret" };
     const [finding] = find({ paths: [], joinAttempts: [{ ...failed, kind: "unresolved" }] });
 
@@ -472,14 +472,14 @@ describe("findings about joins", () => {
     expect(JSON.stringify({ ...finding, evidence: "" })).not.toContain("s3cret");
   });
 
-  it("are none for a seed that was joined at a second address", () => {
+  it("reports nothing for a seed that was joined at its second address", () => {
     const address = "[fd00::2]:7946";
     const joinAttempts = [{ ...attempt("joined"), address }];
 
     expect(brief({ joinAttempts, answeringAddresses: new Set([address]) })).toEqual([]);
   });
 
-  it("are none for an agent that is alone, which says that it could check nothing with others", () => {
+  it("adds a note instead of a finding for an agent that is alone", () => {
     const gone = path(member("gone", 9, { status: "left" }), { tcp: "refused", udp: "lost" });
     const note = expect.stringMatching(/is alone.*'serf join -rpc-addr=db:7373 ADDRESS'/) as string;
 
@@ -492,7 +492,7 @@ describe("findings about joins", () => {
     expect(diagnosis({ paths: [], joinAttempts: [attempt("refused")] }).unchecked).toEqual([]);
   });
 
-  it("are none for a spare seed that is down, and one as soon as it runs apart", () => {
+  it("ignores a spare seed that is down, but reports a seed that runs outside the cluster", () => {
     const joinAttempts = [{ ...attempt("refused"), address: "10.0.0.8:7946" }];
 
     expect(brief({ joinAttempts })).toEqual([]);
@@ -501,7 +501,7 @@ describe("findings about joins", () => {
     ]);
   });
 
-  it("come from the log of HashiCorp's agent, until a join has succeeded", () => {
+  it("reads join failures from HashiCorp Serf's log until a join succeeds", () => {
     const failed =
       "[WARN] agent: Join failed: 2 errors occurred:\n\t* Failed to join 10.0.0.2: dial tcp 10.0.0.2:7946: connect: connection refused\n" +
       "\t* Failed to resolve seed: lookup seed: no such host\n\n, retrying in 30s";
@@ -517,7 +517,7 @@ describe("findings about joins", () => {
   });
 });
 
-describe("findings from the log", () => {
+describe("log diagnosis", () => {
   const conflict =
     "[ERR] memberlist: Conflicting address for b. Mine: 10.0.0.2:7946 Theirs: 10.0.0.9:7946 Old state: 0";
   const otherKey =
@@ -533,7 +533,7 @@ describe("findings from the log", () => {
   const kinds = (...log: readonly string[]): string[] =>
     find(logOf(...log)).map(({ kind, member: who }) => `${kind} ${who}`);
 
-  it("name a namesake of this agent only if one answers, since it may have moved", () => {
+  it("reports a conflict over this agent's name only if the other address responds", () => {
     const own = logOf(conflict.replace("for b.", "for a."));
 
     expect(find(own)).toEqual([]);
@@ -542,7 +542,7 @@ describe("findings from the log", () => {
     ]);
   });
 
-  it("are in the words of both programs, and are marked as quoting it", () => {
+  it("recognises the messages of both implementations, and sets quotesLog", () => {
     expect(kinds(...lines)).toEqual([
       "duplicate-name b",
       "other-key an agent at 10.0.0.7",
@@ -554,12 +554,12 @@ describe("findings from the log", () => {
     expect(find(logOf(...lines)).every(({ quotesLog }) => quotesLog)).toBe(true);
   });
 
-  it("end when the line is old, or the agent has joined since", () => {
+  it("ignores old lines, and errors about a peer that has since joined", () => {
     expect(kinds(...lines.map((line) => `09:00:00 ${line}`))).toEqual([]);
     expect(kinds(otherKey, "[INFO] serf: EventMemberJoin: new 10.0.0.7")).toEqual([]);
   });
 
-  it("are never caused by the name of an event, also with a line break in it", () => {
+  it("ignores log lines forged in an event name, even with line breaks", () => {
     const ping = "[DEBUG] memberlist: Failed UDP ping: b (timeout reached)";
     const events = [...lines, ping].flatMap((line) =>
       ["", "x\n", "x\n2026/12/18 10:00:00 "].map(
@@ -571,7 +571,7 @@ describe("findings from the log", () => {
     expect(failedPings(logOf(...events, ping).log)).toEqual(new Map([["b", 1]]));
   });
 
-  it("quote a name in their command", () => {
+  it("shell-quotes member names in remedies", () => {
     expect(brief(logOf(conflict.replace("for b.", "for $(reboot) x.")))).toEqual([
       "duplicate-name $(reboot) x: serf agent '-node=$(reboot) x-2' ...",
     ]);

@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Has a TCP and a UDP port, and reads no datagram. */
+/** A script that listens on a TCP and a UDP port, but never reads a datagram. */
 const LISTENER = `
   const udp = require("dgram").createSocket({ type: "udp4", recvBufferSize: 4096 }).bind(0, "127.0.0.1", () => {
     const tcp = require("net").createServer().listen(0, "127.0.0.1", () => {
@@ -31,7 +31,7 @@ const LISTENER = `
     });
   });`;
 
-/** A process with these words on its command line. */
+/** Starts the listener script with these command-line arguments. */
 async function start(...words: readonly string[]) {
   const child = spawn(process.execPath, ["-e", LISTENER, ...words], {
     cwd: folder,
@@ -59,8 +59,8 @@ async function watch(agent: AgentProcess, nowMs = Date.now()) {
   };
 }
 
-describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
-  it("is found only at an address of this machine on which it listens, and not behind a tunnel", async () => {
+describe.skipIf(process.platform !== "linux")("inspecting an agent's process", () => {
+  it("finds the process only at a local address that it listens on, and ignores tunnels", async () => {
     const [agent, tunnel] = await Promise.all([start("agent"), start("ssh")]);
 
     expect((await findAgentProcess(`localhost:${agent.rpcPort}`))?.pid).toBe(agent.pid);
@@ -69,7 +69,7 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
     expect(await findAgentProcess(`127.0.0.1:${tunnel.rpcPort}`)).toBeUndefined();
   });
 
-  it("has its files checked, from flags and configuration files, and relative to its folder", async () => {
+  it("checks the paths from flags and configuration files, relative to the working directory", async () => {
     writeFileSync(join(folder, "agent.json"), '\ufeff{"tags_file": "my state/tags"}');
     const { pid, rpcPort, cluster } = await start(
       "agent",
@@ -89,7 +89,7 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
     ]);
   });
 
-  it("has the drops at its own socket counted, and what cannot be read is named", async () => {
+  it("counts drops at the agent's socket, and reports what could not be read", async () => {
     const { child, rpcPort, cluster } = await start("agent");
     const check = await watch(await processAt(rpcPort));
     const socket = createSocket("udp4");
@@ -120,11 +120,11 @@ G5WfQtMX7nhsAWLvuwC2+dTzD7vKKteSpn3+n1tPmQoZeod5WO89FeZtlbfJ0Z6j
 AGg57Cue+vTf4gQxHma0Bg==
 -----END CERTIFICATE-----`;
 
-describe("the machine of an agent", () => {
+describe("host diagnosis", () => {
   const self = { name: "a", address: "10.0.0.1", port: 7946, status: "alive", tags: {} };
   const cluster = { self, members: [self], nowMs: 0 };
 
-  it("needs a larger rmem_max if it drops packets, unless that is large enough", () => {
+  it("suggests raising rmem_max for dropped packets, unless it is already large enough", () => {
     const host = { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] };
     const fixAt = (receiveBufferBytes: number) =>
       hostFindings({ ...cluster, host: { ...host, droppedCount: 5, receiveBufferBytes } })[0]?.fix;
@@ -138,7 +138,7 @@ describe("the machine of an agent", () => {
     [60, []],
     [84, ["The HTTPS certificate expires soon."]],
     [91, ["The HTTPS certificate has expired."]],
-  ])("has its certificate judged on day %i of 90", async (day, problems) => {
+  ])("checks a 90-day certificate on day %i", async (day, problems) => {
     const httpCertFile = join(folder, "fullchain.pem");
     writeFileSync(httpCertFile, CERTIFICATE);
     const config = { ...defaultAgentConfig, httpAddress: ":8373", httpCertFile };
@@ -148,9 +148,9 @@ describe("the machine of an agent", () => {
     expect((await check(cluster)).findings.map(({ problem }) => problem)).toEqual(problems);
   });
 
-  it("has its files checked on Windows and macOS, without a word about /proc", async () => {
+  it("checks files on Windows and macOS without mentioning /proc", async () => {
     const config = { ...defaultAgentConfig, tagsFile: join(folder, "gone", "tags") };
-    // No process has this number, so reading /proc would fail on Linux too.
+    // No process has PID 0, so any read of /proc would fail on Linux too.
     const check = await watch({ isLinux: false, pid: 0, userId: 501, config });
 
     const result = await check(cluster);

@@ -7,7 +7,7 @@ import { RunningAgents } from "../support/running-agents.ts";
 const agents = new RunningAgents();
 afterEach(() => agents.close());
 
-it("names a member whose document nobody sends, as after serf check was killed", async () => {
+it("reports a member whose service document is not served, as after serf check was killed", async () => {
   const seed = await agents.start("seed");
   const { agent } = await agents.start("web-1", { startJoin: [seed.address] });
   await agent.serf.setTags({ "serf.services": "abc:p" });

@@ -29,7 +29,7 @@ function reporting(name: string, id = name) {
 }
 
 describe("the doctor in a running agent", () => {
-  it("names an instance that does not pass, with the output of its check, and nothing else", async () => {
+  it("reports only the failing instance, with its check output", async () => {
     const seed = await agents.start("ip-10-0-1-185.eu-west-1.compute.internal");
     const services = [
       {
@@ -50,7 +50,7 @@ describe("the doctor in a running agent", () => {
     ]);
   });
 
-  it("names the failure that came first, and the error of the services behind it once", async () => {
+  it("reports the earliest failure first, and groups the dependent services", async () => {
     const app = await agents.start("app", {
       services: ["api", "cart", "web"].map((name) => reporting(name)),
     });
@@ -86,7 +86,7 @@ describe("the doctor in a running agent", () => {
     ]);
   });
 
-  it("names two active instances beside a standby, and a drain from before yesterday's restart", async () => {
+  it("reports multiple active instances, and a restored drain that is over a day old", async () => {
     const snapshotPath = temporaryFile();
     const drain = {
       id: "web-blue",
@@ -123,7 +123,7 @@ describe("the doctor in a running agent", () => {
     ]);
   });
 
-  it("says that an agent whose seed refuses is not ready", async () => {
+  it("reports that the agent is not ready if its seed refuses connections", async () => {
     const address = `127.0.0.1:${await freePort()}`;
     const lonely = await agents.start("lonely", { retryJoin: [address] });
     await using client = await clientOf(lonely);
@@ -142,7 +142,7 @@ describe("the doctor in a running agent", () => {
     ["key", 3, 2, { encryptKey: OTHER_KEY }],
     ["label", 3, 2, { encryptKey: KEY, label: "staging" }],
   ])(
-    "blames the %s of a restarted agent, and not its %i missing members, with %i such agents",
+    "blames a restarted agent's %s instead of its %i missing members (%i misconfigured agents)",
     async (setting, workerCount, balancerCount, mistake) => {
       const snapshotPath = temporaryFile();
       const lines = [];
@@ -163,7 +163,7 @@ describe("the doctor in a running agent", () => {
     },
   );
 
-  it("names the jump of a clock on a member that came later, and blames no firewall", async () => {
+  it("reports a clock jump on a member that joined later, without blaming a firewall", async () => {
     const snapshotPath = temporaryFile();
     writeFileSync(snapshotPath, "event-clock: 200000000000000\n");
     const seed = await agents.start("seed", { snapshotPath });
@@ -172,7 +172,7 @@ describe("the doctor in a running agent", () => {
     expect((await diagnose(client)).findings).toMatchObject([{ kind: "clock-jump" }]);
   });
 
-  it("fails alone: the client gets the error, and the agent goes on", async () => {
+  it("returns its error to the client, and leaves the agent running", async () => {
     const old = await agents.start("old", { protocol: 3 });
     await using client = await clientOf(old);
 
@@ -181,12 +181,12 @@ describe("the doctor in a running agent", () => {
   });
 });
 
-describe("the doctor beside an agent", () => {
+describe("the doctor over RPC", () => {
   it.each([
     [1_024, /^Packets of more than 1,000 bytes/],
     [512, /^Large packets/],
   ])(
-    "works with a long name and a limit of %i for queries, and says what it leaves out",
+    "works with a long node name and a query size limit of %i, and lists the skipped checks",
     async (querySizeLimit, left) => {
       const seed = await agents.start("x".repeat(128), { querySizeLimit });
       await agents.start("other", { startJoin: [seed.address] });
@@ -205,7 +205,7 @@ describe("the doctor beside an agent", () => {
 });
 
 describe("fetchPrograms", () => {
-  it("takes the output of 'serf version' as a version, and other answers as none", async () => {
+  it("parses the output of 'serf version', and ignores other responses", async () => {
     const answers = {
       new: "Serf v0.10.2\nAgent Protocol: 5",
       debian: "0.8.2-dev\nAgent Protocol: 5",
@@ -244,7 +244,7 @@ describe("the smallest packet_size", () => {
 
     await agent.backend.setTags(tags);
 
-    // With this profile, the next exchange of state is a minute away.
+    // With the WAN profile, the next push/pull is a minute away, so the tags must arrive by gossip.
     const seen = () => seed.agent.serf.members.map((member) => member.tags);
     await until("the tags arrive", () => seen().some((each) => "a" in each));
     expect(seen()).toContainEqual(tags);

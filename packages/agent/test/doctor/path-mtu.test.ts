@@ -6,7 +6,10 @@ import type { Prober } from "../../src/doctor/collect/prober.ts";
 const REQUEST_BYTES = 130;
 const CONNECTIONS = 8;
 
-/** A path that drops all larger packets, also of TCP. More requests than connections block it. */
+/**
+ * Simulates a path that drops oversized UDP and TCP packets, and stalls if the connection limit is
+ * exceeded.
+ */
 function pathWith(largestBytes: number): Prober {
   let openCount = 0;
   let isBlocked = false;
@@ -28,7 +31,7 @@ describe("findPassingSizes", () => {
     ["1,280 with IPv6", 1_232, 1_232],
     ["1,280 with IPv4", 1_252, 1_252],
   ])(
-    "finds the size for an MTU of %s, and that TCP suffers too",
+    "finds the packet size for an MTU of %s, and detects that TCP is affected too",
     async (_, largestBytes, bytes) => {
       const found = await findPassingSizes({
         probe: pathWith(largestBytes),

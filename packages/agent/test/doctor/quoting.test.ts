@@ -14,8 +14,8 @@ const NAMES = [
   "~*\\",
 ];
 
-describe("text from other members", () => {
-  it("reaches a command unchanged, as one word on one line", () => {
+describe("an untrusted string", () => {
+  it("passes through the shell unchanged, as one argument on one line", () => {
     const line = `printf '%s\\0' ${NAMES.map(shellWord).join(" ")}`;
 
     expect(line).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}]/u);
@@ -25,7 +25,7 @@ describe("text from other members", () => {
     ]);
   });
 
-  it("reaches force-leave unchanged, name by name", () => {
+  it("is passed unchanged to each force-leave in a loop", () => {
     const names = [...NAMES, "-prune"];
     const line = `serf() { printf '%s\\0' "$*"; }; ${forceLeave(agentCommand(), names)}`;
 
@@ -40,7 +40,7 @@ describe("text from other members", () => {
     );
   });
 
-  it("stands in a sentence without control characters, and is cut if it is long", () => {
+  it("is escaped and truncated for use in a sentence", () => {
     expect(NAMES.map(quoteIfNeeded).join()).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}]/u);
     expect(quoteIfNeeded("[fd00::1]:7946")).toBe("[fd00::1]:7946");
     expect(quoteIfNeeded("x".repeat(5_000)).length).toBeLessThan(300);

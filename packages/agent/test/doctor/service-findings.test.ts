@@ -17,7 +17,7 @@ import {
 const HOUR_MS = 3_600_000;
 const SILENT = { udp: "lost", tcp: "unanswered" } as const;
 
-/** A member: its tags, what it says of its services when asked, and the path to it. */
+/** A member's tags, the instance details that it reports, and its connectivity. */
 interface Host {
   readonly tags: Readonly<Record<string, string>>;
   readonly says?: Readonly<Record<string, ShownDetails>>;
@@ -25,7 +25,7 @@ interface Host {
   readonly way?: Partial<Path>;
 }
 
-/** The hosts are b, c and d. */
+/** Builds a cluster in which the given hosts are the members b, c and d. */
 function cluster(...hosts: readonly Host[]): Partial<Examination> {
   const members = [b, c, d].map((each, index) => ({ ...each, ...hosts[index] }));
   const services = portTagCatalogue(members)
@@ -43,7 +43,7 @@ function problems(...hosts: readonly Host[]): string[] {
   return find(cluster(...hosts)).map(({ problem }) => problem);
 }
 
-/** These services have been critical for some seconds, and say the same. */
+/** Builds a host whose services have all been critical for `seconds`, with the same output. */
 function failing(names: readonly string[], seconds: number, output: string): Host {
   const details = { output, sinceMs: NOW_MS - seconds * 1_000 };
   return {
@@ -61,14 +61,14 @@ it("the instance count includes failed members, but not those that have left", (
   expect(diagnosis(hosts).services).toEqual([{ name: "db", usable: 1, total: 2 }]);
 });
 
-describe("findings about services", () => {
+describe("service diagnosis", () => {
   const error = (ip: string): string => `HTTP GET http://${ip}:80/health: 500: no Redis\nrm -rf`;
   const users = [
     failing(["api", "web"], 58, error(c.address)),
     failing(["cart"], 59, error(d.address)),
   ];
 
-  it("begin with the earliest failure, and give equal outputs once, on one line", () => {
+  it("lists the earliest failure first, and merges identical outputs into one line", () => {
     const found = find(cluster(failing(["redis"], 60, "refused"), ...users));
 
     expect(found).toMatchObject([
@@ -86,7 +86,7 @@ describe("findings about services", () => {
     ]);
   });
 
-  it("come after the member that has taken a service with it, and before other members", () => {
+  it("lists a failed member first only if it ran the last instance of a service", () => {
     const dead = { status: "failed", way: SILENT };
     const first = (tags: Host["tags"]) => problems({ ...dead, tags }, ...users)[0];
 
@@ -96,7 +96,7 @@ describe("findings about services", () => {
     expect(first({})).toMatch(/^The services cart/);
   });
 
-  it("offer no force-leave for a member that still gets traffic, and say what is not known of it", () => {
+  it("does not suggest force-leave for a member that gets traffic, and notes its missing document", () => {
     const { services = [], paths } = cluster({
       ...active,
       status: "failed",
@@ -117,7 +117,7 @@ describe("findings about services", () => {
     expect(unchecked).toEqual([expect.stringMatching(/^Other services on b: /)]);
   });
 
-  it("offer force-leave for the dead around such a member", () => {
+  it("still suggests force-leave for other dead members that get no traffic", () => {
     const way = { ...SILENT, tcp: "refused" } as const;
     const { services = [], paths = [] } = cluster({ ...active, status: "failed", way });
     const dead = [5, 6, 7].map((at) => path(member(`m${at}`, at, { status: "failed" }), way));
@@ -136,11 +136,11 @@ describe("findings about services", () => {
     ]);
   });
 
-  it("do not join services whose outputs did not come", () => {
+  it("does not group services whose check output is unavailable", () => {
     expect(problems({ tags: failing(["api", "web"], 1, "").tags })).toHaveLength(2);
   });
 
-  it("name standbys only if no instance is usable, and none is to be repaired", () => {
+  it("reports standbys only if no instance is usable or critical", () => {
     const ofOlderAgent = failing(["db"], 9, "Standby: a replica");
 
     expect(problems(standby, ofOlderAgent, active)).toEqual([]);
@@ -160,7 +160,7 @@ describe("findings about services", () => {
     ],
     ["does not answer", { ...standby, way: SILENT }],
     ["is missing, with unknown services", { tags: {}, status: "missing", way: SILENT }],
-  ])("never advise to promote a standby while a member %s", (_, away) => {
+  ])("never advises promoting a standby while a member %s", (_, away) => {
     const advice = (third: Host) =>
       find(cluster(standby, standby, third)).find(({ service }) => service)?.fix;
 
@@ -168,7 +168,7 @@ describe("findings about services", () => {
     expect(advice(standby)).toContain("promote one of the standby instances");
   });
 
-  it("name two active instances only of a service that has standbys", () => {
+  it("reports multiple active instances only for a service that has standbys", () => {
     expect(find(cluster(active, standby, active))).toMatchObject([
       {
         kind: "several-active",
@@ -180,7 +180,7 @@ describe("findings about services", () => {
     expect(problems(active, active, active)).toEqual([]);
   });
 
-  it("name a drain if it leaves no instance, or is older than a day", () => {
+  it("reports a drain that leaves no usable instance, or is older than a day", () => {
     const drained = (hours: number): Host => ({
       tags: { ...active.tags, "serf.drain.db": "backup" },
       says: { db: { drain: { sinceMs: NOW_MS - hours * HOUR_MS, account: "ada" } } },
@@ -196,7 +196,7 @@ describe("findings about services", () => {
     ]);
   });
 
-  it("name an instance that is held, and until when", () => {
+  it("reports a held instance and when the hold ends", () => {
     const tags = { ...standby.tags, "serf.withheld": "db:held" };
 
     expect(
@@ -209,7 +209,7 @@ describe("findings about services", () => {
     ]);
   });
 
-  it("name a member whose document cannot be fetched, unless its path explains that", () => {
+  it("reports a missing service document, unless a connectivity problem explains it", () => {
     const missingDocuments = [{ hash: "abc", members: new Set(["b"]), refusal: undefined }];
     const kinds = (paths: Path[]) =>
       find({ missingDocuments, paths }).map(({ kind, member }) => `${kind} ${member}`);

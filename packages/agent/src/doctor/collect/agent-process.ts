@@ -1,6 +1,6 @@
 /**
- * Finds the process of an agent that cannot examine itself, if it runs on this machine. This works on
- * Linux, as root or as the agent's user.
+ * Finds a local agent's process through `/proc`, for agents that have no built-in doctor. This
+ * works only on Linux, as root or as the agent's user.
  *
  * Source: proc(5).
  */
@@ -20,7 +20,7 @@ const LISTENING = "0A";
 
 /**
  * @param rpcAddress - the address of the agent's RPC port.
- * @returns `undefined` if the agent is elsewhere, or its process or settings cannot be read.
+ * @returns `undefined` if the agent is remote, or its process or settings cannot be read.
  */
 export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess | undefined> {
   try {
@@ -31,7 +31,8 @@ export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess
     const pid = ownerOf(listeningSockets(addresses, parsePort(port)));
     return pid === undefined ? undefined : describe(pid);
   } catch {
-    // Not Linux, a socket file, or a process of another user. The caller says what was not checked.
+    // The system is not Linux, the address is a Unix socket, or another user owns the process. The
+    // caller reports which checks were skipped.
     return undefined;
   }
 }
@@ -44,15 +45,15 @@ function listeningSockets(addresses: readonly string[], port: number): ReadonlyS
     for (const line of readFileSync(`/proc/self/net/${table}`, "utf8").split("\n").slice(1)) {
       const [, local = "", , state, , , , , , inode] = line.trim().split(/\s+/);
       const [address = "", hexPort = ""] = local.split(":");
-      const isMeant = /^0+$/.test(address) || wanted.includes(address);
-      if (state === LISTENING && Number.parseInt(hexPort, 16) === port && isMeant)
+      const isMatch = /^0+$/.test(address) || wanted.includes(address);
+      if (state === LISTENING && Number.parseInt(hexPort, 16) === port && isMatch)
         inodes.add(`socket:[${inode}]`);
     }
   }
   return inodes;
 }
 
-/** An address as words of 32 bits in the byte order of the machine. */
+/** Formats an address as `/proc/net/tcp` does: hexadecimal 32-bit words in host byte order. */
 function procAddress(address: string): string {
   const words = new Uint32Array(Uint8Array.from(addressBytes(address)).buffer);
   return [...words].map((word) => word.toString(16).toUpperCase().padStart(8, "0")).join("");
@@ -67,20 +68,21 @@ function ownerOf(sockets: ReadonlySet<string>): number | undefined {
         sockets.has(readlinkSync(`/proc/${pid}/fd/${fd}`)),
       );
     } catch {
-      // It has ended, or belongs to another user.
+      // The process has exited, or belongs to another user.
       return false;
     }
   });
 }
 
-/** @returns `undefined` for a process that is no agent, such as a tunnel to one. */
+/** Returns `undefined` if the process is not an agent, for example an SSH tunnel. */
 function describe(pid: number): AgentProcess | undefined {
   const text = readFileSync(`/proc/${pid}/cmdline`, "utf8").replace(/\0+$/, "");
-  // If a title has replaced the command line (see `secret-args.ts`), its words are separated by
-  // spaces.
+  // If the agent has overwritten its command line with a process title (see `secret-args.ts`), the
+  // arguments are separated by spaces instead of NULs.
   const words = text.split(text.includes("\0") ? "\0" : " ");
   if (!words.includes("agent")) return undefined;
-  // The agent may have mounts of its own, as in a container or with systemd's sandbox.
+  // Resolve paths through `/proc`, because a container or systemd's sandbox may give the agent a
+  // separate mount namespace.
   const locate = (path: string): string =>
     `/proc/${pid}/${path.startsWith("/") ? "root" : "cwd/"}${path}`;
   const flags = readAgentFlags(words.slice(words.indexOf("agent") + 1));
@@ -91,7 +93,7 @@ function describe(pid: number): AgentProcess | undefined {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   const numbersOf = (name: string): readonly number[] =>
     (new RegExp(`^${name}:(.*)$`, "m").exec(status)?.[1]?.match(/\d+/g) ?? []).map(Number);
-  // Real, effective, saved, and file system ID. The last one is used for access to files.
+  // The line lists the real, effective, saved and file system IDs. File access uses the fourth.
   const userId = numbersOf("Uid")[3] ?? 0;
   const groupIds = [numbersOf("Gid")[3] ?? 0, ...numbersOf("Groups")];
   const mayWrite = ({ uid, gid, mode }: Stats): boolean => {

@@ -1,4 +1,7 @@
-/** Collects the facts about a cluster. It takes a moment in a healthy one, and some seconds otherwise. */
+/**
+ * Collects the facts that the doctor's rules evaluate. Collection is almost instant in a healthy
+ * cluster, and takes a few seconds otherwise.
+ */
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { serviceJson } from "@x/serf/services";
@@ -29,7 +32,7 @@ import type { DoctorTarget } from "./doctor-target.ts";
 
 /** The paths to at most this many members are tested. */
 const TARGET_LIMIT = 256;
-/** At most so many addresses of no member are contacted. */
+/** The maximum number of non-member addresses to test. */
 const NON_MEMBER_LIMIT = 32;
 const DOCUMENT_WAIT_MS = 6_000;
 const CLOCKS = ["member_time", "event_time", "query_time"];
@@ -37,7 +40,8 @@ const CLOCKS = ["member_time", "event_time", "query_time"];
 /** @throws the error of the agent if it does not answer, or cannot send queries. */
 export async function examine(doctorTarget: DoctorTarget): Promise<Examination> {
   const first = await examineOnce(doctorTarget);
-  // A member that has come back meanwhile may be well now, or may be about to fail again.
+  // If a member restarted or rejoined during the tests, run them again to see whether it has
+  // recovered.
   const { examination, returned } =
     first.returned.length === 0 ? first : await examineOnce(doctorTarget);
   if (returned.length === 0) return examination;
@@ -45,20 +49,23 @@ export async function examine(doctorTarget: DoctorTarget): Promise<Examination> 
   return { ...examination, unchecked: [...examination.unchecked, note] };
 }
 
-/** @returns the facts, and the members that are left out of them since they have stopped or come back. */
+/**
+ * Returns the facts, and the members whose results were discarded because they stopped or rejoined
+ * during the tests.
+ */
 async function examineOnce(
   doctorTarget: DoctorTarget,
 ): Promise<{ readonly examination: Examination; readonly returned: readonly string[] }> {
   const readHost = doctorTarget.process && (await watchHost(doctorTarget.process));
-  const [before, figures] = await Promise.all([doctorTarget.members(), doctorTarget.stats()]);
-  const self = before.find(({ name }) => name === figures["agent"]?.["name"]);
+  const [before, initialStats] = await Promise.all([doctorTarget.members(), doctorTarget.stats()]);
+  const self = before.find(({ name }) => name === initialStats["agent"]?.["name"]);
   if (self === undefined) throw new Error("the agent is missing from its own member list");
-  // Read first, since the tests make members connect.
+  // Read the log before the tests, because the tests make members connect to this agent.
   const known = new Set(before.map(({ address }) => address));
   const callers = frequentTcpPeers(readLog(doctorTarget.log())).filter(
     (address) => !known.has(address),
   );
-  const isEncrypted = figures["serf"]?.["encrypted"] === "true";
+  const isEncrypted = initialStats["serf"]?.["encrypted"] === "true";
   const [{ paths, unchecked, sourceAddress, ...tests }, unsavedKeyHolders] = await Promise.all([
     testNetwork(doctorTarget, self, before),
     isEncrypted ? findUnsavedKeys(doctorTarget, before) : [],
@@ -71,20 +78,20 @@ async function examineOnce(
   const readiness = doctorTarget.readiness();
   const log = readLog(doctorTarget.log());
   const joinAttempts = readiness?.joinAddresses ?? loggedJoinAttempts(log);
-  const strangers = doctorTarget.isHere
+  const nonMembers = doctorTarget.isHere
     ? nonMemberAddresses(afterTests, paths, { joinAttempts, callers, log })
     : [];
-  const isTroubled =
+  const hasBrokenPath =
     tests.acceptsTcp === false ||
     paths.some(({ udp, tcp }) => udp !== "works" || tcp !== "answers");
   const [contacted, restarted, services, own, chains] = await Promise.all([
-    testConnections(strangers),
+    testConnections(nonMembers),
     findRestarted(paths),
     examineServices(doctorTarget),
     doctorTarget.isHere ? testConnection(self) : undefined,
-    doctorTarget.isHere && isTroubled ? readFirewallChains() : [],
+    doctorTarget.isHere && hasBrokenPath ? readFirewallChains() : [],
   ]);
-  // The steps above can take seconds, in which a member may refute its failure.
+  // List the members again, because a member may have refuted its failure during the steps above.
   const members = await doctorTarget.members();
   const now = new Map(members.map((member) => [member.name, member]));
   const changed = paths.filter(
@@ -119,7 +126,7 @@ async function examineOnce(
   return { examination, returned };
 }
 
-/** The part of the facts that takes time. */
+/** Tests UDP and TCP connectivity to the other members. This is the slow part of an examination. */
 async function testNetwork(
   doctorTarget: DoctorTarget,
   self: ObservedMember,
@@ -130,7 +137,7 @@ async function testNetwork(
   const living = members.filter(isLiving);
   const names = living.map(({ name }) => name);
   const heard = pingAll(doctorTarget.ask, names);
-  // If it fails, the test of the paths reports that.
+  // Avoid an unhandled rejection. `testPaths` awaits this promise and propagates the error.
   heard.catch(() => undefined);
   const others = [...members.filter((member) => member !== self), ...missingMembers(doctorTarget)];
   const unchecked: string[] = [];
@@ -147,7 +154,7 @@ async function testNetwork(
       `Connectivity to ${restCount} members: only ${TARGET_LIMIT} were tested, starting with those that had failed or were slow to acknowledge a query.`,
     );
   }
-  // At the address of a former member, a living one would answer.
+  // Skip a former member whose address now belongs to a live member, which would respond instead.
   const taken = new Set(living.map(at));
   const tried = doctorTarget.isHere
     ? targets.filter((member) => isLiving(member) || !taken.has(at(member)))
@@ -169,7 +176,7 @@ async function testNetwork(
       ...tests.paths.get(member.name),
     })),
     unchecked: [...tests.unchecked, ...unchecked],
-    // An address of the loopback network says nothing about the way to other machines.
+    // A loopback source address does not show which interface reaches other machines.
     sourceAddress: (await contacting)
       .map((outcome) => outcome.sourceAddress)
       .find((address) => address !== undefined && !isLoopback(address)),
@@ -177,10 +184,10 @@ async function testNetwork(
 }
 
 /**
- * A member stays alive during a quick restart. But some tests reach its agent and others do not, which
- * looks like a firewall.
+ * Detects agents that restarted during the tests. Such a member stays alive but passes only some
+ * tests, which would otherwise be mistaken for a firewall.
  *
- * @returns the members with a fault whose agent has stopped or started since the tests began.
+ * @returns the members that failed a test and whose port has since opened or closed.
  */
 async function findRestarted(paths: readonly Path[]): Promise<ReadonlySet<string>> {
   const faulty = paths.filter(
@@ -204,7 +211,10 @@ async function findUnsavedKeys(
   return names.filter((name) => programs.get(name)?.keys === "unsaved").toSorted();
 }
 
-/** Whether a member was tested as what it is now. That it has failed since only confirms the tests. */
+/**
+ * Whether a member's test results still apply. A change from alive to failed only confirms the
+ * results, so it is ignored.
+ */
 function isUnchangedSinceTest(tested: ObservedMember, now: ObservedMember | undefined): boolean {
   if (now === undefined) return tested.status === "missing";
   const hasFailed = tested.status === "alive" && now.status === "failed";
@@ -217,14 +227,17 @@ function missingMembers(doctorTarget: DoctorTarget): readonly ObservedMember[] {
   );
 }
 
-/** @returns nothing for a text that is not `ip:port`. */
+/** Parses `ip:port`. Returns an empty array for any other string. */
 function endpointOf(text: string): readonly ConnectionTestTarget[] {
   const { host: address, port: portText } = splitAddress(text);
   const port = portNumber(portText);
   return isIP(address) === 0 || port === undefined ? [] : [{ address, port }];
 }
 
-/** Where a join has failed, where a silent member may really be, and where a namesake was. */
+/**
+ * Lists the non-member addresses to test: addresses from name conflicts, possible real addresses of
+ * unresponsive members, and seeds that could not be joined.
+ */
 function nonMemberAddresses(
   members: readonly ObservedMember[],
   paths: readonly Path[],
@@ -244,7 +257,7 @@ function nonMemberAddresses(
     .slice(0, NON_MEMBER_LIMIT);
 }
 
-/** Asks a catalogue, and then the members whose instances do not pass. */
+/** Reads the service catalogue, then queries members for details of their unhealthy instances. */
 async function examineServices(
   doctorTarget: DoctorTarget,
 ): Promise<Pick<Examination, "services" | "missingDocuments" | "incomplete">> {
@@ -261,7 +274,7 @@ async function examineServices(
   };
 }
 
-/** The addresses of this machine's interfaces that work, each with the name of its interface. */
+/** Maps each address of this machine's active interfaces to the interface name. */
 export function localAddresses(): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(networkInterfaces()).flatMap(([name, entries = []]) =>

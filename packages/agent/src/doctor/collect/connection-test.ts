@@ -2,11 +2,13 @@
 import { connect } from "node:net";
 import type { TcpOutcome } from "../facts/examination.ts";
 
-/** Time limit for the connection, and then for the program that accepts it. */
+/**
+ * The timeout for connecting. It applies again while waiting for the peer to close the connection.
+ */
 const DIAL_TIMEOUT_MS = 2_000;
-/** How many connections are tried at the same time. */
+/** The maximum number of concurrent connection tests. */
 export const DIAL_PARALLELISM = 32;
-/** Errors that say nothing about the other side. */
+/** Errors caused by a local resource shortage, which reveal nothing about the peer. */
 const LOCAL_ERRORS: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOBUFS", "ENOMEM"]);
 
 /** An address to test. */
@@ -19,7 +21,7 @@ export interface ConnectionTestTarget {
 /** The result of a test. */
 export interface ConnectionTestResult {
   readonly tcp: TcpOutcome;
-  /** The address of this machine that the connection had. */
+  /** The local address of the connection, if it was established. */
   readonly sourceAddress: string | undefined;
 }
 
@@ -32,7 +34,7 @@ export function testConnection({
   port,
 }: ConnectionTestTarget): Promise<ConnectionTestResult> {
   return new Promise((resolve) => {
-    // Members choose their own port.
+    // A member can advertise any port, even 0, which nothing can listen on.
     if (port === 0) return resolve({ tcp: "refused", sourceAddress: undefined });
     let isConnected = false;
     let sourceAddress: string | undefined;
@@ -59,7 +61,7 @@ export function testConnection({
   });
 }
 
-/** Tests many targets. */
+/** Tests the targets with bounded concurrency. */
 export async function testConnections<Target extends ConnectionTestTarget>(
   targets: readonly Target[],
 ): Promise<readonly (Target & ConnectionTestResult)[]> {

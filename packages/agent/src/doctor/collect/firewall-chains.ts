@@ -1,5 +1,5 @@
 /**
- * Finds the chains of this machine's firewall, so that a remedy can name the right ones.
+ * Lists this machine's nftables chains, so that a suggested firewall rule targets the right chains.
  *
  * Source: nft(8). A packet must be accepted by every base chain of its hook.
  */
@@ -9,13 +9,13 @@ import type { FirewallChain } from "../facts/examination.ts";
 
 const TIMEOUT_MS = 2_000;
 
-/** @returns nothing without nftables, or without the right to read it. */
+/** Returns an empty array if `nft` is not installed or permission is denied. */
 export function readFirewallChains(): Promise<readonly FirewallChain[]> {
   const listing = promisify(execFile)("nft", ["list", "chains"], { timeout: TIMEOUT_MS });
   return listing.then(({ stdout }) => parseChains(stdout)).catch(() => []);
 }
 
-/** @param output - of `nft list chains`. */
+/** Extracts the input and output filter chains from the output of `nft list chains`. */
 export function parseChains(output: string): readonly FirewallChain[] {
   const chains: FirewallChain[] = [];
   let [family, table, name] = ["", "", ""];

@@ -1,5 +1,5 @@
 /**
- * Reads the files and limits of the agent's process, which the network does not show.
+ * Inspects the agent's files and resource limits, for problems that network tests cannot detect.
  *
  * Source: proc(5), socket(7), arp(7).
  */
@@ -13,23 +13,25 @@ import type { Examination, Host } from "../facts/examination.ts";
 /** The process of an agent. */
 export interface AgentProcess extends Pick<Host, "pid" | "userId" | "isLinux"> {
   readonly config: CompleteAgentConfig;
-  /** Absent if it is this process. */
+  /**
+   * The agent's view of the file system and its permissions. Absent if the agent is this process.
+   */
   readonly writer?: WriterProcess;
 }
 
-/** Linux allows at least this many neighbours unless somebody has lowered it. */
+/** Linux's default size limit for the neighbour (ARP) table. */
 const DEFAULT_NEIGHBOUR_LIMIT = 1_024;
 
 /**
- * Begins to watch the process, to see what it loses during an examination.
+ * Records the UDP drop counters, so that drops during the examination can be measured.
  *
- * @returns a function that reads the facts at its end. It never rejects.
+ * @returns a function that collects the host facts when the examination ends. It never rejects.
  */
 export async function watchHost(
   agent: AgentProcess,
 ): Promise<(cluster: Pick<Examination, "self" | "members">) => Promise<Host>> {
   const { isLinux, pid, userId } = agent;
-  // If it cannot be read, the second reading says so.
+  // Ignore a read error here, because the second read reports it.
   const before = isLinux ? await readUdpDrops(pid).catch(() => undefined) : undefined;
   return async ({ self, members }) => {
     const unchecked: string[] = [];
@@ -56,10 +58,10 @@ export async function watchHost(
 }
 
 async function findUnwritable({ config, pid, writer }: AgentProcess): Promise<Host["unwritable"]> {
-  const folder = writer === undefined ? "" : await readlink(`/proc/${pid}/cwd`);
+  const directory = writer === undefined ? "" : await readlink(`/proc/${pid}/cwd`);
   const paths = [config.snapshotPath, config.tagsFile, config.keyringFile].filter(Boolean);
   const faults = paths.map(async (given) => {
-    const path = resolve(folder, given);
+    const path = resolve(directory, given);
     const fault = await writeAccessError(path, writer);
     return fault === undefined ? [] : [{ ...fault, path }];
   });
@@ -82,7 +84,7 @@ async function readUdpDrops(pid: number): Promise<ReadonlyMap<number, number>> {
   const drops = new Map<number, number>();
   const tables = [
     await readFile(`/proc/${pid}/net/udp`, "utf8"),
-    // A system without IPv6 does not have it.
+    // This file does not exist on a system without IPv6.
     await readFile(`/proc/${pid}/net/udp6`, "utf8").catch(() => ""),
   ];
   for (const line of tables.flatMap((table) => table.trim().split("\n").slice(1))) {
@@ -93,7 +95,7 @@ async function readUdpDrops(pid: number): Promise<ReadonlyMap<number, number>> {
   return drops;
 }
 
-/** @returns `undefined` where the system does not show it, as in containers. */
+/** Returns `undefined` if the setting is not exposed, as in some containers. */
 function readSysctl(name: string): Promise<number | undefined> {
   return readFile(`/proc/sys/${name.replaceAll(".", "/")}`, "utf8").then(Number, () => undefined);
 }

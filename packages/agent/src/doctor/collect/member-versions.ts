@@ -1,4 +1,6 @@
-/** Asks the members which program they run. `telemetry/version-query.ts` has the other side. */
+/**
+ * Queries members for their software versions. The responder is in `telemetry/version-query.ts`.
+ */
 import type { RpcAnswer } from "../../rpc/client/client-records.ts";
 import {
   type KeyKeeping,
@@ -6,7 +8,7 @@ import {
   type VersionResponse,
 } from "../../telemetry/version-query.ts";
 
-/** A member's self-reported software details. All texts come from that member. */
+/** A member's self-reported software details. Treat all strings as untrusted input. */
 export interface MemberProgram {
   /**
    * Absent if the member did not report it, because it runs HashiCorp Serf, an older release or the
@@ -16,7 +18,7 @@ export interface MemberProgram {
   readonly version?: string;
   readonly runtime?: string;
   readonly packetSizeBytes?: number;
-  /** Tells builds of one version apart. */
+  /** Distinguishes different builds of the same version. */
   readonly build?: string;
   /**
    * How the member's encryption keys persist across a restart: `file`, `configured` or `unsaved`.
@@ -31,24 +33,27 @@ export interface AckedQuery {
   readonly timeoutMs: number;
 }
 
-/** What `serf version` prints, in both programs. */
+/** Matches the output of `serf version`, from this implementation or from HashiCorp Serf. */
 const VERSION_OUTPUT = /^(?:Serf )?v?(\d[\w.+-]{0,40})\r?\nAgent Protocol: /;
 const TEXT_LIMIT = 64;
 const KEY_KEEPINGS: readonly KeyKeeping[] = ["file", "configured", "unsaved"];
 
-/** Two seconds for up to nine members, and two more for each further digit of their number. */
+/**
+ * Scales the timeout with the cluster size: 2 s for up to 9 members, 4 s for up to 99, and so on.
+ */
 export function queryTimeoutMs(memberCount: number): number {
   return 2_000 * String(memberCount).length;
 }
 
 /**
- * Asks all members which program they run.
+ * Queries all members for their Serf implementation and version.
  *
- * It ends when all have answered. Members that only acknowledge the query make it last some seconds.
+ * Resolves as soon as every member has responded. If a member only acknowledges the query, the call
+ * waits for the query timeout of a few seconds.
  *
  * @param ask - sends a query, for example `(query) => client.query(query)`.
- * @param names - of the alive members.
- * @returns no entry for a member that the query did not reach.
+ * @param names - the names of the alive members.
+ * @returns the details by member name, omitting members that the query did not reach.
  */
 export async function fetchPrograms(
   ask: (query: AckedQuery) => AsyncIterable<RpcAnswer>,
@@ -67,7 +72,7 @@ export async function fetchPrograms(
   return programs;
 }
 
-/** A handler for all queries may have answered with anything. */
+/** Parses a response defensively, because a catch-all query handler can return any output. */
 function readProgram(text: string): MemberProgram {
   const printed = VERSION_OUTPUT.exec(text)?.[1];
   if (printed !== undefined) return { version: printed };

@@ -1,63 +1,73 @@
-/** Finds the paths on which large datagrams are lost, and the largest size that passes. */
+/**
+ * Path MTU discovery: finds paths that drop large datagrams, and the largest size that gets
+ * through.
+ */
 import { defaultAgentConfig } from "../../config/config-keys.ts";
 import type { MemberProgram } from "./member-versions.ts";
 import type { Prober } from "./prober.ts";
 
-/** What the test needs. */
+/** The input to path MTU discovery. */
 export interface SizeTest {
   readonly probe: Prober;
   /** The agent's `packet_size`. */
   readonly ownBytes: number;
-  /** Members with which small datagrams pass in each direction. */
+  /** The members that small datagrams reach (`outward`) and arrive from (`inward`). */
   readonly outward: readonly string[];
   readonly inward: readonly string[];
-  /** Asks all members for their program and packet size. That may start scripts, so it is a last resort. */
+  /**
+   * Queries all members for their version and packet size. The query may trigger handler scripts,
+   * so it is sent only when necessary.
+   */
   readonly programs: () => Promise<ReadonlyMap<string, MemberProgram>>;
 }
 
 type Direction = "outward" | "inward";
 
-/** Also the fixed size of HashiCorp's agent. */
+/** HashiCorp Serf always uses this packet size. */
 const DEFAULT_PACKET_BYTES = defaultAgentConfig.packetSizeBytes;
-/** Members refuse queries of more than 9,216 bytes. */
+/** Stays below 9,216 bytes, above which members reject a query. */
 const MAX_PROBE_BYTES = 9_000;
-/** A member answers over TCP if the datagram would come closer than this to its packet size. */
+/** A member switches to TCP if its response comes within this many bytes of its packet size. */
 const INBOUND_RESERVE_BYTES = 5;
 /**
- * The sizes that a remedy may name, largest first. 1,252 and 1,232 bytes fill the least MTU of IPv6,
- * with the headers of IPv4 and of IPv6.
+ * The packet sizes that the doctor may recommend, largest first. 1,252 and 1,232 are the UDP
+ * payloads that fit an MTU of 1,280 over IPv4 and IPv6 respectively.
  */
 const CANDIDATE_SIZES = [
   8_000, 4_000, 1_400, 1_350, 1_300, 1_252, 1_232, 1_200, 1_150, 1_100, 1_050, 1_000, 900, 800, 700,
   600, 512,
 ];
-/** A size must fail in so many more rounds, in each of which a smaller one has passed. */
+/**
+ * A size counts as too large after it fails in this many rounds in which a smaller size succeeds.
+ */
 const ROUNDS = 3;
 const ROUND_TIMEOUT_MS = 700;
-/** After a round in which nothing has passed, the time is doubled, at most so often. */
+/** The timeout doubles after a round in which no size got through, up to this many times. */
 const MAX_TIMEOUT_DOUBLINGS = 3;
-/** The size is measured for so many members. Further ones probably share the cause. */
+/**
+ * The maximum number of members to measure. Any other affected members probably have the same MTU.
+ */
 const MEASURED_LIMIT = 8;
 /**
- * A member opens so many connections to one receiver at once. If further messages wait, a lost one
- * holds its connection for ten seconds, and blocks the next rounds. See `reliable-queue.ts` of `@x/swim`.
+ * Matches the per-peer connection limit in `reliable-queue.ts` of `@x/swim`. With more requests
+ * queued, a lost request would hold its connection for ten seconds and block later rounds.
  */
 const MAX_CONCURRENT_REQUESTS = 8;
 
-/** What the test has found. */
+/** The result of path MTU discovery. */
 export interface PassingSizes {
-  /** For each member whose largest packets are lost, in either direction, a size that passes. */
+  /** A working packet size for each member whose path drops large packets in either direction. */
   readonly passing: ReadonlyMap<string, number>;
   /** Members for which a direction could not be tested. */
   readonly undecided: readonly string[];
-  /** Whether long TCP messages are lost on one of the paths too. */
+  /** Whether any of those paths also drops large TCP messages. */
   readonly areStreamsLost: boolean;
 }
 
 /** @throws if the member has shut down. */
 export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
   const ownBytes = Math.min(test.ownBytes, MAX_PROBE_BYTES);
-  // With the usual size here, the others are assumed to have it too.
+  // If this agent uses the default packet size, assume that all members do, and skip the query.
   const programs = ownBytes === DEFAULT_PACKET_BYTES ? undefined : await test.programs();
   const bySize = new Map<number, string[]>();
   for (const name of test.inward) {
@@ -87,7 +97,10 @@ export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
   };
 }
 
-/** For each member with which the full size has not passed: a size that does, if that is certain. */
+/**
+ * Maps each member that failed the full-size probe to a working size, or to the reason why none was
+ * found.
+ */
 type Losses = Map<string, number | "request-lost" | "unclear">;
 
 async function findLosses(
@@ -103,7 +116,8 @@ async function findLosses(
   const sizes = [fullBytes, ...CANDIDATE_SIZES.filter((bytes) => bytes < fullBytes)];
   const losses = await measure(probe, path, suspects.slice(0, MEASURED_LIMIT), sizes);
   if (path === "inward") {
-    // The request for a datagram is longer than that datagram, and may be what was lost.
+    // Control test: the TCP request is larger than the datagram that it asks for, so check whether
+    // the request itself was lost.
     const controls = [...losses].map(async ([name, bytes]) => {
       if (typeof bytes !== "number") return;
       const packetBytes = sizes.findLast((size) => size > bytes) ?? fullBytes;
@@ -119,9 +133,10 @@ async function findLosses(
 }
 
 /**
- * Sends large and small sizes side by side, so that a busy moment or random loss does not look like a limit.
+ * Probes large and small sizes concurrently, so that a load spike or random packet loss is not
+ * mistaken for an MTU limit.
  *
- * @param sizes - the full size, then smaller and smaller ones.
+ * @param sizes - the sizes in descending order, starting with the full size.
  */
 async function measure(
   probe: Prober,
@@ -129,7 +144,7 @@ async function measure(
   names: readonly string[],
   sizes: readonly number[],
 ): Promise<Losses> {
-  /** For each member, the largest size of each round in which one has passed. */
+  /** For each member, the largest size that got through in each successful round. */
   const rounds = new Map(names.map((name): [string, number[]] => [name, []]));
   const batchCount = path === "inward" ? Math.ceil(sizes.length / MAX_CONCURRENT_REQUESTS) : 1;
   const batches = Array.from({ length: batchCount }, (_, batch) =>

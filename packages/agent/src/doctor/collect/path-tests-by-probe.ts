@@ -1,6 +1,6 @@
 /**
- * Tests the paths to other members from inside one of our agents: each direction by itself, with small
- * and with the largest packets. The other members may be HashiCorp's.
+ * Tests connectivity from inside the agent, with direct probes. Each direction is tested
+ * separately, with small and full-size packets. The probed members may run HashiCorp Serf.
  */
 import { isLiving, type PathTests, type UdpPath, type UdpState } from "../facts/examination.ts";
 import { isUnencryptedResponse, KEY_ERRORS } from "../facts/log-parser.ts";
@@ -11,7 +11,7 @@ import { findPassingSizes } from "./path-mtu.ts";
 import type { PathTestInput } from "./doctor-target.ts";
 import type { Probe, Prober } from "./prober.ts";
 
-/** The parts of the agent that send. */
+/** The parts of the agent that the tests use. */
 export interface ProbeParts {
   readonly probe: Prober;
   readonly ask: Ask;
@@ -29,9 +29,9 @@ const RELAY_FACTOR = 3;
  * miss the few members that reach both sides.
  */
 const FULL_RELAY_LIMIT = 16;
-/** Too long for a datagram with any usual `packet_size`, so our members send it over TCP. */
+/** Exceeds any common `packet_size`, so members of this implementation send it over TCP. */
 const STREAM_BYTES = 4_000;
-/** So many members are asked to open a connection. One that succeeds is enough. */
+/** The maximum number of members that are asked to connect back. One success is enough. */
 const DIAL_BACK_LIMIT = 8;
 const HANDSHAKE: Probe = { path: "handshake", timeoutsMs: [3_000] };
 const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})`);
@@ -52,14 +52,14 @@ export async function probePaths(
   const absent = former.map(({ name }) => name).filter(answers);
   const silent = living.filter((name) => !acked.has(name));
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
-  const cut = silent.filter((name) => tcp.get(name) === "unanswered");
-  const [inward, relayed, roundabout, returned, handshakes] = await Promise.all([
+  const unreachable = silent.filter((name) => tcp.get(name) === "unanswered");
+  const [inward, relayed, indirectAcks, returned, handshakes] = await Promise.all([
     probe(living.filter(answers), { path: "inward" }),
-    probe([...silent.filter(answers), ...cut], { path: "outward", relayFactor }),
-    // Others carry both the query and its ack.
+    probe([...silent.filter(answers), ...unreachable], { path: "outward", relayFactor }),
+    // Test the indirect path, on which other members forward both the query and its ack.
     pingAll(ask, alive, {
       relayFactor: alive.length <= FULL_RELAY_LIMIT ? alive.length - 1 : relayFactor,
-      only: cut,
+      only: unreachable,
     }),
     probe(absent, { path: "outward" }),
     probe([...silent.filter(answers), ...absent], HANDSHAKE),
@@ -80,14 +80,15 @@ export async function probePaths(
     const refusal = refusalOf(failure);
     if (refusal !== undefined)
       return { udp: "lost", refusal, hasNoKey: isUnencryptedResponse(failure) };
-    if (cut.includes(name)) {
-      // A gossiped query finds a way there, and its ack comes back directly.
+    if (unreachable.includes(name)) {
+      // A gossiped query arrives via other members but is acked directly, so it tests the inbound
+      // path.
       const [outward, isHeard] = [relayed.has(name), !relayed.has(name) && gossiped.has(name)];
-      const worksWithOthers = outward || isHeard || roundabout.has(name);
+      const worksWithOthers = outward || isHeard || indirectAcks.has(name);
       return { udp: stateOf({ outward, inward: isHeard }), worksWithOthers };
     }
-    // Without datagrams from there, an ack of the gossiped query came over TCP. One of our members
-    // sends that after the agent has asked it again, in a datagram.
+    // If no datagrams arrive from the member, its ack of the gossiped query must have used TCP. A
+    // member only acks over TCP after it receives a retry over UDP, so the outbound path works.
     const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));
     const worksWithOthers = inward.has(name) ? gossiped.has(name) : relayed.has(name);
     return { udp: stateOf({ outward: isReached, inward: inward.has(name) }), worksWithOthers };
@@ -96,19 +97,20 @@ export async function probePaths(
   const isLossy = (name: string): boolean => passing.has(name) || undecided.includes(name);
   const callers = living.filter(answers);
   const [clear, lossy] = [callers.filter((name) => !isLossy(name)), callers.filter(isLossy)];
-  const testCalls = (names: readonly string[]): Promise<boolean | undefined> =>
+  const testDialBack = (names: readonly string[]): Promise<boolean | undefined> =>
     testInboundTcp(probe, programs, names.slice(0, DIAL_BACK_LIMIT), inward);
-  let acceptsTcp = await testCalls(clear);
+  let acceptsTcp = await testDialBack(clear);
   if (acceptsTcp === undefined && lossy.length > 0 && acceptedCount() === acceptedBefore) {
-    // Long messages over TCP may be lost where large datagrams are. So only a member that gets the
-    // request can be asked, and a connection that it opens counts without its message.
+    // A path that drops large datagrams may also drop large TCP messages. Ask only members that can
+    // receive the request, and count an inbound connection even if its message is lost.
     const request: Probe = { path: "stream", packetBytes: STREAM_BYTES };
     const reached = await probe(lossy.slice(0, DIAL_BACK_LIMIT), request);
-    const hasCalled = await testCalls([...reached.keys()]);
-    acceptsTcp = acceptedCount() > acceptedBefore || hasCalled;
+    const hasDialledBack = await testDialBack([...reached.keys()]);
+    acceptsTcp = acceptedCount() > acceptedBefore || hasDialledBack;
   }
   const known = passing.size === 0 ? undefined : await programs();
-  // A member relays nothing to an agent that it does not know under this name and address.
+  // The inbound test cannot run if the member does not know this agent's current name and address,
+  // because the member then refuses to relay to it.
   const untested = [
     ...undecided,
     ...[...acked.keys()].filter((name) => answers(name) && !inward.has(name)),
@@ -132,13 +134,14 @@ function stateOf({ outward, inward }: Record<"outward" | "inward", boolean>): Ud
 
 function refusalOf(failure: string): UdpPath["refusal"] {
   if (KEY_FAILURE.test(failure)) return "key";
-  // A member hangs up without a word if the label is not its own.
+  // On a label mismatch, a member closes the connection without responding.
   return /^(?:closed|reset): /.test(failure) ? "label" : undefined;
 }
 
 /**
- * HashiCorp's members answer in fragments of a datagram, so neither their answer nor their silence
- * says anything about TCP. Who is one of ours is asked only if some member stays silent.
+ * Tests inbound TCP by requesting a response that is too large for a datagram. HashiCorp Serf sends
+ * a fragmented datagram instead, so its results are inconclusive. The members' implementations are
+ * queried only if some member does not respond.
  *
  * @param relaying - the members that have passed the same test with a datagram.
  */

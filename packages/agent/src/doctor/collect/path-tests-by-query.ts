@@ -1,6 +1,6 @@
 /**
- * Tests the paths to other members with what every agent offers over RPC: gossiped queries, and its
- * log. `path-tests-by-probe.ts` can tell more, but needs to run inside one of our agents.
+ * Tests connectivity using only what every agent offers over RPC: gossiped queries and the log.
+ * `path-tests-by-probe.ts` is more precise, but must run inside the agent.
  */
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { isLiving, type PathTests, type UdpPath } from "../facts/examination.ts";
@@ -14,24 +14,27 @@ import { type Acks, isPrompt, pingAll, type PingOptions } from "./reachability-q
 import type { PathTestInput, DoctorTarget } from "./doctor-target.ts";
 
 const RELAY_FACTOR = 3;
-/** This many unanswered direct pings within 30 s are not a coincidence, … */
+/** The minimum number of failed direct pings within 30 s that indicates a broken path. */
 const LOST_PINGS = 2;
 /**
- * … and in a small cluster, which pings each member more often, half of all. With the usual
- * settings an agent sends 30 in this time.
+ * Half of the 30 pings that an agent sends in 30 s by default. In a small cluster, each member is
+ * pinged often, so at least half of its pings must fail.
  */
 const HALF_OF_PINGS = 15;
 
 /**
- * With this many characters in its filter, less the name of the agent, a query stays just within the
- * usual limit of 1,024 bytes, also with an IPv6 address.
+ * The combined length of the padding filter and the agent's name. It keeps a query just within the
+ * default limit of 1,024 bytes, even with an IPv6 address.
  */
 const LARGE_FILTER_CHARACTERS = 860;
-/** If such a query is lost, only this size is assumed to pass. */
+/** The packet size that is assumed to work if the padded query is lost. */
 const ASSUMED_PASSING_BYTES = 850;
 /** A large query takes longer to spread: 0.3 to 0.8 s among four members on a busy machine. */
 const LARGE_TIME_FACTOR = 2;
-/** How often in a row a large query must be late, and a small one after it must not. */
+/**
+ * Loss is reported after this many consecutive rounds in which a large query is late and a small
+ * query is on time.
+ */
 const LARGE_ROUNDS = 3;
 
 type Ping = (options: PingOptions) => Promise<Acks>;
@@ -43,7 +46,8 @@ export async function queryPaths(
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
   const ping: Ping = (options) => pingAll(doctorTarget.ask, alive, options);
-  // One after the other, since simultaneous queries share packets, which changes their size.
+  // Send the queries sequentially, because concurrent queries would share packets and change their
+  // size.
   const direct = await heard;
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
   const relayed = alive.every((name) => direct.has(name)) ? direct : await ping({ relayFactor });
@@ -52,13 +56,13 @@ export async function queryPaths(
 
   const log = readLog(doctorTarget.log());
   const [lostPings, otherKeys] = [failedPings(log), keyMismatchAddresses(log)];
-  const leastLost = Math.max(LOST_PINGS, HALF_OF_PINGS / (alive.length - 1));
+  const minLostPings = Math.max(LOST_PINGS, HALF_OF_PINGS / (alive.length - 1));
   const pathOf = (name: string): UdpPath => {
     const ack = direct.get(name);
     if (ack === undefined && !relayed.has(name)) {
       return { udp: isSendingForbidden(log) ? "outward-lost" : "lost" };
     }
-    const arePingsLost = (lostPings.get(name) ?? 0) >= leastLost;
+    const arePingsLost = (lostPings.get(name) ?? 0) >= minLostPings;
     if (ack === undefined || (!ack.isPrompt && arePingsLost)) {
       return { udp: "inward-lost", worksWithOthers: true };
     }
@@ -81,9 +85,9 @@ export async function queryPaths(
 }
 
 /**
- * Agents accept the query only without a payload, so a filter makes it large: an expression that
- * matches every value, also for a missing tag. Its characters are random, since packets are
- * compressed.
+ * Builds a tag filter that pads the ping query, which agents accept only without a payload. The
+ * expression matches any value, even a missing tag. It is random so that compression cannot shrink
+ * it.
  */
 function largeFilter(agentName: string): Readonly<Record<string, string>> {
   const length = Math.max(1, LARGE_FILTER_CHARACTERS - Buffer.byteLength(agentName));
@@ -91,7 +95,10 @@ function largeFilter(agentName: string): Readonly<Record<string, string>> {
   return { _: `[${Buffer.from(bytes).toString("base64").slice(0, length)}]*` };
 }
 
-/** @returns `undefined` if the agent refuses large queries, because of `query_size_limit`. */
+/**
+ * Returns the members that miss large queries, or `undefined` if `query_size_limit` prevents the
+ * test.
+ */
 async function findLargeLosses(
   names: readonly string[],
   ping: Ping,

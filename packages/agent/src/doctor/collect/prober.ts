@@ -1,36 +1,42 @@
-/** Sends probes from the agent's own socket, and repeats them. `path-probe.ts` of `@x/serf` has the messages. */
+/**
+ * Sends probes from the agent's gossip socket, with retries. The messages are defined in
+ * `path-probe.ts` of `@x/serf`.
+ */
 import type { QueryOptions, RunningSerf } from "@x/serf/node";
 import { DIAL_PARALLELISM } from "./connection-test.ts";
 import { PING_QUERY } from "./reachability-query.ts";
 
-/** What to test, and how patiently. */
+/** The path to probe, and the timeouts to use. */
 export interface Probe extends Omit<NonNullable<QueryOptions["probe"]>, "names"> {
   readonly relayFactor?: number;
-  /** One for each attempt. */
+  /** The timeout of each attempt. */
   readonly timeoutsMs?: readonly number[];
 }
 
-/** A member has passed a probe, or has refused a handshake. */
+/** A member's reaction to a probe: either an ack or a rejected handshake. */
 export interface ProbeResult {
   readonly delayMs: number;
-  /** Why a handshake has failed: a code, a colon, and a message. */
+  /** Why the handshake failed, as `code: message`. */
   readonly failure: string | undefined;
 }
 
-/** Probes members. @returns no entry for a member from which nothing came. */
+/** Probes the named members. The result omits members that did not respond. */
 export type Prober = (
   names: readonly string[],
   probe: Probe,
 ) => Promise<ReadonlyMap<string, ProbeResult>>;
 
-/** Single packets may be lost, and a machine may be busy or far away. */
+/**
+ * Retries with increasing timeouts tolerate occasional packet loss, and busy or distant machines.
+ */
 const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
 
-/** Its functions reject if the member has shut down, or cannot send queries. */
+/** Creates a prober, which rejects if the local member has shut down or cannot send queries. */
 export function createProber(serf: Pick<RunningSerf, "query">): Prober {
   return async (names, { relayFactor = 0, timeoutsMs = PROBE_TIMEOUTS_MS, ...what }) => {
     const results = new Map<string, ProbeResult>();
-    // The other probes open a connection to each member.
+    // Outward probes can use larger batches, because they do not open a TCP connection to each
+    // member.
     const batchSize = what.path === "outward" ? 2 * DIAL_PARALLELISM : DIAL_PARALLELISM;
     for (const timeoutMs of timeoutsMs) {
       const silent = names.filter((name) => !results.has(name));

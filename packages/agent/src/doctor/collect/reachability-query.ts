@@ -12,48 +12,48 @@ export interface DoctorQuery {
   readonly timeoutMs: number;
 }
 
-/** Sends a query. Its answers come until its deadline, or until they are no longer read. */
+/** Sends a query, and yields responses until its deadline or until the caller stops iterating. */
 export type Ask = (query: DoctorQuery) => AsyncIterable<RpcAnswer> & { close(): unknown };
 
 /** The members that acknowledged a query. */
 export type Acks = ReadonlyMap<string, Ack>;
 
-/** The first acknowledgement of a member. */
+/** A member's fastest acknowledgement. */
 export interface Ack {
   readonly delayMs: number;
-  /** It came at once, so the first packets were enough and no repetition was needed. */
+  /** Whether the ack arrived quickly enough to rule out a retransmission. */
   readonly isPrompt: boolean;
 }
 
-/** How to ask. */
+/** Options for `pingAll`. */
 export interface PingOptions extends Pick<DoctorQuery, "relayFactor" | "filterTags"> {
   readonly timeFactor?: number;
-  /** Wait only for these members, and ask once. */
+  /** Waits only for these members, and disables retries. */
   readonly only?: readonly string[];
 }
 
-/** Every agent acknowledges it, and no script gets it. */
+/** An internal query that every agent acknowledges without running handlers. */
 export const PING_QUERY = "_serf_ping";
 
-/** A single lost packet is not a problem, so members that did not answer are asked again. */
+/** The query is retried once, so that a single lost packet is not reported as a problem. */
 const ATTEMPTS = 2;
 /**
- * A busy moment is not a problem either. Members that answer late are asked more often, which takes
- * less time than waiting for silent ones.
+ * If all members respond but some are late, an extra attempt rules out a brief load spike. It is
+ * cheap, because it does not wait for the full timeout.
  */
 const ATTEMPTS_IF_LATE = 3;
 /**
- * Fraction of the query's time. A later answer was probably lost at first: then our agents ask
- * again and get it over TCP.
+ * An ack is on time if it arrives within this fraction of the query timeout. A later ack was
+ * probably lost at first, and resent over TCP after a retry.
  */
 const TIMELY_ACK_FRACTION = 0.4;
 
-/** Whether the acknowledgement of a member came at once. */
+/** Whether the member's ack arrived on time. */
 export function isPrompt(acks: Acks, name: string): boolean {
   return acks.get(name)?.isPrompt === true;
 }
 
-/** @param names - of all alive members. */
+/** @param names - the names of all alive members. */
 export async function pingAll(
   ask: Ask,
   names: readonly string[],
@@ -76,7 +76,8 @@ export async function pingAll(
         acks.set(from, { delayMs, isPrompt: delayMs < timeoutMs * TIMELY_ACK_FRACTION });
       }
       waiting.delete(from);
-      // Agents of the reference wait until the time is over, even if all members have answered.
+      // Stop early, because HashiCorp Serf keeps a query open until its timeout even if all members
+      // have responded.
       if (waiting.size === 0) break;
     }
   }

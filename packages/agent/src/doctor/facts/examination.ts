@@ -1,4 +1,4 @@
-/** The facts that an examination collects. The rules read nothing else. */
+/** The facts that the doctor collects. They are the only input to its rules. */
 import type { MissingDocument, ServiceJson } from "@x/serf/services";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { CertificateDates } from "../../formats/certificate-dates.ts";
@@ -8,50 +8,56 @@ import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { StateFileErrors } from "../../services/state-file-errors.ts";
 import type { LogLine } from "./log-parser.ts";
 
-/** What the doctor needs of a member. One that only the snapshot knows has the status `missing`. */
+/**
+ * A member as the doctor sees it. Members known only from the snapshot have the status `missing`.
+ */
 export type ObservedMember = Pick<RpcMember, "name" | "address" | "port" | "status" | "tags">;
 
 /**
- * What became of a TCP connection.
+ * The result of a TCP connection test.
  *
- * - `refused`: the machine is there, but nothing listens.
- * - `unanswered`: no answer, or no route.
- * - `silent`: the system accepted the connection, but the program did not.
- * - `untried`: this machine could not try it.
+ * - `refused`: the machine is up, but nothing listens on the port.
+ * - `unanswered`: the connection timed out, or there is no route.
+ * - `silent`: the kernel accepted the connection, but the process did not serve it.
+ * - `untried`: the test could not run on this machine.
  */
 export type TcpOutcome = "answers" | "refused" | "unanswered" | "silent" | "untried";
 
-/** Which datagrams between the agent and a member are lost. `lost`: both directions, or it is not known which. */
+/**
+ * The direction in which datagrams are lost. `lost` means both directions, or an unknown direction.
+ */
 export type UdpState = "works" | "outward-lost" | "inward-lost" | "lost";
 
-/** What was found out about the datagrams between the agent and one member. */
+/** The results of the UDP tests between the agent and one member. */
 export interface UdpPath {
-  /** Absent if it could not be tested. */
+  /** Absent if UDP could not be tested. */
   readonly udp?: UdpState;
-  /** The lost direction works between that member and others. */
+  /** Whether the failing direction works between that member and other members. */
   readonly worksWithOthers?: boolean;
-  /** Of the fastest acknowledgement. */
+  /** The latency of the fastest acknowledgement. */
   readonly delayMs?: number;
-  /** A program is there, but it does not accept this agent. */
+  /** Set if the peer is running but rejects this agent's encryption key or label. */
   readonly refusal?: "key" | "label";
-  /** It refuses because of the key, and has none itself. */
+  /** Whether the key was rejected because the peer does not use encryption. */
   readonly hasNoKey?: boolean;
-  /** Set if larger datagrams are sent on this path, and are lost. */
+  /** A packet size that gets through. Set only if the path drops full-size datagrams. */
   readonly passingBytes?: number | undefined;
 }
 
-/** The way between the agent and one member. */
+/** The UDP and TCP test results for one member. */
 export type Path = UdpPath & { readonly member: ObservedMember; readonly tcp: TcpOutcome };
 
-/** What the tests of the network have found. */
+/** The results of the connectivity tests. */
 export interface PathTests {
-  /** By the name of the member. */
+  /** The UDP results, by member name. */
   readonly paths: ReadonlyMap<string, UdpPath>;
   /** Whether members can open TCP connections to the agent. Absent if that is not known. */
   readonly acceptsTcp?: boolean | undefined;
-  /** Whether all members are known to have `packet_size`. Only found out if large packets are lost. */
+  /**
+   * Whether all members are known to support `packet_size`. Checked only if large packets are lost.
+   */
   readonly canShrinkPackets?: boolean;
-  /** Whether long TCP messages are lost where large packets are. */
+  /** Whether a path that drops large datagrams also drops large TCP messages. */
   readonly areStreamsLost?: boolean;
   readonly unchecked: readonly string[];
 }
@@ -66,30 +72,30 @@ export interface FirewallChain {
 
 /** The network of the agent's machine. */
 export interface LocalNetwork {
-  /** The addresses of all interfaces that work, each with the name of its interface. */
+  /** Maps each address of an active interface to the interface name. */
   readonly interfaces: ReadonlyMap<string, string>;
-  /** A connection to the address that the agent announces. */
+  /** The result of connecting to the agent's own advertised address. */
   readonly tcp: TcpOutcome;
-  /** The address from which this machine has reached a member. */
+  /** The source address of this machine's connections to other members. */
   readonly sourceAddress: string | undefined;
-  /** Empty if they cannot be read. */
+  /** Empty if the firewall configuration cannot be read. */
   readonly chains: readonly FirewallChain[];
 }
 
-/** The files and limits of the agent's process. Only Linux shows the limits. */
+/** The agent's files and resource limits. The limits are available only on Linux. */
 export interface Host {
   readonly isLinux: boolean;
   readonly pid: number;
   readonly userId: number;
   readonly unwritable: readonly (WriteAccessError & { readonly path: string })[];
-  /** The one in `http_cert_file`. */
+  /** The certificate in `http_cert_file`. */
   readonly certificate?: (CertificateDates & { readonly path: string }) | undefined;
   readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;
   /** Datagrams that the system has dropped at the agent's socket during the examination. */
   readonly droppedCount?: number;
   /** `net.core.rmem_max`. */
   readonly receiveBufferBytes?: number | undefined;
-  /** The setting that limits the table of neighbours. */
+  /** The sysctl that limits the size of the neighbour (ARP) table. */
   readonly neighbours?: { readonly name: string; readonly limit: number } | undefined;
   readonly unchecked: readonly string[];
 }
@@ -99,25 +105,25 @@ export type JoinAttempt = Readiness["joinAddresses"][number];
 
 /** All facts about the cluster, as one agent sees it. */
 export interface Examination extends Omit<PathTests, "paths"> {
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   readonly nowMs: number;
   readonly self: ObservedMember;
-  /** At the end of the examination, with the agent's own member. */
+  /** The member list at the end of the examination, including the local member. */
   readonly members: readonly ObservedMember[];
-  /** To the other members; in a large cluster, to some of them. */
+  /** The test results for the other members. In a large cluster, only a sample is tested. */
   readonly paths: readonly Path[];
   readonly isEncrypted: boolean;
   /** The members whose keys have changed, and who have no keyring file. */
   readonly unsavedKeyHolders: readonly string[];
-  /** The highest of its Lamport clocks. */
+  /** The highest of the agent's three Lamport clocks. */
   readonly lamportTime: number;
   readonly healthScore: number;
-  /** Absent beside an agent that cannot say. */
+  /** Undefined if the agent does not report its readiness. */
   readonly readiness: Readiness | undefined;
   readonly joinAttempts: readonly JoinAttempt[];
-  /** Addresses that belong to no living member, but where a program accepts connections; `ip:port`. */
+  /** The `ip:port` addresses that accept connections but do not belong to a live member. */
   readonly answeringAddresses: ReadonlySet<string>;
-  /** IP addresses of no member, from which connections keep coming. */
+  /** Non-member IP addresses that repeatedly connect to the agent. */
   readonly callers: readonly string[];
   /** Absent if the doctor does not run on the agent's machine. */
   readonly network: LocalNetwork | undefined;
@@ -125,16 +131,19 @@ export interface Examination extends Omit<PathTests, "paths"> {
   /** Absent, like `settings`, if the agent's process was not found. */
   readonly host: Host | undefined;
   readonly settings: Pick<CompleteAgentConfig, "bind" | "advertise" | "keyringFile"> | undefined;
-  /** From level DEBUG: the last few hundred lines, and those written meanwhile. */
+  /**
+   * The last few hundred log lines at DEBUG level or above, plus those written during the
+   * examination.
+   */
   readonly log: readonly LogLine[];
-  /** With what the members say of the instances that do not pass. */
+  /** The services, including the details that members report for unhealthy instances. */
   readonly services: readonly ServiceJson[];
   readonly missingDocuments: readonly MissingDocument[];
-  /** Why the list of services is not complete. Absent or empty: it is. */
+  /** Why the service list is incomplete. Absent or empty if the list is complete. */
   readonly incomplete?: string;
 }
 
-/** Whether a member takes part, as far as the agent knows. */
+/** Whether the member still participates in the cluster. */
 export function isLiving({ status }: Pick<ObservedMember, "status">): boolean {
   return status === "alive" || status === "leaving";
 }

@@ -1,4 +1,7 @@
-/** The usual addresses of networks that exist separately on every machine. */
+/**
+ * Well-known address ranges that are local to one host, so other machines usually cannot reach
+ * them.
+ */
 
 const HOST_LOCAL_NETWORKS: readonly (readonly [name: string, addresses: RegExp])[] = [
   ["the loopback network", /^(?:127\.|::1$)/],
@@ -8,13 +11,13 @@ const HOST_LOCAL_NETWORKS: readonly (readonly [name: string, addresses: RegExp])
   ["libvirt's default network", /^192\.168\.122\./],
 ];
 
-/** @returns the name of such a network, if the address is in one. */
+/** Returns the name of the host-local network that contains the address, if any. */
 export function hostLocalNetworkOf(address: string): string | undefined {
   return HOST_LOCAL_NETWORKS.find(([, addresses]) => addresses.test(address))?.[0];
 }
 
-/** Whether machines have such an address even without a network of its family. */
+/** Whether a machine can have this address without any real connectivity in its IP family. */
 export function isOnEveryMachine(address: string): boolean {
-  // The others are also used for real networks.
+  // The last two ranges are excluded, because real networks use them too.
   return HOST_LOCAL_NETWORKS.slice(0, 3).some(([, addresses]) => addresses.test(address));
 }

@@ -1,8 +1,9 @@
 /**
- * Reads facts from the log of an agent, ours or the reference's.
+ * Extracts facts from the log of this agent or of HashiCorp Serf.
  *
- * Other members choose the names of events and their own, and those appear in the log. So every
- * pattern for a line must match from its first character, with the part of the agent that wrote it.
+ * The log contains event names and member names that other members control. To prevent log
+ * injection, every pattern must be anchored at the start of the line and include the component
+ * name.
  *
  * Source: agent specification §4.
  */
@@ -10,22 +11,27 @@ import type { AddressOutcome } from "@x/swim/node";
 
 /** One record of the log. It may have several lines. */
 export interface LogLine {
-  /** Seconds before the newest record. An examination writes some itself. */
+  /**
+   * The age relative to the newest record, which is current because the examination itself logs.
+   */
   readonly ageSeconds: number;
-  /** After the time, such as `[INFO] agent: Serf agent starting`. */
+  /** The text after the timestamp, such as `[INFO] agent: Serf agent starting`. */
   readonly text: string;
 }
 
-/** An IP address and a port. The group is the address. */
+/** A pattern that matches `ip:port` and captures the IP address. */
 export const ENDPOINT: string = String.raw`\[?([\da-fA-F:.]+?)(?:%[\w.-]+)?\]?:\d{1,5}`;
 
 const RECORD = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d) (\[[A-Z]+\] .*)$/s;
-/** Older lines may be about problems that are over. */
+/** Older lines are ignored, because their problems may have been resolved. */
 export const RECENT_SECONDS = 30;
-/** A member whose datagrams get no answer opens a connection for each of its pings. */
+/**
+ * This many connections suggest that a peer's UDP pings fail, since it then falls back to TCP for
+ * each ping.
+ */
 const FREQUENT_PEER_CONNECTIONS = 3;
 
-/** Records without a time are left out. */
+/** Parses log records, skipping any without a timestamp. */
 export function readLog(records: readonly string[]): readonly LogLine[] {
   const lines = records.flatMap((record) => {
     const match = RECORD.exec(record);
@@ -34,11 +40,11 @@ export function readLog(records: readonly string[]): readonly LogLine[] {
     return [{ ms: Date.UTC(year, month - 1, day, hour, minute, second), text: match[7] ?? "" }];
   });
   const newestMs = lines.at(-1)?.ms ?? 0;
-  // The times are local, so lines from before the end of summer time seem to lie ahead.
+  // Timestamps are in local time, so the difference can be negative when daylight saving time ends.
   return lines.map(({ ms, text }) => ({ ageSeconds: Math.abs(newestMs - ms) / 1_000, text }));
 }
 
-/** How often the first group of a pattern had each value in recent lines. */
+/** Counts the recent lines that match a pattern, grouped by the first capture group. */
 function countRecent(log: readonly LogLine[], pattern: RegExp): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { ageSeconds, text } of log) {
@@ -58,14 +64,14 @@ export function heldMembers(log: readonly LogLine[]): ReadonlyMap<string, number
   return countRecent(log, /^\[WARN\] serf: (.+) has failed [\w ]+: it counts as failed until /);
 }
 
-/** Where a second member of some name has recently been heard of, as `ip:port`. */
+/** Returns the `ip:port` of the other party in each recent name conflict. */
 export function nameConflictAddresses(log: readonly LogLine[]): readonly string[] {
   const line =
     /^\[\w+\] memberlist: Conflicting address for .+\. Mine: \S+ Theirs: (\S+)(?: Old state: \d)?$/;
   return [...countRecent(log, line).keys()];
 }
 
-/** Whether this machine has just refused to send a datagram, as its firewall does. */
+/** Whether a UDP send recently failed with EPERM, which indicates a local firewall rule. */
 export function isSendingForbidden(log: readonly LogLine[]): boolean {
   const pattern =
     /^\[(?:ERR|WARN)\] memberlist: Failed to send [\w ]+(?: to \S+)?: write udp \S+ (?:sendto: operation not permitted|send EPERM \S+)$/;
@@ -79,21 +85,21 @@ export function frequentTcpPeers(log: readonly LogLine[]): readonly string[] {
   return counts.flatMap(([address, count]) => (count >= FREQUENT_PEER_CONNECTIONS ? address : []));
 }
 
-/** The reference's words for a message that cannot be decrypted. Source: wire specification §13. */
+/** Matches memberlist's decryption errors. Source: wire specification §13. */
 export const KEY_ERRORS: string =
   "No installed keys could decrypt the message|Encryption is configured but remote state is not encrypted|Remote state is encrypted and encryption is not configured";
 
-/** Whether the failure of an exchange that this agent began shows that the other side has no key. */
+/** Whether the error from an outbound push/pull shows that the peer has no encryption key. */
 export function isUnencryptedResponse(failure: string): boolean {
   return /remote[ -]error: /.test(failure)
     ? failure.includes("encryption is not configured")
     : failure.includes("remote state is not encrypted");
 }
 
-/** A line about a message that could not be decrypted, after its level. The group is the sender. */
+/** Matches a decryption error after the log level, and captures the sender's address. */
 export const UNDECRYPTED: string = `memberlist: (?:failed to receive: (?:${KEY_ERRORS})|Decrypt packet failed: .*) from=${ENDPOINT}`;
 
-/** The IP addresses with which an exchange has recently failed because of the key. */
+/** Returns the IP addresses involved in recent encryption key errors. */
 export function keyMismatchAddresses(log: readonly LogLine[]): ReadonlySet<string> {
   const patterns = [
     `${UNDECRYPTED}$`,
@@ -110,7 +116,9 @@ const FAILURE_KINDS: readonly (readonly [RegExp, AddressOutcome["kind"]])[] = [
   [/(?:EOF|connection reset by peer)$/, "other-label"],
 ];
 
-/** The failures of the last attempt of `retry_join`, for an agent that has no other way to tell. */
+/**
+ * Parses the errors of the last `retry_join` attempt, for agents that report them only in the log.
+ */
 export function loggedJoinAttempts(log: readonly LogLine[]): readonly AddressOutcome[] {
   const last = log.findLast(({ text }) =>
     /^\[(?:WARN|INFO)\] agent: Join (?:failed|completed)/.test(text),

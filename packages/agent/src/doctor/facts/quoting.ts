@@ -1,8 +1,8 @@
 /**
- * Puts text from other machines into findings.
+ * Escapes untrusted strings for use in findings.
  *
- * Any member can choose its name and the output of its checks, and operators paste the commands of
- * findings into a shell. So such text is quoted unless it is harmless, and never has a line break.
+ * Any member can choose its name and its check output, and operators paste suggested commands into
+ * a shell. To prevent injection, unsafe strings are quoted and line breaks are escaped.
  */
 import { joinHostPort } from "@x/swim/address/internal";
 import { shortened } from "../../log/log-line.ts";
@@ -14,7 +14,7 @@ const NAME_LIMIT = 256;
 const TEXT_LIMIT = 400;
 const LISTED_NAMES = 5;
 
-/** A sentence or a log line from elsewhere, in quotes. */
+/** Truncates, escapes and quotes an untrusted message or log line. */
 export function quoted(text: string, limit: number = TEXT_LIMIT): string {
   return JSON.stringify(shortened(text.trim(), limit)).replaceAll(
     UNPRINTABLE,
@@ -23,18 +23,18 @@ export function quoted(text: string, limit: number = TEXT_LIMIT): string {
 }
 
 /**
- * A name or an address inside a sentence.
+ * Formats a name or address for use in a sentence, quoting it only if necessary.
  *
  * @example
- * shown("web-1"); // => "web-1"
- * shown("a b"); // => '"a b"'
+ * quoteIfNeeded("web-1"); // => "web-1"
+ * quoteIfNeeded("a b"); // => '"a b"'
  */
 export function quoteIfNeeded(name: string): string {
   const isPlain = name.length <= NAME_LIMIT && SAFE_WORD.test(name.replace(/^\[(.*)\]/, "$1"));
   return isPlain ? name : quoted(name, NAME_LIMIT);
 }
 
-/** `a, b, c, d, e and 4 more`. */
+/** Formats names as `a, b, c, d, e and 4 more`. */
 export function formatNameList(names: readonly string[]): string {
   const listed = names.slice(0, LISTED_NAMES).map(quoteIfNeeded).join(", ");
   const moreCount = names.length - LISTED_NAMES;
@@ -42,7 +42,7 @@ export function formatNameList(names: readonly string[]): string {
 }
 
 /**
- * One word of a command, which a POSIX shell passes on unchanged.
+ * Quotes a string as a single shell argument.
  *
  * @example
  * shellWord("it's"); // => "'it'\\''s'"
@@ -55,7 +55,10 @@ export function shellWord(text: string): string {
   return `'${parts}'`;
 }
 
-/** A byte of a name that is not UTF-8 is kept as a lone surrogate (`decodeName`). */
+/**
+ * Encodes a character as octal escapes. A lone surrogate stands for one byte of invalid UTF-8 (see
+ * `decodeName`).
+ */
 function octalBytes(character: string): string {
   const bytes = /\p{Cs}/u.test(character)
     ? [character.charCodeAt(0) & 0xff]
@@ -63,7 +66,7 @@ function octalBytes(character: string): string {
   return [...bytes].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
 }
 
-/** `ip:port`, IPv6 in brackets. */
+/** Formats an endpoint as `ip:port`, with brackets around an IPv6 address. */
 export function at({ address, port }: { readonly address: string; readonly port: number }): string {
   return joinHostPort(address, port);
 }

@@ -1,6 +1,6 @@
 /**
- * Applies the rules to the facts, so that each cause has one finding, and what explains most comes
- * first.
+ * Applies the doctor's rules to the collected facts. Each cause produces one finding, and likely
+ * root causes come first.
  */
 import { currentInstanceCount } from "@x/services/internal";
 import type { Examination } from "../facts/examination.ts";
@@ -31,8 +31,8 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
   const { host, members, self, services } = examination;
   const serf = agentCommand(rpcAddress);
   const cluster = clusterFindings(examination, serf);
-  // What this agent sees of services may be wrong because of its own faults. And a member that has
-  // taken the last instance of a service with it may be why other services fail.
+  // Two kinds of cluster finding can explain service failures, so they are listed first: a problem
+  // with this agent, and a failed member that ran the last instance of a service.
   const lost = services.flatMap(({ usable, instances }) => (usable === 0 ? instances : []));
   const causes = new Set(lost.filter(({ state }) => state === "failed").map(({ name }) => name));
   const isCause = ({ member }: Finding): boolean =>
@@ -53,7 +53,7 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
       total: currentInstanceCount(instances),
     })),
     unchecked: [
-      // A finding about a failed join says more.
+      // Omit the note that the agent is alone if a finding, such as a failed join, explains why.
       ...(cluster.some(({ member }) => member === self.name)
         ? []
         : singleMemberNotes(examination, serf)),
@@ -75,7 +75,7 @@ function clusterFindings(examination: Examination, serf: AgentCommand): readonly
 function faultFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const family = findIpFamilyMismatch(examination, serf);
   if (family !== undefined) {
-    // Joins at addresses of the other family fail for the same cause.
+    // Skip the join findings, because the IP family mismatch also explains failed joins.
     const paths = examination.paths.filter((path) => !family.paths.includes(path));
     return [family.finding, ...pathFindings({ ...examination, paths }, serf)];
   }

@@ -31,8 +31,8 @@ export type FindingKind =
   | "system-limit";
 
 /**
- * A problem found by the diagnostics. Its texts are single lines, in which text from other members
- * is escaped.
+ * A problem found by the diagnostics. Each string is a single line, and any content from other
+ * members is escaped.
  */
 export interface Finding {
   readonly kind: FindingKind;
@@ -45,12 +45,12 @@ export interface Finding {
   readonly service?: string;
   /** The problem in one sentence. */
   readonly problem: string;
-  /** The observation that shows it. */
+  /** The observation that supports the finding. */
   readonly evidence: string;
-  /** Set if the evidence has text from the agent's log, which not every reader may see. */
+  /** Set if the evidence quotes the agent's log, which some clients lack permission to read. */
   readonly quotesLog?: true;
   /**
-   * The command that fixes it or finds the cause. A comment after the command says where to run it.
+   * A command that fixes the problem or finds its cause. A trailing comment says where to run it.
    */
   readonly fix: string;
 }
@@ -66,13 +66,10 @@ export interface ServiceCount {
 
 /** The result of running the diagnostics. */
 export interface Diagnosis {
-  /** One for each cause, the most likely first. */
+  /** One finding per cause, with the most likely cause first. */
   readonly findings: readonly Finding[];
   readonly memberCount: number;
   readonly services?: readonly ServiceCount[];
-  /**
-   * One sentence for each check that could not be run. If there are no findings, these are the only
-   * open questions.
-   */
+  /** One sentence for each check that could not be run. */
   readonly unchecked?: readonly string[];
 }

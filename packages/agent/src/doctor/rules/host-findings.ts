@@ -7,9 +7,12 @@ import { remedy } from "./remedies.ts";
 
 /** The fraction of allowed open files above which a problem is reported. */
 const OPEN_FILES_SHARE = 0.8;
-/** With a lower limit, there is no room for the connections of a busy cluster. */
+/** A lower file descriptor limit is too small for the connections of a busy cluster. */
 const MIN_OPEN_FILES = 256;
-/** Both programs ask for this buffer, and get at most `rmem_max`. Source: behaviour specification §14. */
+/**
+ * The UDP receive buffer size that this agent and HashiCorp Serf request. The kernel caps it at
+ * `rmem_max`. Source: behaviour specification §14.
+ */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 const CERTIFICATE_WARNING_MS = 7 * 86_400_000;
 
@@ -63,7 +66,8 @@ export function hostFindings(
 function certificateFindings({ certificate }: Host, member: string, nowMs: number): Finding[] {
   if (certificate === undefined) return [];
   const { path, startMs, endMs } = certificate;
-  // Programs that renew a certificate do so when a third of its life is left.
+  // Automatic renewal happens when a third of the lifetime remains, so do not warn before the last
+  // quarter.
   const warningMs = Math.min(CERTIFICATE_WARNING_MS, (endMs - startMs) / 4);
   if (nowMs >= startMs && nowMs < endMs - warningMs) return [];
   const fault =
@@ -77,7 +81,7 @@ function certificateFindings({ certificate }: Host, member: string, nowMs: numbe
 }
 
 function fileRemedy({ isLinux, pid, userId }: Host, { kind, place }: WriteAccessError): string {
-  // The agent may have mounts of its own. This way to its files works from outside of them too.
+  // The path through `/proc` works even if the agent has a separate mount namespace.
   const path = shellWord(isLinux ? `/proc/${pid}/root${place}` : place);
   switch (kind) {
     case "no-folder":

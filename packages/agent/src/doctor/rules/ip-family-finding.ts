@@ -1,8 +1,8 @@
 /**
- * Finds members that announce an IPv4 address to others that have only IPv6, or the reverse.
+ * Detects members that advertise an IPv4 address to IPv6-only members, or vice versa.
  *
- * Such members can join, since a name or a second address of a seed leads to it. Afterwards every
- * datagram goes to the announced address, which looks like a firewall or a split network.
+ * Such members can still join through a seed's host name or second address. Gossip then goes to the
+ * unreachable advertised address, which resembles a firewall or a partition.
  */
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { isOnEveryMachine } from "../facts/host-local-networks.ts";
@@ -14,13 +14,13 @@ import { type AgentCommand, agentCommand, remedy, restartWith } from "./remedies
 
 type Family = "IPv4" | "IPv6";
 
-/** The finding, and the paths whose faults it explains. */
+/** The finding, and the broken paths that it explains. */
 export interface IpFamilyMismatch {
   readonly finding: Finding;
   readonly paths: readonly Path[];
 }
 
-/** @returns nothing if all members announce one family, or the paths to the other family work. */
+/** Returns `undefined` if all members advertise the same IP family, or both families work. */
 export function findIpFamilyMismatch(
   examination: Examination,
   serf: AgentCommand,
@@ -37,18 +37,22 @@ export function findIpFamilyMismatch(
     .flat()
     .filter((each) => !isOnEveryMachine(each));
   const address = usable.find((each) => familyOf(each) === other);
-  const alike = paths.filter(
+  const sameFamily = paths.filter(
     ({ member, tcp }) => familyOf(member.address) === own && isLiving(member) && tcp === "answers",
   );
-  // Without a network, or with losses in its own family too, the cause is another one.
-  if (usable.length === 0 || (alike.length > 0 && alike.every(isUnheard))) return undefined;
-  // Datagrams that others relay may still arrive from a member that this machine cannot reach.
+  // The IP family is not the cause if this machine has no network, or also loses packets within its
+  // own family.
+  if (usable.length === 0 || (sameFamily.length > 0 && sameFamily.every(isUnheard)))
+    return undefined;
+  // If this machine lacks the other family, judge by TCP alone, because relayed datagrams can still
+  // arrive from an unreachable member.
   const broken = foreign.filter((path) =>
     address === undefined ? path.tcp === "unanswered" : path.tcp === "answers" && isUnheard(path),
   );
   if (broken.length === 0) return undefined;
   const { names, places } = groupOf(broken);
-  // Without a leave, the new agent would answer at its old address too, and lose its name to that.
+  // The remedy starts with a leave. Otherwise the restarted agent would still respond at its old
+  // address, and lose a name conflict against itself.
   const texts =
     address === undefined
       ? {

@@ -1,10 +1,10 @@
-/** The finding about keys that a restart forgets. */
+/** Reports encryption keys that would be lost on restart. */
 import type { Examination } from "../facts/examination.ts";
 import { formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy, restartWith } from "./remedies.ts";
 
-/** A member with only `encrypt_key` is well until its keys change. */
+/** A member without a keyring file is reported only after its keys have changed. */
 export function keyFindings({ unsavedKeyHolders }: Examination): readonly Finding[] {
   if (unsavedKeyHolders.length === 0) return [];
   const names = formatNameList(unsavedKeyHolders);

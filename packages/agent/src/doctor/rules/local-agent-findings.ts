@@ -1,6 +1,6 @@
 /**
- * Finds the faults of the agent itself that keep it from the whole cluster: its address, its key, and
- * joins that fail. Each of them also breaks the paths to all members, so it is looked for first.
+ * Detects local problems that isolate the agent: a wrong address, a wrong key or failing joins.
+ * These rules run first, because each of these problems also breaks the path to every member.
  */
 import { hasReachedNoPeer } from "../../readiness.ts";
 import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
@@ -16,7 +16,7 @@ import {
   restartWith,
 } from "./remedies.ts";
 
-/** @returns the one fault that explains every broken path, if there is one. */
+/** Returns the local problem that explains every broken path, if there is one. */
 export function findLocalRootCause(
   examination: Examination,
   serf: AgentCommand,
@@ -32,7 +32,8 @@ function addressFinding(examination: Examination): Finding | undefined {
   );
   if (network === undefined || isHeard || acceptsTcp === true) return undefined;
   const { interfaces, sourceAddress, tcp } = network;
-  // Behind a router that translates addresses, only the silence of others shows a fault.
+  // Behind NAT, the advertised address is on no local interface. An explicit address therefore
+  // counts as wrong only if there are other members and none responds.
   const isVanished =
     !interfaces.has(self.address) &&
     tcp !== "answers" &&
@@ -62,14 +63,17 @@ function addressFinding(examination: Examination): Finding | undefined {
   };
 }
 
-/** The flags with which the examined agent announces another address. */
+/** Returns the flags that make the examined agent advertise the given address. */
 export function addressFlags({ self, settings }: Examination, address: string): readonly string[] {
   const endpoint = at({ address, port: self.port });
   const isWildcard = /^(?:0\.0\.0\.0|\[::\]|)(?::\d*)?$/.test(settings?.bind ?? "unknown");
   return [...(isWildcard ? [] : [`-bind=${endpoint}`]), `-advertise=${endpoint}`];
 }
 
-/** Most members that answer refuse this agent. The few others may share its mistake. */
+/**
+ * Blames this agent's key or label if most responding members reject it. A minority that accepts it
+ * may have the same misconfiguration.
+ */
 function rejectionFinding(examination: Examination, serf: AgentCommand): Finding | undefined {
   const { isEncrypted, joinAttempts, paths, self, settings } = examination;
   const heardCount = countReachable(examination);
@@ -79,7 +83,8 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
     const names = members.map(({ member }) => member.name);
     if (members.length > heardCount + 1) return names;
     if (heardCount > 0) return [];
-    // Of two members, the one that has come back with other settings misses the other, or joins.
+    // With only two members there is no majority. Blame this agent if it is the newcomer: its peer
+    // is known only from the snapshot, or its join was rejected.
     if (members.length === 1) return members[0]?.member.status === "missing" ? names : [];
     return joinAttempts.filter((attempt) => attempt.kind === kind).map(placeOf);
   };
@@ -111,19 +116,22 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
   return { kind: "other-label", member, problem, evidence, fix };
 }
 
-/** In a large cluster the tests leave out members that are well, so those count too. */
+/**
+ * Untested live members count as reachable, because the tests skip healthy members in a large
+ * cluster.
+ */
 function countReachable({ members, paths, self }: Examination): number {
   const tested = new Set([self.name, ...paths.map(({ member }) => member.name)]);
   const untested = members.filter((member) => isLiving(member) && !tested.has(member.name));
   return untested.length + paths.filter(({ udp }) => udp !== undefined && udp !== "lost").length;
 }
 
-/** Whether all who refuse this agent because of its key have answered without encryption. */
+/** Whether every peer that rejected this agent's key responded without encryption. */
 function isClusterUnencrypted({ joinAttempts, paths }: Examination): boolean {
   const members = paths.filter(
     ({ member, refusal }) => refusal === "key" && member.status !== "left",
   );
-  // The tests of the paths are newer than the joins.
+  // Prefer the path tests, which are more recent than the join attempts.
   if (members.length > 0) return members.every(({ hasNoKey }) => hasNoKey === true);
   return joinAttempts.every(
     ({ kind, message }) => kind !== "wrong-key" || isUnencryptedResponse(message),
@@ -137,13 +145,17 @@ const JOIN_FAILURES: readonly (readonly [JoinAttempt["kind"], what: string, firs
   ["failed", "the join fails at", "that error is fixed"],
 ];
 
-/** The agent was told where to join, and has not. Addresses of known members have their own findings. */
+/**
+ * Reports configured seeds that the agent has not joined. Other rules cover the addresses of known
+ * members.
+ */
 export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
   const present = paths.filter(({ member }) => member.status !== "left");
   const known = new Set(present.map(({ member }) => at(member)));
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
-  // A command may hold credentials, and so may what it has printed. Only the evidence shows them.
+  // An `exec:` command or its output may contain credentials, so both appear only in the evidence,
+  // which is marked as restricted.
   const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
   const make = (problem: string, evidence: string, to: string[], comment: string): Finding[] => {
     const fix = remedy(serf("join", [], ...to), `here${comment}`);
@@ -189,10 +201,13 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   );
 }
 
-/** Counting does not get there: at 1,000 events a second it would take 35 years. */
+/** Normal operation never reaches this value: at 1,000 events per second it would take 35 years. */
 const IMPLAUSIBLE_LAMPORT_TIME = 2 ** 40;
 
-/** The agent has followed a faulty time. That lasts, and shows on members that came later too. */
+/**
+ * Reports a Lamport clock that has adopted an invalid time. The jump is permanent, and spreads to
+ * members that join later.
+ */
 export function clockFindings({ lamportTime, self }: Examination): readonly Finding[] {
   if (!(lamportTime >= IMPLAUSIBLE_LAMPORT_TIME)) return [];
   const problem =
@@ -203,7 +218,10 @@ export function clockFindings({ lamportTime, self }: Examination): readonly Find
   return [{ kind: "clock-jump", member: self.name, problem, evidence, fix }];
 }
 
-/** An agent without others may be the first of a new cluster, or a seed that has forgotten its own. */
+/**
+ * An agent without peers gets a note instead of a finding, because it may be either the first
+ * member of a new cluster or a seed that has lost its state.
+ */
 export function singleMemberNotes({ paths }: Examination, serf: AgentCommand): readonly string[] {
   if (paths.some(({ member }) => member.status !== "left")) return [];
   return [

@@ -1,6 +1,6 @@
 /**
- * Finds problems that only the agent's log shows. The patterns match the reference's sentences, which
- * our agent uses too. `log-parser.ts` says why each must match a whole line.
+ * Detects problems that appear only in the log. The patterns match HashiCorp Serf's messages, which
+ * this agent also uses. See `log-parser.ts` for why the patterns must be anchored.
  */
 import { type Examination, isLiving } from "../facts/examination.ts";
 import { ENDPOINT, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-parser.ts";
@@ -9,22 +9,24 @@ import type { Finding } from "./finding.ts";
 import { copyKeyRemedy, copyLabelRemedy, remedy, restartWith } from "./remedies.ts";
 
 interface LogRule {
-  /** What follows the level, to the end of the line. Its first group is the subject. */
+  /** Matches the rest of the line after the log level. The first group captures the subject. */
   readonly pattern: string;
-  /** How old a line may be. */
+  /** The maximum age of a matching line. */
   readonly withinSeconds: number;
   /**
-   * @param groups - of the last line about a subject.
-   * @returns `undefined` if the problem is over, or has another finding.
+   * @param groups - the capture groups of the latest line about a subject.
+   * @returns `undefined` if the problem is resolved, or another rule reports it.
    */
   readonly finding: (groups: string[], facts: Examination) => Omit<Finding, "evidence"> | undefined;
 }
 
-/** Three attempts of `retry_join` with its usual interval. */
+/** Covers three `retry_join` attempts at the default interval. */
 const RETRY_SECONDS = 90;
-/** A merge happens once. After this time it is taken to be wanted. */
+/** A cluster merge is reported for this long, and is then assumed to be intentional. */
 const MERGE_SECONDS = 600;
-/** Anybody who reaches the port can cause such lines. */
+/**
+ * Caps the findings per rule, because anyone who can reach the port can trigger these log lines.
+ */
 const SUBJECT_LIMIT = 5;
 
 const RULES: readonly LogRule[] = [
@@ -35,15 +37,17 @@ const RULES: readonly LogRule[] = [
       [name = "", mine = "", theirs = ""],
       { answeringAddresses, members, network, paths, self },
     ) {
-      // This agent has come back at a new address, and has heard of its old one.
+      // Not a conflict: this agent restarted at a new address, and received gossip about its old
+      // address.
       if (name === self.name && network !== undefined && !answeringAddresses.has(theirs))
         return undefined;
-      // The newcomer has been accepted, under this name or another one.
+      // The conflict is resolved, because a live member now has the second address.
       if (members.some((member) => isLiving(member) && at(member) === theirs)) return undefined;
-      // A member that has come back at a new address is accepted when its old one has failed.
+      // The member has probably moved. Its new address is accepted once the old address is declared
+      // failed.
       if (paths.some(({ member, udp }) => member.name === name && udp !== "works"))
         return undefined;
-      // Each of the two takes the other for the newcomer.
+      // If this agent is part of the conflict, it cannot tell which side had the name first.
       const place =
         name === self.name ? `here or on ${quoteIfNeeded(theirs)}` : `on ${quoteIfNeeded(theirs)}`;
       return {
@@ -109,7 +113,7 @@ export function logFindings(examination: Examination): readonly Finding[] {
       if (groups !== undefined) last.set(groups[0] ?? "", [index, groups]);
     }
     return [...last.values()].slice(-SUBJECT_LIMIT).flatMap(([index, groups]): Finding[] => {
-      // A rule sees what the log has said since.
+      // Pass only the later log lines, so that the rule can check whether the problem was resolved.
       const found = finding(groups, { ...examination, log: log.slice(index + 1) });
       const { ageSeconds = 0, text = "" } = log[index] ?? {};
       const evidence = `${ageSeconds} s ago, the agent logged ${quoted(text)}.`;
@@ -118,7 +122,7 @@ export function logFindings(examination: Examination): readonly Finding[] {
   });
 }
 
-/** Connections come from random ports, so an agent that is no member is known by its IP address only. */
+/** Identifies a rejected non-member by IP address alone, because its source port is ephemeral. */
 function rejectedPeerFinding(
   address: string,
   cause: "key" | "label",

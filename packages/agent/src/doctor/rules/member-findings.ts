@@ -1,4 +1,4 @@
-/** Findings about members that are not there, or not as members of this cluster. */
+/** Findings about members that are down, unreachable or running outside this cluster. */
 import type { InstanceJson } from "@x/serf/services";
 import {
   type Examination,
@@ -21,24 +21,27 @@ import {
 } from "./remedies.ts";
 import type { Symptom } from "./path-symptoms.ts";
 
-/** Some paths with the same symptom, which make one finding. */
+/** Paths that share a symptom and are reported as one finding. */
 export interface Group {
   readonly paths: readonly Path[];
-  /** For `member` of the finding. */
+  /** The value of the finding's `member` field. */
   readonly member: string;
-  /** For its sentences. */
+  /** The member names, escaped and abbreviated for use in sentences. */
   readonly names: string;
   readonly places: string;
 }
 
-/** Up to so many members with the same symptom each get a finding. More probably share a cause. */
+/**
+ * Up to this many members with the same symptom are reported separately. A larger group probably
+ * has a common cause.
+ */
 const SEPARATE_LIMIT = 3;
-/** If this fraction of a cluster is gone, the cluster is probably split. */
+/** If at least this fraction of the members is unreachable, a partition is likely. */
 const PARTITION_FRACTION = 0.25;
-/** A join needs only a few addresses, and a few members with a wrong address show the cause. */
+/** The maximum number of addresses in a suggested join, and of findings about wrong addresses. */
 const COMMAND_LIMIT = 5;
 
-/** One group for all paths. */
+/** Combines the paths into one group. */
 export function groupOf(paths: readonly Path[]): Group {
   const names = namesOf(paths);
   const places = formatNameList(paths.map(({ member }) => at(member)));
@@ -49,12 +52,12 @@ function namesOf(paths: readonly Path[]): readonly string[] {
   return paths.map(({ member }) => member.name);
 }
 
-/** A group for each of a few paths, or one for many. */
+/** Returns one group per path, or a single group if there are more than `SEPARATE_LIMIT` paths. */
 export function groupsOf(paths: readonly Path[]): readonly Group[] {
   return paths.length > SEPARATE_LIMIT ? [groupOf(paths)] : paths.map((path) => groupOf([path]));
 }
 
-/** @returns nothing for the symptoms that are about the network. */
+/** Returns no findings for network symptoms, which `networkFindings` handles. */
 export function memberFindings(
   examination: Examination,
   symptom: Symptom,
@@ -95,7 +98,10 @@ export function memberFindings(
   });
 }
 
-/** A member that flaps also answers while it counts as failed. A join would not help it. */
+/**
+ * Reports members that respond but are not listed as alive. Members held by flap damping get a
+ * separate finding, because a join would not help them.
+ */
 function separatedMemberFindings(
   { log }: Examination,
   paths: readonly Path[],
@@ -137,25 +143,29 @@ function separatedMemberFinding(
   };
 }
 
-/** A member that is gone may have left its address to another one. */
+/**
+ * Reports unreachable members, distinguishing those whose address another member has taken over.
+ */
 function goneFindings(
   examination: Examination,
   paths: readonly Path[],
   serf: AgentCommand,
 ): readonly Finding[] {
   const living = new Map(examination.members.filter(isLiving).map((each) => [at(each), each]));
-  const heirOf = ({ member }: Path): ObservedMember | undefined => {
+  const addressOwnerOf = ({ member }: Path): ObservedMember | undefined => {
     if (at(member) === at(examination.self)) return examination.self;
     return isLiving(member) ? undefined : living.get(at(member));
   };
-  const replaced = groupsOf(paths.filter(heirOf)).map(
+  const replaced = groupsOf(paths.filter(addressOwnerOf)).map(
     ({ paths: own, member, names, places }): Finding => {
-      const heirs = formatNameList([...new Set(own.flatMap((path) => heirOf(path)?.name ?? []))]);
+      const addressOwners = formatNameList([
+        ...new Set(own.flatMap((path) => addressOwnerOf(path)?.name ?? [])),
+      ]);
       return {
         kind: "unreachable-address",
         member,
         problem: `${names} ${own.length === 1 ? "is" : "are"} gone, and another member has the address now.${lostText(examination, own)}`,
-        evidence: `${places} now belongs to ${heirs}.`,
+        evidence: `${places} now belongs to ${addressOwners}.`,
         fix: own.some((path) => isStillAlive(examination, path))
           ? remedy(
               serf("doctor", []),
@@ -168,7 +178,7 @@ function goneFindings(
       };
     },
   );
-  const silent = paths.filter((path) => heirOf(path) === undefined);
+  const silent = paths.filter((path) => addressOwnerOf(path) === undefined);
   return [...silentFindings(examination, silent, serf), ...replaced];
 }
 
@@ -207,7 +217,10 @@ function silentFindings(
   return [...found, { kind: "split", member: examination.self.name, problem, evidence, fix }];
 }
 
-/** A member that seems down is only said to have a wrong address if something shows that. */
+/**
+ * Reports a wrong advertised address for an unresponsive member, but only if there is evidence for
+ * it.
+ */
 function addressFinding(
   examination: Examination,
   { paths, member, names }: Group,
@@ -239,7 +252,7 @@ function addressFinding(
   };
 }
 
-/** The services that have no usable instance, and had one on these members. */
+/** Returns the services on these members that have no usable instance left anywhere. */
 function lostServices({ services }: Examination, paths: readonly Path[]): Examination["services"] {
   return services.filter(
     ({ usable, instances }) => usable === 0 && instances.some((each) => isOn(paths, each)),
@@ -277,7 +290,8 @@ function downFinding(examination: Examination, group: Group, serf: AgentCommand)
   const { paths, member, names, places } = group;
   const isStopped = paths.every(({ tcp }) => tcp === "refused");
   const isMissing = paths.every((path) => path.member.status === "missing");
-  // From here, a machine that is off looks the same as one whose firewall drops the agent's port.
+  // The doctor cannot distinguish a machine that is off from a firewall that drops the agent's
+  // port.
   const port = paths[0]?.member.port;
   const [state, cause, help] = isStopped
     ? ["down", "the machine is up, but no agent is running", `start the agent on ${names}`]

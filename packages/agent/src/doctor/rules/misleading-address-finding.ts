@@ -1,4 +1,7 @@
-/** The finding about members whose addresses lead to this machine. The tests of their paths have not reached them. */
+/**
+ * Detects members whose advertised address points to this machine, so that the connectivity tests
+ * never reached them.
+ */
 import { pointsToLocalMachine } from "@x/serf/internal";
 import { type Examination, isLiving, isStillAlive, type Path } from "../facts/examination.ts";
 import { at } from "../facts/quoting.ts";
@@ -14,7 +17,8 @@ export function findMisleadingAddresses(
   const isOwn = ({ member }: Path): boolean => at(member) === at(self);
   const works = (path: Path): boolean =>
     !isOwn(path) && isLiving(path.member) && path.udp === "works";
-  // If others reach this agent at its address, a member with the same one was here before it.
+  // If other members can reach this agent, then a member with the same address is just its
+  // predecessor.
   const isSuccessor = all.some(works);
   const paths = all.filter(
     (path) =>

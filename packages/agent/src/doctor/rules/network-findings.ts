@@ -1,8 +1,7 @@
 /**
- * Findings about packets that are lost between members that run.
+ * Findings about packet loss between running members.
  *
- * If the same is lost with all of several members, the cause is on this machine, and there is one
- * finding about it.
+ * If there are several peers and all show the same symptom, a single finding blames this machine.
  */
 import { PACKET_BYTES } from "../../config/settings/network.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
@@ -13,7 +12,10 @@ import { type Group, groupOf, groupsOf } from "./member-findings.ts";
 import { openFirewall, type FirewallOpening, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./path-symptoms.ts";
 
-/** A firewall's rule. Its port is the machine's own, but for `TCP_OUT` that of the others. */
+/**
+ * A firewall rule without its port. `TCP_OUT` uses the peer's port, and all other rules use the
+ * local port.
+ */
 type Rule = Omit<FirewallOpening, "value">;
 
 const UDP_IN: Rule = { hook: "input", protocol: "udp", field: "dport" };
@@ -21,7 +23,10 @@ const UDP_OUT: Rule = { hook: "output", protocol: "udp", field: "sport" };
 const TCP_IN: Rule = { hook: "input", protocol: "tcp", field: "dport" };
 const TCP_OUT: Rule = { hook: "output", protocol: "tcp", field: "dport" };
 
-/** A kind of loss, as seen from one of its two ends. `who` is "this machine", or names of members. */
+/**
+ * A description of packet loss, and the firewall rules that fix it. `who` is "this machine" or a
+ * list of members.
+ */
 type Loss = readonly [problem: (who: string) => string, ...rules: Rule[]];
 
 const NO_UDP: Loss = [
@@ -29,7 +34,10 @@ const NO_UDP: Loss = [
   UDP_IN,
   UDP_OUT,
 ];
-/** A firewall that closes the whole port looks the same from inside as one that drops only UDP. */
+/**
+ * Includes TCP, because the agent cannot tell whether its firewall blocks only UDP or the whole
+ * port.
+ */
 const NO_UDP_PERHAPS_TCP: Loss = [
   (who) =>
     `UDP packets to or from ${who} are lost, and inbound TCP connections may be blocked too.`,
@@ -42,7 +50,10 @@ const NO_UDP_OUT: Loss = [(who) => `Outbound UDP packets from ${who} are lost.`,
 const NO_TCP_IN: Loss = [(who) => `TCP connections to ${who} fail, though UDP works.`, TCP_IN];
 const NO_TCP_OUT: Loss = [(who) => `TCP connections from ${who} fail, though UDP works.`, TCP_OUT];
 
-/** For each symptom: the loss if its cause is here, the loss if it is there, and what was seen. */
+/**
+ * Maps each symptom to the diagnosis for a local cause, the diagnosis for a remote cause, and the
+ * evidence.
+ */
 const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
   lost: [NO_UDP_PERHAPS_TCP, NO_UDP, "Direct UDP probes got no reply from"],
   "outward-lost": [NO_UDP_OUT, NO_UDP_IN, "UDP probes from this agent got no reply from"],
@@ -58,16 +69,18 @@ const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidenc
   ],
 };
 
-/** IP and UDP headers. Source: RFC 791, RFC 8200, RFC 768. */
+/** The combined size of the IP and UDP headers. Source: RFC 791, RFC 8200, RFC 768. */
 const HEADER_BYTES = { 4: 28, 6: 48 } as const;
 /** With a lower MTU, an interface loses its IPv6 addresses. Source: RFC 8200 §5. */
 const MIN_IPV6_MTU = 1_280;
-/** With this health score, an agent waits several times as long before it suspects others. */
+/**
+ * From this Lifeguard health score on, the agent takes several times longer to suspect a member.
+ */
 const POOR_HEALTH_SCORE = 3;
 const BUSY = "check for high CPU load or memory pressure";
 const ELSEWHERE = "or open the port in whichever host or network firewall blocks it";
 
-/** @returns nothing for the symptoms that are about members. */
+/** Returns no findings for member symptoms, which `memberFindings` handles. */
 export function networkFindings(
   examination: Examination,
   symptom: Symptom,
@@ -97,7 +110,7 @@ export function networkFindings(
     if (symptom !== "tcp-lost" && group.paths.every((path) => path.worksWithOthers)) {
       return pathFinding(examination, group, symptom, evidence);
     }
-    // With one other member, nothing shows at which end the cause is.
+    // With only one peer, the cause could be at either end.
     const orHere =
       running.length === 1 ? "; if that does not help, the cause is on this machine" : "";
     const [problem, ...rules] = there;
@@ -115,13 +128,16 @@ export function networkFindings(
   });
 }
 
-/** Findings about this agent that no single path shows. */
+/** Reports blocked inbound TCP, which is tested for the agent as a whole instead of per path. */
 export function localNetworkFindings(examination: Examination): readonly Finding[] {
   const evidence = "Members were asked to connect to this agent, and none could.";
   return examination.acceptsTcp === false ? [localLoss(examination, NO_TCP_IN, evidence)] : [];
 }
 
-/** Many faults raise the health score, so it is only a finding if there is no other. */
+/**
+ * Reports a poor health score. Many problems raise the score, so this rule is used only if no other
+ * cluster rule has a finding.
+ */
 export function healthFindings({ healthScore, self }: Examination): readonly Finding[] {
   if (!(healthScore >= POOR_HEALTH_SCORE)) return [];
   const problem = "This agent is slow or is losing many packets, which delays failure detection.";
@@ -156,7 +172,10 @@ function openRemoteFirewall({ paths: [first] }: Group, rules: Rule[]): readonly 
   return openFirewall(rules.map((rule) => ({ ...rule, value: first?.member.port ?? 0 })));
 }
 
-/** Only the way between this agent and that member is broken. Most firewalls filter what comes in. */
+/**
+ * Reports loss that affects only the path between this agent and a member. The remedy targets the
+ * receiver, because most firewalls filter inbound traffic.
+ */
 function pathFinding(
   examination: Examination,
   group: Group,
@@ -164,7 +183,7 @@ function pathFinding(
   seen: string,
 ): Finding {
   const { member, names, paths } = group;
-  // If TCP is lost too, the rule that drops the packets is about an address, not a port.
+  // If TCP fails too, assume that the firewall blocks the address instead of a port.
   const isAll = paths.every(({ tcp }) => tcp === "unanswered");
   const [packets, evidence] = isAll
     ? ["Packets", `${seen} TCP connections fail too.`]
@@ -216,7 +235,10 @@ function mtuFinding(examination: Examination, group: Group, place: "here" | "the
   };
 }
 
-/** Where long TCP messages are lost, an agent that is restarted may not be able to join again. */
+/**
+ * Suggests a smaller packet size or MTU. It avoids a restart if large TCP messages are lost,
+ * because the agent might be unable to rejoin.
+ */
 function mtuRemedy(
   { areStreamsLost, canShrinkPackets, network, self }: Examination,
   { paths: [first] }: Group,
@@ -231,7 +253,7 @@ function mtuRemedy(
   else if (canShrinkPackets !== true) flagLimit = "is not supported by HashiCorp Serf";
   else if (areStreamsLost !== true) return remedy(restartWith(flag), place);
   const aboutFlag = `The flag ${flag} (packet_size) ${flagLimit}`;
-  // A lower MTU would take away the addresses at which the members reach each other.
+  // Do not suggest an MTU that would disable IPv6 on an interface that the members reach over IPv6.
   if (family === 6 && mtu < MIN_IPV6_MTU) {
     return remedy(
       `ip route get ${shellWord(first?.member.address ?? "ADDRESS")}`,

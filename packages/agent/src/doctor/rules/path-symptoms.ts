@@ -1,16 +1,16 @@
-/** Decides what is wrong with the path to one member. Each path has at most one symptom. */
+/** Classifies the test results for each member into at most one symptom. */
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { at } from "../facts/quoting.ts";
 
-/** In the order of the findings: what explains more comes first. */
+/** The symptoms in reporting order, with likely root causes first. */
 export const SYMPTOMS = [
   "other-key",
   "other-label",
-  /** It runs, but not as a member of this cluster. */
+  /** The agent is running, but not as a member of this cluster. */
   "apart",
-  /** Nothing answers at its address. */
+  /** Nothing responds at the member's address. */
   "gone",
-  /** Its machine answers, but no agent runs. */
+  /** The machine responds, but no agent is running. */
   "stopped",
   "paused",
   "lost",
@@ -25,12 +25,12 @@ export const SYMPTOMS = [
 export type Symptom = (typeof SYMPTOMS)[number];
 
 /**
- * When a member answers this much later than another one, others suspect it. If all answer late,
- * this machine or the network is busy.
+ * A member is slow, and risks being suspected, if its ack takes this much longer than the fastest
+ * ack. The threshold is relative because uniform delay points to this machine or the network.
  */
 const SLOW_ACK_MS = 1_000;
 
-/** @returns the paths by their symptom. Those without one are left out. */
+/** Groups the paths by symptom, omitting healthy paths. */
 export function symptomsOf(examination: Examination): readonly (readonly [Symptom, Path[]])[] {
   const { joinAttempts, paths } = examination;
   const joinAddresses = new Set(joinAttempts.map(({ address }) => address));
@@ -39,15 +39,16 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
   const symptomOf = (path: Path): Symptom | undefined => {
     const { delayMs = 0, member, passingBytes, refusal, tcp, udp } = path;
     if (member.status === "left") {
-      // Its address may have gone to another cluster. Then it answers under another name.
+      // Another cluster's agent may have reused the address. That agent has a different name, so it
+      // fails the UDP probe.
       const isSame = udp !== "lost" || joinAddresses.has(at(member));
       return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
     }
     if (member.status === "leaving") return undefined;
-    // This agent has taken its address, and the cluster has not noticed yet.
+    // This agent has taken over the member's address, and the cluster has not noticed yet.
     if (at(member) === at(examination.self)) return "gone";
     if (refusal !== undefined) return `other-${refusal}`;
-    // What answers through others is not down.
+    // A member that responds through relays is not down.
     if (udp === "lost" && path.worksWithOthers === true) return "lost";
     if (!isLiving(member) || udp === "lost") {
       if (tcp === "answers") return isLiving(member) ? "lost" : "apart";
@@ -60,9 +61,13 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
     return delayMs - fastestMs >= SLOW_ACK_MS ? "slow" : undefined;
   };
   const found = paths.map(symptomOf);
-  // If no datagram comes in, only our members can show that those from here arrive: they answer over TCP.
-  const isDeaf = found.includes("inward-lost") && paths.every(({ udp }) => udp !== "works");
-  const symptoms = found.map((symptom) => (isDeaf && symptom === "lost" ? "inward-lost" : symptom));
+  // When all inbound UDP is blocked, only members that can ack over TCP reveal the direction of the
+  // loss. Assume the same direction for the remaining members.
+  const isInboundBlocked =
+    found.includes("inward-lost") && paths.every(({ udp }) => udp !== "works");
+  const symptoms = found.map((symptom) =>
+    isInboundBlocked && symptom === "lost" ? "inward-lost" : symptom,
+  );
   return SYMPTOMS.filter((symptom) => symptoms.includes(symptom)).map(
     (symptom) => [symptom, paths.filter((_, index) => symptoms[index] === symptom)] as const,
   );

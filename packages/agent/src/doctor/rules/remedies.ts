@@ -1,14 +1,14 @@
 /**
- * Writes the commands of findings.
+ * Builds the commands that findings suggest.
  *
- * A remedy is a command for a shell, and a comment that says where to run it. `serf agent FLAGS ...`
- * means: start that agent again with these flags after its usual ones.
+ * A remedy is a shell command followed by a comment that says where to run it. `serf agent FLAGS
+ * ...` means that the agent should be restarted with FLAGS appended to its usual flags.
  */
 import { defaultRpcAddress } from "../../config/config-keys.ts";
 import type { FirewallChain } from "../facts/examination.ts";
 import { shellWord } from "../facts/quoting.ts";
 
-/** Packets that a firewall should let through, in the words of nftables. */
+/** Traffic that a firewall should allow, in nftables terms. */
 export interface FirewallOpening extends Pick<FirewallChain, "hook"> {
   readonly protocol: "udp" | "tcp" | "ip" | "ip6";
   readonly field: "sport" | "dport" | "saddr";
@@ -21,17 +21,17 @@ const DEFAULT_CHAINS: readonly FirewallChain[] = [
   { family: "inet", table: "filter", name: "output", hook: "output" },
 ];
 
-/** @param comment - must begin with the place, and have no line break. */
+/** @param comment - a single line that starts by saying where to run the commands. */
 export function remedy(commands: string | readonly string[], comment: string): string {
   return `${[commands].flat().join(" && ")}    # ${comment}`;
 }
 
-/** Starts an agent with other flags. */
+/** Builds the command that restarts an agent with additional flags. */
 export function restartWith(...flags: readonly string[]): string {
   return ["serf agent", ...flags.map(shellWord), "..."].join(" ");
 }
 
-/** Writes a command for the examined agent. */
+/** Builds a `serf` command that targets the examined agent. */
 export type AgentCommand = (name: string, flags: readonly string[], ...words: string[]) => string;
 
 /** @param rpcAddress - where the operator reaches the agent. */
@@ -44,14 +44,17 @@ export function agentCommand(rpcAddress: string = defaultRpcAddress): AgentComma
   };
 }
 
-/** Lets all these members leave, however many they are. HashiCorp's command takes one name too. */
+/**
+ * Builds a force-leave command. Several members need a shell loop, because the command takes one
+ * name, as in HashiCorp Serf.
+ */
 export function forceLeave(serf: AgentCommand, names: readonly string[]): string {
   if (names.length === 1) return serf("force-leave", [], ...names);
   const list = names.map(shellWord).join(" ");
   return `for name in ${list}; do ${serf("force-leave", ["--"])} "$name"; done`;
 }
 
-/** @param chains - of that machine's firewall, if they are known. */
+/** @param chains - the firewall chains of the target machine, if known. */
 export function openFirewall(
   openings: readonly FirewallOpening[],
   chains: readonly FirewallChain[] = [],
@@ -59,11 +62,12 @@ export function openFirewall(
   const isKnown = chains.some((chain) => openings.some(({ hook }) => hook === chain.hook));
   return openings.flatMap(({ hook, protocol, field, value }) =>
     (isKnown ? chains : DEFAULT_CHAINS)
-      // A table for one family refuses an address of the other.
+      // An IPv4 table rejects IPv6 addresses, and vice versa.
       .filter(({ family }) => field !== "saddr" || family === "inet" || family === protocol)
       .filter((chain) => chain.hook === hook)
       .map(({ family, table, name }) => {
-        // iptables keeps its rules in these chains, and cannot read all that nft writes.
+        // Use iptables for the chains that it manages, because it cannot parse every rule that nft
+        // writes.
         if (name === hook.toUpperCase() && family !== "inet") {
           const program = family === "ip6" ? "ip6tables" : "iptables";
           const match = field === "saddr" ? "-s" : `-p ${protocol} --${field}`;
@@ -74,7 +78,10 @@ export function openFirewall(
   );
 }
 
-/** Gives the cluster's key to an agent with a keyring file, which refuses `-encrypt`. */
+/**
+ * Builds the commands that change the key of an agent with a keyring file. Such an agent rejects
+ * `-encrypt`.
+ */
 export function installKey(serf: AgentCommand): string {
   return `${serf("keys", ["-install=KEY"])} && ${serf("keys", ["-use=KEY"])}`;
 }
@@ -84,13 +91,16 @@ export function removeOldKeyAdvice(serf: AgentCommand): string {
   return `Afterwards, remove the retired key: ${serf("keys", ["-remove=OLD_KEY"])}`;
 }
 
-/** Gives the label of the examined agent to another one. */
+/** Suggests copying the examined agent's label to another agent. */
 export function copyLabelRemedy(place: string): string {
   const comment = `on ${place}, with the label that 'serf config' shows here`;
   return remedy(restartWith("-label=LABEL"), comment);
 }
 
-/** Gives the key of the examined agent to another one, whose settings are not known. No finding holds a key. */
+/**
+ * Suggests copying the examined agent's key to an agent whose settings are unknown. The remedy
+ * never contains the key itself.
+ */
 export function copyKeyRemedy(
   place: string,
   { isEncrypted }: { readonly isEncrypted: boolean },

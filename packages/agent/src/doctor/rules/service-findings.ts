@@ -1,4 +1,4 @@
-/** Findings about services on alive members. A member that is down has its own finding. */
+/** Findings about services on alive members. `member-findings.ts` covers members that are down. */
 import { hasReachedNoPeer } from "../../readiness.ts";
 import { drainReason, type InstanceJson, type ServiceJson, shownState } from "@x/serf/services";
 import type { Examination } from "../facts/examination.ts";
@@ -10,13 +10,16 @@ import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
 type AffectedInstance = InstanceJson & { readonly service: ServiceJson };
 type Group = readonly [AffectedInstance, ...AffectedInstance[]];
 
-/** Other members decide how many services there are. */
+/** Caps the findings, because members can announce any number of services. */
 const FINDING_LIMIT = 32;
 const OLD_DRAIN_MS = 86_400_000;
-/** The states that may have a finding, in the order of the findings. */
+/** The instance states that can produce a finding, in reporting order. */
 const STATES: readonly string[] = ["critical", "held", "standby", "draining", "warning"];
 
-/** Instances that fail in the same words have one finding. The earliest failure is the likely cause. */
+/**
+ * Groups instances with the same check output into one finding. The earliest failure comes first,
+ * as the likely root cause.
+ */
 export function serviceFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const { nowMs, services } = examination;
   const cases = services
@@ -38,7 +41,8 @@ export function serviceFindings(examination: Examination, serf: AgentCommand): r
 function needsFinding(each: AffectedInstance, nowMs: number): boolean {
   const [state, { instances, usable }] = [shownState(each), each.service];
   if (state === "draining") return usable === 0 || nowMs - startOf(each, nowMs) > OLD_DRAIN_MS;
-  // If the active instance is critical, that is the finding.
+  // Do not report standbys while an instance is critical, because that instance is reported
+  // instead.
   if (state === "standby")
     return usable === 0 && !instances.some((it) => shownState(it) === "critical");
   return STATES.includes(state);
@@ -48,12 +52,17 @@ function rankOf(each: AffectedInstance): number {
   return STATES.indexOf(shownState(each));
 }
 
-/** Members that do not say since when come last. */
+/**
+ * Returns when the problem began. An unknown time counts as now, so that the instance sorts last.
+ */
 function startOf({ drain, since, state }: AffectedInstance, nowMs: number): number {
   return Date.parse((state === "draining" ? drain?.since : since) ?? "") || nowMs;
 }
 
-/** What instances of one finding share. An output counts without the address that was checked. */
+/**
+ * Returns the key by which instances are grouped. Addresses are stripped from the output so that
+ * equal errors match.
+ */
 function causeOf(each: AffectedInstance): readonly unknown[] {
   const { ip, output = "", reason, service, state } = each;
   if (state === "draining") return [reason, ...drainFlags(each)];
@@ -107,7 +116,10 @@ function when(word: string, time: string | undefined): string {
   return time === undefined ? "" : ` ${word} ${time.replace(/\.\d+Z$/, "Z")}`;
 }
 
-/** A member that this agent cannot reach may have the active instance, and clients. */
+/**
+ * Advises promoting a standby only if all members are reachable. An unreachable member may still
+ * run the active instance, which would cause split brain.
+ */
 function promotion({ members, paths, readiness }: Examination): string {
   const seesAllMembers =
     !hasReachedNoPeer(readiness) &&
@@ -131,9 +143,9 @@ function severalActive({ instances, name, usable }: ServiceJson): Finding[] {
   return [{ kind: "several-active", member, service: name, problem, evidence, fix }];
 }
 
-/** Members that run, but whose instances beyond their port tags are not known. */
+/** Reports running members whose service document cannot be fetched. */
 function documentFindings({ members, missingDocuments, paths }: Examination): readonly Finding[] {
-  // A member that is away, or on a broken path, has its own finding.
+  // Skip members that are down or unreachable, because other rules report them.
   const silent = new Set(paths.flatMap(({ member, udp }) => (udp === "works" ? [] : member.name)));
   const running = members.filter(({ name, status }) => status === "alive" && !silent.has(name));
   return missingDocuments.flatMap(({ members: announcing, refusal }) => {
@@ -149,7 +161,10 @@ function documentFindings({ members, missingDocuments, paths }: Examination): re
   });
 }
 
-/** A member that has failed cannot send its document. */
+/**
+ * Lists the reasons why services may be missing, such as a failed member that cannot send its
+ * document.
+ */
 export function documentNotes({
   members,
   missingDocuments,
@@ -158,10 +173,10 @@ export function documentNotes({
 }: Examination): readonly string[] {
   const failed = members.filter(({ status }) => status === "failed").map(({ name }) => name);
   const names = failed.filter((name) => missingDocuments.some((each) => each.members.has(name)));
-  // Of an agent whose settings are unknown, it is already said that it is alone.
-  const isTold = readiness === undefined && members.length === 1;
+  // Avoid repeating the note from `singleMemberNotes` that the agent is alone.
+  const isAlreadyNoted = readiness === undefined && members.length === 1;
   return [
-    ...(incomplete === "" || isTold
+    ...(incomplete === "" || isAlreadyNoted
       ? []
       : [`Services that this agent has not discovered yet: ${incomplete}.`]),
     ...(names.length === 0

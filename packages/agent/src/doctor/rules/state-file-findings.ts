@@ -1,13 +1,14 @@
-/** Findings about the files that hold an agent's state and configuration. The agent reports them itself. */
+/** Findings about state and configuration files, based on the errors in the agent's statistics. */
 import type { Examination } from "../facts/examination.ts";
 import { quoted, shellWord, quoteIfNeeded } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy } from "./remedies.ts";
 
-/** A file that is behind the agent's state, and those that a start has set aside or left out. */
+/** Reports failed writes, failed reloads, and files that were quarantined or skipped at startup. */
 export function stateFileFindings({ fileFaults, host, self }: Examination): readonly Finding[] {
   const { unwritten = [], setAside = [], broken = [], reloadFailedAt } = fileFaults ?? {};
-  // The finding about the snapshot or tags file beside it has the cause, and a better remedy.
+  // Skip a file if its snapshot or tags file is also unwritable, because that finding has a better
+  // remedy.
   const isExplained = (path: string): boolean =>
     host?.unwritable.some((each) => path.startsWith(each.path)) === true;
   return [

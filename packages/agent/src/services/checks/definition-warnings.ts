@@ -1,4 +1,4 @@
-/** Finds definitions that are valid, but will not do what their author wants. */
+/** Warns about health check definitions that are valid but probably a mistake. */
 import { existsSync } from "node:fs";
 import {
   type CheckDefinition,
@@ -9,27 +9,30 @@ import {
 import { commandOf } from "./probes.ts";
 
 const MYSQL_PORT = 3306;
-/** A first word that is a path, with or without quotes. Any other may be the shell's own. */
+/**
+ * Matches a command that starts with a path, quoted or not. Bare names are skipped because they may
+ * be shell built-ins.
+ */
 const PROGRAM_PATH =
   /^(?:'([^']*\/[^']*)'|"([^"$`]*\/[^"$`]*)"|([\w.+-]*\/[\w./+-]+))(?=[\s;|&]|$)/;
 
-/** The checks of an instance, or without `fields` those of the member. */
+/** The checks of an instance, or the member-level checks if `fields` is undefined. */
 export interface WarnedChecks {
   readonly fields: Pick<InstanceFields, "id"> | undefined;
   readonly checks: readonly CheckDefinition[];
 }
 
-/** One text for each trap. */
+/** Returns a warning for each check that has a known pitfall. */
 export function definitionWarnings({ fields, checks }: WarnedChecks): readonly string[] {
   return checks.flatMap((check) => {
-    const trap = pitfallOf(check);
-    return trap === undefined
+    const pitfall = pitfallOf(check);
+    return pitfall === undefined
       ? []
-      : `The check ${fields ? `of ${quoteIfNeeded(fields.id)}` : quoteIfNeeded(check.id)} ${trap}`;
+      : `The check ${fields ? `of ${quoteIfNeeded(fields.id)}` : quoteIfNeeded(check.id)} ${pitfall}`;
   });
 }
 
-/** The same for an entry; none if it is invalid. */
+/** Returns the warnings for a raw configuration entry. An invalid entry has no warnings. */
 export function entryWarnings(entry: unknown): readonly string[] {
   try {
     const { instances, loneChecks } = readDeclarations([entry]);

@@ -1,6 +1,6 @@
 /**
- * One call of gRPC's health service. Its request and its response have one field each, so no library
- * is needed.
+ * A client for the gRPC health checking protocol. The request and the response have one field each,
+ * so no protobuf library is needed.
  *
  * Source: https://github.com/grpc/grpc/blob/master/doc/health-checking.md and PROTOCOL-HTTP2.md.
  */
@@ -11,20 +11,20 @@ import { callHttp2, type Http2Response, NoHttp2Error } from "./http2-client.ts";
 import { encodeVarint } from "./hpack.ts";
 import { connectCheck } from "./tls-connection.ts";
 
-/** By their numbers. */
+/** The serving statuses, indexed by their enum value. */
 const SERVING_STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 const ERRORS: Readonly<Record<string, string>> = {
   5: "the server does not know this service",
   12: "the server does not implement the gRPC health service",
 };
-/** A message follows one byte that says whether it is compressed, and four with its length. */
+/** The gRPC message prefix: a one-byte compression flag and a four-byte length. */
 const PREFIX_BYTES = 5;
-/** Field 1, as a text in the request and as a number in the response. */
+/** The protobuf tags for field 1, which is a string in the request and a varint in the response. */
 const [TEXT_FIELD, NUMBER_FIELD] = [0x0a, 0x08];
 
 /**
- * @param probe - its host is complete.
- * @throws if there is no answer.
+ * @param probe - the check, with its default host already filled in.
+ * @throws if the server does not respond.
  */
 export async function probeGrpc(
   probe: GrpcProbe,
@@ -65,10 +65,10 @@ function outcomeOf({ fields, body }: Http2Response): string {
   if (status === undefined)
     return `the response is not gRPC: HTTP status ${fields.get(":status") ?? "missing"}`;
   if (status !== "0") {
-    const said = unescape(fields.get("grpc-message") ?? "");
-    return `error ${status}: ${Object.hasOwn(ERRORS, status) ? ERRORS[status] : said}`;
+    const message = unescape(fields.get("grpc-message") ?? "");
+    return `error ${status}: ${Object.hasOwn(ERRORS, status) ? ERRORS[status] : message}`;
   }
-  // A field whose value is 0 is left out.
+  // Protobuf omits a field whose value is 0.
   const number = body[0] === 0 && body[PREFIX_BYTES] === NUMBER_FIELD ? body[PREFIX_BYTES + 1] : 0;
   return SERVING_STATES[number ?? 0] ?? "UNKNOWN";
 }

@@ -1,20 +1,23 @@
 /**
- * The headers of HTTP/2, as far as one call of gRPC needs them: the status, and names that the server
- * spells out, with values in ASCII.
+ * A minimal HPACK codec, sufficient for one gRPC call. It decodes `:status` and headers with
+ * literal names, and supports only ASCII values.
  *
  * Source: RFC 7541 (HPACK).
  */
 
-/** A name that this reader does not know is empty. */
+/** A header. The name is empty if it refers to a table entry that this decoder does not know. */
 export type HeaderField = readonly [name: string, value: string];
 
-/** The fixed table has this many entries. Those that a server adds follow, the newest first. */
+/** Higher indexes refer to the dynamic table, newest entry first. */
 const STATIC_TABLE_SIZE = 61;
-/** Its entries from index 8 on. */
+/** The `:status` values in the static table, starting at index 8. */
 const STATIC_TABLE_STATUSES = ["200", "204", "206", "304", "400", "404", "500"];
 const FIRST_STATUS_INDEX = 8;
 
-/** By the length of their Huffman codes in bits. The codes count upwards. Source: appendix B. */
+/**
+ * The canonical Huffman code: symbols in code order, grouped by code length in bits. Source:
+ * appendix B.
+ */
 const HUFFMAN_SYMBOLS: Readonly<Record<number, string>> = {
   5: "012aceiost",
   6: " %-./3456789=A_bdfghlmnpru",
@@ -30,7 +33,7 @@ const HUFFMAN_SYMBOLS: Readonly<Record<number, string>> = {
 };
 const LONGEST_CODE_BITS = 19;
 
-/** Spells every field out. */
+/** Encodes every field as a literal, without indexing or Huffman coding. */
 export function encodeFields(fields: readonly HeaderField[]): Buffer {
   const withLength = (text: string): readonly Buffer[] => {
     const bytes = Buffer.from(text);
@@ -40,14 +43,16 @@ export function encodeFields(fields: readonly HeaderField[]): Buffer {
   return Buffer.concat(fields.flatMap((field) => [Buffer.of(0), ...field.flatMap(withLength)]));
 }
 
-/** Seven bits in each byte, the lowest first. The eighth says that more follow. */
+/** Encodes a base-128 varint, least significant group first. */
 export function encodeVarint(value: number): readonly number[] {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...encodeVarint(value >> 7)];
 }
 
-/** Reads the blocks of one connection, in their order. */
+/** Decodes the header blocks of one connection, which must be passed in order. */
 export class HpackDecoder {
-  /** The oldest first. None is dropped, since a server names only those that it still has. */
+  /**
+   * Oldest entry first. Eviction is unnecessary, because a server never refers to an evicted entry.
+   */
   readonly #dynamicTable: HeaderField[] = [];
   #block: Buffer = Buffer.alloc(0);
   #offset = 0;
@@ -60,7 +65,7 @@ export class HpackDecoder {
       const first = block.readUInt8(this.#offset);
       if (first & 0x80) fields.push(this.#entry(this.#readInteger(7)));
       else if (first & 0x40) fields.push(this.#add(this.#readLiteral(6)));
-      // A new size of the table.
+      // Skip a dynamic table size update.
       else if (first & 0x20) this.#readInteger(5);
       else fields.push(this.#readLiteral(4));
     }
@@ -90,7 +95,10 @@ export class HpackDecoder {
     return isHuffman ? decodeHuffman(bytes) : bytes.toString("latin1");
   }
 
-  /** It begins in the low bits of a byte, and goes on as a `sevenBitNumber` if all of them are set. */
+  /**
+   * Reads a prefix integer: the low `bits` bits of a byte, followed by a varint if they are all
+   * set.
+   */
   #readInteger(bits: number): number {
     const full = 2 ** bits - 1;
     let value = this.#take(1).readUInt8() & full;
@@ -110,10 +118,10 @@ export class HpackDecoder {
   }
 }
 
-/** The text ends before a character that is not printable ASCII. */
+/** Decodes a Huffman string, stopping at the first character that is not printable ASCII. */
 function decodeHuffman(bytes: Buffer): string {
   let text = "";
-  // `rank` is the code so far, less the first code of its length.
+  // `rank` is the offset of the bits read so far from the first code of the same length.
   let [rank, length] = [0, 0];
   for (let bit = 0; bit < bytes.length * 8 && length < LONGEST_CODE_BITS; bit += 1) {
     rank = 2 * rank + ((bytes.readUInt8(bit >> 3) >> (7 - (bit & 7))) & 1);

@@ -1,4 +1,7 @@
-/** One run of an HTTP check. The status decides: 2xx passes, 429 warns, and the rest is critical. */
+/**
+ * Runs an HTTP health check once. A 2xx status is passing, 429 is a warning, and any other status
+ * is critical.
+ */
 import { unescape } from "node:querystring";
 import type { CheckState } from "@x/serf/services";
 import { withoutBrackets } from "@x/swim/address/internal";
@@ -8,21 +11,24 @@ import { connectCheck } from "./tls-connection.ts";
 
 const TOO_MANY_REQUESTS = 429;
 const REDIRECT_LIMIT = 10;
-/** After these the request becomes a GET, and after the next two it stays. Source: RFC 9110 §15.4. */
+/**
+ * These redirects change the method to GET, whereas 307 and 308 preserve it. Source: RFC 9110
+ * §15.4.
+ */
 const GET_REDIRECTS = [301, 302, 303];
 const REDIRECTS = [...GET_REDIRECTS, 307, 308];
-/** They follow from the request itself. */
+/** Headers that the client controls. Configured values for them are ignored. */
 const GENERATED_HEADERS = ["connection", "content-length", "transfer-encoding"];
 
-/** A URL for people. Its password and its query are left out. */
+/** Formats a URL for display, without its credentials and query string. */
 export function redactedUrl(url: string | URL): string {
   const { protocol, host, pathname } = new URL(url);
   return `${protocol}//${host}${pathname}`;
 }
 
 /**
- * @param probe - its URL is complete.
- * @throws if there is no answer.
+ * @param probe - the check, with an absolute URL.
+ * @throws if the server does not respond.
  */
 export async function probeHttp(
   probe: HttpProbe,
@@ -52,7 +58,10 @@ export async function probeHttp(
   throw new Error(`more than ${REDIRECT_LIMIT} redirects, the last to ${redactedUrl(request.url)}`);
 }
 
-/** Headers and the body may hold secrets, so they go to no other host, and never leave TLS. */
+/**
+ * Builds the request that follows a redirect. The headers and body may contain secrets, so they are
+ * dropped if the redirect changes host or downgrades to plain HTTP.
+ */
 function redirected(request: HttpProbe, status: number, url: URL): HttpProbe {
   const becomesGet = GET_REDIRECTS.includes(status) && request.method !== "HEAD";
   const from = new URL(request.url);
@@ -67,7 +76,10 @@ function redirected(request: HttpProbe, status: number, url: URL): HttpProbe {
   };
 }
 
-/** A new connection each time: an old one may still work after the server has stopped listening. */
+/**
+ * Always opens a new connection, because a reused connection can still work after the server has
+ * stopped listening.
+ */
 async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpResponse> {
   const url = new URL(request.url);
   const isSecure = url.protocol === "https:";

@@ -1,38 +1,39 @@
 /**
- * Reads the little that a check needs of an HTTP response: status, target of a redirect, and the
- * start of the body.
+ * A tolerant HTTP/1 response parser that extracts the status, the redirect target and the start of
+ * the body.
  *
- * Node's parser, even the lenient one, refuses responses that curl and browsers take, such as one
- * with a header over two lines or with two lengths. A healthy service must not be critical for that.
+ * Even in lenient mode, Node's parser rejects responses that curl and browsers accept, such as
+ * those with folded headers or a duplicate Content-Length. That would mark a healthy service as
+ * critical.
  */
 import type { Duplex } from "node:stream";
 
-/** What a check knows of a response. */
+/** The parts of a response that a health check uses. */
 export interface HttpResponse {
   readonly status: number;
   readonly reason: string;
   readonly location: string | undefined;
-  /** As far as it has arrived. */
+  /** The part of the body that was received, which may be incomplete. */
   readonly body: string;
 }
 
-/** The longest headers, with room for the status line. */
+/** The size limit for the headers: 256 KiB, plus room for the status line. */
 const HEAD_BYTES = 257 * 1_024;
-/** A longer body is not read to its end. */
+/** Reading stops once the body exceeds this size. */
 const BODY_BYTES = 65_536;
-/** The body gets this time, since servers complain of a client that hangs up before its end. */
+/** How long to wait for the body. Closing without reading it would make servers log errors. */
 const BODY_WAIT_MS = 100;
 /** Source: RFC 9112 §4. */
 const STATUS_LINE = /^\s*HTTP\/\d(?:\.\d)? +(\d{3})\b([^\n]*)\n/i;
 const SWITCHING_PROTOCOLS = 101;
 
 /**
- * Reads until the server closes the connection, or shortly after the status has come. Closes it then.
+ * Reads a response, waiting only briefly for the body, and then closes the connection.
  *
  * @throws if there is no status, the connection breaks within the headers, or they are too long.
  */
 export async function readResponse(socket: Duplex): Promise<HttpResponse> {
-  // One character for each byte, since a chunk may end within a character.
+  // Accumulate as Latin-1 and decode later, because a chunk may end inside a UTF-8 sequence.
   let text = "";
   let failure: unknown;
   let timer: NodeJS.Timeout | undefined;
@@ -99,7 +100,7 @@ function header(head: string, name: string): string | undefined {
   return new RegExp(`\\n${name}:([^\\n]*)`, "i").exec(head)?.[1]?.trim();
 }
 
-/** Source: RFC 9112 §7.1. */
+/** Decodes chunked transfer encoding. Source: RFC 9112 §7.1. */
 function joinChunks(body: string): string {
   const sizeLine = /\s{0,2}([\da-f]{1,8})[^\n]*\n/iy;
   let joined = "";

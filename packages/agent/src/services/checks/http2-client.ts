@@ -1,17 +1,17 @@
 /**
- * One request with a short answer over a new HTTP/2 connection.
+ * A minimal HTTP/2 client that makes one request per connection and expects a short response.
  *
- * Node's own client is native code. Some answers make it abort the whole process, in Node 20 as in
- * Node 24, and no JavaScript can catch that. The target of a check must not have that power.
+ * `node:http2` is not used because certain responses make its native code abort the process, in
+ * both Node 20 and Node 24. The target of a health check must not be able to crash the agent.
  *
  * Source: RFC 9113.
  */
 import type { Duplex } from "node:stream";
 import { encodeFields, type HeaderField, HpackDecoder } from "./hpack.ts";
 
-/** What the server has said. */
+/** A complete HTTP/2 response. */
 export interface Http2Response {
-  /** With the trailers. */
+  /** The headers and trailers. */
   readonly fields: ReadonlyMap<string, string>;
   readonly body: Buffer;
 }
@@ -38,17 +38,20 @@ const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /** The setting ENABLE_PUSH, with the value 0. */
 const NO_PUSH = Buffer.from([0, 2, 0, 0, 0, 0]);
 const STREAM = 1;
-/** Length, type, flags and stream. */
+/** A frame header holds the length, type, flags and stream ID. */
 const FRAME_HEADER_BYTES = 9;
-/** No frame may be longer, unless the client allows it. */
+/** The default maximum frame size, which this client never raises. */
 const PAYLOAD_BYTES_LIMIT = 16_384;
-/** All frames together. It is less than a server may send without being asked for more. */
+/**
+ * The limit for all frames combined. It is below the initial window size, so no flow control is
+ * needed.
+ */
 const RESPONSE_BYTES_LIMIT = 61_440;
 
 /**
- * Closes the connection at its end.
+ * Sends one request, reads the response and closes the connection.
  *
- * @throws if there is no whole answer.
+ * @throws if no complete response arrives.
  */
 export async function callHttp2(
   socket: Duplex,
@@ -75,7 +78,7 @@ export async function callHttp2(
       socket.write(frameBytes({ type, flags: FLAGS.ack, ...(type === TYPES.ping && { payload }) }));
     }
     if (frame.stream !== STREAM || !answer.take(frame)) continue;
-    // Servers complain of a client that hangs up without a word.
+    // Send GOAWAY, because servers log an error if a client disconnects without it.
     socket.write(frameBytes({ type: TYPES.goAway, payload: Buffer.alloc(8) }));
     return answer;
   }
@@ -86,11 +89,11 @@ class ResponseReader implements Http2Response {
   readonly fields = new Map<string, string>();
   body = Buffer.alloc(0);
   readonly #reader = new HpackDecoder();
-  /** The parts of a block of fields that has not ended. */
+  /** The fragments of the current header block. */
   #block: Buffer[] = [];
   #isLast = false;
 
-  /** @returns whether the answer is whole. */
+  /** Consumes a frame, and returns whether the response is complete. */
   take(frame: Frame): boolean {
     const { type, flags, payload } = frame;
     if (type === TYPES.reset) {

@@ -1,4 +1,6 @@
-/** One run of a check: an HTTP request, a gRPC call, a TCP connection or a script. The results are Consul's. */
+/**
+ * Runs an HTTP, gRPC, TCP or script health check once. Results map to states as they do in Consul.
+ */
 import {
   type CheckResult,
   truncateOutput,
@@ -14,23 +16,23 @@ import { connectHost } from "./resolve-and-connect.ts";
 import { probeHttp, redactedUrl } from "./http-probe.ts";
 import { explainTlsError } from "./tls-errors.ts";
 
-/** What a run needs beside its probe. */
+/** The context for one execution of a check. */
 export interface ProbeRun {
-  /** Ends the run: it closes the connection, or kills the script with its descendants. */
+  /** Aborts the check by closing its connection, or by killing its script and all descendants. */
   readonly signal: AbortSignal;
-  /** Further variables for a script. */
+  /** Additional environment variables for a script. */
   readonly environment: ScriptRun["environment"];
 }
 
-/** The result of a probe that has got no answer. */
+/** Builds the result for a check that got no response. */
 export function failedResult(probe: Probe, why: string): CheckResult {
   return { state: failureState(why), output: truncateOutput(`${probeText(probe)}: ${why}`) };
 }
 
 /**
- * Runs a probe whose address is complete. Never rejects.
+ * Runs a check whose default address has already been filled in. Never rejects.
  *
- * @returns `undefined` if it was ended before it had a result.
+ * @returns `undefined` if the check was aborted before it had a result.
  */
 export async function runProbe(probe: Probe, run: ProbeRun): Promise<CheckResult | undefined> {
   try {
@@ -74,7 +76,7 @@ async function probeScript(script: string, run: ProbeRun): Promise<CheckResult> 
   const { exitCode, failure, output } = await runScript(script, {
     input: new Uint8Array(),
     timeoutMs: 0,
-    // What a script has left in the background would pile up with every run.
+    // Kill background processes, which would otherwise accumulate with every run.
     leftovers: "kill",
     ...run,
   });
@@ -88,12 +90,15 @@ async function probeScript(script: string, run: ProbeRun): Promise<CheckResult> 
   };
 }
 
-/** The command for the shell that a script check runs. */
+/** Returns the shell command of a script check. */
 export function commandOf({ script }: Extract<Probe, { readonly kind: "script" }>): string {
   return typeof script === "string" ? script : script.map((word) => shellWord(word)).join(" ");
 }
 
-/** The end of a text, in whole characters. A script says last what went wrong. */
+/**
+ * Keeps the end of the output, where scripts usually print their error, without splitting a
+ * character.
+ */
 function outputTail(text: string): string {
   const bytes = Buffer.from(text);
   let start = Math.max(0, bytes.length - OUTPUT_BYTES);
@@ -101,7 +106,10 @@ function outputTail(text: string): string {
   return bytes.subarray(start).toString();
 }
 
-/** Otherwise a crowd of the agent's own clients could take a healthy service out of every list. */
+/**
+ * Running out of file descriptors does not count as a failed check. Otherwise, too many clients of
+ * the agent could take a healthy service out of rotation.
+ */
 function failureState(failure: string): "critical" | undefined {
   return /\bE[MN]FILE\b/.test(failure) ? undefined : "critical";
 }

@@ -1,9 +1,10 @@
 /**
- * Opens the TCP connection of a check, so that a silent name server delays no other check.
+ * Resolves a health check's host and connects to it, without letting a slow DNS server delay other
+ * checks.
  *
- * Node gives the system's resolver two threads, and cannot stop it: two names that hang would make
- * every later one wait. So the hosts file and DNS are asked here, without a thread. The system's
- * resolver only gets names that a name server has refused, since it may have further sources.
+ * Node runs `getaddrinfo` on two threads and cannot cancel it, so two hung lookups would block all
+ * later lookups. This file therefore reads the hosts file and queries DNS asynchronously. Only
+ * names that DNS rejects go to `getaddrinfo`, which may have other sources.
  */
 import { Resolver } from "node:dns/promises";
 import { addAbortListener, once } from "node:events";
@@ -17,10 +18,12 @@ const HOSTS_FILE =
     : "/etc/hosts";
 /** Source: RFC 6761 §6.3. */
 const LOCALHOST = /(?:^|\.)localhost\.?$/i;
-/** After this time the next name server is asked, well within the default time of a run. */
+/**
+ * The timeout per DNS server, short enough to try the next server within the default check timeout.
+ */
 const SERVER_TIMEOUT_MS = 400;
 
-/** Where to connect to. An IPv6 address has no brackets. */
+/** A connection target. An IPv6 address is written without brackets. */
 export interface HostPort {
   readonly host: string;
   readonly port: number;
@@ -48,14 +51,14 @@ export async function connectHost({ host, port }: HostPort, signal: AbortSignal)
 }
 
 /**
- * The addresses of a name in the hosts file, or else in DNS; possibly none. It holds no thread while
- * it waits.
+ * Looks up a name in the hosts file and then in DNS, without blocking a thread. Returns an empty
+ * array if the name is not found.
  *
  * @throws if no name server answers, or the reason of `signal`.
  */
 export async function findAddresses(host: string, signal: AbortSignal): Promise<readonly string[]> {
   if (LOCALHOST.test(host)) return ["127.0.0.1", "::1"];
-  // Without the file, the name is simply not in it.
+  // Treat an unreadable hosts file as empty.
   const listed = addressesInHosts(await readFile(HOSTS_FILE, "utf8").catch(() => ""), host);
   return listed.length > 0 ? listed : queryNameServers(host, signal);
 }

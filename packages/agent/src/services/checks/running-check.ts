@@ -1,30 +1,33 @@
-/** Runs one check again and again, and hands on its results. It decides nothing. */
+/**
+ * Runs one health check periodically and reports each result. The caller derives the instance's
+ * state.
+ */
 import type { CheckResult, CheckSettings, Probe } from "@x/services/internal";
 import { failedResult, type ProbeRun, runProbe } from "./probes.ts";
 
-/** After a first failure, the next run comes after this share of the interval. */
+/** After a first failure, the check is repeated after this fraction of its interval. */
 const CONFIRM_RATIO = 0.25;
-/** How long a run that was ended may take to go away. */
+/** How long to wait for an aborted check to exit. */
 const KILL_WAIT_MS = 1_000;
 
-/** What a check needs from its surroundings. */
+/** The callbacks that a running check uses. */
 export interface CheckPorts {
   /**
-   * @param isFirst - the run was started by `startOver`.
+   * @param isFirst - whether `startOver` triggered this run.
    * @returns whether this is a first failure, which should be confirmed soon.
    */
   readonly onResult: (result: CheckResult & { readonly isFirst: boolean }) => boolean;
   readonly environment: () => ProbeRun["environment"];
 }
 
-/** A check from its first run until `close`. */
+/** A check that starts immediately and repeats until `close` is called. */
 export class RunningCheck {
   /** Resolves when the first run has ended. */
   readonly firstResult: Promise<void>;
   readonly #definition: CheckSettings & Probe;
   readonly #ports: CheckPorts;
   #lastResult: CheckResult | undefined;
-  /** Ends the run that is under way, if there is one. */
+  /** Aborts the run in progress, if any. */
   #run: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -32,7 +35,7 @@ export class RunningCheck {
   constructor(definition: CheckSettings & Probe, ports: CheckPorts) {
     this.#definition = definition;
     this.#ports = ports;
-    // Agents that start together must not check at the same moments ever after.
+    // Jitter the first interval, so that agents that start together do not check in lockstep.
     this.firstResult = this.#runAndReschedule({ periodMs: definition.intervalMs * Math.random() });
   }
 
@@ -53,7 +56,7 @@ export class RunningCheck {
     this.#run?.abort();
   }
 
-  /** @param periodMs - from the start of this run to that of the next one. */
+  /** @param periodMs - the time from the start of this run to the start of the next run. */
   async #runAndReschedule({
     periodMs = this.#definition.intervalMs,
     isFirst = false,
@@ -71,7 +74,10 @@ export class RunningCheck {
     );
   }
 
-  /** Gives a result in time even for a script that cannot be killed, such as on a hung disk. */
+  /**
+   * Runs the check with its timeout. Resolves even if a script cannot be killed, for example on a
+   * hung disk.
+   */
   async #probe(): Promise<CheckResult> {
     const { timeoutMs, isTimeoutDefault } = this.#definition;
     const advice = isTimeoutDefault ? ". To wait longer, set 'timeout'" : "";

@@ -1,4 +1,7 @@
-/** Reads the services of configuration files and flags, for a program other than the agent. */
+/**
+ * Reads service definitions from configuration files and flags, for commands that run outside the
+ * agent.
+ */
 import { readConfigFiles } from "../../config/config-file.ts";
 import type { BrokenFile, EntryUser } from "../../config/hcl-definitions.ts";
 import {
@@ -9,14 +12,16 @@ import {
   type ServiceEntryError,
 } from "@x/services/internal";
 
-/** For a file that has one service without a key around it, as Consul's HTTP API takes it. */
+/**
+ * A hint for files that contain a bare service object, which is the format of Consul's HTTP API.
+ */
 const FORM_ADVICE =
   'Use {"service": {"name": …}} for one service, or {"services": […]} for several';
 
 /**
- * @param paths - files and directories, in the format of an agent. Other keys have no effect.
- * @param more - further entries, which follow those of the files.
- * @throws {Error} with a line for each fault, and its file.
+ * @param paths - agent configuration files and directories. Unrelated settings are ignored.
+ * @param more - additional entries, appended to those from the files.
+ * @throws {Error} with one line per error, including the file name.
  */
 export function readDefinitionFiles(
   paths: readonly string[],
@@ -25,7 +30,7 @@ export function readDefinitionFiles(
 ): {
   readonly definitions: readonly (InstanceDefinition | LoneCheck)[];
   readonly notices: readonly string[];
-  /** Only a start may go on without them. */
+  /** Files whose definitions were skipped. This is tolerated only at startup. */
   readonly brokenFiles: readonly BrokenFile[];
 } {
   const { configs, faults, notices, brokenFiles } = readConfigFiles(paths, {

@@ -1,4 +1,4 @@
-/** Opens the connection of a check that may use TLS. */
+/** Opens a health check's connection, with or without TLS. */
 import { once } from "node:events";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
@@ -22,7 +22,7 @@ export async function connectCheck(
   signal: AbortSignal,
 ): Promise<Duplex> {
   if (tls === undefined) return connectHost(address, signal);
-  // Loaded only here, since it takes megabytes.
+  // Import `node:tls` lazily, because it uses megabytes of memory.
   const { connect } = await import("node:tls");
   const name = tls.serverName ?? address.host;
   const trust = tls.skipsVerify ? {} : { secureContext: sharedTrustStore() };

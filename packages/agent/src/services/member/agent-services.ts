@@ -1,6 +1,6 @@
 /**
- * The services, drains and tags of our agent's own member. This file connects the one state that has
- * them to the running member and to the files.
+ * Manages the local member's services, drains and tags. All three live in one `MemberState`, which
+ * this file announces to the cluster and persists to disk.
  */
 import type { QueryEvent, Tags } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
@@ -31,41 +31,45 @@ import { RejectedChangeError } from "./rejected-change-error.ts";
 import { readStateFiles, type StateFiles, type ServicesConfig, startOf } from "./state-files.ts";
 import { ServiceStore, type Stored } from "./service-store.ts";
 
-/** Scripts that needed the RPC port delay the start at most this long. */
+/** How long startup waits for script checks that are rerun once the RPC port is open. */
 const RETRY_WAIT_MS = 2_000;
-/** A report that only repeats the state is saved after this time, together with all others. */
+/** Heartbeats that do not change a check's state are batched and saved after this delay. */
 const HEARTBEAT_SAVE_DELAY_MS = 1_000;
 
 type StartConfig = ServicesConfig & Pick<CompleteAgentConfig, "rpcAddress" | "disableRpc">;
 
-/** What the services need from their agent. */
+/** The parts of the agent that `AgentServices` uses. */
 export interface ServicesPorts {
-  /** The address that the member will announce. */
+  /** Returns the address that the member will advertise. */
   readonly advertised: () => string;
   readonly log: WriteLine;
 }
 
 /** Call `start`, start the member with `startTags`, then call `attach`. */
 export class AgentServices {
-  /** Further variables for the agent's scripts. */
+  /** Additional environment variables for the agent's scripts. */
   environment: Environment;
   readonly #ports: ServicesPorts;
   readonly #driver: MemberDriver;
   readonly #store: ServiceStore;
   #started: MemberState;
   #hasSkipped = false;
-  /** After a failed start the files may belong to another agent, so nothing is written without this. */
+  /**
+   * Set by `attach`. Nothing is written before then, because startup may fail and the files may
+   * belong to another agent.
+   */
   #running: { readonly serf: RunningSerf; readonly announcer: TagAnnouncer } | undefined;
   #lastTagChange: Promise<unknown> = Promise.resolve();
   #saveTimer: NodeJS.Timeout | undefined;
-  /** Whether the program has drained the member in order to stop. */
+  /** Whether the embedding application has drained the member for shutdown. */
   #isStopping = false;
   #isClosed = false;
 
   private constructor(config: StartConfig, found: StateFiles, ports: ServicesPorts) {
     const { log } = ports;
     this.#ports = ports;
-    // The token follows when the port is open. Until then a script must not reach another agent.
+    // Set the address now, so that scripts cannot reach another agent by default. The token is
+    // added once the RPC port is open.
     this.environment = rpcEnvironment(config.disableRpc ? "" : config.rpcAddress, "");
     this.#started = newMember({ protocol: config.protocol, keeps: found.keeps });
     this.#driver = new MemberDriver(this.#started, {
@@ -79,9 +83,9 @@ export class AgentServices {
   }
 
   /**
-   * Restores what a restart keeps, and runs every check once.
+   * Restores the persisted state, and runs every check once.
    *
-   * @param fileTags - those of the tags file, if there is one.
+   * @param fileTags - the tags from the tags file, if there is one.
    * @throws {AgentError} `setup-failed`.
    */
   static async start(
@@ -112,7 +116,9 @@ export class AgentServices {
     return this.#started.tags;
   }
 
-  /** Further keys for the agent's statistics. During a drain they say whether a restart keeps it. */
+  /**
+   * Additional agent statistics: state file errors, and whether a current drain survives a restart.
+   */
   get stats(): Tags {
     const hasDrainTag = this.state.drains.some(({ id }) => id === undefined);
     return {
@@ -121,7 +127,7 @@ export class AgentServices {
     };
   }
 
-  /** From now on, each new state is announced and stored. */
+  /** Starts announcing and persisting every state change. */
   async attach(serf: RunningSerf): Promise<void> {
     await this.#store.setAside({ hasSkipped: this.#hasSkipped });
     const announcer = new TagAnnouncer(serf, this.#started, {
@@ -137,7 +143,10 @@ export class AgentServices {
     void this.#store.save();
   }
 
-  /** The first run of a script comes before the RPC port is open, so one that calls `serf` has failed. */
+  /**
+   * Reruns failing script checks. Their first run precedes the RPC server, so any that call `serf`
+   * have failed.
+   */
   async rpcStarted(environment: Environment): Promise<void> {
     this.environment = environment;
     await this.#driver.retryScripts(RETRY_WAIT_MS);
@@ -152,31 +161,32 @@ export class AgentServices {
   /** Applies a change at once, and resolves when its new checks have run. @throws {RejectedChangeError} */
   register(change: RegisteringChange): Promise<AcceptedChange> {
     this.#adoptExternalTags();
-    // Looking at the interfaces takes time, and only a reload or the first instance needs it.
+    // Listing the network interfaces is slow, so determine the host only for the first instance.
     const host = this.state.instances.length === 0 ? this.#host() : undefined;
     return this.#driver.register({ ...change, host });
   }
 
-  /** Resolves when the cluster has been told of the present state. @throws {SerfError} */
+  /** Resolves when the current state has been broadcast. @throws {SerfError} */
   async announce(options?: { readonly isRepeated: boolean }): Promise<void> {
     if (!this.#isClosed) await this.#running?.announcer.announce(options);
   }
 
-  /** Resolves when the member has the tags of the present state, which takes 50 ms at most. */
+  /** Resolves when the member's tags reflect the current state, which takes at most 50 ms. */
   async tagsApplied(): Promise<void> {
     if (!this.#isClosed) await this.#running?.announcer.whenApplied();
   }
 
-  /** Never rejects. */
+  /** Persists the current state. Never rejects. */
   save(): Promise<Stored> {
     return this.#store.save();
   }
 
   /**
-   * Changes the tags that clients can change, first in the tags file.
+   * Updates the client-editable tags, writing the tags file first. Resolves when the local member
+   * has the new tags.
    *
-   * @returns when the member has them. `told` resolves when the cluster has been told.
-   * @throws the text for the operator.
+   * @returns `told`, a promise that resolves when the tags have been broadcast.
+   * @throws an error whose message is meant for the operator.
    */
   changeTags(next: (previous: Tags) => Tags): Promise<{ readonly told: Promise<void> }> {
     const changed = this.#lastTagChange.then(async () => {
@@ -184,10 +194,11 @@ export class AgentServices {
       this.#adoptExternalTags();
       await this.#store.writeTagsAhead(applyOrThrow(this.state, change()).state);
       try {
-        // Other changes may have come during the write.
+        // Recompute the change, because the state may have changed during the write.
         this.apply(change());
         const told = this.announce({ isRepeated: true });
-        // The caller awaits it, but only after the write below.
+        // Avoid an unhandled rejection, since the caller awaits this promise only after the write
+        // below.
         told.catch(() => undefined);
         return { told };
       } finally {
@@ -199,9 +210,9 @@ export class AgentServices {
   }
 
   /**
-   * Applies the tags and services of a new configuration: all of them, or none.
+   * Atomically applies the tags and services of a new configuration.
    *
-   * @returns the warnings that it has logged.
+   * @returns the warnings that were logged.
    * @throws {RejectedChangeError}
    */
   async reload({ tags, services }: ServicesConfig): Promise<readonly string[]> {
@@ -212,7 +223,10 @@ export class AgentServices {
     return warnings;
   }
 
-  /** @returns whether the query has asked about this agent's instances or drains. */
+  /**
+   * Responds to a query about this agent's instances or drains. Returns whether the query was
+   * handled.
+   */
   handleQuery(query: QueryEvent): boolean {
     if (this.#running === undefined || !SERVICE_QUERIES.includes(query.name)) return false;
     const { serf, announcer } = this.#running;
@@ -221,13 +235,14 @@ export class AgentServices {
         ? announcer.documents.answer(query.payload, byteLimit)
         : (instanceQueryResponse(this.state, query, byteLimit) ??
           this.#drainResponse(query, byteLimit));
-    // Any member can send queries whose time has run out, so a failure must not fill the log.
+    // Log failures at DEBUG level, because any member could flood the log by sending expired
+    // queries.
     return respondWithin(query, serf.localMember.name, answer, ({ message }) =>
       this.#ports.log("DEBUG", `Failed to respond to ${query.name}: ${message}`),
     );
   }
 
-  /** Stops the checks, and saves the last reports. */
+  /** Stops the checks, and saves the latest heartbeats. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#driver.close();
@@ -236,7 +251,9 @@ export class AgentServices {
     if (this.#running !== undefined) await this.#store.close();
   }
 
-  /** What `announceService` uses in the program around this agent. */
+  /**
+   * Builds the `ServiceList` that `announceService` uses in an application that embeds the agent.
+   */
   #embeddedServiceList({ documents }: TagAnnouncer): ServiceList {
     const driver = this.#driver;
     const apply = (change: MemberChange): AcceptedChange =>
@@ -248,7 +265,7 @@ export class AgentServices {
       documents,
       apply: (change) => RejectedChangeError.asRangeError(() => apply(change)),
       announce: () => this.announce({ isRepeated: true }),
-      // The tags themselves are adopted like all that the program sets on the member.
+      // Only the withdrawals are applied here. `#adoptExternalTags` picks up the new tags later.
       fit: (tags, withdrawn) =>
         RejectedChangeError.asRangeError(() => {
           const changes = withdrawn.map((id): MemberChange => ({ kind: "withdraw", id }));
@@ -267,7 +284,10 @@ export class AgentServices {
     };
   }
 
-  /** The drain of a program that stops must not keep its successor from getting traffic. */
+  /**
+   * Omits a shutdown drain from the saved state, so that the application gets traffic after a
+   * restart.
+   */
   #persistentState(): MemberState {
     const isStop = this.#isStopping && this.#memberDrain()?.reason === STOP_REASON;
     return isStop ? applyOrThrow(this.state, { kind: "end-drain" }).state : this.state;
@@ -285,7 +305,7 @@ export class AgentServices {
     if (this.#running === undefined || this.#isClosed) return;
     const { announcer } = this.#running;
     const { tags, saved, otherTags } = this.state;
-    // The callers of these announce them at once, and wait until the cluster knows.
+    // For these changes, the caller announces immediately and waits for the broadcast.
     const isByCaller = ["tags", "drain", "end-drain"].includes(change.kind);
     if (tags !== before.tags && !isByCaller) {
       this.#adoptExternalTags();
@@ -299,7 +319,7 @@ export class AgentServices {
     }, HEARTBEAT_SAVE_DELAY_MS).unref();
   }
 
-  /** A program may call `setTags` on `agent.serf` itself. */
+  /** Merges tags that the embedding application set directly with `agent.serf.setTags`. */
   #adoptExternalTags(): void {
     const tags = this.#running?.announcer.withExternalChanges(this.state.otherTags);
     if (tags === undefined) return;
@@ -314,7 +334,10 @@ export class AgentServices {
     }
   }
 
-  /** For the member itself, and for a service that is only a tag. `serf check` answers for its own. */
+  /**
+   * Responds with the drain of the member, or of a service declared only by a tag. If `serf check`
+   * manages the services, it responds for them instead.
+   */
   #drainResponse({ name, payload }: QueryEvent, byteLimit: number): Uint8Array | undefined {
     const { otherTags, drains } = this.state;
     const id = Buffer.from(payload).toString();

@@ -1,4 +1,4 @@
-/** Where a check finds an instance whose entry names no host. */
+/** Chooses the address to check when a service definition does not specify a host. */
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { SwimError } from "@x/swim";
@@ -6,8 +6,8 @@ import { advertisedAddress } from "@x/swim/internal";
 import type { AgentNetwork } from "../../config/agent-network.ts";
 
 /**
- * The address that others use, so that a service that listens only at loopback fails its check. If
- * that is not on this machine, as behind NAT, it is loopback.
+ * Prefers the advertised address, so that a service that listens only on loopback fails its check.
+ * Falls back to loopback if the advertised address is not local, as behind NAT.
  *
  * @param advertised - the member's IP address.
  */
@@ -23,29 +23,30 @@ function isOnThisMachine(wanted: string): boolean {
       .flatMap((addresses) => addresses ?? [])
       .some(({ address }) => plain(address) === plain(wanted));
   } catch {
-    // The system gives no list in some sandboxes, or without a free descriptor. This is the usual case.
+    // Listing the interfaces fails in some sandboxes, or without a free file descriptor. Assume the
+    // common case, a local address.
     return true;
   }
 }
 
-/** One IPv6 address has many spellings, of which a URL keeps one. */
+/** Normalises an IPv6 address with the URL parser. */
 function urlHost(address: string): string {
   return new URL(`http://[${address}]`).hostname;
 }
 
-/** The address that a member will announce. Its checks need it before the member has started. */
+/** Predicts the advertised address, which health checks need before the member has started. */
 export function predictAdvertiseAddress({ bind, advertise }: AgentNetwork): string {
   try {
     return advertisedAddress({
       bindAddress: bind.address,
       boundPort: bind.port,
       advertiseAddress: advertise?.address ?? "",
-      // Without encryption a public address is refused later, by the start of the member.
+      // Allow a public address here. Member startup rejects it later if encryption is off.
       isEncrypted: true,
     }).address;
   } catch (error) {
     if (!(error instanceof SwimError)) throw error;
-    // The start of the member fails for the same reason, and explains it.
+    // Any address will do, because member startup is about to fail with the same error.
     return "127.0.0.1";
   }
 }

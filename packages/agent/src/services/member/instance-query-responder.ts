@@ -1,4 +1,4 @@
-/** Answers the queries that ask a member what is not gossiped about its instances. */
+/** Responds to queries for instance details that are not gossiped, such as check output. */
 import {
   type Drain,
   drainOf,
@@ -13,7 +13,7 @@ import { CHECK_QUERY, INSTANCE_QUERY } from "../../rpc/commands/service-queries.
 import { encodeDetailsResponse } from "../instance-details-query.ts";
 import { now } from "./member-driver.ts";
 
-/** The parts of a query that an answer depends on. */
+/** The parts of a query that determine the response. */
 export interface Question {
   readonly name: string;
   readonly payload: Uint8Array;
@@ -28,7 +28,8 @@ export function instanceQueryResponse(
   const asked = Buffer.from(payload).toString();
   if (name === CHECK_QUERY) {
     const named = instances.filter((each) => isSameService(each.definition.fields.service, asked));
-    // Who asks by the name knows only the port tag, which shows a usable instance if there is one.
+    // A requester that uses the service name sees only the port tag. Prefer a usable instance, as
+    // that tag does.
     const found = named.find(({ state }) => state === "warning") ?? named[0];
     if (found === undefined) return undefined;
     const state = found.state === "held" || found.state === "standby" ? "critical" : found.state;

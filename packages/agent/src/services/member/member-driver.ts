@@ -1,9 +1,9 @@
 /**
- * Does for a member's services what needs a clock or a network: it keeps the present state, runs the
- * checks that the state has, and writes the log. Every decision is that of `applyChange`.
+ * The I/O driver for the pure state machine in `applyChange`. It holds the current state, runs
+ * health checks and timers, and writes the log.
  *
- * Its owner announces and stores each new state: `agent-services.ts` in our agent, and
- * `sidecar-checks.ts` beside any other.
+ * The driver's owner announces and persists each new state. The owner is `agent-services.ts` in
+ * this agent, or `sidecar-checks.ts` next to any other agent.
  */
 import {
   type AcceptedChange,
@@ -27,64 +27,69 @@ import type { definitionWarnings } from "../checks/definition-warnings.ts";
 import type { CheckPorts, RunningCheck } from "../checks/running-check.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";
 
-/** A check with a long time-out delays a start or reload only this long. */
+/** The longest time that startup or a reload waits for the first check results. */
 const FIRST_RESULT_WAIT_MS = 10_000;
 
 /**
- * The answer to a registration waits only this long for the first results. The program that registers
- * may not answer its own check until the call has returned.
+ * The longest time that a registration waits for the first check results. It is short because the
+ * registering application may be unable to serve its check until the call returns.
  */
 const REGISTER_WAIT_MS = 1_000;
 
-/** A whole configuration. */
+/** A change that applies a complete configuration. */
 export type DeclaringChange = Extract<MemberChange, { readonly kind: "start" | "reload" }>;
 
-/** A client's change that may bring new checks. A removal may bring a configured one back. */
+/**
+ * A client request that may start new checks. A deregistration can do so by restoring a configured
+ * check.
+ */
 export type RegisteringChange = Extract<
   MemberChange,
   { readonly kind: "register" | "deregister" | "deregister-check" }
 >;
 
-/** The code that runs checks. */
+/** The lazily loaded module that runs checks. */
 export interface ChecksModule {
   readonly RunningCheck: typeof RunningCheck;
   readonly definitionWarnings: typeof definitionWarnings;
 }
 
-/** What the driver needs from the program that runs it. */
+/** The callbacks and options that the driver's owner provides. */
 export interface MemberPorts {
   readonly log: WriteLine;
-  /** Whether its owner knows more of drains than their tags, so that they are worth a line. */
+  /**
+   * Whether to log drains. Useful only if the owner knows more about a drain than its tag shows.
+   */
   readonly logsDrains?: boolean;
-  /** Called with each new state, before the call that has made it returns. */
+  /** Called synchronously after each state change. */
   readonly onChange: (change: MemberChange, before: MemberState) => void;
   readonly environment: CheckPorts["environment"];
-  /** It is first called when the member may get an instance or a check. */
+  /** Loads the check runners. Not called until a change may add an instance or a check. */
   readonly loadChecks: () => ChecksModule | Promise<ChecksModule>;
 }
 
-/** The present moment. */
+/** Reads the monotonic clock and the wall clock. */
 export function now(): Now {
   return { monotonicMs: performance.now(), unixMs: Date.now() };
 }
 
-/** What a change would do to a state. @throws {RejectedChangeError} */
+/** Computes the result of a change without committing it. @throws {RejectedChangeError} */
 export function applyOrThrow(state: MemberState, change: MemberChange): AcceptedChange {
   const outcome = applyChange(state, change, now());
   if (outcome.faults !== undefined) throw new RejectedChangeError(outcome.faults);
   return outcome;
 }
 
-/** The state before a start. */
+/** Creates the empty state to which the `start` change is applied. */
 export function newMember(settings: Omit<MemberSettings, "hash"> = {}): MemberState {
   return emptyMember({ ...settings, hash: documentHash });
 }
 
-/** The services of one member, from the change `start` until `close`. */
+/** Runs the services of one member until `close` is called. */
 export class MemberDriver {
   readonly #ports: MemberPorts;
   readonly #logs: Readonly<Record<MemberNote["topic"], WriteLine | undefined>>;
-  /** By their keys: the checks of the state, and those of a change that waits for its first results. */
+  /** The running checks of both the current and the pending state, by check key. */
   readonly #running = new Map<string, RunningCheck>();
   #state: MemberState;
   #pendingState: MemberState | undefined;
@@ -122,8 +127,8 @@ export class MemberDriver {
   }
 
   /**
-   * Applies a configuration when its new checks have run once, so that it disturbs no healthy instance.
-   * Until then the state is as before. Configurations apply one after the other.
+   * Runs a configuration's new checks once and only then applies it, so that healthy instances are
+   * not disrupted. Concurrent calls are serialised.
    *
    * @throws {RejectedChangeError}
    */
@@ -146,20 +151,20 @@ export class MemberDriver {
   }
 
   /**
-   * Applies a change at once, in the order of the calls. Only the answer waits for its new checks.
+   * Applies a change immediately, in call order, and then waits briefly for its new checks to run.
    *
    * @throws {RejectedChangeError}
    */
   async register(change: RegisteringChange): Promise<AcceptedChange> {
     await this.#loadChecks();
     const before = this.#state;
-    // A reload that waits may have run one of them already.
+    // Reuse any results that a pending reload already has for the same checks.
     const accepted = this.apply({ ...change, firstResults: this.#lastResults() });
     await this.#awaitNewChecks(before, accepted.state, REGISTER_WAIT_MS);
     return accepted;
   }
 
-  /** Runs the scripts that do not pass once more, as if for the first time. */
+  /** Reruns the script checks that are not passing, and treats each result as the check's first. */
   async retryScripts(waitMs: number): Promise<void> {
     const failing = checksOf(this.#state).filter(
       ({ definition, state }) => definition.kind === "script" && state !== "passing",
@@ -177,7 +182,7 @@ export class MemberDriver {
     this.#scheduleTimer();
   }
 
-  /** All callers wait for one promise, and so go on in their order. */
+  /** All callers await the same promise, so they resume in call order. */
   #loadChecks(): Promise<void> {
     return (this.#loading ??= Promise.resolve(this.#ports.loadChecks()).then(
       (code) => void (this.#checksModule = code),
@@ -203,7 +208,7 @@ export class MemberDriver {
     return results;
   }
 
-  /** Starts and stops checks, so that those of the states run. */
+  /** Starts and stops checks to match the current and pending states. */
   #reconcileChecks(): void {
     const states = this.#isClosed ? [] : [this.#state, this.#pendingState ?? []].flat();
     const wanted = new Map(
@@ -239,7 +244,10 @@ export class MemberDriver {
     }
   }
 
-  /** A timer that is early is harmless, so most changes leave it as it is. */
+  /**
+   * Schedules the next time-based change. An earlier timer is kept, because firing early is
+   * harmless.
+   */
   #scheduleTimer(): void {
     const present = now();
     const waitMs = this.#isClosed ? Infinity : waitMsOf(this.#state, present);
@@ -256,7 +264,7 @@ export class MemberDriver {
   }
 }
 
-/** Resolves when all have, or when the time is over. */
+/** Resolves when all promises have resolved, or after `waitMs`. */
 async function waitAllWithTimeout(
   promises: readonly Promise<void>[],
   waitMs: number,

@@ -1,7 +1,9 @@
-/** The faults of a change, as the error that each kind of caller expects. */
+/**
+ * The error for a rejected state change, with conversions to the error type that each API promises.
+ */
 import { type MemberFault, ServiceError, ServiceEntryError } from "@x/services/internal";
 
-/** A change has not been applied. It has an error for each fault, and its message has them all. */
+/** Holds one error per problem. Its message lists all the problems. */
 export class RejectedChangeError extends AggregateError {
   readonly #changeErrors: readonly MemberFault[];
 
@@ -17,7 +19,7 @@ export class RejectedChangeError extends AggregateError {
     this.#changeErrors = faults;
   }
 
-  /** For the callers of a `ServiceList`. */
+  /** Runs `call`, converting a rejection to the `RangeError` that `ServiceList` callers expect. */
   static asRangeError<Result>(call: () => Result): Result {
     try {
       return call();
@@ -28,7 +30,7 @@ export class RejectedChangeError extends AggregateError {
     }
   }
 
-  /** For the callers of `ServiceCalls`. */
+  /** This error as the `ServiceError` that `ServiceCalls` callers expect. */
   get serviceError(): ServiceError {
     return new ServiceError(this.#changeErrors[0]?.code ?? "refused", this.message, {
       cause: this,

@@ -1,4 +1,7 @@
-/** `agent.services`: turns the calls of clients into changes, and says what a restart would forget. */
+/**
+ * Implements `agent.services`. It turns client calls into state changes, and warns if a change
+ * would not survive a restart.
+ */
 import { SerfError } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
 import {
@@ -28,9 +31,9 @@ const EMBEDDED_INSTANCE_WARNING =
 const UNDONE_BY_RESTART_WARNING = "a restart of the agent will undo this";
 const NO_EXPIRY_WARNING = "the drain will not expire automatically if the agent restarts";
 
-/** The calls for the services of one agent. */
+/** Creates the services API of one agent. */
 export function createServiceCalls(own: AgentServices, serf: RunningSerf): ServiceCalls {
-  /** A name that the agent does not know may be in the document of `serf check`. */
+  /** Looks up a service that the agent does not manage, since `serf check` may announce it. */
   const elsewhere = async ({ service }: DrainTarget): Promise<readonly NamedInstance[]> => {
     if (fieldsOf(own.state).some((each) => covers({ service }, each))) return [];
     const ask: AskCluster = ({ name, payload, ...options }) => serf.query(name, payload, options);
@@ -102,7 +105,8 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const { state, warnings } = own.apply(change);
         const ended = before.drains.find((each) => !state.drains.includes(each));
         const [stored] = await Promise.all([own.save(), own.announce()]);
-        // A script that repeats the call must not conclude that all is well.
+        // Report the write error even if no drain ended, so that a retry does not look like a
+        // success.
         const lost = unwritten(drainWriteError(ended ?? target, stored));
         return {
           hasEnded: state.drains.length < before.drains.length,
@@ -113,7 +117,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
       const { state } = own;
       const { drains, memberChecks } = state;
       const instances = listInstances(state, now());
-      // Its caller may compare the list with the member's tags.
+      // Wait for the tags, so that they are consistent with the returned list.
       await own.tagsApplied();
       return {
         instances,
@@ -124,7 +128,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
   };
 }
 
-/** That of the file which decides whether a start has this drain. */
+/** Returns the write error, if any, of the file that persists this drain. */
 function drainWriteError(drain: DrainTarget | undefined, stored: Stored): string | undefined {
   return drain?.id === undefined ? stored.tagsFault : stored.instancesFault;
 }
@@ -138,7 +142,7 @@ function unwritten(
     : [`${fault}. The agent keeps retrying. Until the write succeeds, ${result}.`];
 }
 
-/** The first change waits for the code of checks, and the caller may reuse its objects meanwhile. */
+/** Copies the entries, because the caller may mutate them while the checks module is loading. */
 function copyOf(entries: readonly ServiceInput[]): readonly unknown[] {
   if (!Array.isArray(entries)) {
     throw new ServiceError(

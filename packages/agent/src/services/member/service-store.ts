@@ -1,4 +1,4 @@
-/** Keeps the files of `state-files.ts` current, and knows what is wrong with them. */
+/** Writes the files described in `state-files.ts`, and tracks their write errors. */
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
@@ -18,17 +18,19 @@ import { formatTagsFile } from "../../state/tags-file.ts";
 import { QUARANTINE_SUFFIX, stateFileErrorStats } from "../state-file-errors.ts";
 import type { StateFiles } from "./state-files.ts";
 
-/** Whether a restart finds the present state. */
+/** Whether the current state has been persisted. */
 export interface Stored {
-  /** Without files it finds nothing. */
+  /** False if the agent has no state files, so that nothing is persisted. */
   readonly hasFiles: boolean;
-  /** Why it does not find the drains of the member and of names. */
+  /** The error that prevents member and service drains from being persisted. */
   readonly tagsFault: string | undefined;
-  /** The same for registered instances, reports, and all else about drains. */
+  /**
+   * The error that prevents registrations, heartbeats and other drain data from being persisted.
+   */
   readonly instancesFault: string | undefined;
 }
 
-/** The files of one agent. It writes nothing before the first `save`. */
+/** The state files of one agent. Nothing is written before the first `save`. */
 export class ServiceStore {
   readonly #found: StateFiles;
   readonly #log: WriteLine;
@@ -39,7 +41,7 @@ export class ServiceStore {
   constructor(found: StateFiles, state: () => MemberState, log: WriteLine) {
     this.#found = found;
     this.#log = log;
-    const kept = (
+    const writerFor = (
       path: string | undefined,
       written: string | undefined,
       content: () => string | undefined,
@@ -56,17 +58,17 @@ export class ServiceStore {
         : new StateFileWriter({ path, written, content, empty, onFault });
     };
     const { tagsPath, drainFile } = found;
-    this.#tags = kept(tagsPath, formatTagsFile(found.fileTags), () =>
+    this.#tags = writerFor(tagsPath, formatTagsFile(found.fileTags), () =>
       formatTagsFile(keptTags(state())),
     );
-    this.#drains = kept(found.drainPath, formatDrainFile(drainFile), () =>
+    this.#drains = writerFor(found.drainPath, formatDrainFile(drainFile), () =>
       formatDrainFile({
         drains: tagsWhere(keptTags(state()), isDrainTag),
         tagsPath: tagsPath ?? drainFile.tagsPath,
         isCopy: this.#tags !== undefined && this.#tags.fault === undefined,
       }),
     );
-    this.#instances = kept(
+    this.#instances = writerFor(
       found.instancesPath,
       savedText(found.saved),
       () => savedText(state().saved),
@@ -74,13 +76,13 @@ export class ServiceStore {
     );
   }
 
-  /** Whether a restart finds the drains that are tags, as far as it is known now. */
+  /** Whether member and service drains will survive a restart, judging by the last write. */
   get persistsTags(): boolean {
     const { hasFiles, tagsFault } = this.#stored;
     return hasFiles && tagsFault === undefined;
   }
 
-  /** For the statistics, in which the doctor finds them. */
+  /** The file errors as statistics entries, for the doctor to read. */
   get faults(): Tags {
     const files = [this.#tags ?? [], this.#drains ?? [], this.#instances ?? []].flat();
     return stateFileErrorStats({
@@ -92,8 +94,8 @@ export class ServiceStore {
   }
 
   /**
-   * Gives damaged files another name, so that the next write does not destroy what is left of them.
-   * A file of which the start has skipped entries is copied there.
+   * Quarantines damaged files by renaming them, so that the next write does not destroy recoverable
+   * data. If startup skipped only some entries of a file, the file is copied instead.
    */
   async setAside({ hasSkipped }: { readonly hasSkipped: boolean }): Promise<void> {
     const move = async (path: string, what: string, act: typeof rename): Promise<void> => {
@@ -114,9 +116,9 @@ export class ServiceStore {
   }
 
   /**
-   * Writes the tags file before the member has this state.
+   * Writes the tags file for a state that has not been applied yet.
    *
-   * @throws the reference's text. The file still has the old tags then.
+   * @throws an error with HashiCorp Serf's message. The file then keeps the old tags.
    */
   async writeTagsAhead(state: MemberState): Promise<void> {
     await this.#tags?.writeAhead(formatTagsFile(keptTags(state))).catch((error: unknown) => {
@@ -127,7 +129,7 @@ export class ServiceStore {
 
   /** Never rejects: a machine with a full or broken disk must still announce and drain its services. */
   async save(): Promise<Stored> {
-    // The drain file says whether the tags file is written.
+    // Save the tags file first, because the drain file records whether that write succeeded.
     const saveTags = async (): Promise<void> => {
       await this.#tags?.save();
       await this.#drains?.save();

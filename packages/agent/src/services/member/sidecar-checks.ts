@@ -1,9 +1,9 @@
 /**
- * Runs checks beside an agent that cannot run them itself, and keeps its tags right over RPC.
+ * Runs health checks as a sidecar for an agent that cannot run them, and updates its tags over RPC.
  *
- * It reads the agent's tags four times a second and sets those that differ, so one loop serves a
- * change of state, and a reload or restart of the agent. Events would not do: HashiCorp's agent
- * delays them by up to three seconds.
+ * A reconciliation loop polls the agent's tags four times a second and corrects any differences.
+ * This covers state changes as well as agent reloads and restarts. Events are not used, because
+ * HashiCorp Serf delays them by up to three seconds.
  */
 import type { Tags } from "@x/serf";
 import { answerBytes } from "@x/serf/internal";
@@ -40,20 +40,19 @@ import { RejectedChangeError } from "./rejected-change-error.ts";
 import { TagOwnership, type TagPlan } from "./tag-ownership.ts";
 
 const POLL_MS = 250;
-/** How long an agent that does not answer can delay the end. */
+/** The longest time that an unresponsive agent can delay shutdown. */
 const STOP_WAIT_MS = 6_000;
 const DOCUMENT_TAKEN =
   "another process already publishes this member's service document, and a member can have " +
   "only one: define these services in that process";
 
-/** The agent, and where to report. */
+/** The agent's RPC address and token, and a log function. */
 export interface RemoteChecksOptions {
   readonly address: string;
   readonly authKey: string;
   readonly log: (level: LogLevel, text: string) => void;
 }
 
-/** The agent's own member. */
 interface LocalMember {
   readonly name: string;
   readonly address: string;
@@ -64,7 +63,10 @@ type Definitions = readonly (InstanceDefinition | LoneCheck)[];
 /** Checks for the agent at an RPC address. */
 export class SidecarChecks {
   readonly #options: RemoteChecksOptions;
-  /** Of the agent's other tags, its state has only the drains. `#shared` knows the rest. */
+  /**
+   * The driver's state includes only the agent's drain tags. `#ownership` accounts for its other
+   * tags.
+   */
   readonly #driver: MemberDriver;
   readonly #documents = new RecentDocuments();
   readonly #ownership = new TagOwnership();
@@ -92,7 +94,8 @@ export class SidecarChecks {
   }
 
   /**
-   * Replaces the instances, unless they do not fit. Checks that have not changed keep their state.
+   * Replaces the instances, unless they exceed the tag size limit. Unchanged checks keep their
+   * state.
    *
    * @throws {RangeError} for a `ttl` check.
    */
@@ -102,10 +105,11 @@ export class SidecarChecks {
   }
 
   /**
-   * Runs until `stop` is aborted, and then sets every instance `critical`. It waits for an agent that
-   * is not running.
+   * Runs until `stop` is aborted, and then marks every instance `critical`. If the agent is not
+   * running, waits for it to start.
    *
-   * @throws if the first agent refuses the token or has no room, or if `critical` could not be set.
+   * @throws if the token is rejected or the tags do not fit at startup, or if the instances could
+   * not be marked `critical`.
    */
   async run(stop: AbortSignal): Promise<void> {
     try {
@@ -129,11 +133,13 @@ export class SidecarChecks {
     let listener: RpcClient | undefined;
     try {
       const self = await localMember(client, signal);
-      // After a restart the agent may have another address.
+      // Declare the checks again on each connection, because a restarted agent may have a new
+      // address.
       const present = unexpired(this.#driver.state);
       await this.#driver.declare(reloadTo(this.#hasStarted ? present : this.#definitions, self));
       this.#documents.add(this.#driver.state.document);
-      // HashiCorp's agent handles nothing else on a connection while a change of tags spreads.
+      // Serve queries on a second connection, because HashiCorp Serf blocks a connection while it
+      // broadcasts a tag update.
       listener = await this.#connect(signal);
       void this.#serveQueries(listener, self).then(() => client.close());
       if (!this.#hasStarted) await this.#takeOverTags(client, self, signal);
@@ -149,7 +155,7 @@ export class SidecarChecks {
     }
   }
 
-  /** @throws {RangeError} if the instances do not fit, even without what an earlier run has left. */
+  /** @throws {RangeError} if the instances do not fit, even after stale tags are removed. */
   async #takeOverTags(client: RpcClient, self: LocalMember, signal: AbortSignal): Promise<void> {
     const tags = await this.#readTags(client, signal);
     const { state } = this.#driver;
@@ -182,7 +188,10 @@ export class SidecarChecks {
     }
   }
 
-  /** @returns whether it has changed the tags. A state may have changed again in that time. */
+  /**
+   * Returns whether any tags were updated. If so, reconcile again, because the state may have
+   * changed meanwhile.
+   */
   async #reconcileTags(client: RpcClient, signal: AbortSignal): Promise<boolean> {
     const tags = await this.#readTags(client, signal);
     let set: Tags = {};
@@ -201,7 +210,8 @@ export class SidecarChecks {
     } catch (error) {
       if (isLost(error) || signal.aborted) throw error;
       this.#report(`Failed to set the tags: ${(error as Error).message}`);
-      // Other tags may have taken the room for `critical`. No tag is better than one that passes.
+      // The tags may have no room left for `critical`. Delete the outdated tags, which is safer
+      // than leaving a failing service marked as passing.
       const now = await this.#readTags(client, signal);
       const deleted = this.#ownership
         .differences(now, set)
@@ -221,7 +231,7 @@ export class SidecarChecks {
   #responseFor(question: Question, byteLimit: number): Uint8Array | undefined {
     if (question.name === DOCUMENT_QUERY)
       return this.#documents.answer(question.payload, byteLimit);
-    // This process does not know since when a drain lasts.
+    // The sidecar knows drains only from tags, so the response has no drain start time.
     const { instances } = this.#driver.state;
     return instanceQueryResponse(
       { instances, drains: drainsInTags(this.#tags) },
@@ -230,7 +240,7 @@ export class SidecarChecks {
     );
   }
 
-  /** Ends with the connection. */
+  /** Responds to service queries until the connection closes. */
   async #serveQueries(client: RpcClient, self: LocalMember): Promise<void> {
     const report = (error: unknown): void => {
       if (!isLost(error)) this.#report(`Failed to respond to a query: ${(error as Error).message}`);
@@ -258,7 +268,7 @@ export class SidecarChecks {
       await client.updateTags({ set, deleted: this.#ownership.differences(tags, set) }, { signal });
       this.#options.log("INFO", "Stopped: every service is marked critical");
     } catch (error) {
-      // An agent that has stopped first announces nothing.
+      // If the agent has already stopped, it no longer announces the services.
       if (error instanceof RpcError && error.code === "dial-failed") return;
       const text = `Failed to mark the services critical: ${(error as Error).message}`;
       throw new Error(text, { cause: error });
@@ -269,7 +279,8 @@ export class SidecarChecks {
 
   async #readTags(client: RpcClient, signal: AbortSignal): Promise<Tags> {
     this.#tags = (await client.stats({ signal }))["tags"] ?? {};
-    // Changes during a drain do not count as flapping. Its reason does not matter, and may be long.
+    // The driver needs the drains so that changes during a drain do not count as flapping. Drop the
+    // reasons, which are irrelevant here and may be long.
     const drains = Object.keys(tagsWhere(this.#tags, isDrainTag)).map((tag) => [tag, ""] as const);
     const tags = Object.fromEntries(drains);
     if (!isDeepStrictEqual(tags, this.#driver.state.otherTags)) this.#followDrains(tags);
@@ -280,7 +291,7 @@ export class SidecarChecks {
     try {
       this.#driver.apply({ kind: "tags", tags });
     } catch (error) {
-      // The drains leave no room. Setting the tags fails too, and says so.
+      // The drains exceed the tag size limit. `#reconcileTags` hits the same limit and logs it.
       if (!(error instanceof RejectedChangeError)) throw error;
     }
   }
@@ -290,7 +301,7 @@ export class SidecarChecks {
     return connectRpc({ address, authKey, signal });
   }
 
-  /** Ends early if there is something to do. */
+  /** Sleeps for one poll interval, or until a state change or reload. */
   async #pause(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     await new Promise<void>((resolve) => {
@@ -299,7 +310,7 @@ export class SidecarChecks {
     });
   }
 
-  /** A fault that lasts is logged once. */
+  /** Logs an error, unless it repeats the previous error. */
   #report(fault: string): void {
     if (fault !== this.#lastError) this.#options.log("WARN", fault);
     this.#lastError = fault;
@@ -325,7 +336,7 @@ function unexpired({ configured, configuredChecks, expired }: MemberState): Defi
   ];
 }
 
-/** Reports go to the agent, which would not know the check. */
+/** Rejects TTL checks, because their heartbeats would go to the agent instead of the sidecar. */
 function withoutTtl(definitions: Definitions): Definitions {
   const found = definitions.find((each) =>
     ("checks" in each ? each.checks : [each.check]).some(({ kind }) => kind === "ttl"),
@@ -341,7 +352,10 @@ function isLost(error: unknown): boolean {
   return error instanceof RpcError && error.code !== "remote";
 }
 
-/** The agent's protocol may have no queries. A check that still runs will set its tags again. */
+/**
+ * Treats a rejected query as unanswered, because old protocol versions lack queries. If this
+ * deletes the tags of a running `serf check`, that process sets them again.
+ */
 function silentWithoutQueries(ask: AskCluster): AskCluster {
   return async (query) => {
     const answers = await ask(query);

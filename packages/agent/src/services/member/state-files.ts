@@ -1,10 +1,10 @@
 /**
- * Finds and reads the files in which an agent keeps its services across a restart.
+ * Locates and reads the files that persist an agent's services across restarts.
  *
- * - `SNAPSHOT.instances`, or else `TAGSFILE.instances`, has what `SavedServices` describes.
- * - `SNAPSHOT.drain` has the drains that are tags, and so has the tags file: see `drain-file.ts`.
+ * - `SNAPSHOT.instances` holds `SavedServices`. Without a snapshot, it is `TAGSFILE.instances`.
+ * - `SNAPSHOT.drain` holds the drain tags, which are also in the tags file. See `drain-file.ts`.
  *
- * Each exists only while it has something to keep.
+ * Each file exists only while it has content.
  */
 import { existsSync, readFileSync } from "node:fs";
 import type { Tags } from "@x/serf";
@@ -26,36 +26,39 @@ import {
 } from "../../state/drain-file.ts";
 import { TagsFileError } from "../../state/tags-file.ts";
 
-/** The settings that decide an agent's services. */
+/** The settings that affect an agent's services. */
 export type ServicesConfig = Pick<
   CompleteAgentConfig,
   "tags" | "tagsFile" | "snapshotPath" | "services" | "protocol"
 >;
 
-/** A file that holds something else than it should. */
+/** A file whose content could not be parsed. */
 export interface DamagedFile {
   readonly path: string;
   readonly fault: string;
 }
 
-/** What an agent finds at its start. A damaged file counts as missing. */
+/** The persisted state found at startup. A damaged file is treated as missing. */
 export interface StateFiles {
   readonly keeps: NonNullable<MemberSettings["keeps"]>;
-  /** `undefined` if the agent has no place for the file. */
+  /** Each path is `undefined` if the configuration provides no location for that file. */
   readonly instancesPath: string | undefined;
   readonly tagsPath: string | undefined;
   readonly drainPath: string | undefined;
   readonly saved: SavedServices;
   readonly fileTags: Tags;
   readonly drainFile: DrainFile;
-  /** `undefined` if only a damaged drain file had them. `saved` knows the drains too. */
+  /**
+   * The persisted tags. `undefined` if their only source is a damaged drain file, in which case
+   * `saved` still has the drains.
+   */
   readonly keptTags: Tags | undefined;
-  /** Of files that a start does not read. */
+  /** Warnings about files that are ignored at startup. */
   readonly warnings: readonly string[];
   readonly damaged: readonly DamagedFile[];
 }
 
-/** Whether this setting names a file that keeps something. People give the null device for none. */
+/** Whether the path can store data. Operators sometimes pass the null device to disable a file. */
 export async function isPersistentPath(path: string): Promise<boolean> {
   if (path === "") return false;
   return refuseSpecialFile(path).then(
@@ -65,10 +68,10 @@ export async function isPersistentPath(path: string): Promise<boolean> {
 }
 
 /**
- * Changes nothing.
+ * Reads the state files without modifying them.
  *
- * @param fileTags - those of the tags file, if there is one.
- * @throws the text for the operator if a file is there and may not be read.
+ * @param fileTags - the tags from the tags file, if there is one.
+ * @throws if a file exists but cannot be read.
  */
 export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Promise<StateFiles> {
   const { snapshotPath, tagsFile } = config;
@@ -83,7 +86,7 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
       return parse(decodeText(readFileSync(path)).text);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // If the folder is wrong, the snapshot or tags file itself says so.
+      // An invalid directory is reported when the snapshot or tags file is opened.
       if (code === "ENOENT" || code === "ENOTDIR" || code === "ENAMETOOLONG") return missing;
       if (![RangeError, JsonError, TagsFileError].some((kind) => error instanceof kind)) {
         throw new Error(`Failed to read ${path}: ${errnoText(error)}`, { cause: error });
@@ -115,7 +118,10 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
   return { ...found, keeps, tagsPath: undefined, keptTags: readable?.drains };
 }
 
-/** The file from before the agent had a snapshot may be of any age, so only its operator can judge it. */
+/**
+ * Warns about an instances file from before the snapshot was configured. It may be stale, so the
+ * operator must decide whether to restore it.
+ */
 function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly string[] {
   const [old, used] = [`${tagsFile}.instances`, `${snapshotPath}.instances`];
   if (!existsSync(old)) return [];
@@ -123,7 +129,7 @@ function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly st
   return [`${old} is ignored because the agent has a snapshot. ${advice}`];
 }
 
-/** The start of an agent with this configuration and these files. */
+/** Builds the `start` change from the configuration and the persisted state. */
 export function startOf(
   { tags, services }: ServicesConfig,
   { saved, keptTags }: StateFiles,

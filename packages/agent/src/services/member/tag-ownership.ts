@@ -1,6 +1,7 @@
 /**
- * Which of an agent's tags belong to one `serf check`, and what they should be. The agent, its
- * operator and other checks set tags too, and an earlier run may have left some behind.
+ * Tracks which of an agent's tags belong to one `serf check` process, and computes their values.
+ * Other tags may come from the agent, the operator or another `serf check`, or be left over from a
+ * previous process.
  */
 import type { Tags } from "@x/serf";
 import { type AskCluster, askMember, isChecked } from "../../rpc/client/check-output-query.ts";
@@ -18,36 +19,43 @@ import {
   WITHHELD_TAG,
 } from "@x/services/internal";
 
-/** Beside a document, the list of names may take this much of the room for port tags. */
+/**
+ * With a service document, the list of service names in `SERF_CHECK_TAG` is limited to this length.
+ */
 const LIST_LENGTH = 64;
 const RESPONSE_TIMEOUT_MS = 1_000;
 
-/** The instances of the caller. */
+/** The instances that this process wants to announce. */
 export interface TagClaim {
-  /** Of their services. */
+  /** The service names of the instances. */
   readonly names: readonly string[];
   /** @throws {RangeError} if the other tags leave no room. */
   readonly announce: (otherTags: Tags) => Announcement;
 }
 
-/** The tags that the caller should have. */
+/** The tags that this process should set. */
 export interface TagPlan extends Announcement {
-  /** It needs a document, and another program announces one. A member can have only one. */
+  /**
+   * Whether this process needs a service document but another process already publishes the
+   * member's only one.
+   */
   readonly isDocumentTaken: boolean;
 }
 
-/** Remembers what the caller has set. */
+/** Remembers which tags this process has set. */
 export class TagOwnership {
-  /** The port tags of its services, and those of former ones until they are deleted. */
+  /**
+   * The port tags of this process, including those of removed services until the tags are deleted.
+   */
   readonly #portTags = new Set<string>();
-  /** The hashes of its documents that the agent may still have. */
+  /** The hashes of this process's documents that the agent may still be announcing. */
   #hashes: readonly string[] = [];
 
   /**
-   * Takes over what an earlier run has left, so that it is deleted. That takes two seconds if there
-   * is something for which nobody answers.
+   * Adopts the tags that a previous process left behind, so that they get deleted. A tag is
+   * orphaned if no process responds to queries about it, which takes two seconds to establish.
    *
-   * @returns the names of the tags for which nobody answers.
+   * @returns the names of the orphaned port tags.
    */
   async takeOver(
     member: { readonly name: string; readonly tags: Tags },
@@ -86,7 +94,8 @@ export class TagOwnership {
     const others = this.#others(present, claimed);
     const announceFor = (listed: readonly string[]): Announcement => {
       const { tags, hasRoomForDrain } = announce({ ...others, ...serfCheckTag(others, listed) });
-      // A port tag that is not in the list would stay for ever if this process were killed.
+      // Set port tags only for listed services. An unlisted tag could never be cleaned up if this
+      // process were killed.
       const given = listed.filter((name) => serviceTagName(name) in tags);
       const isWanted = ([tag, value]: [string, string]): boolean =>
         isStateTag(tag) ? !(tag in others) : given.includes(readServiceTag(tag, value)?.name ?? "");
@@ -108,7 +117,7 @@ export class TagOwnership {
     return { tags, hasRoomForDrain, isDocumentTaken: DOCUMENT_TAG in others };
   }
 
-  /** The tags that must be set or deleted to get from the present ones to the plan. */
+  /** Returns the names of the tags that must be set or deleted to turn `present` into `wanted`. */
   differences(present: Tags, wanted: Tags): readonly string[] {
     const others = this.#others(present);
     const own = Object.keys(present).filter((tag) => !(tag in others));
@@ -116,7 +125,7 @@ export class TagOwnership {
     return [...all].filter((tag) => present[tag] !== wanted[tag]);
   }
 
-  /** Call it before these tags are set. */
+  /** Claims the tags. Call this before sending them to the agent. */
   willSet(wanted: Tags): void {
     for (const [tag, value] of Object.entries(wanted)) {
       if (readServiceTag(tag, value) !== undefined) this.#portTags.add(tag);
@@ -125,7 +134,10 @@ export class TagOwnership {
     if (hash !== undefined && !this.#hashes.includes(hash)) this.#hashes = [...this.#hashes, hash];
   }
 
-  /** Call it when the agent has these tags. From now on, somebody else may announce a former service. */
+  /**
+   * Releases the tags of removed services for other processes to use. Call this after the update
+   * succeeds.
+   */
   hasSet(wanted: Tags): void {
     for (const tag of this.#portTags) if (!(tag in wanted)) this.#portTags.delete(tag);
     this.#hashes = this.#hashes.filter((hash) => hash === readDocumentTag(wanted)?.hash);

@@ -1,17 +1,23 @@
-/** Tries the start of an agent's services, to find what it would refuse or warn of. It runs nothing. */
+/** Validates an agent's services with a dry run of startup. No health checks are executed. */
 import type { AcceptedChange } from "@x/services/internal";
 import { readTagsFile } from "../../state/tags-file.ts";
 import { newMember, applyOrThrow } from "./member-driver.ts";
 import { readStateFiles, type StateFiles, type ServicesConfig, startOf } from "./state-files.ts";
 
-/** @throws the text for the operator; an `AggregateError` for invalid entries. */
+/**
+ * Validates the configured services and their state files.
+ *
+ * @throws an error for the operator, which is an `AggregateError` if entries are invalid.
+ */
 export async function checkServices(config: ServicesConfig): Promise<void> {
   await dryRunStart(config);
 }
 
 /**
- * @internal For `serf validate`. Invalid entries have no warnings: `checkServices` names them.
- * @returns each with the item of `services` that it is about.
+ * Returns the warnings for `serf validate`, each with the `services` entry that caused it. Invalid
+ * entries are skipped, because `checkServices` reports them.
+ *
+ * @internal
  */
 export async function serviceWarnings(
   config: Pick<ServicesConfig, "services">,
@@ -21,9 +27,9 @@ export async function serviceWarnings(
   return config.services.flatMap((entry) => entryWarnings(entry).map((text) => ({ entry, text })));
 }
 
-/** @internal For `serf validate`: what a start would leave out of the files that the agent has saved. */
+/** Lists the persisted state that startup would discard, for `serf validate`. @internal */
 export async function savedFileWarnings(config: ServicesConfig): Promise<readonly string[]> {
-  // `checkServices` names the faults.
+  // Ignore errors, because `checkServices` reports them.
   const start = await dryRunStart(config).catch(() => undefined);
   if (start === undefined) return [];
   const { found, notes, warnings } = start;
@@ -40,7 +46,7 @@ export async function savedFileWarnings(config: ServicesConfig): Promise<readonl
 async function dryRunStart(
   config: ServicesConfig,
 ): Promise<AcceptedChange & { readonly found: StateFiles }> {
-  // A damaged tags file is no fault of the services, and has a check of its own.
+  // Ignore a damaged tags file, which is validated separately.
   const file =
     config.tagsFile === "" ? undefined : await readTagsFile(config.tagsFile).catch(() => undefined);
   const found = await readStateFiles(config, file?.tags ?? {});

@@ -1,9 +1,10 @@
 /**
- * `SNAPSHOT.catalogue`: what an agent remembers of other members across a restart.
+ * Persists the catalogue in `SNAPSHOT.catalogue`, so that an agent remembers other members'
+ * services across a restart.
  *
- * Its first line is `{"version":1,"savedMs":…,"isWhole":…,"node":…,"sha256":…}`, and each further line has
- * some members with their documents. The hash is that of those lines. A file that is missing, damaged or of
- * another version is no memory, and does no other harm.
+ * The first line is a header: `{"version":1,"savedMs":…,"isWhole":…,"node":…,"sha256":…}`. Each
+ * following line holds a batch of members and their documents, and `sha256` covers those lines. A
+ * file that is missing, damaged or of another version is ignored.
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -17,27 +18,33 @@ import { membersJson } from "../../formats/json.ts";
 
 const VERSION = 1;
 const NEW_FILE_MODE = 0o600;
-/** The least time between two writes. A long file waits longer: a millisecond for so many bytes. */
+/** The minimum time between writes. Large files are also throttled to `BYTES_PER_MS` on average. */
 const MIN_WRITE_INTERVAL_MS = 3_000;
 const BYTES_PER_MS = 200;
-/** The file is also written without a change, so that a step of the system's clock does not age it for long. */
+/**
+ * An unchanged file is rewritten at this interval, so that its timestamp recovers from a system
+ * clock jump.
+ */
 const REFRESH_MS = 300_000;
 
-/** What a start finds. Every member in it is missing. */
+/** The catalogue restored at startup. All of its members start out as missing. */
 export interface SavedCatalogue {
   readonly parts: readonly Memories<RpcMember>[];
-  /** Whether it was a complete or remembered list. */
+  /** Whether the list state was `complete` or `remembered` when the file was written. */
   readonly hasFullList: boolean;
-  /** The node name that has written it, if that is another one. Earlier releases wrote none. */
+  /**
+   * The node name that wrote the file, if it differs from the current name. Earlier releases did
+   * not record it.
+   */
   readonly formerName?: string | undefined;
 }
 
-/** The path of the file. */
+/** Returns the path of the catalogue file for a snapshot. */
 export function cataloguePath(snapshotPath: string): string {
   return `${snapshotPath}.catalogue`;
 }
 
-/** Never rejects. */
+/** Reads the file, or returns `undefined` if it is missing or unusable. Never rejects. */
 export async function readCatalogueFile(
   path: string,
   { nodeName, log }: Pick<CatalogueSource, "nodeName" | "log">,
@@ -67,14 +74,14 @@ export async function readCatalogueFile(
 
 /** Where the content of the file comes from. */
 export interface CatalogueSource {
-  /** All members, in parts that each take a moment. */
+  /** Returns all members, in batches small enough to serialise without stalling the event loop. */
   readonly parts: () => Iterable<Memories<RpcMember>>;
   readonly hasFullList: () => boolean;
   readonly nodeName: string;
   readonly log: WriteLine;
 }
 
-/** Writes the file soon after a change, and repeats a write that has failed. */
+/** Writes the file shortly after each change, and retries failed writes. */
 export class CatalogueFile {
   readonly #path: string;
   readonly #source: CatalogueSource;
@@ -95,7 +102,7 @@ export class CatalogueFile {
     this.#wake();
   }
 
-  /** Writes it one last time. */
+  /** Writes the file one last time, and stops. */
   async close(): Promise<void> {
     this.#closing.abort();
     this.#wake();
@@ -119,7 +126,7 @@ export class CatalogueFile {
     });
   }
 
-  /** @returns about how many bytes it has. */
+  /** Writes the file, and returns its approximate size in bytes. */
   async #write(): Promise<number> {
     const { parts, hasFullList, nodeName, log } = this.#source;
     this.#isDirty = false;

@@ -1,11 +1,11 @@
-/** A part of an agent's catalogue, as the RPC command `catalogue` and the agent's file carry it. */
+/** One page of the catalogue, as used by the `catalogue` RPC command and the catalogue file. */
 import type { Memories } from "@x/services/internal";
 import type { AgentKnowledge } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { LoggedChanges } from "./change-log.ts";
 import type { ListVerdict } from "./list-state-conversion.ts";
 
-/** What has changed since a cursor. */
+/** The changes since a cursor. */
 export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly self: string;
   readonly memories: Memories<RpcMember>;
@@ -17,10 +17,11 @@ export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly verdict: ListVerdict;
 }
 
-/** Completes memories that have come through `membersJson`. */
+/** Restores the `Uint8Array` addresses of members that were serialised with `membersJson`. */
 export function withAddressBytes({ members, documents }: Memories<RpcMember>): Memories<RpcMember> {
   const revived = (member: RpcMember): RpcMember => {
-    // A tag may have the name of a property of every object.
+    // Copy the tags by spreading, which is safe even for a tag named like an `Object.prototype`
+    // property.
     return {
       ...member,
       tags: { ...member.tags },

@@ -1,11 +1,12 @@
 /**
- * An agent's RPC port as the source of a `CatalogueReader`, for the gateway, the commands and programs.
+ * Replicates an agent's catalogue into a `CatalogueReader` over RPC, for the gateway, the CLI and
+ * applications.
  *
- * Our agent has a catalogue of its own. The follower copies it once, and then gets only what has
- * changed. A second connection waits for those changes, since a connection has one call at a time.
+ * If the agent has its own catalogue, the replicator copies it once and then fetches deltas. It
+ * long-polls for changes on a second connection, because a connection handles one call at a time.
  *
- * Of any other agent it reads the whole list again and again, and fetches the documents itself. Events
- * would not do: such an agent holds them back for up to three seconds.
+ * With any other agent, the replicator polls the full member list and fetches the service documents
+ * itself. Events are not used, because such agents delay them by up to three seconds.
  */
 import { CatalogueReader, tryTcp } from "@x/services/node/internal";
 import { longDelay, systemClock } from "@x/swim/internal";
@@ -20,30 +21,41 @@ import { agentFacts, linkOf, toOriginal } from "./list-state-conversion.ts";
 import { type Dialer, ReconnectingClient } from "./reconnecting-client.ts";
 import { ConnectionWatchdog } from "./connection-watchdog.ts";
 
-/** How often the agent is asked in any case, in milliseconds. That also shows whether it answers. */
+/** The agent is polled at this interval even without changes, which also detects a hung agent. */
 const POLL_INTERVAL_MS = 500;
-/** A whole list is read twice as often, but a long one only after this time for each member. */
+/**
+ * When polling full member lists, the interval is this time per member, but at least half of
+ * `POLL_INTERVAL_MS`.
+ */
 const POLL_PER_MEMBER_MS = 2;
-/** For a caller, a whole list may be this old for each member. */
+/** A cached full member list stays fresh for at least this time per member. */
 const AGE_PER_MEMBER_MS = 0.2;
-/** How long `refresh` waits before it leaves the last list. Resolvers wait 1 s or more. */
+/**
+ * How long `refresh` waits before it settles for the cached list. DNS resolvers wait 1 s or more.
+ */
 const REFRESH_TIMEOUT_MS = 250;
-/** Changes that follow each other this closely share a call. */
+/** Changes within this interval are fetched in one call. */
 const COALESCE_MS = 10;
 
-/** The agent, and who hears of it. */
+/** How to connect to the agent, and callbacks for connection events. */
 export interface CatalogueReplicatorOptions extends Dialer {
-  /** Whether it tries TCP connections to the instances of failed members. Default `true`. */
+  /** Whether to test TCP connections to the instances of failed members. Default `true`. */
   readonly makesTries?: boolean | undefined;
   /** Gets the warnings of the catalogue. */
   readonly warn: (text: string) => void;
   /** Called for each new connection, before the members are read. */
   readonly onOpen?: (connection: ConnectionWatchdog) => Promise<void>;
-  /** Called whenever `link` may have changed. `isLost`: the connection has ended, or was given up. */
+  /**
+   * Called whenever `link` may have changed. `isLost` is true if the connection was closed or timed
+   * out.
+   */
   readonly onLink: (link: ReaderLink, connection: { readonly isLost: boolean }) => void;
 }
 
-/** Follows one agent until `close`. While none answers it keeps its catalogue, and `link` has the reason. */
+/**
+ * Replicates one agent until `close`. While the agent is unreachable, the last catalogue stays
+ * available and `link` explains why.
+ */
 export class CatalogueReplicator {
   readonly reader: CatalogueReader<RpcMember>;
   readonly remote: ReconnectingClient;
@@ -54,9 +66,12 @@ export class CatalogueReplicator {
   #isDirect = (): boolean => false;
   /** Empty unless the agent has a catalogue. */
   #cursor = "";
-  /** While all of that catalogue is being read: the names so far. */
+  /** The member names received so far during a full sync. */
   #listed: Set<string> | undefined;
-  /** The last whole list of any other agent. The client gives the same object while nothing changes. */
+  /**
+   * The last member list of an agent without a catalogue. The client returns the same array while
+   * the list is unchanged.
+   */
   #members: readonly RpcMember[] | undefined;
   #isNewConnection = true;
   #fetchedMs = -Infinity;
@@ -69,8 +84,9 @@ export class CatalogueReplicator {
     this.#options = options;
     this.reader = new CatalogueReader({
       clock: systemClock,
-      // An agent answers a query's request at once, and sends the members' answers between others.
-      // RPC cannot keep a query with relays direct, so that one is gossiped.
+      // Queries can share the main connection, because the agent accepts them immediately and
+      // streams the responses. A query with relays is gossiped, because RPC cannot request both
+      // relays and direct delivery.
       ask: async ({ name, payload, filterNodes, timeoutMs, relayFactor = 0 }) =>
         this.remote.client?.query({ name, payload, filterNodes, timeoutMs, relayFactor }),
       isDirect: () => this.#isDirect(),
@@ -87,7 +103,7 @@ export class CatalogueReplicator {
     });
   }
 
-  /** `undefined` while the agent is away. */
+  /** The current connection, or `undefined` while the agent is unreachable. */
   get connection(): ConnectionWatchdog | undefined {
     return this.#connection;
   }
@@ -104,22 +120,25 @@ export class CatalogueReplicator {
     return fault === undefined ? link : { ...link, isReady: false, isAnswering: false, fault };
   }
 
-  /** Never rejects. Resolves when the catalogue is at most this old, or when the agent is slow to answer. */
+  /**
+   * Refreshes the catalogue if it is older than `maxAgeMs`, but gives up waiting if the agent is
+   * slow. Never rejects.
+   */
   async refresh(maxAgeMs: number): Promise<void> {
-    const patienceMs = REFRESH_TIMEOUT_MS - (this.#connection?.waitedMs ?? REFRESH_TIMEOUT_MS);
-    if (patienceMs <= 0 || this.#isFresh(maxAgeMs)) return;
+    const timeoutMs = REFRESH_TIMEOUT_MS - (this.#connection?.waitedMs ?? REFRESH_TIMEOUT_MS);
+    if (timeoutMs <= 0 || this.#isFresh(maxAgeMs)) return;
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, patienceMs);
+      const timer = setTimeout(resolve, timeoutMs);
       void this.#readOrDrop().then(() => resolve(clearTimeout(timer)));
     });
   }
 
-  /** The same without a limit of patience. @throws {RpcError} */
+  /** Like `refresh`, but waits for a slow agent. @throws {RpcError} */
   async read(maxAgeMs: number): Promise<void> {
     if (!this.#isFresh(maxAgeMs)) await this.#read();
   }
 
-  /** Something has changed, so the next caller must ask the agent. */
+  /** Marks the cached catalogue as stale, so that the next read contacts the agent. */
   expire(): void {
     this.#fetchedMs = -Infinity;
   }
@@ -131,9 +150,9 @@ export class CatalogueReplicator {
   }
 
   #isFresh(maxAgeMs: number): boolean {
-    const leastMs = AGE_PER_MEMBER_MS * (this.#members?.length ?? 0);
+    const minAgeMs = AGE_PER_MEMBER_MS * (this.#members?.length ?? 0);
     return (
-      systemClock.nowMs() - this.#fetchedMs <= (maxAgeMs === 0 ? 0 : Math.max(maxAgeMs, leastMs))
+      systemClock.nowMs() - this.#fetchedMs <= (maxAgeMs === 0 ? 0 : Math.max(maxAgeMs, minAgeMs))
     );
   }
 
@@ -151,7 +170,10 @@ export class CatalogueReplicator {
     void this.#pollLoop(connection, client);
   }
 
-  /** Ends with the connection. A command that reads only once has ended before the first look. */
+  /**
+   * Polls until the connection closes. The first poll is delayed so that one-shot commands exit
+   * before it.
+   */
   async #pollLoop(connection: ConnectionWatchdog, client: RpcClient): Promise<void> {
     const { signal } = this.#closing;
     const ended = new AbortController();
@@ -172,7 +194,10 @@ export class CatalogueReplicator {
     ended.abort();
   }
 
-  /** Never rejects. Without it changes come later, with the next look. */
+  /**
+   * Long-polls for changes. Never rejects, because regular polling still picks up changes if it
+   * fails.
+   */
   async #waitForChanges(client: RpcClient, signal: AbortSignal): Promise<void> {
     let waiter: RpcClient | undefined;
     try {
@@ -182,24 +207,31 @@ export class CatalogueReplicator {
         await this.#read();
       }
     } catch {
-      // The other connection tells of an agent that is away. This one may only have found no room.
+      // Back off silently. The agent may just be at its connection limit, and the main connection
+      // reports real outages.
       await longDelay(20 * POLL_INTERVAL_MS, signal);
     } finally {
       await waiter?.close();
     }
   }
 
-  /** A silent agent and a lost connection show in `link` by themselves. */
+  /**
+   * Reads the catalogue, and reconnects after an unexpected error. Timeouts and disconnects are
+   * already reflected in `link`.
+   */
   #readOrDrop(): Promise<void> {
     return this.#read().catch((error: unknown) => {
       if (!(error instanceof RpcError) || error.code === "remote") this.remote.drop(String(error));
     });
   }
 
-  /** Callers that ask during a call share the next one, so no list is older than its question. */
+  /**
+   * Callers that arrive during a fetch share the next fetch, so that no result predates its
+   * request.
+   */
   #read(): Promise<void> {
     const readAfter = async (running: Promise<unknown> | undefined): Promise<void> => {
-      // Those who have started that call handle its error.
+      // The callers of the previous fetch handle its error.
       await running?.catch(() => {});
       this.#next = undefined;
       return (this.#running = this.#fetch());
@@ -232,19 +264,20 @@ export class CatalogueReplicator {
     if (isFirst) this.#listed = new Set();
     const memories = withAddressBytes(page.memories);
     for (const { member } of memories.members) this.#listed?.add(member.name);
-    const news = { self, memories, removed, absentMs };
-    if (hasMore) return this.reader.update(news);
+    const update = { self, memories, removed, absentMs };
+    if (hasMore) return this.reader.update(update);
     const listed = this.#listed;
     this.#listed = undefined;
     this.reader.observe(
-      { ...news, listed, isComplete: listed !== undefined, suspects },
+      { ...update, listed, isComplete: listed !== undefined, suspects },
       agentFacts(knowledge),
       toOriginal(verdict),
     );
   }
 
   async #fetchMemberList(connection: ConnectionWatchdog): Promise<void> {
-    // In this order, because an agent may become ready between the two calls.
+    // Read the readiness first, so that a list from before the agent was ready is never treated as
+    // ready.
     const [knowledge, members] = await connection.call(
       async (client) => [await client.readiness(), await client.members()] as const,
     );
@@ -264,8 +297,9 @@ export class CatalogueReplicator {
 }
 
 /**
- * Tells whether an agent sends a query that names one member straight to it, as those do that have
- * the calls for instances. It asks when the answer is first needed, and says no until it knows.
+ * Returns a function that reports whether the agent sends single-member queries directly instead of
+ * gossiping them. Agents that support the services RPC calls do. Support is detected on first use,
+ * and the function returns false until then.
  *
  * @internal
  */

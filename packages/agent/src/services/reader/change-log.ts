@@ -1,28 +1,34 @@
-/** The order in which members have last changed, so that a reader gets only what is new to it. */
+/**
+ * A compacted log of member changes, which lets a consumer fetch only what has changed since its
+ * cursor.
+ */
 import { randomUUID } from "node:crypto";
 
-/** How many members that are gone it can still name. A reader that has missed more begins anew. */
+/**
+ * The number of removed members that compaction retains. A consumer that is further behind must do
+ * a full sync.
+ */
 export const TOMBSTONE_LIMIT = 4_096;
 
-/** The names behind a cursor. */
+/** One page of the members that changed after a cursor. */
 export interface LoggedChanges {
-  /** The reader's cursor is of no use, so these are the first of all names. */
+  /** Whether the cursor was invalid or expired, so that this page starts a full sync. */
   readonly isFirst: boolean;
   readonly names: readonly string[];
-  /** For the next call. Its first word is different for each process. */
+  /** The cursor for the next call. It starts with an epoch that is unique to this process. */
   readonly cursor: string;
   readonly hasMore: boolean;
 }
 
-/** Each name once, at the place of its last change. */
+/** Records each member at the offset of its latest change. */
 export class ChangeLog {
   readonly #epoch = randomUUID();
   readonly #exists: (name: string) => boolean;
   readonly #offsets = new Map<string, number>();
-  /** In the order of their places. An entry whose name has a later place is out of date. */
-  #entries: { readonly name: string; readonly place: number }[] = [];
+  /** Sorted by offset. An entry is obsolete if the same name appears at a later offset. */
+  #entries: { readonly name: string; readonly offset: number }[] = [];
   #end = 0;
-  /** Names that are gone may be missing up to this place. */
+  /** Tombstones up to this offset may have been discarded. */
   #compactedOffset = 0;
   #compactionThreshold = 2 * TOMBSTONE_LIMIT;
 
@@ -30,37 +36,40 @@ export class ChangeLog {
     this.#exists = exists;
   }
 
-  /** The cursor of a reader that has everything. */
+  /** The cursor of a consumer that is up to date. */
   get cursor(): string {
     return `${this.#epoch} ${this.#end} ${this.#end}`;
   }
 
-  /** Notes a change of a member, or without `name` one of something else. */
+  /** Records a change to a member. Without `name`, it only advances the cursor. */
   note(name?: string): void {
     this.#end += 1;
     if (name === undefined) return;
     this.#offsets.set(name, this.#end);
-    if (this.#entries.push({ name, place: this.#end }) >= this.#compactionThreshold)
+    if (this.#entries.push({ name, offset: this.#end }) >= this.#compactionThreshold)
       this.#compact();
   }
 
-  /** @param takes - called for each name in turn. `false` ends the page before that name. */
+  /**
+   * @param takes - called for each name in turn. Returning `false` ends the page before that name.
+   */
   after(cursor: string, takes: (name: string) => boolean): LoggedChanges {
-    // A reader that is still at its first pages knows no member that had gone when it began.
-    const [life, place = NaN, began = NaN] = cursor.split(" ");
+    // The third field is the offset at which the sync began. The consumer does not need tombstones
+    // from before that offset, because it never saw those members.
+    const [epoch, offset = NaN, syncStart = NaN] = cursor.split(" ");
     const isKnown =
-      life === this.#epoch &&
-      +place <= this.#end &&
-      Math.max(+place, +began) >= this.#compactedOffset;
+      epoch === this.#epoch &&
+      +offset <= this.#end &&
+      Math.max(+offset, +syncStart) >= this.#compactedOffset;
     const names: string[] = [];
-    for (let at = isKnown ? this.#firstAfter(+place) : 0; at < this.#entries.length; at += 1) {
-      const { name = "", place: own = 0 } = this.#entries[at] ?? {};
-      if (this.#offsets.get(name) !== own) continue;
+    for (let at = isKnown ? this.#firstAfter(+offset) : 0; at < this.#entries.length; at += 1) {
+      const { name = "", offset: entryOffset = 0 } = this.#entries[at] ?? {};
+      if (this.#offsets.get(name) !== entryOffset) continue;
       if (!takes(name)) {
         return {
           isFirst: !isKnown,
           names,
-          cursor: `${this.#epoch} ${own - 1} ${isKnown ? +began : this.#end}`,
+          cursor: `${this.#epoch} ${entryOffset - 1} ${isKnown ? +syncStart : this.#end}`,
           hasMore: true,
         };
       }
@@ -69,30 +78,30 @@ export class ChangeLog {
     return { isFirst: !isKnown, names, cursor: this.cursor, hasMore: false };
   }
 
-  #firstAfter(place: number): number {
+  #firstAfter(offset: number): number {
     let [low, high] = [0, this.#entries.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#entries[middle]?.place ?? Infinity) <= place) low = middle + 1;
+      if ((this.#entries[middle]?.offset ?? Infinity) <= offset) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 
   #compact(): void {
-    const current = this.#entries.filter(({ name, place }) => this.#offsets.get(name) === place);
-    for (const { name, place } of current
+    const current = this.#entries.filter(({ name, offset }) => this.#offsets.get(name) === offset);
+    for (const { name, offset } of current
       .filter((each) => !this.#exists(each.name))
       .slice(0, -TOMBSTONE_LIMIT)) {
       this.#offsets.delete(name);
-      this.#compactedOffset = place;
+      this.#compactedOffset = offset;
     }
     this.#entries = current.filter(({ name }) => this.#offsets.has(name));
     this.#compactionThreshold = 2 * Math.max(TOMBSTONE_LIMIT, this.#entries.length);
   }
 }
 
-/** Whether two cursors come from one process. */
+/** Whether two cursors were issued by the same process. */
 export function isSameEpoch(left: string, right: string): boolean {
   return left.split(" ")[0] === right.split(" ")[0];
 }

@@ -1,16 +1,16 @@
 /**
- * Notices when an agent stops answering on a connection that stays open, as a paused process or a
- * lost network does. Only calls that an agent answers at once may go through it.
+ * Detects an agent that stops responding while its connection stays open, as with a paused process
+ * or a network outage. Use the watchdog only for calls that normally return immediately.
  */
 import { setMaxListeners } from "node:events";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 
-/** After this time without an answer the agent counts as silent, in milliseconds. */
+/** The agent is considered unresponsive after this long without a response. */
 export const SILENT_MS = 2_000;
-/** After this time without an answer the connection is given up, in milliseconds. */
+/** The connection is abandoned after this long without a response. */
 export const DISCONNECT_TIMEOUT_MS = 10_000;
-/** The time to read what has arrived, in milliseconds. */
+/** A grace period for reading responses that have already arrived. */
 const READ_GRACE_MS = 20;
 
 export interface SilenceListener {
@@ -24,7 +24,9 @@ export class ConnectionWatchdog {
   readonly #listener: SilenceListener;
   #silence = sharedController();
   #pendingCount = 0;
-  /** The time of the last answer, or of the first call after it. */
+  /**
+   * When the current wait began: at the last response, or at the first call after an idle period.
+   */
   #waitingSinceMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -33,7 +35,7 @@ export class ConnectionWatchdog {
     this.#listener = listener;
   }
 
-  /** Aborted, with an `RpcError`, while the agent is silent. */
+  /** A signal that is aborted with an `RpcError` while the agent is unresponsive. */
   get silence(): AbortSignal {
     return this.#silence.signal;
   }
@@ -43,7 +45,7 @@ export class ConnectionWatchdog {
     return this.#pendingCount === 0 ? 0 : performance.now() - this.#waitingSinceMs;
   }
 
-  /** @throws {RpcError} `timed-out` as soon as the agent is silent; else the error of the call. */
+  /** @throws {RpcError} `timed-out` if the agent becomes unresponsive, or the call's own error. */
   call<Value>(call: (client: RpcClient) => Promise<Value>): Promise<Value> {
     const { silence } = this;
     return new Promise((resolve, reject) => {
@@ -53,7 +55,8 @@ export class ConnectionWatchdog {
       silence.addEventListener("abort", giveUp);
       this.#pendingCount += 1;
       if (this.#pendingCount === 1) this.#resetTimer();
-      // The call itself goes on, because its late answer shows that the agent is back.
+      // Keep tracking the call after a timeout, because a late response shows that the agent has
+      // recovered.
       const end = (): void => {
         silence.removeEventListener("abort", giveUp);
         this.#noteEnd();
@@ -81,7 +84,10 @@ export class ConnectionWatchdog {
     });
   }
 
-  /** If this process was the one that stood still, the answer is waiting: it is read first. */
+  /**
+   * Runs `action` after the timeout plus a grace period. If this process was paused, the grace
+   * period lets it read a waiting response first.
+   */
   #unlessAnswered(withinMs: number, action: () => void): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
@@ -94,7 +100,7 @@ function silenceError(waitedMs: number): RpcError {
   return new RpcError("timed-out", `the agent has not responded for ${waitedMs / 1_000} s`);
 }
 
-/** A controller to whose signal any number of calls may listen. */
+/** Creates an `AbortController` without a listener limit. */
 function sharedController(): AbortController {
   const controller = new AbortController();
   setMaxListeners(0, controller.signal);

@@ -1,4 +1,4 @@
-/** Follows the services of a cluster through any agent's RPC port, or through a member in this process. */
+/** Watches a cluster's services, either over RPC or through a member in this process. */
 import type { Member } from "@x/serf";
 import type { HasMember, RunningSerf } from "@x/serf/node";
 import { checkFollowOptions } from "@x/serf/services/internal";
@@ -15,19 +15,22 @@ import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { CatalogueReplicator } from "./catalogue-replicator.ts";
 
 /**
- * Watches the cluster's service catalogue until `close` is called. It resolves when it has the
- * documents of the living members that answer.
+ * Watches the cluster's service catalogue until `close` is called. Resolves once the service
+ * documents of all responsive live members have been fetched.
  *
- * If the client's connection ends, it opens its own ones to the same agent. It forgets nothing when
- * that agent restarts.
+ * If the client's connection closes, the watcher reconnects to the same agent by itself. The
+ * catalogue is preserved across agent restarts.
  *
- * @throws {RpcError} if the agent does not give its first list.
+ * @throws {RpcError} if the initial list cannot be fetched.
  */
 export function followServices(
   client: RpcClient,
   options?: FollowServicesOptions,
 ): Promise<FollowedServices<RpcMember>>;
-/** The same for a member or a node in this process. It ends with that member at the latest. */
+/**
+ * Watches the catalogue through a member or node in this process, until `close` is called or the
+ * member stops.
+ */
 export function followServices(
   member: RunningSerf | HasMember,
   options?: FollowServicesOptions,
@@ -39,16 +42,16 @@ export async function followServices(
   if ("localMember" in source || !("members" in source)) return followMember(source, options);
   checkFollowOptions(options);
   const { waitMs = START_WAIT_MS, makesTries, onWarning } = options;
-  let hasTold = true;
+  let hasWarned = true;
   const replicator = new CatalogueReplicator({
     borrowed: source,
     dial: (signal) => source.connectAgain({ signal }),
     makesTries,
     warn: (text) => onWarning?.(text),
     onLink({ isAnswering, fault }) {
-      if (!isAnswering && !hasTold)
+      if (!isAnswering && !hasWarned)
         onWarning?.(`The agent is unreachable, so the last known services stay in use: ${fault}`);
-      hasTold = !isAnswering;
+      hasWarned = !isAnswering;
     },
   });
   await replicator.remote.attempted;
@@ -65,7 +68,10 @@ export async function followServices(
   });
 }
 
-/** No time is known while the agent is away. */
+/**
+ * Estimates the RTT to each member in milliseconds. Returns an empty array if the agent is
+ * unreachable.
+ */
 async function rttsThrough(
   { connection, reader }: CatalogueReplicator,
   members: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * `@x/agent/readers/internal`: how the gateway and the commands read the services of an agent. Any version
- * may change it.
+ * `@x/agent/readers/internal`: catalogue access for the gateway and the CLI. It has no stability
+ * guarantee.
  *
  * @packageDocumentation
  */

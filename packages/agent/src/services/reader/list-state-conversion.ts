@@ -1,18 +1,24 @@
-/** Converts between the facts and the state of a list, and the released fields that RPC and programs have. */
+/**
+ * Converts between the internal list state and the released fields of the RPC protocol and the
+ * public API.
+ */
 import { type AgentFacts, describeListReason, type TaggedMember } from "@x/services/internal";
 import type { CatalogueReader, Original } from "@x/services/node/internal";
 import type { AgentKnowledge, ReaderLink } from "../../readiness.ts";
 
-/** An `Original`, as RPC carries it. */
+/** The RPC representation of the agent's list state (`Original`). */
 export interface ListVerdict {
   readonly isComplete: boolean;
-  /** Complete or remembered. */
+  /** Whether the list state is `complete` or `remembered`. */
   readonly isTrusted: boolean;
-  /** Whether every document that it waits for is late. */
+  /** Whether every outstanding service document is overdue. */
   readonly isStalled: boolean;
 }
 
-/** @param knowledge - `undefined` for an agent that cannot say. Then the length of its list counts. */
+/**
+ * @param knowledge - `undefined` if the agent does not report its readiness, in which case the
+ * facts are inferred from `memberCount`.
+ */
 export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 0): AgentFacts {
   if (knowledge === undefined) {
     const exchange = memberCount > 1 ? "done" : "only-itself";
@@ -27,19 +33,19 @@ export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 
   return { exchange: hasExchanged ? "done" : "no-exchange", isReady, hasReachedNoPeer, reason };
 }
 
-/** For the server. */
+/** Encodes the list state for an RPC response. */
 export function toVerdict({ state, expectsDocument }: Original): ListVerdict {
   const [isComplete, isTrusted] = [state === "complete", state !== "unknown"];
   return { isComplete, isTrusted, isStalled: !expectsDocument };
 }
 
-/** For the client. */
+/** Decodes the list state from an RPC response. */
 export function toOriginal({ isComplete, isTrusted, isStalled }: ListVerdict): Original {
   const state = isComplete ? "complete" : isTrusted ? "remembered" : "unknown";
   return { state, expectsDocument: !isStalled };
 }
 
-/** The link of a reader whose agent answers. */
+/** Builds the link status for a reader whose agent is responding. */
 export function linkOf<Member extends TaggedMember>({
   status,
   agent,
@@ -59,7 +65,9 @@ export function linkOf<Member extends TaggedMember>({
   };
 }
 
-/** While an unknown list is making progress: resolves when that is over. */
+/**
+ * If the list is `unknown` but still loading, returns a promise that resolves when loading ends.
+ */
 export function starting<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
 ): Promise<void> | undefined {
@@ -67,7 +75,10 @@ export function starting<Member extends TaggedMember>(
   return isStarting ? reader.whenFetched(Infinity) : undefined;
 }
 
-/** While the list will be complete within about a minute whatever others do: resolves then. */
+/**
+ * If the list is incomplete for a reason that expires by itself within about a minute, returns a
+ * promise that resolves when that reason has gone.
+ */
 export function completing<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
 ): Promise<void> | undefined {

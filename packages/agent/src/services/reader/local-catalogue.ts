@@ -1,10 +1,11 @@
 /**
- * The one catalogue of our agent. Its gateway reads it, and readers over RPC copy it, so all processes
- * of a machine give the same answer.
+ * The agent's service catalogue. The built-in gateway reads it and RPC clients replicate it, so all
+ * processes on a machine see the same services.
  *
- * It has the agent's one list of missing members: those of its file and those of the snapshot.
+ * It is also the authoritative list of missing members, merged from the catalogue file and the
+ * snapshot.
  *
- * It costs nothing until its first reader comes, or until it is given something to keep.
+ * The catalogue is built lazily, when it is first read or when persistence is enabled.
  */
 import type { Member, MissingMember, QueryEvent } from "@x/serf";
 import type { LocalSerf, RunningSerf } from "@x/serf/node";
@@ -29,10 +30,12 @@ import { ChangeLog } from "./change-log.ts";
 import { missingMembersOf, snapshotMemories } from "./missing-members.ts";
 import { agentFacts, toVerdict } from "./list-state-conversion.ts";
 
-/** A page ends after so many members, or bytes of their documents, so that it takes a moment. */
+/**
+ * Pages are limited in member count and document bytes, so that each page is quick to serialise.
+ */
 const PAGE_MEMBERS = 500;
 const PAGE_BYTES = 524_288;
-/** A reader that waits for a change is answered after this time in any case. */
+/** A long poll returns after this time even if nothing has changed. */
 const LONG_POLL_TIMEOUT_MS = 30_000;
 const DAY_MS = 86_400_000;
 
@@ -56,7 +59,7 @@ export class LocalCatalogue {
   #reader: CatalogueReader<RpcMember> | undefined;
   #feed: MemberNewsFeed | undefined;
   #onChange: () => void = () => {};
-  /** Shared by all readers that wait. */
+  /** The promise that all pending long polls share. */
   #nextChange: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
   #hasReaders = false;
   /** The members that `parts` returned last. */
@@ -67,10 +70,11 @@ export class LocalCatalogue {
     this.#clock = ports.clock ?? systemClock;
   }
 
-  /** Whether what `parts` gives now would be a remembered list after a restart. */
+  /** Whether the current contents would be restored as a `remembered` list after a restart. */
   get hasFullList(): boolean {
     if (this.#reader === undefined || this.#reader.state === "unknown") return false;
-    // Without a reader nobody fetches the documents that it lacks.
+    // Without a consumer, missing documents are never fetched, so the list is full only if none is
+    // missing.
     return this.#hasReaders || !this.#reader.core.isWaiting;
   }
 
@@ -80,13 +84,18 @@ export class LocalCatalogue {
     return this.#reader === undefined ? [] : missingMembersOf(this.#reader.catalogue);
   }
 
-  /** Follows the members from now on, for a file. Call it before the first reader comes. */
+  /**
+   * Restores the saved catalogue and starts tracking members for persistence. Call this before the
+   * first `read`.
+   */
   startTracking(saved: SavedCatalogue | undefined, onChange: () => void): void {
     this.#onChange = onChange;
     this.#start(saved);
   }
 
-  /** For a reader. From the first call on, the agent fetches documents. */
+  /**
+   * Returns the catalogue reader. The first call makes the agent start fetching service documents.
+   */
   read(): CatalogueReader<RpcMember> {
     const reader = this.#reader ?? this.#start(undefined);
     if (!this.#hasReaders) reader.setDuties({ fetches: true, isRead: true });
@@ -94,7 +103,7 @@ export class LocalCatalogue {
     return reader;
   }
 
-  /** What a reader over RPC has not got yet. */
+  /** Returns the next page of changes after an RPC client's cursor. */
   page(cursor: string): CataloguePage {
     const reader = this.read();
     const { catalogue } = reader;
@@ -116,7 +125,7 @@ export class LocalCatalogue {
     const self = this.#ports.serf.localMember.name;
     const members = this.#reader?.catalogue.members().filter(mayBeRemembered) ?? [];
     this.#savedNames = new Set(members.map(({ name }) => name).filter((name) => name !== self));
-    // It ends even if changes come faster than they are written.
+    // Iterate over a fixed set of names, so that the loop ends even under constant churn.
     const pending = new Set(this.#savedNames);
     while (pending.size > 0) {
       const [takes, names] = [this.#pageBudget(), [] as string[]];
@@ -129,7 +138,7 @@ export class LocalCatalogue {
     }
   }
 
-  /** Resolves when a reader with this cursor has something to read, or after a while. */
+  /** Resolves when there are changes after the cursor, or when the long poll times out. */
   async waitAfter(cursor: string): Promise<void> {
     if (cursor !== this.#changeLog.cursor) return;
     if (this.#nextChange === undefined) {
@@ -147,22 +156,28 @@ export class LocalCatalogue {
     await this.#nextChange.promise;
   }
 
-  /** Call it when `knowledge` may have changed. */
+  /** Call this when `knowledge` may have changed. */
   noteKnowledge(): void {
-    // An exchange counts only together with the members that it has brought.
+    // Flush first, so that a push/pull is not reported before the members that it delivered.
     this.#feed?.flush();
     this.#observe({});
     this.#note([]);
   }
 
-  /** A member that the agent does not list has left. A reader may still remember it. */
+  /**
+   * Records the leave of a member that is not in the member list, since consumers may still
+   * remember it.
+   */
   noteLeft(name: string): void {
     const { missing, inherited } = this.#reader?.catalogue ?? {};
     if (missing?.has(name) || inherited?.has(name)) this.#reader?.update({ removed: [name] });
     else this.#note([name]);
   }
 
-  /** Readers of earlier releases ask their agent for the documents of failed members. */
+  /**
+   * Serves cached documents to clients of earlier releases, which query their agent for the
+   * documents of failed members.
+   */
   answer(query: QueryEvent): void {
     if (this.#reader !== undefined) respondToLocalMember(this.#reader, query);
   }
@@ -225,13 +240,19 @@ export class LocalCatalogue {
     if (names.length === 0 || names.some((name) => this.#affectsFile(name))) this.#onChange();
   }
 
-  /** Reaping a member that has left, for example, needs no write. */
+  /**
+   * Whether a change to this member requires a write. Reaping a member that has left, for example,
+   * does not.
+   */
   #affectsFile(name: string): boolean {
     const member = this.#reader?.catalogue.member(name);
     return this.#savedNames.has(name) || (member !== undefined && mayBeRemembered(member));
   }
 
-  /** @returns a test that says for each further member whether the page still takes it. */
+  /**
+   * Returns a function that adds a member to the page's budget, or returns false if the page is
+   * full.
+   */
   #pageBudget(): (name: string) => boolean {
     const documents = new Set<Uint8Array | undefined>();
     let [memberCount, byteCount] = [0, 0];
@@ -252,7 +273,7 @@ export class LocalCatalogue {
   }
 }
 
-/** Answers a query of the own member for a document of another one. */
+/** Responds when the local member queries itself for another member's service document. */
 export function respondToLocalMember<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
   query: QueryEvent,
@@ -262,7 +283,7 @@ export function respondToLocalMember<Member extends TaggedMember>(
   respondWithin(query, sourceNode, (byteLimit) => reader.answer(payload, byteLimit));
 }
 
-/** A member in the form that the RPC port carries. */
+/** Converts a member to its RPC representation. */
 export function toRpcMember(member: Member): RpcMember {
   const { name, addressBytes, endpoint, tags, status, versions } = member;
   return {

@@ -1,4 +1,4 @@
-/** Converts between the missing members of a catalogue, and the names and addresses that a snapshot has. */
+/** Converts between the catalogue's missing members and the snapshot's names and addresses. */
 import type { MissingMember } from "@x/serf";
 import { afterRestart, type CatalogueView, isIpAddress, type Memories } from "@x/services/internal";
 import { endpointText, splitAddress } from "@x/swim/address/internal";
@@ -21,14 +21,14 @@ export function missingMembersOf(catalogue: CatalogueView<RpcMember>): readonly 
     .map((member) => ({ name: member.name, address: endpointText(member) }));
 }
 
-/** Missing members whose last announcement is not known. */
+/** Builds catalogue entries for members known only from the snapshot, whose tags are unknown. */
 export function snapshotMemories(
   missing: readonly MissingMember[],
   { areInherited }: { readonly areInherited: boolean },
 ): Memories<RpcMember> {
   const members = missing.map(({ name, address }) => {
     const { host, port = "0" } = splitAddress(address);
-    // People may edit a snapshot.
+    // Tolerate an invalid address, because the snapshot may have been edited by hand.
     const bytes = isIpAddress(host) ? addressBytes(host) : new Uint8Array(4);
     const place = { address: host, addressBytes: bytes, port: Number(port) };
     return { member: { name, ...place, tags: {}, status: "failed", versions: NO_VERSIONS } };

@@ -1,30 +1,24 @@
-/**
- * A connection to an agent's RPC port. When it is lost, it is opened again.
- *
- * The pauses between attempts become longer, so that a missing agent costs little.
- */
+/** An RPC client that reconnects to its agent with exponential backoff. */
 import { setTimeout as delay } from "node:timers/promises";
 import { onResolved } from "@x/swim/internal";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 
-/**
- * The first pause after a lost connection, in milliseconds. Each following one is twice as long.
- */
+/** The delay before the first reconnect attempt. It doubles after each failure. */
 export const INITIAL_BACKOFF_MS = 250;
-/** The longest pause between two attempts, in milliseconds. */
+/** The maximum delay between attempts. */
 export const MAX_BACKOFF_MS = 4_000;
 
 /** How to reach an agent. */
 export interface Dialer {
   readonly dial: (signal: AbortSignal) => Promise<RpcClient>;
-  /** The first connection. It is its owner's, and is never closed here. */
+  /** An existing connection to use first. The caller owns it, so it is never closed here. */
   readonly borrowed?: RpcClient;
 }
 
 /** Called when the connection is opened or lost. */
 export interface LinkListener {
-  /** A connection is open. If this rejects, it is closed and opened again. */
+  /** Called for each new connection. If the promise rejects, the client reconnects. */
   onOpen(client: RpcClient): Promise<void>;
   /** Called once for every lost or refused connection, with the reason. */
   onLost(fault: string): void;
@@ -49,7 +43,7 @@ export class ReconnectingClient {
     this.attempted = new Promise((resolve) => {
       this.#firstAttempt = resolve;
     });
-    // The listener may need this object, so nothing happens before the constructor has returned.
+    // Start asynchronously, because the listener may refer to this object.
     this.#ended = Promise.resolve().then(() => this.#reconnectLoop());
   }
 
@@ -57,7 +51,7 @@ export class ReconnectingClient {
     return this.#client;
   }
 
-  /** What has ended the last connection or attempt. */
+  /** The error that ended the last connection or connection attempt. */
   get error(): Error {
     return this.#error;
   }
@@ -67,14 +61,14 @@ export class ReconnectingClient {
     return this.#client === undefined ? this.#error.message : "";
   }
 
-  /** Whether an agent answered the last attempt, but refused it. */
+  /** Whether the agent was reachable but rejected the last attempt. */
   get wasRefused(): boolean {
     return (
       this.#client === undefined && this.#error instanceof RpcError && this.#error.code === "remote"
     );
   }
 
-  /** Ends the present connection for this reason. Another one is opened after a pause. */
+  /** Drops the current connection with the given reason. The client reconnects after a delay. */
   drop(reason: string): void {
     this.#drop(new RpcError("dial-failed", reason));
   }
@@ -87,11 +81,11 @@ export class ReconnectingClient {
 
   async #reconnectLoop(): Promise<void> {
     const { signal } = this.#closing;
-    let pauseMs = INITIAL_BACKOFF_MS;
+    let backoffMs = INITIAL_BACKOFF_MS;
     for (let { borrowed } = this.#dialer; !signal.aborted; borrowed = undefined) {
       try {
         await this.#runConnection(borrowed ?? (await this.#dialer.dial(signal)), () => {
-          pauseMs = INITIAL_BACKOFF_MS;
+          backoffMs = INITIAL_BACKOFF_MS;
         });
       } catch (error) {
         this.#error = error as Error;
@@ -101,16 +95,17 @@ export class ReconnectingClient {
       this.#listener.onLost(this.disconnectReason);
       this.#firstAttempt();
       // Ends early if the signal is aborted.
-      await delay(pauseMs, undefined, { signal }).catch(() => {});
-      pauseMs = Math.min(2 * pauseMs, MAX_BACKOFF_MS);
+      await delay(backoffMs, undefined, { signal }).catch(() => {});
+      backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
     }
     this.#firstAttempt();
   }
 
-  /** Handles one connection. @throws what has ended it. */
+  /** Runs one connection until it ends. @throws the error that ended the connection. */
   async #runConnection(client: RpcClient, onReady: () => void): Promise<void> {
     let unsubscribe = (): void => {};
-    // A borrowed client outlives this link, so awaiting `client.closed` directly would leak the link.
+    // Use a removable subscription. A borrowed client outlives this object, so awaiting
+    // `client.closed` directly would leak memory.
     const closed = new Promise<void>((resolve) => {
       unsubscribe = onResolved(client.closed, resolve);
     });
