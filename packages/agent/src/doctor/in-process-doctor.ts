@@ -48,7 +48,7 @@ export class InProcessDoctor {
   /**
    * Runs the diagnostics. Concurrent callers share one examination.
    *
-   * @param rpcAddress - where the operator reaches the agent.
+   * @param rpcAddress - the RPC address to use in suggested commands.
    */
   async diagnose(rpcAddress?: string): Promise<Diagnosis> {
     this.#running ??= examine(doctorTargetOf(this.#agent, this.#metrics)).finally(

@@ -17,9 +17,9 @@ export { fetchPrograms } from "./collect/member-versions.ts";
 export type { AckedQuery, MemberProgram } from "./collect/member-versions.ts";
 
 /**
- * Runs diagnostics on the cluster, which takes a few seconds if something is wrong. Our agent runs
- * the checks itself. With a HashiCorp Serf agent, some checks cannot run, and `unchecked` lists
- * them.
+ * Runs diagnostics on the cluster, which takes a few seconds if something is wrong. A TypeScript
+ * Serf agent runs the checks itself. With a HashiCorp Serf agent, some checks cannot run, and
+ * `unchecked` lists them.
  *
  * @throws the client's error if the agent does not answer.
  */

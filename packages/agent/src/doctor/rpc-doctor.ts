@@ -19,6 +19,7 @@ export interface DiagnoseOptions {
    * and limits are checked only if the address is local.
    */
   readonly rpcAddress?: string;
+  /** Cancels the call. */
   readonly signal?: AbortSignal;
 }
 

@@ -10,7 +10,7 @@ export interface CommandLimits {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How much of standard error goes into the message of a failure, in characters. */
+/** The maximum number of characters of standard error to include in an error message. */
 const STDERR_EXCERPT_LIMIT = 256;
 
 /**

@@ -7,16 +7,20 @@ import type { LogLevel } from "../log/log-level.ts";
 
 /** Options for `retryJoin`. */
 export interface RetryJoinOptions {
+  /** The seed addresses to join. */
   readonly addresses: readonly string[];
   readonly intervalMs: number;
   /** The maximum number of retries after the first attempt. 0 means unlimited. */
   readonly maxAttempts: number;
   /** Whether user events from before the join are delivered. Only used for the log. */
   readonly isReplaying: boolean;
+  /** Makes one attempt, and resolves to the number of members contacted. */
   readonly join: (addresses: readonly string[]) => Promise<number>;
+  /** Receives the log line for each step. */
   readonly log: (level: LogLevel, text: string) => void;
   /** Resolves after this time, or as soon as the signal is aborted. */
   readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
+  /** Stops the retries. */
   readonly signal: AbortSignal;
   /**
    * Returns whether another live member is known. If so, running out of attempts is not fatal. By

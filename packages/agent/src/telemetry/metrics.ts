@@ -225,7 +225,7 @@ function set(table: Map<string, number>, name: string, value: number): void {
   if (table.size < METRIC_NAME_LIMIT || table.has(name)) table.set(name, value);
 }
 
-/** @returns `undefined` if there are too many names. */
+/** Finds or creates a series. Returns `undefined` if `METRIC_NAME_LIMIT` has been reached. */
 function seriesOf(table: Map<string, MetricSeries>, name: string): MetricSeries | undefined {
   let series = table.get(name);
   if (series === undefined && table.size < METRIC_NAME_LIMIT) {

@@ -59,7 +59,7 @@ export function failedPings(log: readonly LogLine[]): ReadonlyMap<string, number
   return countRecent(log, /^\[DEBUG\] memberlist: Failed (?:UDP )?ping: (.+) \(timeout reached\)$/);
 }
 
-/** The members that flap damping has recently kept as failed. */
+/** Returns the members that flap damping has recently held in the failed state. */
 export function heldMembers(log: readonly LogLine[]): ReadonlyMap<string, number> {
   return countRecent(log, /^\[WARN\] serf: (.+) has failed [\w ]+: it counts as failed until /);
 }

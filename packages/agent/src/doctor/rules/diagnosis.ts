@@ -26,7 +26,7 @@ import { symptomsOf } from "./path-symptoms.ts";
 const HOST_UNCHECKED =
   "The agent's files and system limits: run serf doctor on the agent's machine (Linux), as root or as the agent's user.";
 
-/** @param rpcAddress - where the operator reaches the agent. */
+/** @param rpcAddress - the RPC address to use in suggested commands. */
 export function diagnosisOf(examination: Examination, rpcAddress?: string): Diagnosis {
   const { host, members, self, services } = examination;
   const serf = agentCommand(rpcAddress);

@@ -15,7 +15,10 @@ export interface FirewallOpening extends Pick<FirewallChain, "hook"> {
   readonly value: number | string;
 }
 
-/** The chains of Debian's `/etc/nftables.conf`, and of the examples of nftables. */
+/**
+ * The chains to assume if the real chains are unknown, as in Debian's `/etc/nftables.conf` and the
+ * nftables examples.
+ */
 const DEFAULT_CHAINS: readonly FirewallChain[] = [
   { family: "inet", table: "filter", name: "input", hook: "input" },
   { family: "inet", table: "filter", name: "output", hook: "output" },
@@ -34,7 +37,7 @@ export function restartWith(...flags: readonly string[]): string {
 /** Builds a `serf` command that targets the examined agent. */
 export type AgentCommand = (name: string, flags: readonly string[], ...words: string[]) => string;
 
-/** @param rpcAddress - where the operator reaches the agent. */
+/** @param rpcAddress - the RPC address to use in suggested commands. */
 export function agentCommand(rpcAddress: string = defaultRpcAddress): AgentCommand {
   const place = rpcAddress === defaultRpcAddress ? [] : [`-rpc-addr=${rpcAddress}`];
   return (name, flags, ...words) => {

@@ -56,7 +56,7 @@ export async function readCatalogueFile(
     if (version !== VERSION) throw new Error(`the file format is not version ${VERSION}`);
     if (sha256 !== hashOf(lines) || typeof savedMs !== "number")
       throw new Error("the file is corrupt");
-    // The clock may have been set back.
+    // Clamp the age, because the system clock may have been set back.
     const ageMs = Math.max(0, Date.now() - savedMs);
     const formerName = typeof node === "string" && node !== nodeName ? node : undefined;
     const restart = { ageMs, areInherited: formerName !== undefined };
