@@ -27,14 +27,17 @@ it("the HPACK decoder skips a dynamic table size update", () => {
   expect(new HpackDecoder().read(Buffer.of(0x3f, 0xe1, 0x1f, 0x88))).toEqual([[":status", "200"]]);
 });
 
-it("an unreadable state file is an error, and is not treated as missing", async () => {
-  const snapshotPath = join(temporaryDirectory(), "snapshot");
-  const path = `${snapshotPath}.instances`;
-  symlinkSync(path, path);
-  const config = { snapshotPath, tagsFile: "", tags: {}, services: [], protocol: 5 };
+it.skipIf(process.platform === "win32")(
+  "an unreadable state file is an error, and is not treated as missing",
+  async () => {
+    const snapshotPath = join(temporaryDirectory(), "snapshot");
+    const path = `${snapshotPath}.instances`;
+    symlinkSync(path, path);
+    const config = { snapshotPath, tagsFile: "", tags: {}, services: [], protocol: 5 };
 
-  await expect(readStateFiles(config, {})).rejects.toThrow(`Failed to read ${path}: `);
-});
+    await expect(readStateFiles(config, {})).rejects.toThrow(`Failed to read ${path}: `);
+  },
+);
 
 it("a failed write of the catalogue file is logged, and retried on close", async () => {
   const directory = join(temporaryDirectory(), "missing");
