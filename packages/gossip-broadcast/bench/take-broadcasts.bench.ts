@@ -1,22 +1,22 @@
-/** What does one operation cost with few and with very many rumours waiting? (one operation each) */
+/** Measures the cost of single queue operations at different queue sizes. */
 import { bench, describe } from "vitest";
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 
 const PACKET_BYTES = 1400;
 const OVERHEAD_BYTES = 2;
 
-/** Rumours of 60 to 260 bytes about so many members, each replaced as soon as it was told enough. */
+/** Creates a queue of `count` broadcasts (60 to 260 bytes) that refills itself as they finish. */
 function filled(count: number): TransmitLimitedQueue {
   const queue = new TransmitLimitedQueue({ retransmitMultiplier: 4, memberCount: () => count });
-  const tell = (index: number): void =>
+  const enqueue = (index: number): void =>
     queue.enqueue({
       payload: payloadFor(index),
       key: `member-${index}`,
       finished: (reason) => {
-        if (reason === "transmitted") tell(index);
+        if (reason === "transmitted") enqueue(index);
       },
     });
-  for (let index = 0; index < count; index += 1) tell(index);
+  for (let index = 0; index < count; index += 1) enqueue(index);
   return queue;
 }
 
@@ -25,35 +25,35 @@ function payloadFor(index: number): Uint8Array {
 }
 
 for (const count of [100, 10_000, 100_000]) {
-  describe(`${count} rumours wait`, () => {
+  describe(`${count} queued broadcasts`, () => {
     const queue = filled(count);
     const payloads = Array.from({ length: 1024 }, (_, index) => payloadFor(index));
     let next = 0;
     bench("fill one packet of 1400 bytes", () => {
       queue.take(OVERHEAD_BYTES, PACKET_BYTES);
     });
-    bench("replace one named rumour", () => {
+    bench("replace one named broadcast", () => {
       next += 1;
       queue.enqueue({
         payload: payloads[next % 1024] ?? payloadFor(next),
         key: `member-${(next * 104_729) % count}`,
       });
     });
-    bench("ask whether a rumour waits", () => {
+    bench("look up a key", () => {
       next += 1;
       queue.has(`member-${next % count}`);
     });
   });
 }
 
-describe("nothing waits", () => {
+describe("empty queue", () => {
   const queue = filled(0);
   bench("fill one packet", () => {
     queue.take(OVERHEAD_BYTES, PACKET_BYTES);
   });
 });
 
-describe("100000 rumours wait, queued anew each time", () => {
+describe("100000 queued broadcasts, refilled before each iteration", () => {
   let queue = filled(0);
   bench(
     "prune to 4096",

@@ -1,5 +1,6 @@
 /**
- * A broadcast: its bytes, which broadcasts it replaces, and a hook that is called when it leaves the queue.
+ * The items of the broadcast queue. The counterparts in memberlist are `Broadcast`,
+ * `NamedBroadcast` and `UniqueBroadcast` in `queue.go`.
  *
  * Read next: `transmit-limited-queue.ts`.
  */
@@ -7,12 +8,12 @@
 /**
  * Why a broadcast left the queue.
  *
- * - `transmitted` – it was taken as often as the retransmit limit says. It may still not have arrived.
- * - `overheard` – others repeated it so often that the limit was reached together with our own transmits.
- * - `invalidated` – newer news replaced it, or `remove` was called.
- * - `pruned` – there were too many, and this one was the last in order.
- * - `reset` – `reset` was called.
- * - `too-large` – it was never queued, because it is longer than `maxPayloadBytes`.
+ * - `transmitted`: it reached the retransmit limit. This does not guarantee delivery.
+ * - `overheard`: it reached the limit because duplicates from peers were counted (`overhear`).
+ * - `invalidated`: a newer broadcast replaced it, or `remove` was called.
+ * - `pruned`: the queue was too long, and this broadcast had the lowest priority.
+ * - `reset`: `reset` was called.
+ * - `too-large`: it was never queued, because it exceeds `maxPayloadBytes`.
  */
 export type FinishReason =
   | "transmitted"
@@ -25,16 +26,17 @@ export type FinishReason =
 /**
  * A message to disseminate by gossip. There are three kinds:
  *
- * - *named* (has a `key`): replaces the waiting broadcast with the same key;
- * - *unnamed* (has `invalidates`, but no `key`): replaces the waiting unnamed broadcasts that `invalidates` chooses;
+ * - *named* (has a `key`): replaces the queued broadcast with the same key;
+ * - *unnamed* (has `invalidates` but no `key`): replaces the queued unnamed broadcasts for which
+ *   `invalidates` returns true;
  * - *unique* (has neither): replaces nothing and is never replaced.
  *
  * Source: broadcast queue specification §1.
  */
 export interface Broadcast {
   /**
-   * The message. It is not copied, so do not change the bytes afterwards. Its length is read once, when it is
-   * queued.
+   * The message. It is not copied, so do not change the bytes afterwards. Its length is read once,
+   * when it is queued.
    */
   readonly payload: Uint8Array;
   /**

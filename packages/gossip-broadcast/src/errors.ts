@@ -1,4 +1,4 @@
-/** What can go wrong inside the queue. */
+/** The error type of the broadcast queue. */
 
 /**
  * Thrown when an internal invariant of the queue is violated. This is a bug in this package. Please

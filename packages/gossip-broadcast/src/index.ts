@@ -1,9 +1,8 @@
 /**
- * A queue of rumours for a gossip protocol. Each rumour is sent λ·log n times.
+ * A broadcast queue for gossip protocols, which transmits each message λ·log n times.
  *
- * Reading order of the sources: `broadcast.ts` (a rumour), `transmit-limited-queue.ts` (which rumour is
- * next), `retransmit-limit.ts` (how often it is sent), `transmit-tier.ts` (the search tree that makes it
- * fast).
+ * Suggested reading order: `broadcast.ts` (the queue items), `transmit-limited-queue.ts` (the
+ * queue), `retransmit-limit.ts` (the formula) and `transmit-tier.ts` (the underlying AVL tree).
  *
  * @packageDocumentation
  */

@@ -1,20 +1,20 @@
-/** How often a rumour is sent. */
+/** SWIM's retransmit limit. The counterpart in memberlist is `retransmitLimit` in `util.go`. */
 
 /**
  * Returns how many times a broadcast is transmitted before it is discarded. That is:
  *
  *     limit(n) = multiplier · ⌈log₁₀(n + 1)⌉
  *
- * An epidemic needs O(log n) rounds to reach everybody. So if each member sends a rumour this many times,
- * it probably reaches all. The function uses exact powers of ten, because a logarithm could be rounded to
- * the wrong side of a limit.
+ * Epidemic dissemination takes O(log n) rounds, so this many transmissions per member reach the
+ * whole cluster with high probability. The implementation compares exact powers of ten to avoid
+ * floating-point errors in the logarithm.
  *
  * Source: SWIM (Das, Gupta, Motivala 2002) §4.1; broadcast queue specification §2.
  *
- * @param multiplier - λ, a whole number ≥ 0; the reference uses 4, or 2 on one machine.
- * @param memberCount - n ≥ 0, the owner's estimate of the cluster size.
- * @returns a whole number ≥ 0. Even if it is 0, the queue sends every rumour at least once.
- * @throws {RangeError} if an argument is out of its bounds.
+ * @param multiplier - λ, a non-negative integer. memberlist uses 4, or 2 in its local profile.
+ * @param memberCount - n, the estimated cluster size. Must not be negative.
+ * @returns a non-negative integer. The queue sends each broadcast once even if the limit is 0.
+ * @throws {RangeError} if an argument is out of range.
  *
  * @example
  * retransmitLimit(4, 99); // => 8

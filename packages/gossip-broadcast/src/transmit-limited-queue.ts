@@ -1,9 +1,10 @@
 /**
- * Decides which rumours go into the next packet.
+ * A priority queue that selects the broadcasts for each gossip packet. The counterpart in
+ * memberlist is `TransmitLimitedQueue` in `queue.go`.
  *
- * Each rumour is sent λ·log n times and then forgotten. Rumours that were sent least often go first, and
- * long ones go before short ones, so that packets are full. Newer news replaces older news about the same
- * thing. The queue does not send anything itself: its owner takes the bytes and sends them.
+ * Each broadcast is transmitted λ·log n times, unless a newer broadcast replaces it first. The
+ * least transmitted broadcasts have priority. Ties go to the largest, which fills packets
+ * efficiently. The queue performs no I/O: the caller takes the payloads and sends them.
  *
  * Source: broadcast queue specification; SWIM (Das, Gupta, Motivala 2002) §4.1.
  * Read next: `transmit-tier.ts`.
@@ -23,8 +24,8 @@ export const DEFAULT_QUEUE_LIMIT: number = 131_072;
 export const DEFAULT_MAX_PAYLOAD_BYTES: number = 65_507;
 
 /**
- * A limit below the overhead is normal when a packet is nearly full. The two arguments count as
- * swapped only if the overhead is as large as a packet and the limit is as small as a header.
+ * Thresholds for detecting swapped `overheadBytes` and `limitBytes` arguments. Comparing the two is
+ * not enough, because the limit can be below the overhead when a packet is nearly full.
  */
 const SWAPPED = { minOverheadBytes: 256, maxLimitBytes: 64 };
 
@@ -59,10 +60,10 @@ export class TransmitLimitedQueue {
   readonly #memberCount: () => number;
   readonly #limit: number;
   readonly #maxPayloadBytes: number;
-  /** `#tiers[k]` has all rumours that were sent k times. */
+  /** `#tiers[k]` holds the broadcasts that have been transmitted k times. */
   readonly #tiers: TransmitTier[] = [];
   readonly #named = new Map<string, QueuedBroadcast>();
-  /** All unnamed rumours, for which `invalidates` must be called. */
+  /** The unnamed broadcasts, which are the only candidates for `invalidates`. */
   readonly #unnamed = new Set<QueuedBroadcast>();
   #size = 0;
   #lastId = 0;
@@ -120,9 +121,9 @@ export class TransmitLimitedQueue {
     }
     const replaced = this.#replacedBy(broadcast);
     for (const item of replaced) this.#removeKeepingKey(item);
-    // Make room before adding the new rumour, so that it is not dropped itself.
+    // Prune before inserting, so that the new broadcast cannot be the one evicted.
     const pruned = this.#removeLast(this.#limit - 1);
-    // Choose the id last, because ids begin again at 1 when the queue has become empty.
+    // Assign the ID after the removals, because IDs restart at 1 when the queue is empty.
     this.#lastId = this.#size === 0 ? 1 : this.#lastId + 1;
     const item = new QueuedBroadcast(broadcast, this.#lastId);
     this.#tier(0).insert(item);
@@ -139,12 +140,13 @@ export class TransmitLimitedQueue {
    * largest, then the newest. Each counts as transmitted even if the packet is lost. O((returned +
    * tiers) · log n).
    *
-   * @param overheadBytes - how many bytes each rumour needs in the packet besides its own, ≥ 0.
-   * @param limitBytes - the most bytes for rumours and their overhead. With 0 or less nothing is taken.
-   * @param leastTransmits - takes only rumours that were sent at least this often; default 0. With 1, new
-   *   rumours are left for another packet.
-   * @param copies - how many members get the packet, >= 1; default 1. Each rumour counts as sent this often.
-   * @returns the payloads. The array belongs to the caller.
+   * @param overheadBytes - the framing overhead per broadcast. Must not be negative.
+   * @param limitBytes - the space available, including overhead. If it is 0 or less, nothing is
+   *   taken.
+   * @param leastTransmits - skips broadcasts with fewer transmissions than this, so 1 skips new
+   *   broadcasts. Default 0.
+   * @param copies - the number of recipients, at least 1. Each counts as a transmission. Default 1.
+   * @returns a new array of payloads.
    * @throws {RangeError} if an argument or the member count is not a valid number.
    */
   take(
@@ -160,9 +162,9 @@ export class TransmitLimitedQueue {
     if (this.#size === 0 || freeBytes <= 0) return payloads;
 
     const limit = retransmitLimit(this.#multiplier, this.#memberCount());
-    const again: QueuedBroadcast[] = [];
-    const enough: QueuedBroadcast[] = [];
-    const known: QueuedBroadcast[] = [];
+    const requeued: QueuedBroadcast[] = [];
+    const exhausted: QueuedBroadcast[] = [];
+    const overheard: QueuedBroadcast[] = [];
     for (
       let transmits = leastTransmits;
       transmits < this.#tiers.length && freeBytes > 0;
@@ -174,21 +176,24 @@ export class TransmitLimitedQueue {
         if (item === undefined) break;
         tier.remove(item);
         if (item.credit > 0) {
-          if (!this.#settleCredit(item, limit)) known.push(item);
+          if (!this.#settleCredit(item, limit)) overheard.push(item);
           continue;
         }
         freeBytes -= item.lengthBytes + overheadBytes;
         payloads.push(item.broadcast.payload);
         item.transmits = transmits + copies;
-        (item.transmits >= limit ? enough : again).push(item);
+        (item.transmits >= limit ? exhausted : requeued).push(item);
       }
     }
-    // Put them back only now, so that no rumour is twice in the packet.
-    for (const item of again) this.#tier(item.transmits).insert(item);
-    for (const item of enough) this.#removeFromIndex(item);
+    // Reinsert after the loop, so that no broadcast is selected twice for the same packet.
+    for (const item of requeued) this.#tier(item.transmits).insert(item);
+    for (const item of exhausted) this.#removeFromIndex(item);
     this.#dropEmptyTiers();
-    if (enough.length > 0 || known.length > 0) {
-      notifyAll({ items: enough, reason: "transmitted" }, { items: known, reason: "overheard" });
+    if (exhausted.length > 0 || overheard.length > 0) {
+      notifyAll(
+        { items: exhausted, reason: "transmitted" },
+        { items: overheard, reason: "overheard" },
+      );
     }
     return payloads;
   }
@@ -197,11 +202,12 @@ export class TransmitLimitedQueue {
    * Takes broadcasts that have never been sent, largest first, for a packet that goes to several
    * members. O(new broadcasts).
    *
-   * @param choice.isOverheard - true: takes only rumours that others have repeated; false: only the others.
-   * @param choice.handOuts - how many members get the packet, >= 1. Each rumour counts as sent this often.
-   * @param overheadBytes - how many bytes each rumour needs besides its own, >= 0.
-   * @param limitBytes - the most bytes for rumours and their overhead.
-   * @returns the payloads. The array belongs to the caller.
+   * @param choice.isOverheard - if true, takes only broadcasts that `overhear` has credited. If
+   *   false, takes only broadcasts without such credit.
+   * @param choice.handOuts - the number of recipients, at least 1. Each counts as a transmission.
+   * @param overheadBytes - the framing overhead per broadcast. Must not be negative.
+   * @param limitBytes - the space available, including overhead.
+   * @returns a new array of payloads.
    * @throws {RangeError} if an argument or the member count is not a valid number.
    */
   takeFresh(
@@ -224,16 +230,16 @@ export class TransmitLimitedQueue {
       return freeBytes >= overheadBytes;
     });
     const limit = retransmitLimit(this.#multiplier, this.#memberCount());
-    const enough: QueuedBroadcast[] = [];
+    const exhausted: QueuedBroadcast[] = [];
     const payloads: Uint8Array[] = [];
     for (const item of taken) {
       payloads.push(item.broadcast.payload);
       tier.remove(item);
       item.credit += handOuts;
-      if (!this.#settleCredit(item, limit)) enough.push(item);
+      if (!this.#settleCredit(item, limit)) exhausted.push(item);
     }
     this.#dropEmptyTiers();
-    if (enough.length > 0) notifyAll({ items: enough, reason: "transmitted" });
+    if (exhausted.length > 0) notifyAll({ items: exhausted, reason: "transmitted" });
     return payloads;
   }
 
@@ -241,9 +247,9 @@ export class TransmitLimitedQueue {
    * Counts the broadcast with this key as transmitted, for callers that sent it without `take`.
    * O(log n).
    *
-   * @param copies - how many members have got it, a whole number >= 1; default 1.
-   * @returns whether there was such a rumour.
-   * @throws {RangeError} if `copies` is not a whole number >= 1.
+   * @param copies - the number of transmissions to count. Default 1.
+   * @returns whether a broadcast with this key was queued.
+   * @throws {RangeError} if `copies` is not a positive integer.
    */
   countAsSent(key: string, copies: number = 1): boolean {
     checkInteger("copies", copies, 1);
@@ -259,15 +265,18 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Call this when a peer retransmits the broadcast with this key. The queue then sends it fewer
-   * times, since many members already have it. It stays queued until its next turn, even if it has
-   * reached the retransmit limit. O(1) expected. Source: feedback and counters in Demers et al.
-   * (1987) §1.4, but without a response from the receiver.
+   * Counts a duplicate received from a peer towards a broadcast's retransmit limit, since
+   * duplicates show that the broadcast has already spread. A broadcast that reaches the limit this
+   * way is removed when it is next selected. O(1) expected.
    *
-   * @param worth - how many of our transmits this replaces, a whole number >= 0.
-   * @param leastTransmits - has no effect if the rumour was sent less often than this; default 0.
-   * @returns whether it had an effect.
-   * @throws {RangeError} if `worth` is not a whole number >= 0.
+   * Source: feedback and counters in Demers et al. (1987) §1.4, but without a response from the
+   * receiver.
+   *
+   * @param worth - the number of transmissions that the duplicate counts as.
+   * @param leastTransmits - ignores the duplicate if the broadcast has had fewer transmissions than
+   *   this. Default 0.
+   * @returns whether the duplicate was counted.
+   * @throws {RangeError} if `worth` is not a non-negative integer.
    */
   overhear(key: string, worth: number, leastTransmits: number = 0): boolean {
     checkInteger("worth", worth, 0);
@@ -291,7 +300,7 @@ export class TransmitLimitedQueue {
   /**
    * Removes the broadcast with this key, and calls its `finished` with `invalidated`. O(log n).
    *
-   * @returns whether there was one.
+   * @returns whether a broadcast with this key was queued.
    */
   remove(key: string): boolean {
     const item = this.#named.get(key);
@@ -312,8 +321,10 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Adds the credit of a rumour that is in no tier, and puts it into its new tier, or forgets it. @returns
-   * false then.
+   * Adds a broadcast's credit to its transmit count and inserts it into the matching tier. The
+   * caller must already have removed it from its old tier.
+   *
+   * @returns false if the broadcast reached the retransmit limit and was dropped instead.
    */
   #settleCredit(item: QueuedBroadcast, limit: number): boolean {
     item.transmits += item.credit;
@@ -352,7 +363,8 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Fills the map again with the few that stay. This is much faster than deleting most keys of a large map.
+   * Rebuilds the key index from the remaining broadcasts, which is much faster than deleting most
+   * keys from a large map.
    */
   #rebuildIndex(removed: readonly QueuedBroadcast[]): void {
     for (const item of removed) if (item.isUnnamed) this.#unnamed.delete(item);
@@ -370,7 +382,7 @@ export class TransmitLimitedQueue {
     if (item.name !== undefined) this.#named.delete(item.name);
   }
 
-  /** Removes an item, but not its name. The caller must delete the name or give it to another item. */
+  /** Removes an item but leaves its `#named` entry, which the caller must delete or overwrite. */
   #removeKeepingKey(item: QueuedBroadcast): void {
     this.#tiers[item.transmits]?.remove(item);
     if (item.isUnnamed) this.#unnamed.delete(item);
@@ -378,7 +390,7 @@ export class TransmitLimitedQueue {
     this.#dropEmptyTiers();
   }
 
-  /** Removes an item that is in no tier any more from the maps. */
+  /** Finishes removing an item that has already been taken out of its tier. */
   #removeFromIndex(item: QueuedBroadcast): void {
     if (item.name !== undefined) this.#named.delete(item.name);
     if (item.isUnnamed) this.#unnamed.delete(item);
@@ -394,32 +406,32 @@ export class TransmitLimitedQueue {
     return tier;
   }
 
-  /** Removes empty tiers at the end, so that the last rumour in order is always in the last tier. */
+  /** Drops trailing empty tiers, so that the last tier holds the lowest-priority broadcast. */
   #dropEmptyTiers(): void {
     while (this.#tiers.at(-1)?.size === 0) this.#tiers.pop();
   }
 }
 
-function checkInteger(name: string, value: number, least: number): void {
-  if (Number.isSafeInteger(value) && value >= least) return;
-  throw new RangeError(`${name} must be an integer >= ${least}, got ${value}`);
+function checkInteger(name: string, value: number, min: number): void {
+  if (Number.isSafeInteger(value) && value >= min) return;
+  throw new RangeError(`${name} must be an integer >= ${min}, got ${value}`);
 }
 
 const NOTHING: readonly QueuedBroadcast[] = Object.freeze([]);
 
-/** Rumours that have left the queue for the same reason. */
+/** Broadcasts that left the queue for the same reason. */
 interface FinishedBatch {
   readonly items: readonly QueuedBroadcast[];
   readonly reason: FinishReason;
 }
 
 /**
- * Calls all `finished` hooks, even if one of them throws. Otherwise one error would make other callers wait
- * for ever. The first error is thrown at the end.
+ * Calls every `finished` callback even if some throw, so that no caller is left waiting. Rethrows
+ * the first error afterwards.
  */
-function notifyAll(...endings: readonly FinishedBatch[]): void {
+function notifyAll(...batches: readonly FinishedBatch[]): void {
   const errors: unknown[] = [];
-  for (const { items, reason } of endings) {
+  for (const { items, reason } of batches) {
     for (const item of items) {
       try {
         item.broadcast.finished?.(reason);

@@ -1,10 +1,11 @@
 /**
- * All rumours that were sent equally often. The longest comes first, and of equally long ones the newest.
+ * An intrusive AVL tree of the broadcasts that share a transmit count, ordered largest first and
+ * then newest first. memberlist uses a single B-tree for the whole queue.
  *
- * The queue needs the first rumour that still fits into a packet, the last rumour, and to remove any
- * rumour. A balanced search tree does each of these in O(log n). It is an AVL tree, because that is true
- * even in the worst case. The rumours are its nodes, so that nothing is allocated when a rumour moves to
- * another tier. A B+ tree was half as fast with up to 10,000 rumours, and not faster with 100,000.
+ * The tree supports the queue's three operations in worst-case O(log n): finding the first
+ * broadcast that fits, finding the last broadcast, and removal. The broadcasts are the tree nodes,
+ * so moving between tiers allocates nothing. A B+ tree was half as fast for up to 10,000
+ * broadcasts, and no faster for 100,000.
  *
  * Source: broadcast queue specification §3, §7; Adelson-Velsky and Landis (1962).
  * Read next: `transmit-limited-queue.ts`, the only caller.
@@ -12,32 +13,31 @@
 import type { Broadcast } from "./broadcast.ts";
 import { InvariantError } from "./errors.ts";
 
-/** A rumour in the queue, and its place in the tree of its tier. */
+/** A queued broadcast, which is also a node in its tier's AVL tree. */
 export class QueuedBroadcast {
   readonly broadcast: Broadcast;
-  /** Its key, unless it has none or an empty one. */
+  /** The broadcast's key, or `undefined` if the key is missing or empty. */
   readonly name: string | undefined;
-  /** Whether other unnamed rumours may replace it. */
+  /** Whether another broadcast's `invalidates` predicate can replace this broadcast. */
   readonly isUnnamed: boolean;
   /**
-   * The length of the payload. It is stored here, so that a later change of the payload cannot break the
-   * order.
+   * The payload length, cached so that a later change to the payload cannot corrupt the tree order.
    */
   readonly lengthBytes: number;
-  /** Greater is newer; unique within a queue. */
+  /** A sequence number that is unique within the queue. Newer broadcasts have higher IDs. */
   readonly id: number;
-  /** How often it was sent. Changes only while it is in no tier. */
+  /** The transmit count. It must not change while the broadcast is in a tier. */
   transmits = 0;
   /**
-   * How many transmits others have saved us since it is in this tier. Added to `transmits` at its next
-   * turn.
+   * Transmissions credited by `overhear`. They are added to `transmits` when the broadcast is next
+   * selected.
    */
   credit = 0;
-  /** The root of the subtree with earlier rumours. */
+  /** The left child. */
   before: QueuedBroadcast | undefined = undefined;
-  /** The root of the subtree with later rumours. */
+  /** The right child. */
   after: QueuedBroadcast | undefined = undefined;
-  /** How many levels its subtree has, with itself. */
+  /** The height of this node's subtree. A leaf has height 1. */
   height = 1;
 
   constructor(broadcast: Broadcast, id: number) {
@@ -50,14 +50,13 @@ export class QueuedBroadcast {
   }
 }
 
-/** An ordered set of rumours that share one number of transmits. */
+/** An ordered set of broadcasts with the same transmit count. */
 export class TransmitTier {
   #root: QueuedBroadcast | undefined = undefined;
   #size = 0;
-  /** The length of the last rumour, or -1 if it must be searched again. */
+  /** Caches the smallest payload length. -1 means that it must be recomputed. */
   #shortestBytes = -1;
 
-  /** How many there are. */
   get size(): number {
     return this.#size;
   }
@@ -68,9 +67,9 @@ export class TransmitTier {
   }
 
   /**
-   * Adds a rumour that is in no tier. O(log n).
+   * Inserts a broadcast, which must not belong to any tier. O(log n).
    *
-   * @throws {InvariantError} if one of equal length and id is there already.
+   * @throws {InvariantError} if the tier already has a broadcast with the same length and ID.
    */
   insert(item: QueuedBroadcast): void {
     item.before = undefined;
@@ -82,9 +81,9 @@ export class TransmitTier {
   }
 
   /**
-   * Removes a rumour. O(log n).
+   * Removes a broadcast. O(log n).
    *
-   * @throws {InvariantError} if it is not here.
+   * @throws {InvariantError} if the broadcast is not in this tier.
    */
   remove(item: QueuedBroadcast): void {
     this.#root = removeFrom(this.#root, item);
@@ -92,9 +91,9 @@ export class TransmitTier {
     if (item.lengthBytes === this.#shortestBytes) this.#shortestBytes = -1;
   }
 
-  /** Finds the longest rumour of at most `maxLengthBytes`, and of equally long ones the newest. O(log n). */
+  /** Finds the largest broadcast that fits in `maxLengthBytes`, preferring the newest. O(log n). */
   firstWithin(maxLengthBytes: number): QueuedBroadcast | undefined {
-    // Often nothing fits into the rest of a packet. This check is faster than a search.
+    // Fast path: the packet is often too full for even the smallest broadcast.
     if (this.#shortestBytes < 0) this.#shortestBytes = this.#last()?.lengthBytes ?? -1;
     if (maxLengthBytes < this.#shortestBytes) return undefined;
     let best: QueuedBroadcast | undefined;
@@ -111,12 +110,12 @@ export class TransmitTier {
   }
 
   /**
-   * Removes the last `count` in order, the very last one first; all if there are fewer.
-   * O(count · log n), and O(n) where that is less.
+   * Removes up to `count` broadcasts from the end, and returns them in reverse order. O(min(count ·
+   * log n, n)).
    */
   removeLast(count: number): QueuedBroadcast[] {
     if (count * REBUILD_FACTOR > this.#size) {
-      // If many are removed, it is faster to build a new tree.
+      // Rebuilding the tree is faster than removing this many nodes individually.
       const items = [...this];
       const removed = items.splice(Math.max(0, items.length - count)).reverse();
       this.#root = treeOf(items, 0, items.length);
@@ -134,16 +133,16 @@ export class TransmitTier {
     return removed;
   }
 
-  /** All of them, in order. */
+  /** Iterates over the broadcasts in priority order. */
   [Symbol.iterator](): Iterator<QueuedBroadcast> {
     const items: QueuedBroadcast[] = [];
     this.visit((item) => items.push(item) > 0);
     return items.values();
   }
 
-  /** Calls `goesOn` with each of them, in order, until it returns false. */
-  visit(goesOn: (item: QueuedBroadcast) => boolean): void {
-    visitInOrder(this.#root, goesOn);
+  /** Visits the broadcasts in priority order until the visitor returns false. */
+  visit(visitor: (item: QueuedBroadcast) => boolean): void {
+    visitInOrder(this.#root, visitor);
   }
 
   #last(): QueuedBroadcast | undefined {
@@ -153,10 +152,13 @@ export class TransmitTier {
   }
 }
 
-/** A new tree is built if more than one in this many rumours is removed. About log₂ of the largest tier. */
+/**
+ * `removeLast` rebuilds the tree when it removes more than `1 / REBUILD_FACTOR` of the nodes. The
+ * value is roughly log₂ of the maximum tier size.
+ */
 const REBUILD_FACTOR = 16;
 
-/** A balanced tree of the items within `[start, end)`, which are in order. */
+/** Builds a balanced tree from the sorted items in `[start, end)`. */
 function treeOf(
   items: readonly QueuedBroadcast[],
   start: number,
@@ -171,13 +173,13 @@ function treeOf(
   return top;
 }
 
-/** @returns false if `goesOn` did. */
+/** Returns false if the visitor stopped the traversal. */
 function visitInOrder(
   node: QueuedBroadcast | undefined,
-  goesOn: (item: QueuedBroadcast) => boolean,
+  visitor: (item: QueuedBroadcast) => boolean,
 ): boolean {
   if (node === undefined) return true;
-  return visitInOrder(node.before, goesOn) && goesOn(node) && visitInOrder(node.after, goesOn);
+  return visitInOrder(node.before, visitor) && visitor(node) && visitInOrder(node.after, visitor);
 }
 
 function precedes(a: QueuedBroadcast, b: QueuedBroadcast): boolean {
@@ -229,7 +231,7 @@ function withoutFirst(root: QueuedBroadcast): QueuedBroadcast | undefined {
   return balanced(root);
 }
 
-/** Restores the AVL bound at a node whose two subtrees keep it and differ by at most two levels. */
+/** Rebalances a node whose subtrees are balanced and differ in height by at most two. */
 function balanced(node: QueuedBroadcast): QueuedBroadcast {
   const { before, after } = node;
   const balanceFactor = heightOf(before) - heightOf(after);

@@ -3,7 +3,7 @@ import { TransmitLimitedQueue } from "../src/index.ts";
 import { payloadOf } from "./support/broadcast-factory.ts";
 
 describe("TransmitLimitedQueue", () => {
-  it("holds 131,072 rumours and no more unless told otherwise", () => {
+  it("holds at most 131,072 broadcasts by default", () => {
     const queue = new TransmitLimitedQueue({ retransmitMultiplier: 1, memberCount: () => 1 });
     const payload = payloadOf(8);
     let pruned = 0;

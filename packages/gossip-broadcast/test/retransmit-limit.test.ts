@@ -13,7 +13,7 @@ const tables = JSON.parse(
 ) as readonly LimitTable[];
 
 describe("retransmitLimit", () => {
-  it.each(tables)("agrees with the reference on all of $name", ({ input, rows }) => {
+  it.each(tables)("matches the memberlist vectors in $name", ({ input, rows }) => {
     const limits = rows.map(([n]) => [n, retransmitLimit(input.mult, n)]);
 
     expect(rows.length).toBe(368);
@@ -38,23 +38,23 @@ describe("retransmitLimit", () => {
     [3, 0, 0],
     [3, 1, 3],
     [3, 99, 6],
-  ])("is what the table of the specification says: λ=%i, n=%i -> %i", (multiplier, n, limit) => {
+  ])("matches the specification: λ=%i, n=%i -> %i", (multiplier, n, limit) => {
     expect(retransmitLimit(multiplier, n)).toBe(limit);
   });
 
-  it("steps exactly at powers of ten, as far as a double counts", () => {
+  it("increases exactly at each power of ten up to 10^15", () => {
     for (let digits = 1; digits <= 15; digits += 1) {
       expect(retransmitLimit(1, 10 ** digits - 1)).toBe(digits);
       expect(retransmitLimit(1, 10 ** digits)).toBe(digits + 1);
     }
   });
 
-  it("counts to the last whole number a double tells from its neighbours, and no further", () => {
+  it("accepts member counts up to Number.MAX_SAFE_INTEGER", () => {
     expect(retransmitLimit(1, Number.MAX_SAFE_INTEGER)).toBe(16);
     expect(() => retransmitLimit(1, Number.MAX_SAFE_INTEGER + 1)).toThrow(RangeError);
   });
 
-  it("names the argument that makes no sense", () => {
+  it("rejects an invalid multiplier or member count", () => {
     expect(() => retransmitLimit(-1, 3)).toThrow("multiplier must be an integer >= 0, got -1");
     expect(() => retransmitLimit(1.5, 3)).toThrow(RangeError);
     expect(() => retransmitLimit(4, -1)).toThrow("memberCount must be between 0 and 2^53 - 1");

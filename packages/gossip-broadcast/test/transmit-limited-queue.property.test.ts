@@ -47,7 +47,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
         "unique" as const,
       ),
       mark: fc.nat(6),
-      // From empty ones to those that are too large.
+      // The lengths range from empty to above `maxPayloadBytes`.
       lengthBytes: fc.nat(34),
     }),
   },
@@ -126,8 +126,8 @@ interface Queue {
   reset(): void;
 }
 
-/** Everything a queue lets its owner see, step by step. */
-function play(queue: Queue, steps: readonly Step[], members: { count: number }): unknown[] {
+/** Runs the steps against a queue, and returns a trace of all observable results. */
+function runSteps(queue: Queue, steps: readonly Step[], members: { count: number }): unknown[] {
   const seen: unknown[] = [];
   const labels = new Map<Uint8Array, number>();
   steps.forEach((current, index) => {
@@ -191,9 +191,9 @@ describe("TransmitLimitedQueue", () => {
             maxPayloadBytes: 32,
           };
 
-          const ours = play(new TransmitLimitedQueue(options), steps, members);
+          const ours = runSteps(new TransmitLimitedQueue(options), steps, members);
           members.count = 5;
-          const model = play(new NaiveQueue(options), steps, members);
+          const model = runSteps(new NaiveQueue(options), steps, members);
 
           expect(comparable(ours)).toEqual(comparable(model));
         },
@@ -202,7 +202,7 @@ describe("TransmitLimitedQueue", () => {
     );
   });
 
-  it("finishes every rumour exactly once and never exceeds the budget of a packet", () => {
+  it("finishes every broadcast exactly once and never exceeds the budget of a packet", () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 60 }),
@@ -238,7 +238,10 @@ describe("TransmitLimitedQueue", () => {
   });
 });
 
-/** What `finished` sees of the size differs by contract: the model tells before it inserts. */
+/**
+ * Removes the queue sizes seen by `finished` from a trace. They differ by design, because the model
+ * calls `finished` before it inserts the new broadcast.
+ */
 function comparable(seen: readonly unknown[]): unknown[] {
   return seen.map((entry) =>
     typeof entry === "string" ? entry.replace(/ at size \d+$/, "") : entry,

@@ -12,7 +12,7 @@ function inOrder(items: readonly QueuedBroadcast[]): QueuedBroadcast[] {
   return items.toSorted((a, b) => b.lengthBytes - a.lengthBytes || b.id - a.id);
 }
 
-/** Levels below a node, after checking that its two sides differ by at most one. */
+/** Asserts the AVL invariant for a subtree and returns its height. */
 function checkedHeight(node: QueuedBroadcast | undefined): number {
   if (node === undefined) return 0;
   const before = checkedHeight(node.before);
@@ -23,7 +23,7 @@ function checkedHeight(node: QueuedBroadcast | undefined): number {
 }
 
 describe("TransmitTier", () => {
-  it("agrees with a sorted array and stays balanced whatever comes and goes", () => {
+  it("matches a sorted array and stays balanced under random insertions and removals", () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 12 }), fc.boolean(), fc.nat()), {
@@ -57,7 +57,7 @@ describe("TransmitTier", () => {
     );
   });
 
-  it("removes the last ones in reverse order, few or nearly all, and stays balanced", () => {
+  it("returns items from removeLast in reverse order and stays balanced", () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 300, size: "max" }),
@@ -96,7 +96,7 @@ describe("TransmitTier", () => {
     expect(height).toBeLessThanOrEqual(17);
   });
 
-  it("moves a rumour between tiers and keeps both in order", () => {
+  it("moves a broadcast between tiers and keeps both in order", () => {
     const from = new TransmitTier();
     const to = new TransmitTier();
     const items = [3, 9, 3, 5].map((length, id) => itemOf(length, id));
@@ -112,7 +112,7 @@ describe("TransmitTier", () => {
     expect([...to].map(({ id }) => id)).toEqual([2, 0]);
   });
 
-  it("treats an equal place in the order, and a rumour that is not there, as defects", () => {
+  it("throws InvariantError on a duplicate insertion or the removal of a missing item", () => {
     const tier = new TransmitTier();
     tier.insert(itemOf(3, 1));
 

@@ -1,25 +1,26 @@
 /**
- * `@x/swim/address`: addresses as text, for our own packages. Any version may change it.
+ * Parses and formats `host:port` strings for the other packages of this project. This internal API
+ * may change in any release.
  *
- * Here is the one place that knows where a host ends and a port begins. Callers add their own rule, such as
- * "the host must be an IP address", and their own error. It loads nothing, since every command uses it.
+ * Callers add their own validation (such as "the host must be an IP address") and error messages.
+ * The module has no runtime imports, because every CLI command loads it.
  *
  * @internal
  * @packageDocumentation
  */
 import type { Endpoint } from "./endpoint.ts";
 
-/** The two parts of an address. Neither is checked, and either may be empty. */
+/** The host and port of an address. Both are unvalidated and may be empty. */
 export interface AddressParts {
-  /** Without brackets. */
+  /** The host, without IPv6 brackets. */
   readonly host: string;
-  /** `undefined` if no colon announces a port. */
+  /** The text after the port separator, or `undefined` if the address has no separator. */
   readonly port: string | undefined;
 }
 
 /**
- * Splits `host[:port]`, and never fails. An IPv6 address needs brackets only if a port follows, so a text
- * with several colons and no brackets is all host.
+ * Splits `host[:port]`. Never throws. A string with several colons and no brackets is treated as an
+ * IPv6 address without a port.
  *
  * @example
  * splitAddress("[::1]:7946"); // => { host: "::1", port: "7946" }
@@ -51,25 +52,28 @@ export function endpointText({ address, port }: Endpoint): string {
   return joinHostPort(address, port);
 }
 
-/** @returns `defaultPort` if there is no text; `undefined` unless the text is 0 to 65535 in digits. */
+/**
+ * Parses a decimal port number from 0 to 65535. Returns `defaultPort` if `text` is absent, and
+ * `undefined` if it is invalid.
+ */
 export function portNumber(text: string | undefined, defaultPort?: number): number | undefined {
   if (text === undefined) return defaultPort;
   return /^\d+$/.test(text) && Number(text) <= 65_535 ? Number(text) : undefined;
 }
 
-/** `::1` for `[::1]`; any other host unchanged. */
+/** Strips IPv6 brackets, if present: `[::1]` becomes `::1`. */
 export function withoutBrackets(host: string): string {
   return host.startsWith("[") && host.endsWith("]") ? host.slice(1, -1) : host;
 }
 
-/** `fe80::1` for `fe80::1%eth0`. A zone has a meaning only on one machine. */
+/** Strips the IPv6 zone ID, which is only meaningful locally: `fe80::1%eth0` becomes `fe80::1`. */
 export function withoutZone(address: string): string {
   return address.replace(/%.*/s, "");
 }
 
 /**
- * Adds a zone to a link-local IPv6 address that has none. Members announce addresses without a zone, but a
- * socket that is bound to one needs it to send.
+ * Adds a zone ID to a link-local IPv6 address that lacks one. Members advertise addresses without a
+ * zone ID, but the socket needs the zone to send to a link-local address.
  */
 export function withZone(address: string, zone: string): string {
   const needsZone = isLinkLocal(address) && address.includes(":") && !address.includes("%");
@@ -77,28 +81,29 @@ export function withZone(address: string, zone: string): string {
 }
 
 /**
- * `10.0.0.1` for `::ffff:10.0.0.1`, which is how a socket for both IPv4 and IPv6 shows it; any other text
- * unchanged. Without this, one member would have two addresses.
+ * Converts an IPv4-mapped address (`::ffff:10.0.0.1`) to plain IPv4, and returns other input
+ * unchanged. Dual-stack sockets report the mapped form, which would otherwise make one member
+ * appear to have two addresses.
  */
 export function unmappedAddress(address: string): string {
   return /^::ffff:/i.test(address) && IPV4.test(address.slice(7)) ? address.slice(7) : address;
 }
 
-/** Whether only this machine can be reached at an IP address. */
+/** Whether an IP address is a loopback address. */
 export function isLoopback(address: string): boolean {
   return address === "::1" || unmappedAddress(address).startsWith("127.");
 }
 
-/** Whether an IP address is valid only on one link: 169.254.0.0/16 or fe80::/10. */
+/** Whether an IP address is link-local (169.254.0.0/16 or fe80::/10). */
 export function isLinkLocal(address: string): boolean {
   return /^(?:169\.254\.|fe[89ab][\da-f]:)/i.test(address);
 }
 
 /**
- * Whether a text only looks like an IPv4 address.
+ * Whether a host resembles an IPv4 address but is not in strict dotted-decimal form.
  *
- * The C library reads such text in its own way: `010.001.002.003` becomes 8.1.2.3 (octal), and
- * `10.1.2` becomes 10.1.0.2. A typing error would then lead to another machine.
+ * The C library accepts such strings: `010.001.002.003` becomes 8.1.2.3 (octal), and `10.1.2`
+ * becomes 10.1.0.2. A typo could therefore connect to the wrong machine.
  *
  * @internal
  * @example
@@ -111,5 +116,5 @@ export function isMalformedIpv4(host: string): boolean {
 
 /** Four numbers from 0 to 255, without leading zeros. */
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
-/** One to four numbers. A name of more than ten digits, as containers have, is no address. */
+/** One to four dot-separated numbers. The ten-digit limit excludes all-numeric container names. */
 const IPV4_LOOKALIKE = /^(?:0x[\da-f]+|\d{1,10})(?:\.(?:0x[\da-f]+|\d+)){0,3}\.?$/i;

@@ -1,5 +1,5 @@
 /**
- * The networks that members may have addresses in.
+ * A CIDR allowlist for member addresses, equivalent to memberlist's `CIDRsAllowed`.
  *
  * Source: behaviour specification §13, "CIDR allow list".
  */
@@ -14,14 +14,14 @@ interface Network {
 export class NetworkList {
   readonly #networks: readonly Network[];
 
-  /** @throws {TypeError} naming the text that is no network. */
+  /** @throws {TypeError} if an entry is not valid CIDR notation. */
   constructor(texts: readonly string[]) {
     this.#networks = texts.map(parseNetwork);
   }
 
   /**
-   * @param address - 4 or 16 bytes. An IPv4-mapped address counts as IPv4. An IPv4 address is never in an
-   *   IPv6 network, nor the reverse.
+   * @param address - 4 or 16 bytes. An IPv4-mapped address counts as IPv4. An IPv4 address is never
+   *   in an IPv6 network, nor the reverse.
    */
   allows(address: Uint8Array): boolean {
     if (this.#networks.length === 0) return true;

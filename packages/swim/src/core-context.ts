@@ -1,4 +1,4 @@
-/** What the parts of one core share: settings, member table, timers, outbox. */
+/** State shared by all components of a `Swim` instance: options, member table, timers, outbox. */
 import { LocalHealth } from "./core/local-health.ts";
 import type { SwimQuantity } from "./core/metrics.ts";
 import { guardedDelegate } from "./guarded-delegate.ts";
@@ -21,11 +21,11 @@ import { encodeName } from "./wire/utf8.ts";
 
 /** The dependencies injected into the state machine, other than time and network input. */
 export interface SwimEnvironment {
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   random(): number;
-  /** Fills with fresh, unpredictable bytes. */
+  /** Fills the buffer with cryptographically secure random bytes. */
   fillRandom(bytes: Uint8Array): void;
-  /** Needed only with a keyring. */
+  /** The AES-GCM implementation. Required only if a keyring is configured. */
   readonly aead?: Aead;
   /**
    * The CRC-32 implementation, such as `crc32` from `node:zlib`. Default: a slower JavaScript
@@ -43,8 +43,8 @@ export interface SwimEnvironment {
    */
   readonly records?: MemberRecordPool;
   /**
-   * Members that this one knows from its start, and does not announce. So a simulation begins with a large
-   * cluster, without running its joins.
+   * Members to preload into the table without gossiping them. This lets a simulation start with a
+   * large cluster without running every join.
    *
    * @internal
    */
@@ -53,11 +53,11 @@ export interface SwimEnvironment {
 
 export interface CoreContext {
   readonly options: SwimOptions;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
   readonly delegate: SwimDelegate;
   readonly settings: PacketSettings;
-  /** The fields in our pings that say where the answer goes. */
+  /** The sender name and reply address to include in outgoing pings. */
   readonly sourceFields: SourceFields;
   readonly table: MemberTable;
   readonly knownMembers: readonly AliveMessage[];
@@ -68,7 +68,8 @@ export interface CoreContext {
 }
 
 /**
- * A message without a port, and any in protocol 1, means our bind port. Source: behaviour specification §12.
+ * Returns the port to use for a received address. Falls back to the local bind port if the port is
+ * 0 or protocol version 1 is in use. Source: behaviour specification §12.
  */
 export function effectivePort(port: number, options: SwimOptions): number {
   return port === 0 || options.protocolVersion === 1 ? options.bindPort : port;

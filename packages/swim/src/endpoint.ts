@@ -1,4 +1,4 @@
-/** Addresses, and numbers of connections. */
+/** Network endpoints and connection IDs. */
 
 /** An IP address and port a packet can be sent to. */
 export interface Endpoint {

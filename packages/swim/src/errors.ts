@@ -1,8 +1,10 @@
-/** The errors of this package. Bad data from the network never throws: it is counted and reported. */
+/**
+ * The errors of this package. Bad data from the network never throws: it is counted and reported.
+ */
 
 import type { Endpoint } from "./endpoint.ts";
 
-/** Why an operation has failed. Callers branch on the code, never on the text. */
+/** A machine-readable error code. Match on the code rather than the message. */
 export type SwimErrorCode =
   /** A method such as `leave` or `updateMeta` was called after `shutdown`. */
   | "shut-down"
@@ -14,9 +16,9 @@ export type SwimErrorCode =
   | "timed-out"
   /** The string passed to `join` is not a valid address. */
   | "invalid-address"
-  /** Neither the DNS server nor the system knows the host name. */
+  /** The host name could not be resolved by DNS or the system resolver. */
   | "unresolved-address"
-  /** The member is bound to all addresses, and the machine has no private one that it could advertise. */
+  /** The member is bound to all interfaces, but the host has no private address to advertise. */
   | "no-private-address"
   /** No member has this name. */
   | "unknown-member"
@@ -33,7 +35,9 @@ export type SeedFailure =
   | {
       readonly kind: "unanswered";
       readonly text: string;
-      /** The address that did not answer. One host name may have several. */
+      /**
+       * The resolved address that did not respond. A host name can resolve to several addresses.
+       */
       readonly endpoint: Endpoint;
       readonly message: string;
     };
@@ -56,7 +60,11 @@ export class SwimError extends Error {
   }
 }
 
-/** A bug in this package, not a mistake of its caller. @internal */
+/**
+ * Thrown when an internal invariant is violated, which indicates a bug in this package.
+ *
+ * @internal
+ */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }

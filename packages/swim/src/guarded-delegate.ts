@@ -1,6 +1,6 @@
 /**
- * Keeps the faults of a program's hooks out of the core. Hooks read what other members send, so without this
- * any member could end the process with a message that a `JSON.parse` cannot read.
+ * Isolates the state machine from errors in the application's delegate. Hooks parse data from
+ * peers, so without this guard a peer could crash the process, for example by sending invalid JSON.
  */
 import { isBytes, shownValue } from "./core/argument-validation.ts";
 import type { Outbox } from "./core/outbox.ts";
@@ -10,18 +10,18 @@ import type { SwimDelegate } from "./swim-delegate.ts";
 
 type HookName = Exclude<keyof SwimDelegate, "isTrusted">;
 
-/** What the core needs from a hook. */
+/** The requirements on a hook's return value. */
 interface ResultContract {
   readonly expected: string;
   accepts(result: unknown): boolean;
-  /** What the core gets in place of the result of a hook that has failed. */
+  /** The value to use if the hook fails. */
   readonly fallback?: unknown;
 }
 
 const NOTHING: ResultContract = { expected: "nothing", accepts: () => true };
 const SYNCHRONOUS: ResultContract = {
   expected: "a synchronous result",
-  accepts: (one) => !isPromise(one),
+  accepts: (result) => !isPromise(result),
 };
 const VETO: ResultContract = {
   ...SYNCHRONOUS,
@@ -37,7 +37,7 @@ const BROADCASTS: ResultContract = {
   fallback: [],
 };
 
-/** Of two hooks with similar names, the more common one is first: a warning suggests the first that fits. */
+/** Common hooks come first, because a typo warning suggests the first similar name. */
 const HOOK_CONTRACTS: Readonly<Record<HookName, ResultContract>> = {
   handleUserMessage: NOTHING,
   takeBroadcasts: BROADCASTS,
@@ -61,16 +61,19 @@ const HOOK_CONTRACTS: Readonly<Record<HookName, ResultContract>> = {
 
 const HOOK_NAMES = Object.keys(HOOK_CONTRACTS) as HookName[];
 
-/** The message of an error may quote what another member has sent. */
+/** Error messages are truncated to this length, because they may quote data from a peer. */
 const MESSAGE_CHARACTERS = 500;
 
-/** The same hooks. One that throws, rejects or returns what the core cannot use is reported as `hook-failed`. */
+/**
+ * Wraps a delegate so that exceptions, rejected promises and invalid return values are reported as
+ * `hook-failed`.
+ */
 export function guardedDelegate(delegate: SwimDelegate, outbox: Outbox): SwimDelegate {
   warnOfMisspelling("a delegate", methodsOf(delegate), HOOK_NAMES);
   const guarded: SwimDelegate = {};
   for (const name of HOOK_NAMES) {
     const hook = guardedHook(delegate, name, outbox);
-    // A program may add its hooks after the start.
+    // Use a getter, because the application may add hooks after startup.
     Object.defineProperty(guarded, name, { get: () => (delegate[name] ? hook : undefined) });
   }
   return guarded;
@@ -79,15 +82,15 @@ export function guardedDelegate(delegate: SwimDelegate, outbox: Outbox): SwimDel
 function guardedHook(delegate: SwimDelegate, hook: HookName, outbox: Outbox): unknown {
   const contract = HOOK_CONTRACTS[hook];
   const report = (error: unknown): void => {
-    // The hook has called the core, and the fault is ours.
+    // An invariant violation is a bug in this package rather than in the hook, so rethrow it.
     if (error instanceof InvariantError) throw error;
     const { message } = Object(error) as { readonly message?: unknown };
     const text = typeof message === "string" ? message : shownValue(error);
     outbox.report({ kind: "hook-failed", hook, message: text.slice(0, MESSAGE_CHARACTERS), error });
   };
-  return (...given: unknown[]): unknown => {
+  return (...args: unknown[]): unknown => {
     try {
-      const result = (delegate[hook] as (...given: unknown[]) => unknown).apply(delegate, given);
+      const result = (delegate[hook] as (...args: unknown[]) => unknown).apply(delegate, args);
       if (isPromise(result)) result.then(undefined, report);
       if (contract.accepts(result)) return result;
       throw new TypeError(`the hook must return ${contract.expected}, got ${shownValue(result)}`);
@@ -102,7 +105,7 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
 
-/** The functions of an object, with those of its classes. No getter is called. */
+/** Collects an object's own and inherited method names, without invoking getters. */
 function methodsOf(object: object | null): Record<string, unknown> {
   if (object === null || Object.getPrototypeOf(object) === null) return {};
   const own = Object.entries(Object.getOwnPropertyDescriptors(object))

@@ -1,15 +1,15 @@
 /**
- * Who is alive: SWIM membership with Lifeguard, as pure state machines. To run a member on real
- * sockets, use `startSwim` of `@x/swim/node`.
+ * Cluster membership and failure detection (SWIM with Lifeguard) as a sans-I/O state machine. To
+ * run a member on real sockets, use `startSwim` from `@x/swim/node`.
  *
- * Read `core/protocol-core.ts` (the interface of a core), `swim-options.ts` (its settings), `swim.ts`
- * (the core), then `claims/override-rules.ts` (which claim wins) and `detector/probe.ts` (how failures
- * are found).
+ * Suggested reading order: `core/protocol-core.ts` (the driver interface), `swim-options.ts`,
+ * `swim.ts` (the state machine), `claims/override-rules.ts` (message precedence) and
+ * `detector/probe.ts` (failure detection).
  *
  * @packageDocumentation
  */
 
-// Members, and what happens to them.
+// Members and membership events.
 export type { Member, MemberState, ProtocolVersions } from "./member.ts";
 export type { SwimEvent } from "./swim-event.ts";
 export { payloadText, type Payload } from "./core/argument-validation.ts";
@@ -20,7 +20,7 @@ export type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.
 export { resolveSwimOptions, type ResolvedSwimOptions } from "./option-defaults.ts";
 export { Keyring, KeyringError, type KeyringErrorCode } from "./keyring.ts";
 
-// Errors, and facts for a log.
+// Errors, metrics and diagnostic reports.
 export type { SwimQuantity, TrafficQuantity } from "./core/metrics.ts";
 export { SwimError, type SeedFailure, type SwimErrorCode } from "./errors.ts";
 export {
@@ -32,10 +32,10 @@ export {
 } from "./swim-report.ts";
 export { swimReportText } from "./report-text.ts";
 
-// A layer above.
+// Delegate hooks for applications and higher layers.
 export type { NewsVerdict, SwimDelegate } from "./swim-delegate.ts";
 
-// The core alone, for a driver or a transport of your own.
+// The sans-I/O state machine, for custom drivers and transports.
 export { Swim } from "./swim.ts";
 export type { SwimEnvironment } from "./core-context.ts";
 export type { Directive } from "./core/directive.ts";

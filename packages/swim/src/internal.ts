@@ -1,5 +1,6 @@
 /**
- * `@x/swim/core/internal`: parts of the core, for our own packages. Any version may change it.
+ * `@x/swim/core/internal`: utilities shared with the other packages of this project. This API may
+ * change in any release.
  *
  * @packageDocumentation
  */

@@ -1,15 +1,15 @@
 /**
- * The keys with which a member encrypts and decrypts.
+ * The gossip encryption keyring. The counterpart in memberlist is `keyring.go`.
  *
- * To change the key of a running cluster, add the new key on all members, then use it on all members, then
- * remove the old one. In the meantime members encrypt with different keys. So a member encrypts with its
- * first key, the *primary* key, and decrypts with any of its keys.
+ * A member encrypts with its *primary* key and decrypts with any of its keys, which allows key
+ * rotation in a running cluster. To rotate, add the new key on all members, make it primary on all
+ * members, and then remove the old key.
  *
  * Source: wire specification §4.4.
  */
 
 /**
- * Why a keyring refuses a change.
+ * The reason why a keyring operation failed.
  *
  * - `key-size`: not 16, 24 or 32 bytes (AES-128, AES-192, AES-256).
  * - `primary-missing`: keys were given, but no primary key.
@@ -39,17 +39,19 @@ export class KeyringError extends Error {
  * keyring.keys.length; // => 2
  */
 export class Keyring {
-  /** This array is replaced, never changed, because callers may still use an old one. */
+  /** Copy-on-write, because callers may hold a reference to the array. */
   #keys: readonly Uint8Array[] = [];
 
   private constructor() {}
 
   /**
-   * A new keyring.
+   * Creates a keyring.
    *
-   * @param keys - copied; duplicates count once. Empty by default: encryption is off until a key is added.
+   * @param keys - the keys, which are copied and deduplicated. The default is an empty keyring,
+   *   which disables encryption until a key is added.
    * @param primary - the key to encrypt with. It need not be in `keys`.
-   * @throws {KeyringError} `primary-missing` if there are keys but no primary; `key-size`.
+   * @throws {KeyringError} `primary-missing` if there are keys but no primary key, or `key-size` if
+   *   a key has an invalid length.
    */
   static create(keys: readonly Uint8Array[] = [], primary?: Uint8Array): Keyring {
     const keyring = new Keyring();
@@ -67,7 +69,7 @@ export class Keyring {
     return keyring;
   }
 
-  /** All keys, primary first. Later changes do not touch this array; never change the keys in it. */
+  /** A snapshot of all keys, primary first. Do not modify the keys. */
   get keys(): readonly Uint8Array[] {
     return this.#keys;
   }
@@ -87,7 +89,11 @@ export class Keyring {
     return this.#indexOf(key) >= 0;
   }
 
-  /** Adds a key, if it is new. The first one becomes the primary key. @throws {KeyringError} `key-size`. */
+  /**
+   * Adds a key unless it is already present. The first key added becomes the primary key.
+   *
+   * @throws {KeyringError} `key-size`.
+   */
   add(key: Uint8Array): void {
     checkKeySize(key);
     if (!this.has(key)) this.#keys = [...this.#keys, Uint8Array.from(key)];

@@ -1,6 +1,6 @@
-/** Limits for what a member announces about itself. */
+/** Limits on member names and metadata. */
 
-/** Longest metadata of a member. Source: behaviour specification §14. */
+/** The maximum size of a member's metadata. Source: behaviour specification §14. */
 export const META_LIMIT_BYTES = 512;
 
 /** Whether a name has control characters. Source: wire specification §13.6. */

@@ -1,4 +1,4 @@
-/** What this member knows about another one. Source: behaviour specification §1. */
+/** The public types that describe a member. Source: behaviour specification §1. */
 import type { Endpoint } from "./endpoint.ts";
 
 /** A member's state, as seen by the local member. */
@@ -17,15 +17,16 @@ export interface ProtocolVersions {
 }
 
 /**
- * A point-in-time snapshot of a member. Plain data that must not be changed: a change of the member
- * creates a new object.
+ * An immutable snapshot of a member. Each change to the member produces a new object.
  */
 export interface Member {
   readonly name: string;
   readonly endpoint: Endpoint;
   /** Raw IP exactly as the member announced it, 4 or 16 bytes. */
   readonly addressBytes: Uint8Array;
+  /** The member's opaque metadata, at most 512 bytes. */
   readonly meta: Uint8Array;
+  /** A version counter that the member increases on each refutation or metadata change. */
   readonly incarnation: number;
   readonly state: MemberState;
   readonly versions: ProtocolVersions;

@@ -8,7 +8,7 @@ import { encodeName } from "./wire/utf8.ts";
 
 const PROFILES: readonly SwimProfile[] = ["lan", "wan", "local"];
 
-/** The longest time. A longer one is probably in the wrong unit. */
+/** The upper bound for most durations. A larger value is probably in the wrong unit. */
 export const DAY_MS = 86_400_000;
 
 type NumericOption = {
@@ -16,16 +16,16 @@ type NumericOption = {
 }[keyof SwimOptions];
 
 /**
- * The options with all defaults applied. A program that lists all fields may leave out newer ones.
+ * The options with all defaults applied. Newer fields stay optional for backward compatibility.
  */
 export type ResolvedSwimOptions = SwimOptions & Required<Pick<SwimOptions, "repeatedPingCount">>;
 
 /**
- * The default value, or one for each of `PROFILES`; the least value; the greatest value. The default
- * of `bindPort` is the advertised port.
+ * `[default, minimum, maximum]` for each numeric option. A default that depends on the profile is
+ * an array in the order of `PROFILES`. `bindPort` defaults to the advertised port.
  */
 const NUMERIC_OPTIONS: Readonly<
-  Record<NumericOption, readonly [number | readonly number[], least: number, greatest: number]>
+  Record<NumericOption, readonly [number | readonly number[], min: number, max: number]>
 > = {
   streamTimeoutMs: [[10_000, 30_000, 1_000], 1, DAY_MS],
   indirectPingCount: [[3, 3, 1], 0, 255],
@@ -104,7 +104,7 @@ const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKi
 /**
  * Applies defaults to a member's options, then validates and freezes them.
  *
- * @throws {RangeError | TypeError} naming the option, its value and its bound.
+ * @throws {RangeError | TypeError} if an option is invalid.
  *
  * @example
  * resolveSwimOptions({ name: "a", advertiseEndpoint: { address: "127.0.0.1", port: 7946 } }).probeIntervalMs; // => 1_000
@@ -154,22 +154,22 @@ function defaultOf(name: NumericOption, profile: SwimProfile): number {
 }
 
 function checkNumbers(options: ResolvedSwimOptions): void {
-  for (const [name, [, least, greatest]] of Object.entries(NUMERIC_OPTIONS)) {
+  for (const [name, [, min, max]] of Object.entries(NUMERIC_OPTIONS)) {
     const value = options[name as NumericOption] ?? Number.NaN;
     const hasFractions = name.endsWith("Ms") || name === "userBroadcastShare";
     if (!hasFractions && !Number.isInteger(value)) {
       throw new RangeError(`${name} must be an integer, got ${value}`);
     }
-    // Written so that NaN fails as well.
-    if (!(value >= least && value <= greatest)) {
-      throw new RangeError(`${name} must be between ${least} and ${greatest}, got ${value}`);
+    // The negated comparison also rejects NaN.
+    if (!(value >= min && value <= max)) {
+      throw new RangeError(`${name} must be between ${min} and ${max}, got ${value}`);
     }
   }
-  const { delegateProtocolMin: least, delegateProtocolMax: greatest } = options;
-  const spoken = options.delegateProtocolVersion;
-  if (spoken < least || spoken > greatest) {
+  const { delegateProtocolMin: min, delegateProtocolMax: max } = options;
+  const version = options.delegateProtocolVersion;
+  if (version < min || version > max) {
     throw new RangeError(
-      `delegateProtocolVersion must be between ${least} and ${greatest}, got ${spoken}`,
+      `delegateProtocolVersion must be between ${min} and ${max}, got ${version}`,
     );
   }
   for (const [name, limit] of Object.entries(options.wireLimits)) {
@@ -196,7 +196,7 @@ function checkIdentity(options: SwimOptions): void {
   if (nameBytes === 0 || nameBytes > options.nameBytesLimit) {
     throw nameError(`${nameBytes} bytes long: it must be 1 to ${options.nameBytesLimit} bytes`);
   }
-  // Other members with this option would refuse this member.
+  // Fail early, because peers with the same setting would reject this name.
   if (options.refuseControlCharacters && hasControlCharacter(options.name)) {
     throw nameError(`${JSON.stringify(options.name)}: it must not contain control characters`);
   }
@@ -220,7 +220,8 @@ function checkIdentity(options: SwimOptions): void {
   if (!Number.isInteger(port) || port < 1 || port > 65_535) {
     throw new RangeError(`advertiseEndpoint.port must be between 1 and 65535, got ${port}`);
   }
-  // Deviation: the reference starts, but is missing from its own member table, and some calls crash.
+  // Deviation: if its own address is not allowed, memberlist starts anyway. It is then missing from
+  // its own member table, and some calls crash.
   if (!new NetworkList(options.allowedNetworks).allows(bytes)) {
     throw new RangeError(
       `advertiseEndpoint.address must be within allowedNetworks, got ${address}`,

@@ -1,7 +1,8 @@
 /**
- * Synchronous hooks of the layer above.
+ * Synchronous application hooks. They combine memberlist's `Delegate`, `EventDelegate`,
+ * `ConflictDelegate`, `MergeDelegate`, `AliveDelegate` and `PingDelegate`.
  *
- * The core finishes a change of its state before it calls a hook. So a hook may call the core.
+ * State changes are complete before a hook runs, so hooks may safely call back into `Swim`.
  *
  * Source: behaviour specification §11.
  */
@@ -28,13 +29,17 @@ export type NewsVerdict =
  * protocol. Sharing state takes four hooks: `handleUserMessage`, `takeBroadcasts`, `localState` and
  * `mergeRemoteState`.
  *
- * A hook that throws is reported as `hook-failed`, and the member goes on without its answer. A veto that throws
- * refuses.
+ * If a hook throws, the error is reported as `hook-failed` and the member keeps running. An
+ * exception in `vetoMerge` or `vetoAlive` counts as a veto.
  */
 export interface SwimDelegate {
-  /** The hooks are ours. An error in one is a bug, after which the member must not go on. @internal */
+  /**
+   * Makes errors in hooks fatal. Set by this project's delegates, where any error is a bug.
+   *
+   * @internal
+   */
   readonly isTrusted?: boolean;
-  /** Each user message, from a datagram or a stream. */
+  /** Called for each user message received over UDP or TCP. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
    * Called instead of `handleUserMessage`. The verdict lets SWIM forward a gossip packet unchanged,
@@ -43,9 +48,10 @@ export interface SwimDelegate {
    */
   judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
   /**
-   * Called first for a user message that has come over TCP (`Swim.askReliable`).
+   * Called before the other hooks for a user message received over TCP (`Swim.askReliable`).
    *
-   * @returns the reply, which goes back on the same connection; `undefined` to have the message handled as any other.
+   * @returns a reply to send on the same connection, or `undefined` to process the message
+   *   normally.
    * @internal
    */
   replyToUserMessage?(payload: Uint8Array, nowMs: number): Uint8Array | undefined;
@@ -53,51 +59,61 @@ export interface SwimDelegate {
    * Called for each user message in a compound packet. The message occupies the range [`start`,
    * `end`) of `packet`.
    *
-   * @returns true if it repeats an earlier one. Then it is neither handled, forwarded nor emitted.
+   * @returns true to drop the message as a duplicate, without handling, forwarding or emitting it.
    */
   skipsUserMessage?(packet: Uint8Array, start: number, end: number): boolean;
   /**
-   * Called when a packet has room left. The sum of (length + `overheadBytes`) of all returned messages must
-   * not exceed `limitBytes`. Messages that do not fit are dropped and reported.
+   * Returns broadcasts to add to an outgoing packet. Their total size, including `overheadBytes`
+   * per message, must not exceed `limitBytes`. Messages that do not fit are dropped and reported.
    */
   takeBroadcasts?(overheadBytes: number, limitBytes: number): Uint8Array[];
   /**
-   * Whether `takeBroadcasts` would return anything. If this hook exists, gossip rounds stop while there is
-   * nothing to send; then call `swim.requestGossip()` when there is something again. Without it they never stop.
+   * Whether `takeBroadcasts` has anything to return. Implementing this hook lets gossip rounds stop
+   * while idle, so you must call `swim.requestGossip()` after queuing a broadcast. Without this
+   * hook, rounds run continuously.
    */
   hasBroadcasts?(): boolean;
-  /** Whether a message waits that nothing repairs if the ring has missed a member. No round is skipped then. @internal */
+  /**
+   * Whether a queued message has no anti-entropy fallback. If so, periodic rounds run even while
+   * the broadcast tree is delivering events.
+   *
+   * @internal
+   */
   needsRounds?(): boolean;
-  /** Whether there is a message that `takeBroadcasts` has never returned. Then one more packet is sent. */
+  /** Whether any broadcast has never been sent. If so, eager gossip sends another packet. */
   hasFreshBroadcasts?(): boolean;
   /**
    * Like `takeBroadcasts`, but returns only messages that neither hook has returned before, which
    * keeps eager gossip packets small. It may leave some messages for `takeBroadcasts`.
    *
-   * @param copies - each returned message counts as sent this often.
+   * @param copies - the number of transmissions to count for each returned message.
    */
   takeFreshBroadcasts?(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[];
   /**
-   * State to send in a push/pull.
+   * Returns the application state to send in a push/pull.
    *
-   * @param partnerName - whom this member asks: empty if it knows only an address. Absent in an answer, since a
-   *   request does not name its sender.
+   * @param partnerName - the peer's name, or an empty string if only its address is known. It is
+   *   `undefined` when responding, because requests do not identify their sender.
    */
   localState?(isJoin: boolean, partnerName?: string): Uint8Array;
   /** Called with the state that the other side sent in a push/pull, unless it is empty. */
   mergeRemoteState?(state: Uint8Array, isJoin: boolean, nowMs: number): void;
-  /** Every event, before it is emitted, in order. */
+  /** Called for each membership event, in order, before the event is emitted. */
   handleMemberEvent?(event: SwimEvent, nowMs: number): void;
-  /** A member at another address has announced a name that is taken. */
+  /** Called when a member at a different address claims a name that is already in use. */
   handleConflict?(existing: Member, other: Member, nowMs: number): void;
-  /** Called on both sides of a join. @returns a reason to refuse the exchange, or `undefined`. */
+  /** Called on both sides of a join. @returns a reason to reject it, or `undefined` to accept. */
   vetoMerge?(members: readonly Member[]): string | undefined;
   /**
-   * Called for every alive message that could change the table. @returns a reason to ignore it. Deviation:
-   * the reference also asks about its own announcement, and may then miss itself.
+   * Called for every alive message that could change the table.
+   *
+   * Deviation: memberlist also lets the hook veto the local member's own announcement, which leaves
+   * the member missing from its own table.
+   *
+   * @returns a reason to ignore the message, or `undefined` to accept it.
    */
   vetoAlive?(member: Member): string | undefined;
-  /** Bytes to send with the ack of each direct UDP ping. */
+  /** Returns the payload to attach to the ack of a direct UDP ping. */
   ackPayload?(): Uint8Array | undefined;
   /**
    * Returns a user message to piggyback on the ack to a member that uses eager gossip
@@ -105,6 +121,6 @@ export interface SwimDelegate {
    * it does not fit in the packet.
    */
   messageForPromptMember?(nowMs: number): Uint8Array | undefined;
-  /** A direct UDP ping was answered. */
+  /** Called with the RTT and ack payload when a direct UDP ping succeeds. */
   handlePingCompleted?(member: Member, rttMs: number, payload: Uint8Array, nowMs: number): void;
 }

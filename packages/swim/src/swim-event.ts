@@ -1,10 +1,10 @@
-/** All events of a SWIM core. Source: behaviour specification §3, §11. */
+/** The events that `Swim` emits. Source: behaviour specification §3, §11. */
 import type { Member } from "./member.ts";
 
 /** A membership change or a received user message. */
 export type SwimEvent =
   | { readonly kind: "member-joined"; readonly member: Member }
-  /** The `member.state` is `left` if it announced that it leaves, and `dead` if it failed. */
+  /** A member is gone. `member.state` is `left` after a graceful leave, `dead` after a failure. */
   | {
       readonly kind: "member-left";
       readonly member: Member;

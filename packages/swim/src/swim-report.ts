@@ -1,8 +1,8 @@
 /**
- * Reports: facts for the operator's log and counters.
+ * Structured diagnostic reports, for logs and counters.
  *
- * `swimReportLevel` returns the level at which the reference logs the same fact. Text in a report may come
- * from the network. Its length is limited, but a program that prints it must escape control characters.
+ * Log levels match those of memberlist. Strings in a report may come from the network. They are
+ * limited in length, but the application must escape control characters before printing them.
  *
  * Source: behaviour specification §3, §5, §8, §14.
  */
@@ -19,15 +19,15 @@ export type ClaimRefusal =
    * contains its record.
    */
   | "missing-versions"
-  /** Incarnation 0, which no member announces. */
+  /** The incarnation is 0, which a correct member never sends. */
   | "incarnation-zero"
   /** The incarnation is more than `incarnationJumpLimit` above the known one. */
   | "incarnation-jump"
-  /** Not 4 or 16 bytes, or an address at which no member can be reached. */
+  /** The address is not 4 or 16 bytes long, or is unusable as a member address. */
   | "invalid-address"
   | "invalid-name"
   | "meta-too-large"
-  /** Outside `allowedNetworks`. */
+  /** The address is outside `allowedNetworks`. */
   | "network-not-allowed"
   /** The member table has `memberLimit` records. */
   | "table-full"
@@ -41,11 +41,11 @@ export type ExchangeFailureCode =
   | "unreachable"
   | "reset"
   | "aborted"
-  /** The other side sent something that is not a valid message. */
+  /** The peer sent an invalid message. */
   | "malformed"
-  /** The other side closed without an answer. */
+  /** The peer closed the connection without responding. */
   | "closed"
-  /** The other side answered with an error message. */
+  /** The peer responded with an error message. */
   | "remote-error"
   | "version-mismatch"
   | "merge-vetoed"
@@ -54,24 +54,24 @@ export type ExchangeFailureCode =
 
 /** A diagnostic report for the log, such as a failed probe. */
 export type SwimReport = Readonly<
-  /** "Suspect bar has failed, no acks received". */
+  /** A probe received no ack, so its target becomes a suspect. */
   | { kind: "probe-failed"; name: string; endpoint: Endpoint }
   /** A ping could not be sent. The probe continues with indirect pings. */
   | { kind: "probe-send-failed"; name: string; message: string }
-  /** "Failed UDP ping: bar (timeout reached)". Indirect pings follow. */
+  /** A direct UDP ping timed out. The probe continues with indirect pings. */
   | { kind: "ping-timed-out"; name: string; endpoint: Endpoint }
-  /** The member answers by TCP, but not by UDP. Perhaps the network or a firewall is misconfigured. */
+  /** The member responds over TCP but not UDP, which suggests a network or firewall problem. */
   | { kind: "udp-unreachable"; name: string; endpoint: Endpoint }
-  /** "Marking bar as failed, suspect timeout reached (2 peer confirmations)". */
+  /** A suspect did not refute in time and is declared dead. */
   | { kind: "suspicion-timed-out"; name: string; confirmationCount: number }
-  /** "Refuting a dead message (from: foo)"; `from` is empty for an alive message. */
+  /** The local member is refuting a message about itself. `from` is empty for an alive message. */
   | { kind: "refuting"; claim: "suspect" | "dead" | "alive"; from: string; incarnation: number }
   /** A suspect or dead message carries the maximum incarnation, so this member cannot refute it. */
   | { kind: "incarnation-exhausted" }
   | { kind: "health-changed"; score: number; previous: number }
   /** In a probe, some relays sent neither an ack nor a nack. */
   | { kind: "nacks-missing"; name: string; missingCount: number }
-  /** "Initiating push/pull sync with: bar 127.0.0.1:21001". The name is empty for a bare address. */
+  /** The local member started a push/pull. `name` is empty if only the address is known. */
   | {
       kind: "push-pull-started";
       name: string;
@@ -94,7 +94,7 @@ export type SwimReport = Readonly<
     }
   /** A push/pull was merged. */
   | { kind: "push-pull-merged"; endpoint: Endpoint; memberCount: number; isJoin: boolean }
-  /** A received state, or one record of it, has protocol versions that the cluster does not understand. */
+  /** A push/pull contained a record with incompatible protocol versions. */
   | {
       kind: "version-mismatch";
       endpoint: Endpoint;
@@ -103,12 +103,12 @@ export type SwimReport = Readonly<
       scope: "exchange" | "record";
       message: string;
     }
-  /** Some records of a received state were invalid and skipped. The others were merged. */
+  /** Invalid records in a push/pull were skipped. The valid records are still merged. */
   | { kind: "members-refused"; endpoint: Endpoint; count: number }
   | { kind: "merge-vetoed"; endpoint: Endpoint; reason: string }
-  /** "Stream connection from=127.0.0.1:53016". */
+  /** An inbound TCP connection was accepted. */
   | { kind: "stream-accepted"; remote: Endpoint }
-  /** A connection was closed because of its content or a limit. */
+  /** An inbound connection was closed because it sent invalid data or exceeded a limit. */
   | {
       kind: "stream-rejected";
       remote: Endpoint;
@@ -121,11 +121,11 @@ export type SwimReport = Readonly<
       code: WireErrorCode | "not-allowed";
       message: string;
     }
-  /** A ping for a member with another name. */
+  /** A ping was ignored because it was addressed to a different member name. */
   | { kind: "ping-misaddressed"; source: Endpoint; name: string }
   /** An ack or nack matched no pending ping, or came from an address that was not pinged. */
   | { kind: "answer-unexpected"; source: Endpoint; reason: "unknown" | "wrong-source" }
-  /** A ping was not answered, or not relayed. */
+  /** The local member declined to ack or relay a ping. */
   | {
       kind: "answer-withheld";
       source: Endpoint;
@@ -159,9 +159,9 @@ export type SwimReport = Readonly<
   | { kind: "broadcast-queue-full"; droppedCount: number }
   /** A member that died or left long ago was removed from the table. */
   | { kind: "member-reaped"; name: string }
-  /** A reaped member is contacted again. */
+  /** The local member is trying to reconnect to a reaped member. */
   | { kind: "lost-member-tried"; name: string; endpoint: Endpoint }
-  /** Too many reports of one kind came in a short time, and some were dropped. */
+  /** Reports of one kind exceeded the rate limit and were dropped. */
   | {
       kind: "reports-suppressed";
       of: string;
@@ -173,7 +173,7 @@ export type SwimReport = Readonly<
   | { kind: "datagram-failed"; target: Endpoint; message: string }
   /** A delegate hook threw `error` or returned an invalid value. */
   | { kind: "hook-failed"; hook: string; message: string; error: unknown }
-  /** A user message on a stream could not be delivered. */
+  /** A user message could not be sent over TCP. */
   | { kind: "user-stream-failed"; endpoint: Endpoint; code: ExchangeFailureCode; message: string }
 >;
 
@@ -216,7 +216,7 @@ const LEVELS: Readonly<Record<SwimReport["kind"], ReportLevel>> = {
   "user-stream-failed": "error",
 };
 
-/** The packet was damaged on the network. The sender is not at fault. */
+/** Errors that indicate corruption in transit rather than a faulty sender. */
 const DAMAGE_CODES: ReadonlySet<string> = new Set(["checksum-mismatch", "parts-missing"]);
 
 /** The log level of a report. */

@@ -1,8 +1,9 @@
 /**
- * The state machine of one member: it passes every input to the part that handles it.
+ * The top-level SWIM state machine, corresponding to memberlist's `Memberlist` type.
  *
- * It decides nothing itself. Timers of the parts start everything periodic. Read next:
- * `inbound-datagrams.ts`, `membership.ts`, `probe.ts`, `dissemination.ts`, `push-pull.ts`.
+ * This class only wires the components together and routes input to them. The protocol logic and
+ * timers are in `inbound-datagrams.ts`, `membership.ts`, `probe.ts`, `dissemination.ts` and
+ * `push-pull.ts`.
  */
 import { AckTable } from "./detector/ack-table.ts";
 import { META_LIMIT_BYTES } from "./member-limits.ts";
@@ -50,7 +51,12 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   readonly #direct: DirectMessages;
   #phase: "new" | "running" | "shut-down" = "new";
 
-  /** @param options - from `resolveSwimOptions`. @throws {TypeError} for a keyring without an `aead`. */
+  /**
+   * Creates a member. Call `start` to run it.
+   *
+   * @param options - the result of `resolveSwimOptions`.
+   * @throws {TypeError} if there is a keyring but the environment has no `aead`.
+   */
   constructor(options: SwimOptions, environment: SwimEnvironment, delegate?: SwimDelegate) {
     const context = createContext(options, environment, delegate ?? { isTrusted: true });
     const order = new ProbeOrder(context.random);
@@ -100,7 +106,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     });
   }
 
-  /** Adds this member to its own table and starts the timers. @throws {SwimError} `not-started` if it did. */
+  /**
+   * Adds the local member to the table and starts the timers.
+   *
+   * @throws {SwimError} `not-started` if the member was already started or shut down.
+   */
   start(nowMs: number): void {
     if (this.#phase !== "new")
       throw new SwimError("not-started", "a core can only be started once: create a new core");
@@ -115,7 +125,10 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#reaper.start(nowMs);
   }
 
-  /** Exchanges state with every target. After a `leave`, it first announces that this member is back. */
+  /**
+   * Joins a cluster by push/pull with the targets. If the member has left, it first announces that
+   * it is alive again.
+   */
   join(
     targets: readonly JoinTarget[],
     nowMs: number,
@@ -131,7 +144,13 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
    * disables the timeout.
    */
   leave(
-    options: { readonly timeoutMs: number },
+    options: {
+      /**
+       * How long to wait for the broadcast to finish retransmitting, in milliseconds. 0 disables
+       * the timeout.
+       */
+      readonly timeoutMs: number;
+    },
     nowMs: number,
     settled: AnnouncementSettled,
   ): void {
@@ -141,11 +160,17 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   /**
    * Broadcasts new metadata. After a `leave`, the broadcast is deferred until the next `join`.
-   * @throws {RangeError} above 512 bytes.
+   * @throws {RangeError} if `meta` exceeds 512 bytes.
    */
   updateMeta(
     meta: Uint8Array,
-    options: { readonly timeoutMs: number },
+    options: {
+      /**
+       * How long to wait for the broadcast to finish retransmitting, in milliseconds. 0 disables
+       * the timeout.
+       */
+      readonly timeoutMs: number;
+    },
     nowMs: number,
     settled: AnnouncementSettled,
   ): void {
@@ -156,7 +181,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#selfAnnouncer.updateMeta(meta, options.timeoutMs, nowMs, settled);
   }
 
-  /** Measures a round trip, waiting `probeTimeoutMs`. */
+  /** Pings a member and measures the RTT. Times out after `probeTimeoutMs`. */
   ping(
     target: Recipient & { readonly name: string },
     nowMs: number,
@@ -174,14 +199,18 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   /**
    * Queues a message for sending over TCP. The receiver does not acknowledge it.
-   * @throws {SwimError} as above.
+   * @throws {SwimError} `name-required` or `too-large`.
    */
   sendReliable(...message: Parameters<DirectMessages["sendReliable"]>): void {
     this.#requireRunning();
     this.#direct.sendReliable(...message);
   }
 
-  /** Sends over TCP. A reply on the same connection is handled like any user message. @internal */
+  /**
+   * Sends a user message over TCP, and passes any reply to the delegate as a user message.
+   *
+   * @internal
+   */
   askReliable(target: Recipient, payload: Uint8Array, nowMs: number): void {
     this.#requireRunning();
     this.#direct.askReliable(target, payload, nowMs, (reply, repliedMs) =>
@@ -229,14 +258,19 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
   }
 
-  /** Stops gossip to a dead member that was removed on purpose, because another cluster may get its address. @internal */
+  /**
+   * Stops gossiping to a dead member that was deliberately removed, because its address may be
+   * reassigned to another cluster.
+   *
+   * @internal
+   */
   retire(name: string): void {
     const { table } = this.#context;
     const row = table.find(name);
     if (row !== undefined && table.state(row) === "dead") table.markRetired(row);
   }
 
-  /** Exchanges state with a random live member now. @param merged - not called if that fails. @internal */
+  /** Starts a push/pull with a random live peer, and calls `merged` if it succeeds. @internal */
   refreshState(nowMs: number, merged: (nowMs: number) => void): void {
     if (this.#phase !== "running") return;
     this.#pushPull.exchangeWithRandomPeer(nowMs, (failure, endMs) => {
@@ -258,7 +292,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     timers.clear();
   }
 
-  /** Alive and suspect members, this one included, in no order. */
+  /** Returns the alive and suspect members, including the local member, in no particular order. */
   members(): readonly Member[] {
     const { table } = this.#context;
     return table.members((row) => table.isLive(row));
@@ -269,17 +303,18 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#context.table.members(() => true);
   }
 
+  /** Looks up a member by name, including members that are dead or have left. */
   member(name: string): Member | undefined {
     const row = this.#context.table.find(name);
     return row === undefined ? undefined : this.#context.table.member(row);
   }
 
-  /** @throws {SwimError} `not-started`. */
+  /** The local member. @throws {SwimError} `not-started` before `start` is called. */
   get localMember(): Member {
     return this.#context.table.member(this.#selfRow());
   }
 
-  /** Alive and suspect members, this one included. */
+  /** The number of alive and suspect members, including the local member. */
   get memberCount(): number {
     return this.#context.table.liveCount;
   }
@@ -295,7 +330,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** The size of the largest delegate broadcast that fits in a compound packet. */
   get broadcastBytesLimit(): number {
     const { options, settings } = this.#context;
-    // One more byte is the type.
+    // The extra byte is the user message's type prefix.
     return options.datagramBytes - packetOverheadBytes(settings) - compoundPartOverheadBytes - 1;
   }
 
@@ -304,7 +339,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#dissemination.depth;
   }
 
-  /** 0 = healthy. */
+  /** Lifeguard's local health score. 0 is healthy, and higher values slow down probing. */
   get healthScore(): number {
     return this.#context.health.score;
   }
@@ -314,10 +349,12 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#context.options;
   }
 
+  /** The encryption keyring, if one is configured. */
   get keyring(): Keyring | undefined {
     return this.#context.options.keyring;
   }
 
+  /** True from a call to `leave` until the next `join`. */
   get isLeaving(): boolean {
     return this.#membership.isLeaving;
   }

@@ -1,7 +1,7 @@
 /**
- * Prints the accuracy tables of the README. For a few regions: the median of the relative error, and what a
- * choice of the nearest server loses. For PlanetLab: median and 90th percentile of the relative error over all
- * pairs, mean of three seeds.
+ * Prints the README's accuracy tables. The multi-region table shows the median relative error, and
+ * the extra latency from choosing a server by its estimated RTT. The PlanetLab table shows the
+ * median and 90th percentile relative error over all pairs, averaged over three seeds.
  *
  *     npx tsx --conditions=@x/source packages/vivaldi/bench/accuracy-table.ts
  */

@@ -1,14 +1,16 @@
 /**
- * How many coordinate updates a second? (One iteration is 1,000 observations.)
+ * Measures coordinate update throughput. One iteration is 1,000 observations.
  *
- * The reference, in Go on a two-core virtual machine: 1.1 µs for one. Ours there: 0.78 µs with the
- * default options, which take seventeen steps, and 0.45 µs with the reference's.
+ * On a two-core virtual machine, an observation takes 1.1 µs in HashiCorp Serf. This package takes
+ * 0.78 µs with the default options (seventeen steps), and 0.45 µs with `referenceVivaldiOptions`.
  *
- * What gained with the default options, from 1.28 µs: all replays in one function, so that nothing
- * is boxed for a call, and four components a round, since the checks of a round cost more than its
- * sums (together 0.35 µs); four sums side by side, a reciprocal that is ready in time (0.1 µs);
- * bounds that imply finiteness judged first (0.03 µs). Not worth it: a snapshot copied from a plain
- * array that is kept.
+ * Without the following optimisations, the default options took 1.28 µs:
+ *
+ * - Running all replays in one function (to avoid boxing) and unrolling the loops saved 0.35 µs.
+ * - Independent accumulators and multiplying by a reciprocal saved 0.1 µs.
+ * - Checking bounds before finiteness saved 0.03 µs.
+ *
+ * Copying snapshots from a cached plain array gave no worthwhile gain.
  */
 import { bench, describe } from "vitest";
 import { SeededRandom } from "@x/simulator";
@@ -21,7 +23,7 @@ interface Sample {
   readonly rttSeconds: number;
 }
 
-/** Members around the world, as they would answer a probe each. */
+/** Generates one sample per member, with intercontinental RTTs. */
 function samplesOf(memberCount: number): readonly Sample[] {
   const random = new SeededRandom(1);
   return Array.from({ length: memberCount }, (_, member) => ({
@@ -45,7 +47,7 @@ function observeThousand(options: VivaldiOptions, memberCount: number): () => vo
       const sample = samples[next] as Sample;
       next = next + 1 === samples.length ? 0 : next + 1;
       client.observe(sample.memberName, sample.coordinate, sample.rttSeconds);
-      // As a driver does for the next ack, in which the coordinate travels.
+      // Read the coordinate, as a real member would in order to attach it to its next ack.
       void client.coordinate;
     }
   };

@@ -1,6 +1,7 @@
 /**
- * Calculates the adjustment: half the mean error of the geometry in the last few samples of all members. It
- * corrects what a Euclidean space cannot express.
+ * Computes a coordinate's adjustment term, which corrects for latency that a Euclidean model cannot
+ * represent. It is half the mean residual over a sliding window of samples from all peers. The
+ * counterpart in HashiCorp Serf is `updateAdjustment` in `coordinate/client.go`.
  *
  * Source: Lee, Zhang, Sahu, Saha, On Suitability of Euclidean Embedding for Host-based
  * Network Coordinate Systems, ToN 18(1), 2010; coordinates specification §4 step 4.
@@ -9,16 +10,19 @@ export class AdjustmentWindow {
   readonly #residuals: Float64Array;
   #next = 0;
 
-  /** @param size - residuals remembered, at least 1. They start as zeros. */
+  /** @param size - the window size, at least 1. The window is initially filled with zeros. */
   constructor(size: number) {
     this.#residuals = new Float64Array(size);
   }
 
-  /** Adds RTT minus raw distance. @returns the adjustment; it builds up over the first `size` samples. */
+  /**
+   * Adds a residual (measured RTT minus raw distance) and returns the new adjustment. The
+   * adjustment ramps up over the first `size` samples.
+   */
   observe(residualSeconds: number): number {
     this.#residuals[this.#next] = residualSeconds;
     this.#next = (this.#next + 1) % this.#residuals.length;
-    // Add all of them each time, in this order, so that the result has the same bits as in the reference.
+    // Recompute the sum in index order, to match HashiCorp Serf's floating-point result exactly.
     let sum = 0;
     for (let index = 0; index < this.#residuals.length; index++) {
       sum += this.#residuals[index] as number;

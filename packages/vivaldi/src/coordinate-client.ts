@@ -1,10 +1,11 @@
 /**
- * The coordinate of one member. Each measured RTT moves it.
+ * The Vivaldi client, which updates the local coordinate from measured RTTs. The counterpart in
+ * HashiCorp Serf is `coordinate/client.go`.
  *
- * An observation has four steps: check the input (`input-validation.ts`), filter the RTT (`latency-filter.ts`),
- * move the coordinate (`refined-update-rule.ts`, or `reference-update-rule.ts` without a refinement), and check the
- * result. The client does not send anything: send `coordinate` with your acks, and pass the coordinates of
- * others to `observe`.
+ * Each observation is validated (`input-validation.ts`), median-filtered (`latency-filter.ts`) and
+ * applied (`refined-update-rule.ts` or `reference-update-rule.ts`). The result is then checked for
+ * non-finite values. The client performs no I/O: attach `coordinate` to your acks, and pass the
+ * coordinates from your peers' acks to `observe`.
  */
 import { isPlausibleRtt, validateCoordinate } from "./input-validation.ts";
 import type { Coordinate } from "./coordinate.ts";
@@ -19,29 +20,33 @@ import { RefinedUpdateRule } from "./refined-update-rule.ts";
 import type { VivaldiOptions, VivaldiOptionsInput } from "./vivaldi-options.ts";
 import { resolveVivaldiOptions } from "./vivaldi-options.ts";
 
-/** Counts since the client was created, and its current size. */
+/** The statistics of a `CoordinateClient`. Counters are cumulative since its creation. */
 export interface CoordinateStats {
-  /** Observations that were accepted. */
+  /** The number of accepted observations. */
   readonly accepted: number;
   /** The number of rejected inputs to `observe`, `restore` and `setCoordinate`. */
   readonly rejected: number;
   /** How many times the local coordinate became non-finite and was reset to the origin. */
   readonly resets: number;
-  /** Accepted observations with an RTT of 0. They show that the timer is not exact enough. */
+  /** The number of accepted observations with an RTT of 0, which indicate a coarse clock. */
   readonly zeroRtts: number;
-  /** Members with RTT samples now. */
+  /** The number of members that currently have RTT samples. */
   readonly trackedMembers: number;
 }
 
-/** Sets a position without checks, which only tests need. Not exported from the package. @internal */
+/**
+ * Sets the position without validation. For tests only, and not exported from the package.
+ *
+ * @internal
+ */
 export let forcePosition: (client: CoordinateClient, coordinate: Coordinate) => void;
 
 /**
  * Maintains the Vivaldi network coordinate of one member.
  *
- * It needs about 180 bytes per tracked member besides its name, and with the default options 18 kB for
- * remembered samples. It uses no clock and no I/O: the same calls with the same random numbers always give
- * the same coordinates.
+ * The client uses about 180 bytes per tracked member (excluding the name), plus 18 kB for stored
+ * samples with the default options. It has no clock or I/O, so it is deterministic for a given
+ * random source.
  *
  * @example
  * const here = new CoordinateClient(defaultVivaldiOptions, () => 0.5);
@@ -60,13 +65,13 @@ export class CoordinateClient {
 
   /**
    * @param settings - a preset, or the options that differ from `defaultVivaldiOptions`.
-   * @param random - uniform in `[0, 1)`. Used only to move members apart that are at the same point.
-   *   Default: `Math.random`.
-   * @throws {RangeError | TypeError} naming the option that cannot work.
+   * @param random - returns a uniform number in `[0, 1)`. Used only to separate members that have
+   *   the same position. Default: `Math.random`.
+   * @throws {RangeError | TypeError} if an option is invalid.
    */
   constructor(
     settings: VivaldiOptionsInput = {},
-    // oxlint-disable-next-line no-restricted-properties -- Only the default of the port. Our cores give their own.
+    // oxlint-disable-next-line no-restricted-properties -- Callers can inject a seeded source.
     random: () => number = Math.random,
   ) {
     const options = resolveVivaldiOptions(settings);
@@ -90,6 +95,7 @@ export class CoordinateClient {
     return this.#snapshot;
   }
 
+  /** The client's counters and the number of tracked members. */
   get stats(): CoordinateStats {
     return {
       accepted: this.#accepted,
@@ -101,17 +107,17 @@ export class CoordinateClient {
   }
 
   /**
-   * Learns from one measured round trip.
+   * Updates the local coordinate from one RTT measurement.
    *
-   * Never throws because of its input. A refused observation changes only `stats.rejected`.
+   * Invalid input never throws. It is rejected, and only increments `stats.rejected`.
    *
-   * Measure with a monotonic clock, from just before the ping is sent to the moment when its ack arrives.
-   * Do not use samples that were taken while the event loop was late, because any delay counts as distance
-   * (coordinates specification §10 no. 3).
+   * Measure with a monotonic clock, from just before sending the ping until the ack arrives.
+   * Discard samples taken while the event loop was lagging, because local delay would be mistaken
+   * for network distance (coordinates specification §10 no. 3).
    *
-   * @param memberName - the member that answered. RTTs are filtered separately for each name.
-   * @param other - the coordinate in the answer.
-   * @param rttSeconds - 0 to 10, otherwise it is refused.
+   * @param memberName - the peer's name. RTTs are filtered separately for each peer.
+   * @param other - the peer's coordinate.
+   * @param rttSeconds - the measured RTT. Values outside 0 to 10 seconds are rejected.
    */
   observe(memberName: string, other: Coordinate, rttSeconds: number): Outcome {
     const reason = this.#validate(other);
@@ -130,7 +136,7 @@ export class CoordinateClient {
 
   /**
    * The estimated RTT in seconds, truncated to nanoseconds.
-   * @throws {RangeError} for a vector of another length.
+   * @throws {RangeError} if the coordinates differ in dimensionality.
    */
   distanceTo(other: Coordinate): number {
     return estimatedRttSeconds(this.coordinate, other);
@@ -140,7 +146,7 @@ export class CoordinateClient {
    * The measured RTT to a member in seconds, as the median of its recent observations. When
    * available, it is more accurate than `distanceTo`. Samples do not expire, so measure regularly.
    *
-   * @returns `undefined` if the member was never observed, or is forgotten.
+   * @returns `undefined` if there are no samples for the member.
    */
   measuredRttSeconds(memberName: string): number | undefined {
     return this.#filter.medianOf(memberName);
@@ -164,23 +170,23 @@ export class CoordinateClient {
   }
 
   /**
-   * Uses a coordinate that was saved before a restart, so that estimates are good at once. It is checked
-   * like the coordinate of another member, because a file may be damaged. Its error is raised to at least
-   * `defence.restoredErrorMin`. So the member can still move quickly if the network has changed, and others
-   * do not rely on its coordinate too much.
+   * Restores a saved coordinate, so that estimates are useful immediately after a restart. The
+   * coordinate is validated, since the file may be corrupt. Its error estimate is raised to at
+   * least `defence.restoredErrorMin`, so that it adapts quickly if the network has changed and
+   * peers give it less weight.
    *
    * Source: coordinates specification §10 no. 9.
    */
   restore(saved: Coordinate): Outcome {
     const { defence, errorMax } = this.#options;
     const errorMin = defence?.restoredErrorMin ?? errorMax;
-    // An error that is NaN, or no number at all, is NaN after this and is refused there.
+    // Map a non-numeric error to NaN, which survives clamping and is rejected by `setCoordinate`.
     const savedError = typeof saved?.error === "number" ? saved.error : Number.NaN;
     const error = Math.min(Math.max(savedError, errorMin), errorMax);
     return this.setCoordinate({ ...saved, error });
   }
 
-  /** Drops the RTT samples of a member that is gone. @returns whether there were any. */
+  /** Drops the RTT samples of a departed member. @returns whether the member had any samples. */
   forget(memberName: string): boolean {
     return this.#filter.forget(memberName);
   }
@@ -200,7 +206,10 @@ export class CoordinateClient {
     return { kind: "rejected", reason };
   }
 
-  /** Goes back to the origin, so that invalid numbers do not spread. Coordinates specification §4 step 6. */
+  /**
+   * Resets to the origin, so that non-finite values do not spread to peers (coordinates
+   * specification §4 step 6).
+   */
   #reset(): void {
     this.#resets++;
     this.#position.moveToOrigin();

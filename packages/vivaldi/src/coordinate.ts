@@ -1,15 +1,15 @@
 /**
- * The coordinate of a member: a point in a space in which distances are round-trip times. This file
- * calculates the distance of two coordinates; `coordinate-client.ts` calculates the coordinate itself.
+ * Vivaldi network coordinates and the distance function that estimates the RTT between them. The
+ * counterpart in HashiCorp Serf is `coordinate/coordinate.go`.
  */
 import { euclideanDistance, isFiniteVector } from "./euclidean.ts";
 
 /**
- * Where a member is in latency space.
+ * A member's position in latency space.
  *
- * Everything but the error is in **seconds**. On the wire of Serf it is the map
- * `Adjustment, Error, Height, Vec` (coordinates specification §2); members of a Serf
- * cluster accept 8 dimensions only.
+ * All fields except `error` are in **seconds**. Serf encodes a coordinate as a map with the keys
+ * `Adjustment`, `Error`, `Height` and `Vec` (coordinates specification §2), and accepts only 8
+ * dimensions.
  */
 export interface Coordinate {
   /**
@@ -19,9 +19,12 @@ export interface Coordinate {
   readonly vector: readonly number[];
   /** The estimated relative error of this coordinate: 0 is exact, 1.5 is unknown. */
   readonly error: number;
-  /** Seconds added to every distance, may be negative. Corrects what a Euclidean space cannot express. */
+  /**
+   * A correction for non-Euclidean effects, in seconds. It is added to every distance and may be
+   * negative.
+   */
   readonly adjustment: number;
-  /** The delay of the member's access link in seconds. Every path to this member has it. */
+  /** The latency of the member's access link in seconds, which is added to every distance. */
   readonly height: number;
 }
 
@@ -31,13 +34,13 @@ export interface Coordinate {
  *     raw = ‖a.vector − b.vector‖ + a.height + b.height
  *     rtt = raw + a.adjustment + b.adjustment, or raw where that is not positive
  *
- * cut to whole nanoseconds, as in the reference, so that both print the same number. It is symmetric. The
- * distance of a coordinate to itself is not 0, because it has the access link twice.
+ * The result is symmetric, and is truncated to nanoseconds to match HashiCorp Serf. A coordinate's
+ * distance to itself is not 0, because it includes the height twice.
  *
  * Source: coordinates specification §3.
  *
- * @throws {RangeError} if the vectors differ in length: ask {@link areCompatible} first
- *   when a coordinate comes from elsewhere.
+ * @throws {RangeError} if the vectors differ in length. Check coordinates from peers with {@link
+ *   areCompatible} first.
  *
  * @example
  * const a = { vector: [0.003, 0], error: 0.1, adjustment: 0, height: 0.001 };
@@ -72,7 +75,7 @@ export function rawDistanceSeconds(a: Coordinate, b: Coordinate): number {
   return euclideanDistance(a.vector, b.vector) + a.height + b.height;
 }
 
-/** The distance with the adjustments, before it is cut to nanoseconds. */
+/** Returns the distance including adjustments, without truncating it to nanoseconds. */
 function adjustedDistanceSeconds(a: Coordinate, b: Coordinate): number {
   const raw = rawDistanceSeconds(a, b);
   const adjusted = raw + a.adjustment + b.adjustment;
@@ -101,21 +104,28 @@ export function isFiniteCoordinate(coordinate: Coordinate): boolean {
   );
 }
 
-/** Whether this can be a vector. The types promise nothing about what another member has sent as JSON. */
+/** Checks for an array or typed array at runtime, since JSON from a peer can have any shape. */
 export function isList(value: unknown): boolean {
   return Array.isArray(value) || ArrayBuffer.isView(value);
 }
 
-/** The largest whole number of nanoseconds the reference's 64-bit durations hold. */
+/** The limit of Go's 64-bit `time.Duration`, in nanoseconds. */
 const DURATION_MAX_NS = 2 ** 63;
 
-/** Cut towards zero. Deviation: beyond ±292 years the reference overflows; here the value stays there. */
+/**
+ * Converts seconds to nanoseconds, truncating towards zero.
+ *
+ * Deviation: the result saturates at ±292 years, where HashiCorp Serf overflows.
+ */
 export function nanosecondsOfSeconds(seconds: number): number {
   const nanoseconds = Math.trunc(seconds * 1e9);
   return Math.min(DURATION_MAX_NS, Math.max(-DURATION_MAX_NS, nanoseconds));
 }
 
-/** Rounded as in the reference, which adds seconds and fraction. A division differs in the last bit. */
+/**
+ * Converts whole and fractional seconds separately, like Go's `Duration.Seconds`. A single division
+ * could differ in the last bit.
+ */
 export function secondsOfNanoseconds(nanoseconds: number): number {
   if (nanoseconds < 1e9 && nanoseconds > -1e9) return nanoseconds / 1e9;
   const fraction = nanoseconds % 1e9;

@@ -1,18 +1,19 @@
 /**
- * The results of checks.
+ * Validation results.
  *
- * Input from other members, clocks or files is checked, and a result says whether it was accepted. It never
- * throws. Mistakes of the caller throw a `RangeError`: invalid options, or a distance between spaces of
- * different dimensions.
+ * Bad input from peers, clocks or files produces a rejection result instead of an exception.
+ * Programming errors, such as out-of-range options or comparing coordinates of different
+ * dimensionality, throw a `RangeError`.
  */
 
 /**
  * The reason why a coordinate or RTT was rejected. No reasons will be added.
  *
- * - `dimension-mismatch`: the vector is missing, or has another length than ours;
- * - `not-finite`: some number is missing, NaN or infinite, or is no number;
+ * - `dimension-mismatch`: the vector is missing or has the wrong length;
+ * - `not-finite`: a field is missing, non-numeric, NaN or infinite;
  * - `out-of-bounds`: finite, but impossible in a real network (only with a `defence`);
- * - `rtt-out-of-range`: the RTT is negative, NaN or above 10 s, most often because the clock was changed.
+ * - `rtt-out-of-range`: the RTT is negative, NaN or above 10 s, most often because the clock was
+ *   changed.
  *
  * Source: coordinates specification §4 step 1, §10 numbers 1 to 3.
  */
@@ -22,10 +23,10 @@ export type RejectionReason =
   | "out-of-bounds"
   | "rtt-out-of-range";
 
-/** Whether an input was accepted. A refused one changes nothing. */
+/** Whether an input was accepted. Rejected input leaves the coordinate unchanged. */
 export type Outcome =
   | { readonly kind: "accepted" }
   | { readonly kind: "rejected"; readonly reason: RejectionReason };
 
-/** One frozen value for all accepted inputs, because there may be hundreds of thousands per second. */
+/** A shared result object, which avoids an allocation per observation. */
 export const ACCEPTED: Outcome = Object.freeze({ kind: "accepted" });

@@ -1,12 +1,14 @@
-/** Vector arithmetic, summed in the reference's order, so that results are equal to the last bit. */
+/** Vector arithmetic. The order of operations matches HashiCorp Serf for bit-identical results. */
 
 /** An array or typed array of numbers. */
 export type Vector = ArrayLike<number>;
 
-/** Nearer points count as one, without a direction between them. Source: coordinates specification §1, ε. */
+/**
+ * Points within this distance are treated as coincident. Source: coordinates specification §1, ε.
+ */
 export const COINCIDENCE_SECONDS = 1e-6;
 
-/** ‖a − b‖₂. Both must have the same length. */
+/** Returns the Euclidean distance between two vectors of equal length. */
 export function euclideanDistance(a: Vector, b: Vector): number {
   let sum = 0;
   for (let index = 0; index < a.length; index++) {
@@ -16,7 +18,7 @@ export function euclideanDistance(a: Vector, b: Vector): number {
   return Math.sqrt(sum);
 }
 
-/** ‖a‖₂. */
+/** Returns the Euclidean norm. */
 export function magnitude(a: Vector): number {
   let sum = 0;
   for (let index = 0; index < a.length; index++) {
@@ -35,8 +37,8 @@ export function isFiniteVector(a: Vector): boolean {
 /**
  * Writes the unit vector that points from `b` to `a` into `direction`.
  *
- * If both points are the same, it chooses a random direction, so that members that start at the same point
- * can move apart. Only then the result is 0.
+ * If the points coincide, the direction is random, so that members that start at the same position
+ * can move apart.
  *
  * Source: coordinates specification §5.
  *
@@ -61,7 +63,7 @@ export function writeUnitVector(
   return 0;
 }
 
-/** A random unit vector: components uniform in `[−0.5, 0.5)`, then normalised. */
+/** Writes a random unit vector by normalising components drawn uniformly from `[−0.5, 0.5)`. */
 export function writeRandomDirection(direction: Float64Array, random: () => number): void {
   for (let index = 0; index < direction.length; index++) {
     direction[index] = random() - 0.5;
@@ -81,7 +83,7 @@ function scale(vector: Float64Array, factor: number): void {
   }
 }
 
-/** Reads one component. All callers stay below `length`, which the type system cannot know. */
+/** Reads a component without a bounds check. Callers guarantee that the index is in range. */
 function component(vector: Vector, index: number): number {
   return vector[index] as number;
 }

@@ -1,15 +1,15 @@
 /**
- * Network coordinates: estimate the round-trip time between any two members of a cluster without measuring
- * it.
+ * Vivaldi network coordinates, which estimate the round-trip time between any two members without
+ * measuring it directly.
  *
- * - It has no dependencies and needs no clock or I/O, so it runs wherever JavaScript does.
- * - With `referenceVivaldiOptions` the coordinates are equal to those of HashiCorp Serf to the last bit. With
- *   `defaultVivaldiOptions` they are better after fewer samples.
- * - Nothing that another member sends can throw, cause NaN, use up memory or move a member far.
+ * - The package has no dependencies, clock or I/O, so it runs in any JavaScript runtime.
+ * - `referenceVivaldiOptions` reproduces HashiCorp Serf's coordinates bit for bit.
+ *   `defaultVivaldiOptions` gives more accurate coordinates from fewer samples.
+ * - With the default options, input from a peer cannot cause an exception, a NaN, unbounded memory
+ *   use or a large jump in position.
  *
- * Reading order of the sources: `coordinate.ts` (a coordinate), `coordinate-client.ts` (the steps of an
- * observation), `reference-update-rule.ts` (the published method), `refined-update-rule.ts` (the default method),
- * `input-validation.ts` (the checks).
+ * Suggested reading order: `coordinate.ts`, `coordinate-client.ts`, `reference-update-rule.ts` (the
+ * published algorithm), `refined-update-rule.ts` (the default algorithm) and `input-validation.ts`.
  *
  * @packageDocumentation
  */

@@ -1,5 +1,5 @@
 /**
- * Checks coordinates and RTTs before they are used. No other code checks them again.
+ * Validates coordinates and RTTs at the API boundary. The update rules assume valid input.
  *
  * Source: coordinates specification §4 step 1 and §10 numbers 1 to 3.
  */
@@ -10,27 +10,30 @@ import { magnitude } from "./euclidean.ts";
 import type { VivaldiOptionsInput } from "./vivaldi-options.ts";
 import { defaultVivaldiOptions, withDefaults } from "./vivaldi-options.ts";
 
-/** The longest RTT that counts, both ends of `[0, 10]` included (coordinates specification §4). */
+/** The maximum accepted RTT, inclusive (coordinates specification §4). */
 export const RTT_MAX_SECONDS = 10;
 
 /**
  * Checks whether a value, such as JSON received from a peer, is a coordinate that a client would
  * accept. It never throws.
  *
- * @param options - those of the client. Default: `defaultVivaldiOptions`.
+ * @param options - the client's options. Default: `defaultVivaldiOptions`.
  *
  * @example
  * isCoordinate(JSON.parse('{ "vector": [0, 0] }')); // => false
  */
 export function isCoordinate(value: unknown, options?: VivaldiOptionsInput): value is Coordinate {
-  // `list.filter(isCoordinate)` gives an index here.
+  // `list.filter(isCoordinate)` passes the array index as `options`, so ignore non-objects.
   const { dimensionality, defence } =
     typeof options === "object" && options !== null ? withDefaults(options) : defaultVivaldiOptions;
   const boundSeconds = defence?.coordinateBoundSeconds;
   return validateCoordinate(value as Coordinate, dimensionality, boundSeconds) === undefined;
 }
 
-/** @returns why to refuse the coordinate. Without a bound all finite numbers pass, as in the reference. */
+/**
+ * Returns the reason for rejecting a coordinate, or `undefined` if it is valid. Without a bound,
+ * any finite value is accepted, as in HashiCorp Serf.
+ */
 export function validateCoordinate(
   coordinate: Coordinate,
   dimensionality: number,
@@ -53,7 +56,7 @@ function isWithinBounds(coordinate: Coordinate, boundSeconds: number): boolean {
   );
 }
 
-/** Whether a measured RTT is valid. NaN is not. */
+/** Whether an RTT is a number from 0 to `RTT_MAX_SECONDS`. */
 export function isPlausibleRtt(rttSeconds: number): boolean {
   return typeof rttSeconds === "number" && rttSeconds >= 0 && rttSeconds <= RTT_MAX_SECONDS;
 }

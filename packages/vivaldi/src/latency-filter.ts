@@ -1,6 +1,7 @@
 /**
- * Calculates a moving median of the last few RTTs of each member, so that one delayed packet does not move
- * a coordinate. It also gives each member a small index, which other files use for their own arrays.
+ * A per-member moving median of RTTs, which keeps a single delayed packet from moving the
+ * coordinate. The filter also assigns each member a small integer, which other modules use as an
+ * array index. The counterpart in HashiCorp Serf is `latencyFilter` in `coordinate/client.go`.
  *
  * Source: Ledlie, Gardner, Seltzer, Network Coordinates in the Wild, NSDI 2007;
  * coordinates specification §4 step 2.
@@ -10,17 +11,17 @@
 export type EvenMedian = "upper" | "lower";
 
 export interface LatencyFilterOptions {
-  /** Samples kept per member, at least 1; 1 filters nothing. */
+  /** The number of samples kept per member, at least 1. A size of 1 disables filtering. */
   readonly size: number;
-  /** The reference takes `upper`: with two samples, the larger. */
+  /** How to pick the median of an even number of samples. HashiCorp Serf uses `upper`. */
   readonly evenMedian: EvenMedian;
-  /** The most members. When one more comes, the one tracked longest is forgotten. */
+  /** The maximum number of tracked members. At the limit, the oldest entry is evicted. */
   readonly trackedMembersLimit: number;
-  /** Called with the index of a member that is forgotten, before the index is used again. */
+  /** Called when a member is removed, before its index is reused. */
   readonly handleForgotten: (memberIndex: number) => void;
 }
 
-/** How many members there is memory for at first. It doubles when needed. */
+/** The initial capacity in members. It doubles as needed. */
 const INITIAL_CAPACITY = 16;
 
 export class LatencyFilter {
@@ -28,7 +29,7 @@ export class LatencyFilter {
   readonly #indexByName = new Map<string, number>();
   readonly #freeIndices: number[] = [];
   readonly #sorted: Float64Array;
-  /** The samples of all members, one after the other. This needs much less memory than an array for each. */
+  /** All members' samples in one flat array, which uses far less memory than separate arrays. */
   #samples: Float64Array;
   #sampleCounts: Uint32Array;
   #nextIndex = 0;
@@ -40,12 +41,12 @@ export class LatencyFilter {
     this.#sampleCounts = new Uint32Array(INITIAL_CAPACITY);
   }
 
-  /** Members with at least one sample; never above `trackedMembersLimit`. */
+  /** The number of tracked members, at most `trackedMembersLimit`. */
   get trackedMembers(): number {
     return this.#indexByName.size;
   }
 
-  /** Begins to track a member, if it is new. @returns its index, which is the same until it is forgotten. */
+  /** Returns a member's index, allocating one if needed. The index is stable until removal. */
   track(memberName: string): number {
     const known = this.#indexByName.get(memberName);
     if (known !== undefined) return known;
@@ -62,7 +63,7 @@ export class LatencyFilter {
     const size = this.#options.size;
     const first = memberIndex * size;
     const before = this.#sampleCounts[memberIndex] ?? 0;
-    // With so few samples, moving them is faster than a ring buffer.
+    // For such a small window, shifting the samples is faster than using a ring buffer.
     if (before < size) {
       this.#samples[first + before] = rttSeconds;
       this.#sampleCounts[memberIndex] = before + 1;

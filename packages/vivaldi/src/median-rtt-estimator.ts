@@ -1,21 +1,21 @@
 /**
- * The typical RTT of this member: an approximate moving median, stored as one number. It limits how far one
- * sample can move the member. So a wrong RTT of ten seconds has little effect on a member whose other RTTs
- * are short.
+ * A constant-space streaming estimate of the median RTT across all peers. The estimate caps how far
+ * one sample can move the coordinate, so a bogus ten-second RTT has little effect on a fast
+ * network.
  *
- * A longer sample raises the number by a fixed ratio, a shorter one lowers it. So all samples have the same
- * weight. A mean would change too much after a single delayed ack.
+ * Each sample nudges the estimate up or down by a fixed ratio, regardless of the sample's size.
+ * Unlike a mean, the estimate is therefore robust to a single delayed ack.
  */
 export class MedianRttEstimator {
   #seconds = 0;
   #sampleCount = 0;
 
-  /** 0 before the first sample. */
+  /** The current estimate, or 0 before the first sample. */
   get seconds(): number {
     return this.#seconds;
   }
 
-  /** @param rttSeconds - positive. */
+  /** Updates the estimate. `rttSeconds` must be positive. */
   observe(rttSeconds: number): void {
     this.#sampleCount++;
     if (this.#sampleCount === 1) {
@@ -32,13 +32,13 @@ export class MedianRttEstimator {
 }
 
 /**
- * Each of the first samples may double or halve the number. The very first may come from the same rack, while most
- * members are a hundred times as far away.
+ * The number of warm-up samples, each of which can double or halve the estimate. The first sample
+ * may come from the same rack, while most peers are a hundred times further away.
  */
 const EARLY_SAMPLES = 16;
 
-/** With this ratio, about twelve longer samples double the number. */
+/** The relative step size. About twelve upward steps double the estimate. */
 const RATIO = 1 / 16;
 
-/** The least value, a microsecond. Shorter times are only noise of the timer. */
+/** The minimum estimate. Values below a microsecond are timer noise. */
 const MIN_SECONDS = 1e-6;

@@ -1,4 +1,4 @@
-/** This member's coordinate, in a form that changes quickly. Users get copies: {@link Coordinate}. */
+/** The mutable form of the local coordinate. Callers only see {@link Coordinate} snapshots. */
 import type { Coordinate } from "./coordinate.ts";
 import { isFiniteVector } from "./euclidean.ts";
 
@@ -21,7 +21,7 @@ export class Position {
     this.moveToOrigin();
   }
 
-  /** Resets all numbers to those of a new member (coordinates specification §2). */
+  /** Resets to the initial coordinate (coordinates specification §2). */
   moveToOrigin(): void {
     this.vector.fill(0);
     this.error = this.#errorMax;
@@ -29,7 +29,7 @@ export class Position {
     this.height = this.#heightMinSeconds;
   }
 
-  /** Copies all numbers. The caller must have checked them. */
+  /** Copies a coordinate, which the caller must have validated. */
   moveTo(coordinate: Coordinate): void {
     this.vector.set(coordinate.vector);
     this.error = coordinate.error;
@@ -37,18 +37,18 @@ export class Position {
     this.height = coordinate.height;
   }
 
-  /** Whether no number in it is NaN or infinite. */
+  /** Whether all components are finite. */
   get isFinite(): boolean {
     const scalars = this.error + this.adjustment + this.height;
     return scalars - scalars === 0 && isFiniteVector(this.vector);
   }
 
   /**
-   * A copy. It is not frozen, because V8 stores the numbers of a frozen array as objects, which made
-   * observations three times slower. The type is read-only.
+   * Returns a copy with a read-only type. The copy is not frozen, because V8 boxes the numbers in a
+   * frozen array, which makes observations three times slower.
    */
   snapshot(): Coordinate {
-    // `Array.from` of a typed array takes eight times as long.
+    // This loop is eight times faster than `Array.from` on a typed array.
     const vector: number[] = [];
     for (let index = 0; index < this.vector.length; index++) {
       vector.push(this.vector[index] as number);

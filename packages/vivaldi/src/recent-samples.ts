@@ -1,32 +1,33 @@
 /**
- * Remembers the last coordinate and RTT of each recently measured member. There is only one sample per
- * member, so that no member has more influence because it sends more often.
+ * Stores the latest coordinate and RTT of recently measured peers, for replay. Each peer has only
+ * one slot, so frequently measured peers get no extra weight.
  *
- * The samples are in typed arrays for speed, because `refined-update-rule.ts` reads about twenty of them per
- * observation. One slot is `vector…, height, adjustment, error, rtt`.
+ * Samples are packed into typed arrays, because `refined-update-rule.ts` reads about twenty per
+ * observation. The slot layout is `vector…, height, adjustment, error, rtt`.
  */
 import type { Coordinate } from "./coordinate.ts";
 
-/** The member has no slot. */
+/** Marks a member that has no stored sample. */
 const NO_SLOT = -1;
 
 /**
- * A sample expires after this many observations for each sample that is held. Among members that are measured in
- * turn, none does. Without it, a member that has moved would stay tied to those that it no longer measures.
+ * A sample expires after `EXPIRY_ROUNDS * count` observations, so peers that are measured
+ * round-robin never expire. Without expiry, stale samples would anchor a member that has moved to
+ * its old position.
  */
 const EXPIRY_ROUNDS = 3;
 
 export class RecentSamples {
-  /** All slots, one after the other, each with {@link stride} numbers. The first {@link count} are used. */
+  /** The slots, each {@link stride} numbers long. Only the first {@link count} are in use. */
   readonly values: Float64Array;
   readonly stride: number;
   readonly #capacity: number;
   readonly #dimensionality: number;
   readonly #residuals: Float64Array;
   readonly #memberOfSlot: Int32Array;
-  /** For each slot, the number of observations when it got its sample. */
+  /** The value of `#observations` when each slot was last written. */
   readonly #heldAt: Float64Array;
-  /** The slot of each member, by its index. */
+  /** Maps a member index to its slot. */
   #slotOfMember: Int32Array = new Int32Array(16).fill(NO_SLOT);
   #count = 0;
   #observations = 0;
@@ -43,22 +44,22 @@ export class RecentSamples {
     this.#heldAt = new Float64Array(capacity);
   }
 
-  /** How many samples there are, at most the capacity. */
+  /** The number of stored samples. */
   get count(): number {
     return this.#count;
   }
 
-  /** Σ of all residuals, seconds. */
+  /** The sum of all residuals, in seconds. */
   get residualSumSeconds(): number {
     return this.#residualSum;
   }
 
   /**
-   * Stores a sample. It replaces the last one of this member; if there is none and the memory is full, the
-   * oldest one.
+   * Stores a sample, replacing the member's previous sample. If the member is new and all slots are
+   * in use, slots are evicted in FIFO order.
    *
    * @param otherError - stored instead of `other.error`.
-   * @returns its slot. Its residual is 0 until {@link setResidual}.
+   * @returns the sample's slot. The caller must then call {@link setResidual}.
    */
   hold(memberIndex: number, other: Coordinate, otherError: number, rttSeconds: number): number {
     const slot = this.#slotFor(memberIndex);
@@ -75,7 +76,7 @@ export class RecentSamples {
     return slot;
   }
 
-  /** Call it after each {@link hold}. It looks at one slot, each time the next, and removes an expired sample. */
+  /** Checks one slot for expiry, cycling through the slots. Call this after each {@link hold}. */
   expire(): void {
     const slot = this.#observations % this.#count;
     const age = this.#observations - (this.#heldAt[slot] as number);
@@ -83,20 +84,20 @@ export class RecentSamples {
   }
 
   /**
-   * ‖vector − the sample's vector‖₂.
+   * Returns the Euclidean distance between `vector` and the sample's vector.
    *
-   * It uses four separate sums, which the processor can calculate at the same time. Here and below, each
-   * step of the loop handles four components, because the checks of a step take longer than the sums.
+   * The loop is unrolled four times (as in `moveFrom`), because loop overhead costs more than the
+   * arithmetic. Four independent accumulators allow instruction-level parallelism.
    */
   lengthFrom(slot: number, vector: Float64Array): number {
     const values = this.values;
-    const whole = vector.length & ~3;
+    const unrolledLength = vector.length & ~3;
     let at = slot * this.stride;
     let sum0 = 0;
     let sum1 = 0;
     let sum2 = 0;
     let sum3 = 0;
-    for (let index = 0; index < whole; index += 4, at += 4) {
+    for (let index = 0; index < unrolledLength; index += 4, at += 4) {
       const component0 = (vector[index] as number) - (values[at] as number);
       const component1 = (vector[index + 1] as number) - (values[at + 1] as number);
       const component2 = (vector[index + 2] as number) - (values[at + 2] as number);
@@ -106,7 +107,7 @@ export class RecentSamples {
       sum2 += component2 * component2;
       sum3 += component3 * component3;
     }
-    for (let index = whole; index < vector.length; index++, at++) {
+    for (let index = unrolledLength; index < vector.length; index++, at++) {
       const component = (vector[index] as number) - (values[at] as number);
       sum0 += component * component;
     }
@@ -116,9 +117,9 @@ export class RecentSamples {
   /** Moves `vector` away from the sample's vector, by `factor` times their distance. */
   moveFrom(slot: number, vector: Float64Array, factor: number): void {
     const values = this.values;
-    const whole = vector.length & ~3;
+    const unrolledLength = vector.length & ~3;
     let at = slot * this.stride;
-    for (let index = 0; index < whole; index += 4, at += 4) {
+    for (let index = 0; index < unrolledLength; index += 4, at += 4) {
       const own0 = vector[index] as number;
       const own1 = vector[index + 1] as number;
       const own2 = vector[index + 2] as number;
@@ -128,26 +129,26 @@ export class RecentSamples {
       vector[index + 2] = own2 + factor * (own2 - (values[at + 2] as number));
       vector[index + 3] = own3 + factor * (own3 - (values[at + 3] as number));
     }
-    for (let index = whole; index < vector.length; index++, at++) {
+    for (let index = unrolledLength; index < vector.length; index++, at++) {
       const own = vector[index] as number;
       vector[index] = own + factor * (own - (values[at] as number));
     }
   }
 
-  /** Sets the difference between RTT and raw distance of a slot, in seconds. */
+  /** Sets a sample's residual: the measured RTT minus the raw distance, in seconds. */
   setResidual(slot: number, residualSeconds: number): void {
     this.#residualSum += residualSeconds - (this.#residuals[slot] as number);
     this.#residuals[slot] = residualSeconds;
   }
 
-  /** Calculates the sum again, because the rounding errors of many changes add up. */
+  /** Recomputes the running sum to discard accumulated rounding errors. */
   recountResiduals(): void {
     let sum = 0;
     for (let slot = 0; slot < this.#count; slot++) sum += this.#residuals[slot] as number;
     this.#residualSum = sum;
   }
 
-  /** Removes the sample of a member, if there is one. The last slot moves to its place. */
+  /** Removes a member's sample, if any, and fills the gap with the last slot. */
   forget(memberIndex: number): void {
     const slot = this.#slotOf(memberIndex);
     if (slot === NO_SLOT) return;
@@ -200,7 +201,7 @@ export class RecentSamples {
     return slot;
   }
 
-  /** Makes the array larger. Its size is limited, because indices are below `trackedMembersLimit`. */
+  /** Grows `#slotOfMember`. Its size is bounded, as indices stay below `trackedMembersLimit`. */
   #grow(memberIndex: number): void {
     const slots = new Int32Array(Math.max(memberIndex + 1, this.#slotOfMember.length * 2));
     slots.fill(NO_SLOT);

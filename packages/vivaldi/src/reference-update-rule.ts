@@ -1,7 +1,7 @@
 /**
- * Moves a position as the reference does: one step per observation, an adjustment over a fixed window, and
- * a weak pull to the origin. All operations are in the same order as in the reference, so that the results
- * are equal to the last bit. The vectors in `test/vectors` check that.
+ * The Vivaldi update rule of HashiCorp Serf (`Update` in `coordinate/client.go`): one step per
+ * observation, a sliding-window adjustment, and gravity. The order of floating-point operations is
+ * the same, so results are bit-identical. The test vectors in `test/vectors` verify this.
  *
  * Source: Dabek, Cox, Kaashoek, Morris, Vivaldi, SIGCOMM 2004; coordinates specification §4, §5.
  */
@@ -15,7 +15,7 @@ import { RTT_MIN_SECONDS } from "./update-rule.ts";
 import type { Position } from "./position.ts";
 import type { VivaldiOptions } from "./vivaldi-options.ts";
 
-/** The least sum of two errors, so that it can be divided by (coordinates specification §1, ε). */
+/** A floor on the summed errors, to avoid division by zero (coordinates specification §1, ε). */
 const ERROR_SUM_MIN = 1e-6;
 
 export class ReferenceUpdateRule implements UpdateRule {
@@ -55,13 +55,16 @@ export class ReferenceUpdateRule implements UpdateRule {
     this.#applyGravity();
   }
 
-  /** There are no samples of single members. */
+  /** Does nothing, because this rule keeps no per-member state. */
   forget(_memberIndex: number): void {}
 
-  /** The window is kept, as in the reference: an invalid residual causes resets until it has left. */
+  /**
+   * Keeps the adjustment window, as HashiCorp Serf does. A non-finite residual therefore keeps
+   * causing resets until it leaves the window.
+   */
   handleReset(): void {}
 
-  /** The window is kept here too. So the next observation replaces the adjustment that the caller has set. */
+  /** Keeps the adjustment window, so the next observation overwrites the caller's adjustment. */
   handlePlaced(): void {}
 
   #rawDistanceSeconds(other: Coordinate): number {
@@ -69,14 +72,17 @@ export class ReferenceUpdateRule implements UpdateRule {
     return euclideanDistance(position.vector, other.vector) + position.height + other.height;
   }
 
-  /** Cut to nanoseconds, as in the reference. */
+  /** Returns the adjusted distance, truncated to nanoseconds as in HashiCorp Serf. */
   #distanceSeconds(other: Coordinate): number {
     const raw = this.#rawDistanceSeconds(other);
     const adjusted = raw + this.#position.adjustment + other.adjustment;
     return secondsOfNanoseconds(nanosecondsOfSeconds(adjusted > 0 ? adjusted : raw));
   }
 
-  /** Moves away from a point by `force` seconds, or nearer if it is negative. Coordinates specification §5. */
+  /**
+   * Moves the position `force` seconds away from a point, or towards it if `force` is negative
+   * (coordinates specification §5).
+   */
   #applyForce(force: number, from: Vector, fromHeight: number): void {
     const position = this.#position;
     const direction = this.#direction;

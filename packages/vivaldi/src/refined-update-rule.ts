@@ -1,19 +1,18 @@
 /**
- * The default way to move a position. It makes the same kind of step as the reference, and then uses some
- * recent samples again. Members measure only about one RTT per second, so it is worth using each sample
- * several times. With sixteen such *replays* a member is as accurate after 100 samples as the reference
- * after about 300.
+ * The default update rule: Vivaldi with sample replay. A member measures only about one RTT per
+ * second, so each observation also replays some recent samples to speed up convergence. See the
+ * package README ("Accuracy") for measurements.
  *
- * Deviation: coordinates have the same meaning as in the reference, but a member moves differently:
+ * Deviation: coordinates are compatible with HashiCorp Serf, but are updated differently:
  *
- * - It moves less as its error becomes smaller.
- * - A step changes vector and height in fixed shares, along the gradient of the distance. In the reference,
- *   the height changes in proportion to itself.
- * - The typical RTT of the member limits each step.
- * - The adjustment is calculated from the remembered samples.
+ * - The gain decreases as the error estimate falls.
+ * - Each step follows the distance gradient, and is split between the vector and the height in a
+ *   fixed ratio. In HashiCorp Serf, the change in height is proportional to the current height.
+ * - The median RTT caps the size of each step.
+ * - The adjustment is computed from the stored samples.
  * - Gravity does not change the height.
  *
- * In a cluster in which half of the members move like this, members of the reference become more accurate too
+ * If half of a cluster uses this rule, its HashiCorp Serf members become more accurate too
  * (`test/accuracy.sim.long.test.ts`).
  */
 import type { Coordinate } from "./coordinate.ts";
@@ -26,8 +25,8 @@ import { MedianRttEstimator } from "./median-rtt-estimator.ts";
 import type { RefinementOptions, VivaldiOptions } from "./vivaldi-options.ts";
 
 /**
- * An outlier can always move a member by at least this many typical RTTs, even if its error is small. Its
- * own position may be the wrong one.
+ * A floor on the outlier cap, in median RTTs. A member with a low error estimate must still be able
+ * to move, because an apparent outlier may mean that its own position is wrong.
  */
 const MIN_OUTLIER_RTTS = 0.4;
 
@@ -41,9 +40,9 @@ export class RefinedUpdateRule implements UpdateRule {
   readonly #direction: Float64Array;
   readonly #errorMin: number;
   #replayCursor = 0;
-  /** How many observations there were since the start, the last reset, or since the position was set. */
+  /** The number of observations since the position was last initialised, reset or set. */
   #observations = 0;
-  /** The adjustment before the first of these observations. */
+  /** The adjustment at the time when `#observations` was 0. */
   #adjustmentBefore = 0;
 
   constructor(
@@ -58,7 +57,7 @@ export class RefinedUpdateRule implements UpdateRule {
     this.#random = random;
     this.#samples = new RecentSamples(refinement.memorySize, options.dimensionality);
     this.#direction = new Float64Array(options.dimensionality);
-    // Without a defence, only prevent a division by zero, as in the reference.
+    // Without `defence`, the floor only prevents division by zero, as in HashiCorp Serf.
     this.#errorMin = options.defence?.errorMin ?? 1e-6;
   }
 
@@ -92,7 +91,7 @@ export class RefinedUpdateRule implements UpdateRule {
     this.#adjustmentBefore = this.#position.adjustment;
   }
 
-  /** Uses the next remembered samples again. */
+  /** Replays the next batch of stored samples, in round-robin order. */
   #replay(): void {
     const { count } = this.#samples;
     const replays = Math.min(this.#refinement.replaysPerObservation, count);
@@ -105,12 +104,10 @@ export class RefinedUpdateRule implements UpdateRule {
   }
 
   /**
-   * Moves vector and height by one step for each of `steps` samples, from slot `first` on. For a fresh
-   * sample it first updates the error. Old samples do not change the error, because they say little about
-   * the current accuracy.
+   * Applies `steps` consecutive samples, starting at slot `first`. Only a fresh sample updates the
+   * error estimate, because replayed samples say little about the current accuracy.
    *
-   * An observation has seventeen steps, so this loop must be fast. Everything that does not change is
-   * calculated before it.
+   * This is the hot loop (seventeen steps per observation by default), so invariants are hoisted.
    */
   #applySamples(first: number, steps: number, isFresh: boolean): void {
     const position = this.#position;
@@ -122,8 +119,8 @@ export class RefinedUpdateRule implements UpdateRule {
     const gain = this.#gain(isFresh);
     if (isFresh) this.#updateError(first);
 
-    // Limit the effect of one sample by the typical RTT. The smaller the error, the smaller is the effect
-    // of an outlier. Otherwise many wrong RTTs would move a member away from all others.
+    // Cap each sample's force, so that bogus RTTs cannot push the member away from the cluster. The
+    // cap scales with the median RTT and tightens as the error estimate falls.
     const outlierRtts = outlierFactor * Math.max(position.error, MIN_OUTLIER_RTTS);
     const bound = Math.min(forceLimitRtts, outlierRtts) * this.#medianRtt.seconds;
     const vectorShare = 1 / (1 + heightShare);
@@ -146,14 +143,14 @@ export class RefinedUpdateRule implements UpdateRule {
       let along = move;
       if (length > coincidence) {
         along = move * vectorShare;
-        // Multiply by the reciprocal: the processor can calculate it at the same time as the force.
+        // Multiply by the reciprocal, which the CPU can compute in parallel with the force.
         samples.moveFrom(slot, vector, along * (1 / length));
         height = Math.max(height + heightShare * along, heightMinSeconds);
       } else {
         this.#moveInRandomDirection(move);
       }
-      // The step was along the line between the points, so the new distance needs no second square root.
-      // Residuals are limited, because a few outliers would otherwise determine their mean, the adjustment.
+      // The step is along the line between the points, so the new distance needs no square root.
+      // Clamp the residual, so that a few outliers cannot dominate the adjustment.
       const residual = rtt - otherHeight - (Math.abs(length + along) + height);
       samples.setResidual(slot, residual > bound ? bound : residual < -bound ? -bound : residual);
       slot = slot + 1 < count ? slot + 1 : 0;
@@ -162,8 +159,8 @@ export class RefinedUpdateRule implements UpdateRule {
   }
 
   /**
-   * How far to move: the least gain for a small error, and more for a larger one. It is at most 1, because
-   * a longer step would go past the measured distance.
+   * Returns the base gain plus a boost that grows with the error estimate. The gain is capped at 1
+   * to avoid overshooting the measured distance.
    */
   #gain(isFresh: boolean): number {
     const { replayGain, gainBoost, settledError } = this.#refinement;
@@ -189,7 +186,7 @@ export class RefinedUpdateRule implements UpdateRule {
     position.error = Math.min(Math.max(newError, this.#errorMin), errorMax);
   }
 
-  /** Moves only the vector, in a random direction, away from a member at the same point. */
+  /** Moves the vector in a random direction, to separate two coincident members. */
   #moveInRandomDirection(move: number): void {
     const { vector } = this.#position;
     const direction = this.#direction;
@@ -203,14 +200,14 @@ export class RefinedUpdateRule implements UpdateRule {
     if (this.#options.adjustmentWindowSize === 0) return;
     const samples = this.#samples;
     const mean = samples.residualSumSeconds / samples.count;
-    // The old adjustment counts less with every observation.
+    // Blend gradually from the initial adjustment to the measured adjustment.
     const trust = this.#observations / (this.#observations + this.#refinement.adjustmentPrior);
     this.#position.adjustment = (mean / 2) * trust + this.#adjustmentBefore * (1 - trust);
   }
 
   /**
-   * Moves towards the origin as in the reference: by (g/ρ)² seconds at g seconds from the origin. This
-   * multiplies the vector by 1 − g/ρ². It never goes past the origin.
+   * Pulls the vector towards the origin by (g/ρ)², where g is its magnitude, as HashiCorp Serf
+   * does. This equals scaling by 1 − g/ρ². The factor is clamped at 0 to avoid overshooting.
    */
   #applyGravity(): void {
     const vector = this.#position.vector;

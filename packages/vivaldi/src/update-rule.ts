@@ -1,15 +1,15 @@
 import type { Coordinate } from "./coordinate.ts";
 
 /**
- * How observations move a position. There are two implementations: `reference-update-rule.ts`, equal to the
- * reference to the last bit, and `refined-update-rule.ts`, the default.
+ * A strategy for updating the position from observations. `reference-update-rule.ts` matches
+ * HashiCorp Serf bit for bit, and `refined-update-rule.ts` is the default.
  */
 export interface UpdateRule {
   /**
-   * Moves the position by one checked and filtered observation. The index of a member is small and stable.
+   * Applies a validated, filtered observation. `memberIndex` is assigned by `LatencyFilter`.
    */
   observe(memberIndex: number, other: Coordinate, rttSeconds: number): void;
-  /** Forgets the samples of this member. Its index may then belong to another one. */
+  /** Drops a member's samples, so that its index can be reused. */
   forget(memberIndex: number): void;
   /** Called when the position was set back to the origin. */
   handleReset(): void;
@@ -17,5 +17,8 @@ export interface UpdateRule {
   handlePlaced(): void;
 }
 
-/** Shorter RTTs count as this, so that errors stay finite. Source: coordinates specification §1, ε. */
+/**
+ * RTTs are clamped to this minimum to keep relative errors finite. Source: coordinates
+ * specification §1, ε.
+ */
 export const RTT_MIN_SECONDS = 1e-6;

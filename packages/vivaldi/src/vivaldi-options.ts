@@ -1,72 +1,80 @@
 /**
- * All settings, with two complete sets: {@link defaultVivaldiOptions} for normal use, and {@link
- * referenceVivaldiOptions} for comparison. Members with different settings work together.
+ * The Vivaldi options and two presets: {@link defaultVivaldiOptions} for normal use, and {@link
+ * referenceVivaldiOptions} for comparison. The presets can be mixed in one cluster. The counterpart
+ * in HashiCorp Serf is `coordinate/config.go`.
  */
 import type { EvenMedian } from "./latency-filter.ts";
 
 /** Options that protect against bad input. Without them, only NaN and infinity are rejected. */
 export interface DefenceOptions {
-  /** The maximum accepted vector magnitude, adjustment and height, in seconds. */
+  /** The maximum accepted vector magnitude, adjustment and height, in seconds. Default 10. */
   readonly coordinateBoundSeconds: number;
   /**
    * The lower bound for every member's error estimate, including the local member's. Smaller remote
    * values are clamped to it. Without this bound, a member could move other coordinates arbitrarily
-   * far by advertising an error of 0 or less.
+   * far by advertising an error of 0 or less. Default 0.001.
    */
   readonly errorMin: number;
   /**
    * The minimum error estimate of a restored coordinate, since the network may have changed after
-   * it was saved.
+   * it was saved. Default 0.5.
    */
   readonly restoredErrorMin: number;
 }
 
 /**
  * Settings that make coordinates accurate after fewer samples. Without them, there is one step per
- * observation, as in the reference.
+ * observation, as in HashiCorp Serf.
  *
- * Source of the memory of recent samples: Ledlie, Gardner, Seltzer, NSDI 2007 §5. The numbers were chosen
- * with a measured RTT matrix and with networks of a few regions (package README), and checked in the
- * simulations of the coordinates specification §7.
+ * Source: sample replay follows Ledlie, Gardner, Seltzer, NSDI 2007 §5. The defaults were tuned on
+ * a measured RTT matrix and on simulated multi-region networks (see the package README), and
+ * validated with the simulations in coordinates specification §7.
  */
 export interface RefinementOptions {
   /**
    * The number of members whose latest coordinate and RTT are stored, at least 1. The oldest entry
-   * is evicted first.
+   * is evicted first. Default 128.
    */
   readonly memorySize: number;
-  /** The number of stored samples replayed on each observation. Each replay costs CPU time. */
+  /**
+   * The number of stored samples replayed on each observation. Each replay costs CPU time. Default
+   * 16.
+   */
   readonly replaysPerObservation: number;
-  /** How strongly a replayed sample moves the position. New samples use `positionGain` instead. */
+  /**
+   * How strongly a replayed sample moves the position. New samples use `positionGain` instead.
+   * Default 0.08.
+   */
   readonly replayGain: number;
   /**
    * Makes an inaccurate coordinate move faster. The amount by which the error estimate exceeds
    * `settledError` is multiplied by this value and added to `positionGain` and `replayGain`.
+   * Default 0.3.
    */
   readonly gainBoost: number;
-  /** The error estimate above which `gainBoost` takes effect. */
+  /** The error estimate above which `gainBoost` takes effect. Default 0.15. */
   readonly settledError: number;
   /**
    * How much a sample changes the height, relative to how much it moves the position vector. A
-   * value of 1 corresponds to plain gradient descent on the distance.
+   * value of 1 corresponds to plain gradient descent on the distance. Default 0.1.
    */
   readonly heightShare: number;
-  /** The cap on a sample's relative error, which limits the effect of an outlier. */
+  /** The cap on a sample's relative error, which limits the effect of an outlier. Default 2. */
   readonly sampleErrorMax: number;
   /**
    * Limits the effect of an outlier. The force that one sample applies to the coordinate is capped
-   * at the product of this factor, the local member's typical RTT and its error estimate. An error
-   * estimate below 0.4 counts as 0.4.
+   * at the product of this factor, the local member's median RTT and its error estimate. An error
+   * estimate below 0.4 counts as 0.4. Default 1.
    */
   readonly outlierFactor: number;
   /**
    * The maximum force that one sample applies to the coordinate, as a multiple of the local
-   * member's typical RTT.
+   * member's median RTT. Default 1.
    */
   readonly forceLimitRtts: number;
   /**
    * Phases the adjustment in gradually. After this many observations, the computed adjustment is
-   * applied at half its full weight.
+   * applied at half its full weight. Default 40.
    */
   readonly adjustmentPrior: number;
   /**
@@ -78,49 +86,52 @@ export interface RefinementOptions {
 
 /** The parameters of the Vivaldi algorithm. */
 export interface VivaldiOptions {
-  /** The number of dimensions, from 1 to 64. Serf clusters use 8 and reject any other value. */
+  /**
+   * The number of dimensions, from 1 to 64. Serf clusters use 8 and reject any other value. Default
+   * 8.
+   */
   readonly dimensionality: number;
-  /** The initial and maximum error estimate (VivaldiErrorMax). */
+  /** The initial and maximum error estimate (VivaldiErrorMax). Default 1.5. */
   readonly errorMax: number;
   /**
    * How strongly one observation changes the error estimate, in `(0, 1]` (VivaldiCE, or c_e in the
-   * Vivaldi paper, SIGCOMM 2004).
+   * Vivaldi paper, SIGCOMM 2004). Default 0.25.
    */
   readonly errorGain: number;
   /**
    * How strongly one observation moves the position, in `(0, 1]` (VivaldiCC, or c_c in the Vivaldi
-   * paper).
+   * paper). Default 0.25.
    */
   readonly positionGain: number;
   /**
    * The number of samples used to compute the adjustment, a correction that is added to RTT
    * estimates. If `refinement` is set, the window size is ignored and all stored samples are used.
-   * In either case, 0 disables the adjustment.
+   * In either case, 0 disables the adjustment. Default 20.
    */
   readonly adjustmentWindowSize: number;
   /**
    * The initial and minimum height in seconds (HeightMin). The height models the latency of a
-   * member's access link.
+   * member's access link. Default 0.00001.
    */
   readonly heightMinSeconds: number;
   /**
    * The number of RTT samples kept per member for the median filter, from 1 to 64
-   * (LatencyFilterSize).
+   * (LatencyFilterSize). Default 5.
    */
   readonly latencyFilterSize: number;
   /**
    * Whether the lower or the upper of the two middle samples is used as the median when the number
-   * of samples is even. HashiCorp Serf uses `upper`.
+   * of samples is even. HashiCorp Serf uses `upper`. Default `lower`.
    */
   readonly latencyFilterEvenMedian: EvenMedian;
   /**
    * Controls gravity, a pull towards the origin that keeps the coordinates from drifting
-   * (GravityRho). A higher value makes the pull weaker.
+   * (GravityRho). A higher value makes the pull weaker. Default 60.
    */
   readonly gravityRho: number;
   /**
    * The maximum number of members with RTT samples. At the limit, the member that was added first
-   * is evicted.
+   * is evicted. Default 65,536.
    */
   readonly trackedMembersLimit: number;
   /** Protection against bad input. */
@@ -146,7 +157,7 @@ export interface VivaldiOptionsInput extends Partial<
 /**
  * The settings used by HashiCorp Serf. Results are bit-for-bit identical, including its weaknesses.
  *
- * Source: coordinates specification §1. `trackedMembersLimit` is ours: the reference has none.
+ * Source: coordinates specification §1. HashiCorp Serf has no `trackedMembersLimit`.
  */
 export const referenceVivaldiOptions: VivaldiOptions = Object.freeze({
   dimensionality: 8,
@@ -164,8 +175,8 @@ export const referenceVivaldiOptions: VivaldiOptions = Object.freeze({
 /**
  * The recommended settings, which resist bad input and converge in fewer samples.
  *
- * Deviation: the reference's options are these without `defence` and `refinement`, with the
- * upper median and a gravity of 150.
+ * Deviation: HashiCorp Serf has no `defence` or `refinement`. It uses the upper median of 3
+ * samples, and a `gravityRho` of 150.
  */
 export const defaultVivaldiOptions: VivaldiOptions = Object.freeze({
   ...referenceVivaldiOptions,
@@ -221,7 +232,8 @@ function overridden<Options extends object>(defaults: Options, given: object): O
 /**
  * Fills in the omitted options and validates the result.
  *
- * @throws {TypeError} if partial options contain an unknown name, since the default would hide the typo.
+ * @throws {TypeError} if partial options contain an unknown name, since the default would hide the
+ *   typo.
  * @throws {RangeError} if a value is out of range.
  */
 export function resolveVivaldiOptions(given: VivaldiOptionsInput): VivaldiOptions {
@@ -245,7 +257,7 @@ function checkNames(prefix: string, given: object = {}, defaults: object = {}): 
   throw new TypeError(`${prefix}${unknown} is not an option: expected one of ${known}`);
 }
 
-/** @throws {RangeError} naming the first option that cannot work, its value and its bounds. */
+/** @throws {RangeError} for the first option that is out of range. */
 function checkVivaldiOptions(options: VivaldiOptions): void {
   requireInteger("dimensionality", options.dimensionality, 1, 64);
   requireWithin("errorMax", options.errorMax, Number.MIN_VALUE, 1e3);
@@ -285,7 +297,7 @@ function requireInteger(name: string, value: number, min: number, max: number): 
 }
 
 function requireWithin(name: string, value: number, min: number, max: number): void {
-  // Written so that NaN fails.
+  // NaN fails both comparisons, so it is rejected too.
   if (value >= min && value <= max) return;
   const least = min === Number.MIN_VALUE ? "> 0" : `>= ${min}`;
   throw new RangeError(`${name} must be a number ${least} and <= ${max}, got ${value}`);

@@ -1,6 +1,6 @@
 /**
- * On RTTs measured among 490 PlanetLab members. The figures for the reference come from its
- * own code; the table in the README from `bench/accuracy-table.ts`.
+ * Accuracy tests, mostly on RTTs measured between 490 PlanetLab hosts. The baseline values were
+ * produced by HashiCorp Serf's own code. `bench/accuracy-table.ts` generates the README's table.
  */
 import { describe, expect, it } from "vitest";
 import { SeededRandom, seeds } from "@x/simulator";
@@ -32,7 +32,7 @@ const allDefault = (): VivaldiOptions => defaultVivaldiOptions;
 const isReference = (member: number): boolean => member % 2 === 1;
 
 describe("Median relative error on a measured network", { timeout: 300_000 }, () => {
-  it("is the reference's with its settings: 0.104 after 100 samples each, 0.069 after 1,000", () => {
+  it("matches HashiCorp Serf with the same settings: 0.104 after 100 samples, 0.069 after 1,000", () => {
     const population = populationOf(allReference);
 
     population.run(100);
@@ -60,7 +60,7 @@ describe("Median relative error on a measured network", { timeout: 300_000 }, ()
     expect(late.p90).toBeLessThan(0.25);
   });
 
-  it("is better than the reference's on noisy samples, too", () => {
+  it("is lower than HashiCorp Serf's on noisy samples", () => {
     const slices = planetLabSlices();
     const [reference, ours] = [allReference, allDefault].map((optionsOf) => {
       const population = new Population({ seed: 1, truth, slices, optionsOf });
@@ -74,7 +74,7 @@ describe("Median relative error on a measured network", { timeout: 300_000 }, ()
     expect(ours?.late).toBeLessThan((reference?.late ?? 0) * 0.9);
   });
 
-  it("falls for reference members when half of the cluster runs the default settings", () => {
+  it("falls for HashiCorp Serf members when half of the cluster uses the default settings", () => {
     const pure = populationOf(allReference);
     const mixed = populationOf((member) =>
       isReference(member) ? referenceVivaldiOptions : defaultVivaldiOptions,
@@ -93,7 +93,7 @@ describe("Median relative error on a measured network", { timeout: 300_000 }, ()
   });
 });
 
-describe("Reference members in a site network with delays of some ten per cent", () => {
+describe("HashiCorp Serf members on a network with about 10 % jitter", () => {
   it.each([
     ["grid", gridMatrix()],
     ["two sites", splitMatrix()],
@@ -121,7 +121,7 @@ describe("Reference members in a site network with delays of some ten per cent",
 });
 
 describe("With the default settings", { timeout: 300_000 }, () => {
-  it("the error rises when the network changes, sooner than in the reference (§10 no. 7)", () => {
+  it("coordinates adapt to a network change faster than in HashiCorp Serf (§10 no. 7)", () => {
     const [reference, ours] = [allReference, allDefault].map((optionsOf) => {
       const population = populationOf(optionsOf, gridMatrix(25, 0.01));
       population.run(500);
@@ -130,26 +130,26 @@ describe("With the default settings", { timeout: 300_000 }, () => {
       return population.accuracy().mean;
     });
 
-    // Six samples of each member: the latency filter alone holds the first two back.
+    // 150 cycles give six samples per peer, and the median filter suppresses the first two.
     expect(ours).toBeLessThan(0.05);
     expect(ours).toBeLessThan(reference ?? 0);
   });
 
-  it("a restored member estimates as well as before at once, a new one does not (§10 no. 9)", () => {
-    // Four samples of a single member say more about chance than about its start.
+  it("a restarted member is accurate immediately only if its coordinate is restored (§10 no. 9)", () => {
+    // Restart 25 members, because the result for a single member would be dominated by noise.
     const restarted = Array.from({ length: 25 }, (_, member) => member);
-    const isOwn = (member: number): boolean => member < restarted.length;
+    const isRestarted = (member: number): boolean => member < restarted.length;
     const restart = (hasSaved: boolean): readonly [before: number, at: number, after: number] => {
       const population = populationOf(allDefault);
       population.run(200);
-      const before = population.accuracy(isOwn).median;
+      const before = population.accuracy(isRestarted).median;
       for (const member of restarted) {
         const saved = population.restart(member);
         if (hasSaved) population.clients[member]?.restore(saved);
       }
-      const at = population.accuracy(isOwn).median;
+      const at = population.accuracy(isRestarted).median;
       population.run(4);
-      return [before, at, population.accuracy(isOwn).median];
+      return [before, at, population.accuracy(isRestarted).median];
     };
 
     const [, fresh, freshAfterFour] = restart(false);
@@ -161,7 +161,7 @@ describe("With the default settings", { timeout: 300_000 }, () => {
     expect(restoredAfterFour).toBeLessThan(freshAfterFour);
   });
 
-  it("members that send wrong coordinates do not harm the others (coordinates specification §10 no. 1)", () => {
+  it("honest members stay accurate despite forged coordinates (coordinates specification §10 no. 1)", () => {
     const network = gridMatrix(25, 0.001);
     const isHonest = (member: number): boolean => member >= 2;
     const random = new SeededRandom(7);
@@ -193,7 +193,7 @@ describe("On a network of home computers", { timeout: 300_000 }, () => {
   it.each([
     ["steady", undefined, 0.3],
     ["erratic", erraticSlices(homes), 0.4],
-  ])("the median error keeps falling, with %s samples", (_name, slices, least) => {
+  ])("the median error keeps falling, with %s samples", (_name, slices, maxError) => {
     const population = new Population({
       seed: 1,
       truth: homes,
@@ -207,6 +207,6 @@ describe("On a network of home computers", { timeout: 300_000 }, () => {
     const late = population.accuracy().median;
 
     expect(late).toBeLessThan(early);
-    expect(late).toBeLessThan(least);
+    expect(late).toBeLessThan(maxError);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { AdjustmentWindow } from "../src/adjustment-window.ts";
 
 describe("AdjustmentWindow", () => {
-  it("builds up over the first window, since it divides by twice its size from the start", () => {
+  it("ramps up the adjustment while the window fills", () => {
     const window = new AdjustmentWindow(4);
 
     const adjustments = [0.008, 0.008, 0.008, 0.008, 0.008].map((residual) =>
@@ -12,7 +12,7 @@ describe("AdjustmentWindow", () => {
     expect(adjustments).toEqual([0.001, 0.002, 0.003, 0.004, 0.004]);
   });
 
-  it("forgets what is older than the window", () => {
+  it("discards residuals that leave the window", () => {
     const window = new AdjustmentWindow(2);
     window.observe(1000);
 

@@ -1,6 +1,7 @@
 /**
- * The simulations of the coordinates specification §7. The reference's own bounds fit one seed of
- * one generator, so these are held against the spread of its algorithm over 1,000 seeds.
+ * The convergence simulations of coordinates specification §7. HashiCorp Serf's test thresholds
+ * only hold for one random seed, so these tests compare against its error distribution over 1,000
+ * seeds.
  */
 import { describe, expect, it } from "vitest";
 import { seeds } from "@x/simulator";
@@ -21,7 +22,7 @@ interface Spread {
   readonly network: string;
   readonly truth: LatencyMatrix;
   readonly dimensionality: number;
-  /** Of the reference's algorithm: medians and 99th percentiles of the average and the largest error. */
+  /** Percentiles, across seeds, of HashiCorp Serf's mean and maximum error. */
   readonly mean: { readonly p50: number; readonly p99: number };
   readonly max: { readonly p50: number; readonly p99: number };
 }
@@ -64,7 +65,7 @@ const spreads: readonly Spread[] = [
   },
 ];
 
-function settle(spread: Spread, options: VivaldiOptions, seed: number): Population {
+function converge(spread: Spread, options: VivaldiOptions, seed: number): Population {
   const { truth, dimensionality } = spread;
   const population = new Population({
     seed,
@@ -76,17 +77,17 @@ function settle(spread: Spread, options: VivaldiOptions, seed: number): Populati
 }
 
 function accuracies(spread: Spread, options: VivaldiOptions, count: number): readonly Accuracy[] {
-  return seeds(count).map((seed) => settle(spread, options, seed).accuracy());
+  return seeds(count).map((seed) => converge(spread, options, seed).accuracy());
 }
 
 describe(
-  "The reference's settings settle as the reference does, over 100 seeds",
+  "referenceVivaldiOptions converges like HashiCorp Serf over 100 seeds",
   { timeout: 300_000 },
   () => {
     it.each(spreads)("$network", (spread) => {
       const results = accuracies(spread, referenceVivaldiOptions, 100);
 
-      // 99th percentiles are passed by one seed in a hundred, and each of two columns has its own.
+      // About one seed in 100 should exceed each of the two 99th percentiles, so allow three.
       const beyond = results.filter(
         ({ mean, max }) => mean > spread.mean.p99 || max > spread.max.p99,
       );
@@ -97,9 +98,9 @@ describe(
   },
 );
 
-describe("The default settings settle better, over 12 seeds", { timeout: 300_000 }, () => {
+describe("Convergence of the default settings over 12 seeds", { timeout: 300_000 }, () => {
   it.each(spreads.filter(({ network }) => network !== "Split"))(
-    "$network: every seed is more accurate than the reference's median",
+    "$network: every seed is more accurate than HashiCorp Serf's median",
     (spread) => {
       const results = accuracies(spread, defaultVivaldiOptions, 12);
 
@@ -108,7 +109,7 @@ describe("The default settings settle better, over 12 seeds", { timeout: 300_000
     },
   );
 
-  it("Split: every seed has a mean error below 2 %, where the reference is nearly exact", () => {
+  it("Split: every seed has a mean error below 2 %, where HashiCorp Serf is nearly exact", () => {
     const [split] = spreads.filter(({ network }) => network === "Split");
     if (split === undefined) expect.fail("Split is in the table");
 
@@ -123,11 +124,11 @@ describe.each([
   ["reference", referenceVivaldiOptions],
   ["default", defaultVivaldiOptions],
 ])("With %s settings", (_name, options) => {
-  it("a member far from all others has a large height, and they do not (coordinates specification §7, Height)", () => {
+  it("only the member that is far from all peers gets a large height (coordinates specification §7, Height)", () => {
     const [height] = spreads.filter(({ network }) => network === "Height");
     if (height === undefined) expect.fail("Height is in the table");
 
-    const [high, ...flat] = settle(height, options, 1).clients.map(
+    const [high, ...flat] = converge(height, options, 1).clients.map(
       ({ coordinate }) => coordinate.height,
     );
 
@@ -135,7 +136,7 @@ describe.each([
     expect(Math.max(...flat)).toBeLessThan(0.05 * 0.1);
   });
 
-  it("a cluster that starts off the origin is drawn to it (coordinates specification §7, Drift)", () => {
+  it("gravity pulls an off-centre cluster towards the origin (coordinates specification §7, Drift)", () => {
     const ratios = seeds(options === referenceVivaldiOptions ? 9 : 3).map((seed) =>
       driftRatio(options, seed),
     );
@@ -145,7 +146,10 @@ describe.each([
   });
 });
 
-/** Four members in a corner of the plane, one diagonal: how far the middle has come home. */
+/**
+ * Simulates four members that start off-centre. Returns the fraction of the cluster's distance from
+ * the origin that remains after 10,000 cycles.
+ */
 function driftRatio(options: VivaldiOptions, seed: number): number {
   const side = 0.5;
   const truth: LatencyMatrix = { size: 4, rttSeconds: new Float64Array(16).fill(side) };
@@ -171,12 +175,12 @@ function driftRatio(options: VivaldiOptions, seed: number): number {
   });
 
   population.run(1000);
-  const before = distanceOfMiddle(population);
+  const before = centreOffset(population);
   population.run(10_000);
-  return distanceOfMiddle(population) / before;
+  return centreOffset(population) / before;
 }
 
-function distanceOfMiddle(population: Population): number {
+function centreOffset(population: Population): number {
   const middle = [0, 1].map((axis) => {
     const values = population.clients.map(({ coordinate }) => coordinate.vector[axis] ?? 0);
     return (Math.min(...values) + Math.max(...values)) / 2;

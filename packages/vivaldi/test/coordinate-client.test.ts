@@ -25,7 +25,7 @@ describe("CoordinateClient", () => {
   it.each([
     ["default", defaultVivaldiOptions],
     ["reference", referenceVivaldiOptions],
-  ])("starts at the origin and knows nothing (%s options)", (_name, options) => {
+  ])("starts at the origin with zeroed stats (%s options)", (_name, options) => {
     const client = clientOf(options);
 
     expect(client.coordinate).toEqual(origin);
@@ -39,7 +39,7 @@ describe("CoordinateClient", () => {
     });
   });
 
-  it("gives out coordinates that later observations do not change", () => {
+  it("returns snapshots that later observations do not change", () => {
     const client = clientOf();
     const before = client.coordinate;
     const copy = structuredClone(before);
@@ -54,7 +54,7 @@ describe("CoordinateClient", () => {
   it.each([
     ["default", defaultVivaldiOptions],
     ["reference", referenceVivaldiOptions],
-  ])("moves towards what it measures (%s options)", (_name, options) => {
+  ])("converges on the measured RTT (%s options)", (_name, options) => {
     const client = clientOf(options);
     const missedBefore = Math.abs(client.distanceTo(elsewhere) - 0.08);
 
@@ -65,7 +65,7 @@ describe("CoordinateClient", () => {
     expect(client.stats.accepted).toBe(50);
   });
 
-  it("is pushed down by a longer RTT than expected from above (coordinates specification §9)", () => {
+  it("moves away from a peer whose RTT exceeds the estimate (coordinates specification §9)", () => {
     const client = clientOf({ ...referenceVivaldiOptions, dimensionality: 3 });
 
     client.observe("a", { vector: [0, 0, 0.001], error: 1.5, adjustment: 0, height: 0 }, 0.01);
@@ -84,7 +84,7 @@ describe("CoordinateClient", () => {
     expect(client.coordinate.height).toBeCloseTo(origin.height, 9);
   });
 
-  it("does the same twice with the same input", () => {
+  it("is deterministic", () => {
     const [one, other] = [clientOf(), clientOf()];
 
     for (const client of [one, other]) {
@@ -97,7 +97,7 @@ describe("CoordinateClient", () => {
   });
 });
 
-describe("CoordinateClient refuses, changing nothing,", () => {
+describe("CoordinateClient input validation", () => {
   const hostile: readonly (readonly [string, Coordinate, number, string])[] = [
     ["NaN in the vector", { ...elsewhere, vector: [NaN, 0, 0, 0, 0, 0, 0, 0] }, 0.1, "not-finite"],
     ["an infinite height", { ...elsewhere, height: Infinity }, 0.1, "not-finite"],
@@ -111,19 +111,22 @@ describe("CoordinateClient refuses, changing nothing,", () => {
     ["a NaN RTT", elsewhere, NaN, "rtt-out-of-range"],
   ];
 
-  it.each(hostile)("%s", (_title, coordinate, rttSeconds, reason) => {
-    for (const options of [defaultVivaldiOptions, referenceVivaldiOptions]) {
-      const client = clientOf(options);
-      client.observe("a", elsewhere, 0.05);
-      const before = client.coordinate;
+  it.each(hostile)(
+    "rejects %s and keeps its coordinate",
+    (_title, coordinate, rttSeconds, reason) => {
+      for (const options of [defaultVivaldiOptions, referenceVivaldiOptions]) {
+        const client = clientOf(options);
+        client.observe("a", elsewhere, 0.05);
+        const before = client.coordinate;
 
-      const outcome = client.observe("a", coordinate, rttSeconds);
+        const outcome = client.observe("a", coordinate, rttSeconds);
 
-      expect(outcome).toEqual({ kind: "rejected", reason });
-      expect(client.coordinate).toBe(before);
-      expect(client.stats).toMatchObject({ accepted: 1, rejected: 1 });
-    }
-  });
+        expect(outcome).toEqual({ kind: "rejected", reason });
+        expect(client.coordinate).toBe(before);
+        expect(client.stats).toMatchObject({ accepted: 1, rejected: 1 });
+      }
+    },
+  );
 
   it.each([
     ["a negative height", { ...elsewhere, height: -0.001 }],
@@ -131,7 +134,7 @@ describe("CoordinateClient refuses, changing nothing,", () => {
     ["an adjustment beyond every RTT", { ...elsewhere, adjustment: -10.1 }],
     ["a vector beyond every RTT", { ...elsewhere, vector: [8, 8, 0, 0, 0, 0, 0, 0] }],
     ["numbers whose square is infinite", { ...elsewhere, vector: [1e200, 0, 0, 0, 0, 0, 0, 0] }],
-  ])("%s, which the reference believes (coordinates specification §10 no. 1)", (_title, lie) => {
+  ])("rejects %s, unlike HashiCorp Serf (coordinates specification §10 no. 1)", (_title, lie) => {
     const defended = clientOf();
     const before = defended.coordinate;
 
@@ -140,7 +143,7 @@ describe("CoordinateClient refuses, changing nothing,", () => {
     expect(clientOf(referenceVivaldiOptions).observe("a", lie, 0.1).kind).toBe("accepted");
   });
 
-  it("nothing at the bounds themselves", () => {
+  it("accepts values exactly at the bounds", () => {
     const client = clientOf();
     const extreme = {
       vector: [6, -8, 0, 0, 0, 0, 0, 0],
@@ -156,8 +159,8 @@ describe("CoordinateClient refuses, changing nothing,", () => {
   });
 });
 
-describe("CoordinateClient keeps its health", () => {
-  it("goes back to the origin when its state is not finite, and counts it (coordinates specification §9)", () => {
+describe("CoordinateClient recovery from non-finite state", () => {
+  it("resets to the origin and counts the reset (coordinates specification §9)", () => {
     for (const options of [defaultVivaldiOptions, referenceVivaldiOptions]) {
       const client = clientOf(options);
       forcePosition(client, { ...elsewhere, vector: [NaN, 0, 0, 0, 0, 0, 0, 0] });
@@ -170,7 +173,7 @@ describe("CoordinateClient keeps its health", () => {
     }
   });
 
-  it("starts without old corrections after a reset (coordinates specification §10 no. 6)", () => {
+  it("discards the old adjustment on a reset (coordinates specification §10 no. 6)", () => {
     const client = clientOf();
     for (let probe = 0; probe < 40; probe++) client.observe("a", elsewhere, 0.2);
     forcePosition(client, { ...elsewhere, height: NaN });
@@ -182,7 +185,7 @@ describe("CoordinateClient keeps its health", () => {
     expect(Math.abs(client.coordinate.adjustment)).toBeLessThan(0.001);
   });
 
-  it("resets once in the reference's way for a coordinate of 1e200 seconds, never in ours", () => {
+  it("resets on a peer coordinate of 1e200 seconds only with referenceVivaldiOptions", () => {
     const absurd = { ...elsewhere, vector: [1e200, 0, 0, 0, 0, 0, 0, 0] };
     const [reference, defended] = [clientOf(referenceVivaldiOptions), clientOf()];
 
@@ -194,8 +197,8 @@ describe("CoordinateClient keeps its health", () => {
   });
 });
 
-describe("CoordinateClient tracks members", () => {
-  it("up to its limit, and forgets the one tracked longest at the moment it is reached", () => {
+describe("CoordinateClient member tracking", () => {
+  it("evicts the oldest member at trackedMembersLimit", () => {
     const client = clientOf({ ...defaultVivaldiOptions, trackedMembersLimit: 3 });
 
     for (const memberName of ["a", "b", "c", "d"]) client.observe(memberName, elsewhere, 0.05);
@@ -206,7 +209,7 @@ describe("CoordinateClient tracks members", () => {
     expect(client.stats.trackedMembers).toBe(2);
   });
 
-  it("and forgets one on request, with its samples", () => {
+  it("drops a member's samples on forget", () => {
     const client = clientOf();
     for (let probe = 0; probe < 20; probe++) {
       client.observe("liar", { ...elsewhere, vector: [1, 0, 0, 0, 0, 0, 0, 0] }, 0.3);
@@ -219,7 +222,7 @@ describe("CoordinateClient tracks members", () => {
     expect(client.distanceTo(elsewhere)).toBeCloseTo(0.05, 3);
   });
 
-  it("so that it stops pulling at once, and not only when its sample expires", () => {
+  it("stops replaying a forgotten member's sample immediately", () => {
     const [forgetting, keeping] = [clientOf(), clientOf()];
     for (const client of [forgetting, keeping]) {
       client.observe("a", elsewhere, 0.05);
@@ -234,8 +237,8 @@ describe("CoordinateClient tracks members", () => {
   });
 });
 
-describe("CoordinateClient takes up a saved coordinate", () => {
-  it("with its error raised, so that it is estimated well but not relied upon", () => {
+describe("CoordinateClient.restore", () => {
+  it("raises the error estimate to restoredErrorMin", () => {
     const client = clientOf();
 
     expect(client.restore({ ...elsewhere, error: 0.05 })).toEqual({ kind: "accepted" });
@@ -243,7 +246,7 @@ describe("CoordinateClient takes up a saved coordinate", () => {
     expect(client.coordinate).toEqual({ ...elsewhere, error: 0.5 });
   });
 
-  it("and keeps a larger error, up to the ceiling", () => {
+  it("keeps a larger error estimate, up to errorMax", () => {
     const client = clientOf();
     client.restore({ ...elsewhere, error: 0.9 });
     expect(client.coordinate.error).toBe(0.9);
@@ -253,7 +256,7 @@ describe("CoordinateClient takes up a saved coordinate", () => {
     expect(client.coordinate.error).toBe(1.5);
   });
 
-  it("with an error of 1.5 where no defence says otherwise", () => {
+  it("sets the error estimate to errorMax if defence is disabled", () => {
     const client = clientOf(referenceVivaldiOptions);
 
     client.restore({ ...elsewhere, error: 0.05 });
@@ -266,7 +269,7 @@ describe("CoordinateClient takes up a saved coordinate", () => {
     ["not-finite", { ...elsewhere, height: NaN }],
     ["dimension-mismatch", { ...elsewhere, vector: [1] }],
     ["out-of-bounds", { ...elsewhere, height: 1e9 }],
-  ])("or refuses a rotten one: %s", (reason, saved) => {
+  ])("rejects a corrupt coordinate: %s", (reason, saved) => {
     const client = clientOf();
 
     expect(client.restore(saved)).toEqual({ kind: "rejected", reason });
@@ -274,7 +277,7 @@ describe("CoordinateClient takes up a saved coordinate", () => {
     expect(client.stats.rejected).toBe(1);
   });
 
-  it("and keeps its height and adjustment at the next observation", () => {
+  it("preserves the height and adjustment through the next observation", () => {
     const client = clientOf();
     client.restore(elsewhere);
 
@@ -285,8 +288,8 @@ describe("CoordinateClient takes up a saved coordinate", () => {
   });
 });
 
-describe("CoordinateClient can be put anywhere", () => {
-  it("exactly, and works with it", () => {
+describe("CoordinateClient.setCoordinate and distanceTo", () => {
+  it("setCoordinate stores an exact copy", () => {
     const client = clientOf();
 
     expect(client.setCoordinate(elsewhere)).toEqual({ kind: "accepted" });
@@ -295,7 +298,7 @@ describe("CoordinateClient can be put anywhere", () => {
     expect(client.coordinate).not.toBe(elsewhere);
   });
 
-  it("but not with an error so small that it never moves again", () => {
+  it("setCoordinate clamps a zero error so that the coordinate can still move", () => {
     const client = clientOf();
     client.setCoordinate({ ...elsewhere, error: 0 });
     expect(client.coordinate.error).toBe(0.001);
@@ -305,7 +308,7 @@ describe("CoordinateClient can be put anywhere", () => {
     expect(client.distanceTo(origin)).toBeGreaterThan(0.024);
   });
 
-  it("but not to an invalid coordinate", () => {
+  it("setCoordinate rejects an invalid coordinate", () => {
     const client = clientOf();
 
     expect(client.setCoordinate({ ...elsewhere, adjustment: NaN }).kind).toBe("rejected");
@@ -313,13 +316,13 @@ describe("CoordinateClient can be put anywhere", () => {
     expect(client.coordinate).toEqual(origin);
   });
 
-  it("and then to measure to another space throws, which is a mistake of the caller", () => {
+  it("distanceTo throws on a dimensionality mismatch", () => {
     expect(() => clientOf().distanceTo({ ...elsewhere, vector: [0, 0] })).toThrow(RangeError);
   });
 });
 
 describe("measuredRttSeconds", () => {
-  it("is the median of the last accepted samples of one member, until that is forgotten", () => {
+  it("returns the median of a member's recent samples until the member is forgotten", () => {
     const client = new CoordinateClient();
     const { coordinate } = new CoordinateClient();
     const after = (...rtts: number[]): number | undefined => {

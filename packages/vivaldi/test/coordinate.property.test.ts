@@ -24,20 +24,20 @@ const pair = fc
   .chain((dimensionality) => fc.tuple(coordinate(dimensionality), coordinate(dimensionality)));
 
 describe("Estimated RTT", () => {
-  it("commutes", () => {
+  it("is symmetric", () => {
     fc.assert(
       fc.property(pair, ([a, b]) => {
-        // Where the corrections cancel the distance, the last bit decides whether they count at all.
+        // Skip adjusted distances near zero, where rounding decides whether adjustments apply.
         const adjusted = rawDistanceSeconds(a, b) + a.adjustment + b.adjustment;
         fc.pre(Math.abs(adjusted) > 1e-9);
-        // Sums of four terms differ in the last bit with their order: one nanosecond at most.
+        // Floating-point addition is not associative, so allow a difference of one nanosecond.
         const difference = estimatedRttNanoseconds(a, b) - estimatedRttNanoseconds(b, a);
         expect(Math.abs(difference)).toBeLessThanOrEqual(1);
       }),
     );
   });
 
-  it("is never negative while heights are not", () => {
+  it("is non-negative for non-negative heights", () => {
     fc.assert(
       fc.property(pair, ([a, b]) => {
         expect(estimatedRttSeconds(a, b)).toBeGreaterThanOrEqual(0);
@@ -45,7 +45,7 @@ describe("Estimated RTT", () => {
     );
   });
 
-  it("never exceeds the untruncated distance, and by less than a nanosecond", () => {
+  it("is rounded down by less than a nanosecond", () => {
     fc.assert(
       fc.property(pair, ([a, b]) => {
         const adjusted = rawDistanceSeconds(a, b) + a.adjustment + b.adjustment;
@@ -72,7 +72,7 @@ describe("Estimated RTT", () => {
     );
   });
 
-  it("exists exactly between vectors of one length", () => {
+  it("throws if and only if the vectors differ in length", () => {
     const any = fc.integer({ min: 1, max: 4 }).chain(coordinate);
     fc.assert(
       fc.property(any, any, (a, b) => {
@@ -84,7 +84,7 @@ describe("Estimated RTT", () => {
 });
 
 describe("A duration", () => {
-  it("becomes seconds as in the reference: whole seconds and the rest apart, whatever the sign", () => {
+  it("converts to seconds with the same rounding as Go, for either sign", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 12n), max: 10n ** 12n }), (nanoseconds) => {
         const whole = Number(nanoseconds / 1_000_000_000n);
@@ -96,7 +96,7 @@ describe("A duration", () => {
     );
   });
 
-  it("is cut towards zero, and stays within 64 bits, whatever the sign", () => {
+  it("is truncated towards zero and clamped to 64 bits, for either sign", () => {
     expect([1.9999e-9, -1.9999e-9].map(nanosecondsOfSeconds)).toEqual([1, -1]);
     expect([1e200, -1e200].map(nanosecondsOfSeconds)).toEqual([2 ** 63, -(2 ** 63)]);
   });

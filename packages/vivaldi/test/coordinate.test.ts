@@ -11,14 +11,14 @@ import {
 const near: Coordinate = { vector: [-0.5, 1.3, 2.4], error: 1, adjustment: 0, height: 0 };
 const far: Coordinate = { vector: [1.2, -2.3, 3.4], error: 1, adjustment: 0, height: 0 };
 
-describe("The distance of two coordinates", () => {
-  it("is the length of their difference (coordinates specification §9)", () => {
+describe("The distance between two coordinates", () => {
+  it("is the Euclidean distance of their vectors (coordinates specification §9)", () => {
     expect(rawDistanceSeconds(near, far)).toBeCloseTo(4.104875150354758, 12);
     expect(estimatedRttSeconds(near, far)).toBe(4.10487515);
     expect(estimatedRttNanoseconds(near, far)).toBe(4_104_875_150);
   });
 
-  it("is cut towards zero, never rounded up", () => {
+  it("is truncated to whole nanoseconds", () => {
     const a: Coordinate = { vector: [0], error: 1, adjustment: 0, height: 0 };
     const b: Coordinate = { vector: [1.9999e-9], error: 1, adjustment: 0, height: 0 };
 
@@ -43,19 +43,19 @@ describe("The distance of two coordinates", () => {
     expect(estimatedRttSeconds({ ...near, adjustment: -1e6 }, far)).toBe(4.10487515);
   });
 
-  it("is 20 microseconds between two fresh members: two access links", () => {
+  it("is twice the minimum height (20 microseconds) for two new members", () => {
     const fresh: Coordinate = { vector: [0, 0], error: 1.5, adjustment: 0, height: 10e-6 };
 
     expect(estimatedRttNanoseconds(fresh, fresh)).toBe(20_000);
   });
 
-  it("stays within 64-bit nanoseconds, where the reference wraps to -292 years", () => {
+  it("saturates at 64 bits, whereas HashiCorp Serf overflows to -292 years", () => {
     const absurd: Coordinate = { vector: [1e200, 0, 0], error: 1, adjustment: 0, height: 0 };
 
     expect(estimatedRttNanoseconds(near, absurd)).toBe(2 ** 63);
   });
 
-  it("does not exist between spaces of different dimension", () => {
+  it("throws on a dimensionality mismatch", () => {
     const flat: Coordinate = { vector: [0, 0], error: 1, adjustment: 0, height: 0 };
 
     expect(areCompatible(near, flat)).toBe(false);
@@ -75,11 +75,11 @@ describe("A coordinate", () => {
     ["error", { ...near, error: NaN }],
     ["adjustment", { ...near, adjustment: Infinity }],
     ["height", { ...near, height: NaN }],
-  ])("is not finite if its %s is not", (_field, coordinate) => {
+  ])("is not finite if its %s contains NaN or infinity", (_field, coordinate) => {
     expect(isFiniteCoordinate(coordinate)).toBe(false);
   });
 
-  it("is finite whatever its size and signs, as in the reference", () => {
+  it("counts as finite with huge or negative values, as in HashiCorp Serf", () => {
     const odd = { vector: [1e300, -1e300, 0], error: -3, adjustment: -1e9, height: -1 };
 
     expect(isFiniteCoordinate(odd)).toBe(true);

@@ -4,7 +4,7 @@ import { SeededRandom } from "@x/simulator";
 import type { Coordinate } from "@x/vivaldi";
 import { CoordinateClient, defaultVivaldiOptions, isFiniteCoordinate } from "@x/vivaldi";
 
-/** Any 64-bit float, and often special ones. */
+/** Generates arbitrary doubles, biased towards edge cases. */
 const anyNumber = fc.oneof(
   fc.double(),
   fc.constantFrom(NaN, Infinity, -Infinity, -0, Number.MIN_VALUE, Number.MAX_VALUE, 1e-9, -1e-9),
@@ -17,7 +17,7 @@ const anyCoordinate: fc.Arbitrary<Coordinate> = fc.record({
   height: anyNumber,
 });
 
-/** A wrong coordinate within the bounds, which is accepted. */
+/** Generates forged coordinates that pass validation. */
 const plausibleLie: fc.Arbitrary<Coordinate> = fc.record({
   vector: fc.array(fc.double({ min: -3.5, max: 3.5, noNaN: true }), {
     minLength: 8,
@@ -37,8 +37,8 @@ const inputs = fc.array(
   { maxLength: 60 },
 );
 
-describe("Whatever the network sends", () => {
-  it("observe never throws, and others always accept the own coordinate", () => {
+describe("With arbitrary input from peers", () => {
+  it("observe never throws, and the local coordinate stays valid", () => {
     fc.assert(
       fc.property(inputs, fc.integer(), (taken, seed) => {
         const client = new CoordinateClient(
@@ -76,7 +76,7 @@ describe("Whatever the network sends", () => {
     );
   });
 
-  it("one wrong sample moves a member in a rack by less than two of its own RTTs", () => {
+  it("one forged sample moves a member on a 0.5 ms network by less than 1 ms", () => {
     fc.assert(
       fc.property(plausibleLie, fc.double({ min: 0, max: 10, noNaN: true }), (lie, rttSeconds) => {
         const client = new CoordinateClient(defaultVivaldiOptions, () => 0.3);

@@ -6,11 +6,11 @@ function noDraw(): number {
 }
 
 describe("Vectors (coordinates specification §9)", () => {
-  it("have a length", () => {
+  it("magnitude returns the Euclidean norm", () => {
     expect(magnitude([1, -2, 3])).toBe(3.7416573867739413);
   });
 
-  it("point from one point to another at length 1", () => {
+  it("writeUnitVector gives the direction and distance between two points", () => {
     const direction = new Float64Array(3);
 
     const distance = writeUnitVector(direction, [1, 2, 3], [0.5, 0.6, 0.7], noDraw);
@@ -21,7 +21,7 @@ describe("Vectors (coordinates specification §9)", () => {
     ]);
   });
 
-  it("point somewhere at length 1 from a point to itself, and report distance 0", () => {
+  it("writeUnitVector gives a random direction and distance 0 for identical points", () => {
     const draws = [0.9, 0.2, 0.5];
     const direction = new Float64Array(3);
 
@@ -32,7 +32,7 @@ describe("Vectors (coordinates specification §9)", () => {
     expect(draws).toEqual([]);
   });
 
-  it("point along the first axis if chance draws the middle of its range", () => {
+  it("writeUnitVector falls back to the first axis if the random vector is zero", () => {
     const direction = new Float64Array(3);
 
     const distance = writeUnitVector(direction, [1, 1, 1], [1, 1, 1 + 1e-7], () => 0.5);
@@ -41,7 +41,7 @@ describe("Vectors (coordinates specification §9)", () => {
     expect(Array.from(direction)).toEqual([1, 0, 0]);
   });
 
-  it("have no direction at a microsecond, and one beyond it", () => {
+  it("writeUnitVector treats points up to a microsecond apart as coincident", () => {
     const direction = new Float64Array(1);
 
     expect(writeUnitVector(direction, [1e-6], [0], () => 0.25)).toBe(0);
@@ -50,7 +50,7 @@ describe("Vectors (coordinates specification §9)", () => {
     expect(Array.from(direction)).toEqual([1]);
   });
 
-  it("take the first axis where all that chance draws is within a microsecond of its middle", () => {
+  it("writeUnitVector falls back to the first axis if the random vector is nearly zero", () => {
     const direction = new Float64Array(1);
 
     writeUnitVector(direction, [0], [0], () => 0.5 - 2 ** -20);
@@ -58,7 +58,7 @@ describe("Vectors (coordinates specification §9)", () => {
     expect(Array.from(direction)).toEqual([1]);
   });
 
-  it("are finite only if every component is", () => {
+  it("isFiniteVector requires every component to be finite", () => {
     expect(isFiniteVector([1e308, -1e308])).toBe(true);
     expect(isFiniteVector([0, -Infinity, Infinity])).toBe(false);
     expect(isFiniteVector([NaN])).toBe(false);

@@ -29,7 +29,7 @@ describe.each([
     [{ ...valid, error: null }, "not-finite"],
     [{ ...valid, height: "0.001" }, "not-finite"],
     [{ ...valid, adjustment: { valueOf: 1, toString: 1 } }, "not-finite"],
-  ])("%j is refused, and changes nothing", (value, reason) => {
+  ])("rejects %j and keeps the coordinate unchanged", (value, reason) => {
     const sent = value as Coordinate;
     const client = new CoordinateClient(options);
     const before = client.coordinate;
@@ -49,7 +49,7 @@ describe.each([
   });
 });
 
-it("a distance to JSON that was not parsed names that mistake", () => {
+it("distanceTo explains the mistake when it is given unparsed JSON", () => {
   const client = new CoordinateClient();
 
   expect(() => client.distanceTo(JSON.stringify(client.coordinate) as never)).toThrow(
@@ -57,7 +57,7 @@ it("a distance to JSON that was not parsed names that mistake", () => {
   );
 });
 
-it("isCoordinate passes what a client accepts, also as the callback of filter", () => {
+it("isCoordinate accepts the same values as a client, and works as a filter callback", () => {
   const sent: unknown = JSON.parse(JSON.stringify(valid));
   const [flat, far] = [
     { ...valid, vector: [0, 0] },
@@ -71,14 +71,14 @@ it("isCoordinate passes what a client accepts, also as the callback of filter", 
   expect(isCoordinate(far, referenceVivaldiOptions)).toBe(true);
 });
 
-it.each([null, "0.02"])("refuses the RTT %j", (rtt) => {
+it.each([null, "0.02"])("rejects the RTT %j", (rtt) => {
   expect(new CoordinateClient().observe("b", valid, rtt as never)).toEqual({
     kind: "rejected",
     reason: "rtt-out-of-range",
   });
 });
 
-it("learns without any argument, also from a typed array", () => {
+it("a client with default arguments accepts typed-array vectors", () => {
   const client = new CoordinateClient();
   const other = { ...valid, vector: new Float64Array(8) as never };
 

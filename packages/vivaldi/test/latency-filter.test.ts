@@ -15,7 +15,7 @@ function filterOf(options: { size?: number; limit?: number; evenMedian?: "upper"
 }
 
 describe("LatencyFilter", () => {
-  it("follows the median of three and not the spikes (coordinates specification §6)", () => {
+  it("filters out spikes with a median of three (coordinates specification §6)", () => {
     const { observe } = filterOf({});
 
     const medians = [0.201, 0.2, 0.207, 1.9, 0.203, 0.199, 0.211].map((rtt) => observe("a", rtt));
@@ -23,7 +23,7 @@ describe("LatencyFilter", () => {
     expect(medians).toEqual([0.201, 0.201, 0.201, 0.207, 0.207, 0.203, 0.203]);
   });
 
-  it("keeps members apart and starts afresh after forget (coordinates specification §6)", () => {
+  it("keeps samples per member and clears them on forget (coordinates specification §6)", () => {
     const { filter, observe } = filterOf({});
     observe("a", 0.201);
     observe("a", 0.2);
@@ -33,7 +33,7 @@ describe("LatencyFilter", () => {
     expect(observe("a", 0.5)).toBe(0.5);
   });
 
-  it("has separate medians for a hundred members, also when it must grow", () => {
+  it("preserves each member's samples when its storage grows", () => {
     const { observe } = filterOf({});
     const names = Array.from({ length: 100 }, (_, index) => index);
     for (const spike of [0.001, 9]) {
@@ -45,7 +45,7 @@ describe("LatencyFilter", () => {
     expect(medians).toEqual(names.map((index) => 0.5 + index / 1000));
   });
 
-  it("takes the smaller of two samples if the option says so", () => {
+  it("uses the smaller of two samples when evenMedian is lower", () => {
     const { observe } = filterOf({ evenMedian: "lower" });
 
     expect([0.2, 0.9, 0.3].map((rtt) => observe("a", rtt))).toEqual([0.2, 0.2, 0.3]);
@@ -58,7 +58,7 @@ describe("LatencyFilter", () => {
     expect(forgotten).toEqual([]);
   });
 
-  it("forgets the member tracked longest at the moment the limit is reached", () => {
+  it("evicts the oldest member at the limit and reuses its index", () => {
     const { filter, forgotten, observe } = filterOf({ limit: 3 });
     ["a", "b", "c"].forEach((memberName) => observe(memberName, 0.1));
     expect(forgotten).toEqual([]);
@@ -72,7 +72,7 @@ describe("LatencyFilter", () => {
     expect(observe("b", 0.9)).toBe(0.9);
   });
 
-  it("stays at its limit under a flood of names, and so do the indices it gives out", () => {
+  it("bounds its size and indices under a flood of names", () => {
     const { filter, observe } = filterOf({ limit: 50 });
 
     for (let name = 0; name < 10_000; name++) observe(`member-${name}`, 0.1);

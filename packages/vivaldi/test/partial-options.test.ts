@@ -16,7 +16,7 @@ function trained(options: VivaldiOptionsInput) {
 }
 
 describe("partial options", () => {
-  it("get the defaults, including within a group", () => {
+  it("are completed with defaults, including in nested objects", () => {
     const refinement = { ...defaultVivaldiOptions.refinement, heightShare: 1 };
 
     expect(trained({ gravityRho: 1 })).toEqual(
@@ -32,7 +32,7 @@ describe("partial options", () => {
     [{ gravityRho: 100 }, false],
     [{ ...referenceVivaldiOptions, gravityRho: 100, unrelated: true }, true],
     [{ ...defaultVivaldiOptions, defence: undefined as never }, true],
-  ])("enable the defence, whereas a complete set can omit it: %#", (options, isAccepted) => {
+  ])("enable defence by default, unlike a complete set of options: %#", (options, isAccepted) => {
     const distant = { ...origin, vector: [99, 0, 0, 0, 0, 0, 0, 0] };
     const client = new CoordinateClient(options);
 
@@ -47,7 +47,7 @@ describe("partial options", () => {
     [{ gravity: 100 }, /^gravity is not an option: .*gravityRho/],
     [{ defence: { minError: 1 } }, /^defence.minError is not an option: .*errorMin/],
     [() => 0.5, /^options must be an object, got function$/],
-  ])("do not hide a mistake: %o", (options, message) => {
+  ])("are rejected for an unknown name or a non-object: %o", (options, message) => {
     expect(() => new CoordinateClient(options as never)).toThrow(message);
   });
 });

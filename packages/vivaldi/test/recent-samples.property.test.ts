@@ -4,7 +4,7 @@ import { RecentSamples } from "../src/recent-samples.ts";
 
 const CAPACITY = 4;
 
-/** A few that come again, and some that need more room. */
+/** Mostly small indices, which repeat, and some large indices, which force the array to grow. */
 const member = fc.oneof({ weight: 4, arbitrary: fc.nat(6) }, { weight: 1, arbitrary: fc.nat(40) });
 
 const step = fc.oneof(
@@ -27,7 +27,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("clear" as const) }) },
 );
 
-/** The RTTs in the slots, sorted: which slot holds which member is nobody's business. */
+/** Returns the stored RTTs in sorted order, since slot order is an implementation detail. */
 function rttsOf(samples: RecentSamples): number[] {
   return Array.from(
     { length: samples.count },
@@ -36,7 +36,7 @@ function rttsOf(samples: RecentSamples): number[] {
 }
 
 describe("RecentSamples", () => {
-  it("holds one sample per member, never more than its capacity, and the sum of their residuals", () => {
+  it("keeps one sample per member, respects its capacity and tracks the residual sum", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const samples = new RecentSamples(CAPACITY, 2);
@@ -67,7 +67,7 @@ describe("RecentSamples", () => {
     );
   });
 
-  it("has the last sample of each member, after any changes", () => {
+  it("keeps samples intact across removals and insertions", () => {
     const samples = new RecentSamples(3, 1);
     const claim = (member: number) => ({
       vector: [member],
@@ -91,21 +91,18 @@ describe("RecentSamples", () => {
     ]);
   });
 
-  it.each([15, 16, 17, 31, 32, 1_000])(
-    "knows member %i again, however far its index lies",
-    (member) => {
-      const samples = new RecentSamples(4, 1);
-      const other = { vector: [0], error: 1, adjustment: 0, height: 0 };
+  it.each([15, 16, 17, 31, 32, 1_000])("reuses the same slot for member index %i", (member) => {
+    const samples = new RecentSamples(4, 1);
+    const other = { vector: [0], error: 1, adjustment: 0, height: 0 };
 
-      const slots = [member, member - 1, member].map((each) => samples.hold(each, other, 1, 1));
-      samples.forget(member);
+    const slots = [member, member - 1, member].map((each) => samples.hold(each, other, 1, 1));
+    samples.forget(member);
 
-      expect(slots).toEqual([0, 1, 0]);
-      expect(samples.count).toBe(1);
-    },
-  );
+    expect(slots).toEqual([0, 1, 0]);
+    expect(samples.count).toBe(1);
+  });
 
-  it("has no rounding error in the sum after it is calculated again, or when it is empty", () => {
+  it("clears the rounding error of the residual sum when recounted or emptied", () => {
     const samples = new RecentSamples(2, 1);
     const other = { vector: [0], error: 1, adjustment: 0, height: 0 };
     const first = samples.hold(1, other, 1, 1);
@@ -123,12 +120,12 @@ describe("RecentSamples", () => {
     expect(samples.residualSumSeconds).toBe(0);
   });
 
-  it("drops the samples of members that are no longer measured, and keeps those measured in turn", () => {
+  it("expires the samples of members that are no longer measured, and no other samples", () => {
     const samples = new RecentSamples(128, 2);
     const other = { vector: [0, 0], error: 1, adjustment: 0, height: 0 };
     const measure = (members: readonly number[], rounds: number): void => {
       for (let round = 0; round < rounds; round++) {
-        // The longest wait of a shuffled round robin: first in one round, last in the next.
+        // Reverse the order each round, to produce the longest possible gap between two samples.
         for (const each of round % 2 === 0 ? members : members.toReversed()) {
           samples.hold(each, other, 1, each);
           samples.expire();
@@ -143,7 +140,7 @@ describe("RecentSamples", () => {
     expect(rttsOf(samples)).toEqual([2, 5]);
   });
 
-  it("replaces the samples in the order in which they came", () => {
+  it("evicts samples in FIFO order", () => {
     const samples = new RecentSamples(3, 2);
     const other = { vector: [0, 0], error: 1, adjustment: 0, height: 0 };
 
@@ -153,7 +150,7 @@ describe("RecentSamples", () => {
   });
 });
 
-/** The model does not know which one had to go: exactly one, and not the newest. */
+/** Removes the evicted sample from the model, and asserts that it was not the newest sample. */
 function dropMissing(
   model: Map<number, { readonly rtt: number }>,
   held: readonly number[],

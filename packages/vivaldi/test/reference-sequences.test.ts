@@ -1,4 +1,4 @@
-/** The sequences of coordinates specification §6, computed with the reference's code. */
+/** The sequences of coordinates specification §6, computed with HashiCorp Serf's code. */
 import { describe, expect, it } from "vitest";
 import type { Coordinate } from "@x/vivaldi";
 import { CoordinateClient, estimatedRttNanoseconds, referenceVivaldiOptions } from "@x/vivaldi";
@@ -9,7 +9,7 @@ function noDraw(): number {
   throw new Error("no points coincide in these sequences");
 }
 
-describe("The reference's settings reproduce coordinates specification §6", () => {
+describe("referenceVivaldiOptions reproduces coordinates specification §6", () => {
   it("sequence A: a fresh client and one member", () => {
     const client = new CoordinateClient(options, noDraw);
     const other: Coordinate = { vector: [0, 0, 0.001], error: 1.5, adjustment: 0, height: 1e-5 };
@@ -49,7 +49,7 @@ describe("The reference's settings reproduce coordinates specification §6", () 
     ]);
   });
 
-  it("sequence B: a settled client, three names, and RTTs at both ends of the range", () => {
+  it("sequence B: a converged client, three peers, and the minimum and maximum RTT", () => {
     const client = new CoordinateClient(options, noDraw);
     const p: Coordinate = {
       vector: [-0.004, 0.011, 0.002],

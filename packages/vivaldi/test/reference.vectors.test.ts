@@ -5,12 +5,12 @@ import { LatencyFilter } from "../src/latency-filter.ts";
 import type { VectorCase, VectorStep, WireCoordinate } from "./support/vectors.ts";
 import { coordinateOf, optionsOf, secondsOf, vectorCases } from "./support/vectors.ts";
 
-/** The recorded runs let no random direction into a result; a draw would be a difference. */
+/** A random source that throws, because the recorded results do not depend on randomness. */
 function noDraw(): number {
   throw new Error("the reference drew no random number here");
 }
 
-/** A state that is not finite has no direction, but a draw cannot change what becomes of it. */
+/** The reset cases request a random direction, but its value does not affect the result. */
 function constantDraw(): number {
   return 0.3;
 }
@@ -35,7 +35,7 @@ function perform(client: CoordinateClient, step: VectorStep): void {
   }
 }
 
-describe("The reference's settings give the reference's results, bit for bit", () => {
+describe("referenceVivaldiOptions reproduces HashiCorp Serf's results bit for bit", () => {
   it("covers all 53 recorded cases", () => {
     const kinds = ["sequence", "pair", "distance", "filter", "update", "reset", "new"] as const;
 
@@ -67,7 +67,7 @@ describe("The reference's settings give the reference's results, bit for bit", (
   );
 
   it.each(vectorCases("reset").map((vector) => [vector.name, vector] as const))(
-    "%s: a state that is not finite is left, the window is not",
+    "%s: resets a non-finite coordinate but keeps the adjustment window",
     (_name, vector) => {
       const client = clientOf(vector, vector.input.start);
       for (const step of vector.steps as readonly VectorStep[]) {
@@ -146,7 +146,7 @@ describe("The reference's settings give the reference's results, bit for bit", (
   );
 
   it.each(vectorCases("update").map((vector) => [vector.name, vector] as const))(
-    "update %s is taken or refused as there",
+    "update %s has the same outcome as in HashiCorp Serf",
     (_name, vector) => {
       const client = clientOf(vector, vector.input.start);
 

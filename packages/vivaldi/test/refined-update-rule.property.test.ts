@@ -11,7 +11,7 @@ const real = (min: number, max: number): fc.Arbitrary<number> =>
   fc.double({ min, max, noNaN: true });
 
 const other: fc.Arbitrary<Coordinate> = fc.record({
-  // As many components as the space has are taken of it.
+  // The test truncates these vectors to the dimensionality in use.
   vector: fc.oneof(
     fc.constant([0, 0, 0, 0, 0, 0, 0, 0, 0]),
     fc.array(real(-0.1, 0.1), { minLength: 9, maxLength: 9 }),
@@ -55,7 +55,7 @@ const refinement: fc.Arbitrary<RefinementOptions> = fc.record({
 
 const options: fc.Arbitrary<VivaldiOptions> = fc
   .record({
-    // Less than four, the four that are taken at a time, more, and twice as many.
+    // Cover the four-way unrolled loops with and without a remainder.
     dimensionality: fc.constantFrom(2, 4, 5, 8, 9),
     errorMax: fc.constantFrom(0.5, 1.5),
     errorGain: real(0.01, 1),
@@ -71,7 +71,7 @@ const options: fc.Arbitrary<VivaldiOptions> = fc
     return isDefended && defence !== undefined ? { ...all, defence } : all;
   });
 
-describe("RefinedMotion", () => {
+describe("RefinedUpdateRule", () => {
   it("agrees with the naive model", () => {
     fc.assert(
       fc.property(
@@ -82,7 +82,7 @@ describe("RefinedMotion", () => {
         (chosen, refined, steps, seed) => {
           const position = new Position(chosen);
           const ours = new SeededRandom(seed);
-          const motion = new RefinedUpdateRule(chosen, refined, position, () => ours.between(0, 1));
+          const rule = new RefinedUpdateRule(chosen, refined, position, () => ours.between(0, 1));
           const theirs = new SeededRandom(seed);
           const model = new NaiveRefinedUpdateRule(
             chosen,
@@ -92,21 +92,21 @@ describe("RefinedMotion", () => {
           );
           for (const taken of steps) {
             if (taken.kind === "observe") {
-              const seen = within(chosen, taken.other);
-              motion.observe(taken.member, seen, taken.rttSeconds);
+              const seen = truncated(chosen, taken.other);
+              rule.observe(taken.member, seen, taken.rttSeconds);
               model.observe(taken.member, seen, taken.rttSeconds);
             } else if (taken.kind === "forget") {
-              motion.forget(taken.member);
+              rule.forget(taken.member);
               model.forget(taken.member);
             } else {
               const { vector, ...scalars } =
                 taken.kind === "placed"
-                  ? within(chosen, taken.other)
+                  ? truncated(chosen, taken.other)
                   : new Position(chosen).snapshot();
               const error = Math.max(scalars.error, 0.001);
               position.moveTo({ ...scalars, error, vector });
               Object.assign(model.at, { ...scalars, error, vector: [...vector] });
-              for (const each of [motion, model]) {
+              for (const each of [rule, model]) {
                 if (taken.kind === "placed") each.handlePlaced();
                 else each.handleReset();
               }
@@ -124,34 +124,34 @@ describe("RefinedMotion", () => {
     );
   });
 
-  it("removes the rounding error of a huge sample when all samples were replayed", () => {
+  it("clears the rounding error left by a huge sample after a full replay cycle", () => {
     const { refinement: base, ...chosen } = { ...defaultVivaldiOptions, positionGain: 0 };
     if (base === undefined) throw new Error("the default rule is the refined one");
-    // One replay each time, and nobody moves: what changes is the adjustment.
-    const still = { replaysPerObservation: 1, replayGain: 0, gainBoost: 0 };
-    // Nothing is taken for an outlier.
-    const credulous = { forceLimitRtts: 1e18, outlierFactor: 1e18 };
-    const refined = { ...base, ...still, ...credulous };
+    // Use one replay per observation and zero gain, so that the position stays fixed.
+    const stationary = { replaysPerObservation: 1, replayGain: 0, gainBoost: 0 };
+    // Disable outlier clamping.
+    const unclamped = { forceLimitRtts: 1e18, outlierFactor: 1e18 };
+    const refined = { ...base, ...stationary, ...unclamped };
     const position = new Position(chosen);
-    const motion = new RefinedUpdateRule(chosen, refined, position, () => 0.3);
+    const rule = new RefinedUpdateRule(chosen, refined, position, () => 0.3);
     const model = new NaiveRefinedUpdateRule(
       chosen,
       refined,
       position.snapshot() as never,
       () => 0.3,
     );
-    const isOff = (member: number, rttSeconds: number): boolean => {
+    const differsFromModel = (member: number, rttSeconds: number): boolean => {
       const vector = Array.from({ length: chosen.dimensionality }, () => (member + 1) / 1_000);
       const other = { vector, error: 1, adjustment: 0, height: 0.001 };
-      motion.observe(member, other, rttSeconds);
+      rule.observe(member, other, rttSeconds);
       model.observe(member, other, rttSeconds);
       return Math.abs(position.adjustment - model.at.adjustment) > 1e-9;
     };
 
-    for (const member of [0, 1, 2, 3]) expect(isOff(member, 0.05)).toBe(false);
-    // The fourth replay was of the last sample, the fifth is of the first.
-    expect(isOff(1, 1e14)).toBe(false);
-    expect([1, 2, 3, 0, 1].map((member) => isOff(member, 0.05))).toEqual([
+    for (const member of [0, 1, 2, 3]) expect(differsFromModel(member, 0.05)).toBe(false);
+    // The fifth observation wraps the replay cursor back to the first sample.
+    expect(differsFromModel(1, 1e14)).toBe(false);
+    expect([1, 2, 3, 0, 1].map((member) => differsFromModel(member, 0.05))).toEqual([
       true,
       true,
       true,
@@ -161,12 +161,12 @@ describe("RefinedMotion", () => {
   });
 });
 
-/** The coordinate in the space of these options. */
-function within(chosen: VivaldiOptions, coordinate: Coordinate): Coordinate {
+/** Truncates a coordinate to the dimensionality in the options. */
+function truncated(chosen: VivaldiOptions, coordinate: Coordinate): Coordinate {
   return { ...coordinate, vector: coordinate.vector.slice(0, chosen.dimensionality) };
 }
 
-/** To a part in ten million of a second: the order of sums differs. */
+/** Compares with a tolerance of 1e-7, because the model sums in a different order. */
 function expectNear(actual: readonly number[], expected: readonly number[]): void {
   actual.forEach((value, index) => {
     expect(Math.abs(value - (expected[index] ?? Number.NaN))).toBeLessThan(1e-7);

@@ -1,10 +1,10 @@
-/** The table in the README is from `bench/accuracy-table.ts`. */
+/** Accuracy on multi-region networks. `bench/accuracy-table.ts` generates the README's table. */
 import { describe, expect, it } from "vitest";
 import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { resultOf, shapes } from "./support/regions.ts";
 
 describe.each([20, 100])("After %i samples, the default settings", (samples) => {
-  it.each(shapes)("are about as good as the reference's, or better: $title", (shape) => {
+  it.each(shapes)("roughly match or beat HashiCorp Serf: $title", (shape) => {
     const ours = resultOf(shape, { options: defaultVivaldiOptions, samples });
     const theirs = resultOf(shape, { options: referenceVivaldiOptions, samples });
 
@@ -16,7 +16,7 @@ describe.each([20, 100])("After %i samples, the default settings", (samples) => 
 describe("A client that prefers the measured RTT", () => {
   const choosing = shapes.filter(({ clientCount, hasMoves }) => clientCount && !hasMoves);
 
-  it.each(choosing)("finds the nearest server after one sample of each: $title", (shape) => {
+  it.each(choosing)("finds the nearest server after one sample per server: $title", (shape) => {
     const trial = { options: defaultVivaldiOptions, samples: shape.regionCount };
 
     const { lostMs } = resultOf(shape, { ...trial, prefersMeasured: true });

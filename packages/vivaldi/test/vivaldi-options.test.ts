@@ -4,7 +4,7 @@ import { CoordinateClient, defaultVivaldiOptions, referenceVivaldiOptions } from
 
 const random = (): number => 0.3;
 
-/** Every number, its least and its greatest value. */
+/** The valid range of each numeric option. */
 const BOUNDS: readonly (readonly [path: string, least: number, most: number])[] = [
   ["dimensionality", 1, 64],
   ["errorMax", 0, 1_000],
@@ -30,7 +30,7 @@ const BOUNDS: readonly (readonly [path: string, least: number, most: number])[] 
   ["refinement.adjustmentPrior", 0, 65_536],
 ];
 
-/** Those whose least value is anything above 0. */
+/** The options whose lower bound of 0 is exclusive. */
 const OPEN: ReadonlySet<string> = new Set([
   "errorMax",
   "errorGain",
@@ -42,7 +42,7 @@ const OPEN: ReadonlySet<string> = new Set([
   "refinement.forceLimitRtts",
 ]);
 
-/** The defaults but for one number; a low ceiling of the error lowers the floors with it. */
+/** Overrides one default. A low `errorMax` also lowers the error minimums to keep them valid. */
 function withOption(path: string, value: number): VivaldiOptions {
   const [outer = "", inner] = path.split(".");
   const { defence } = defaultVivaldiOptions;
@@ -57,7 +57,7 @@ function withOption(path: string, value: number): VivaldiOptions {
 }
 
 describe("VivaldiOptions", () => {
-  it("are the reference's, where asked for (coordinates specification §1)", () => {
+  it("referenceVivaldiOptions matches HashiCorp Serf (coordinates specification §1)", () => {
     expect(referenceVivaldiOptions).toEqual({
       dimensionality: 8,
       errorMax: 1.5,
@@ -72,7 +72,7 @@ describe("VivaldiOptions", () => {
     });
   });
 
-  it("speak 8 dimensions by default, the only ones that Serf members accept", () => {
+  it("defaults to the 8 dimensions that Serf requires", () => {
     expect(defaultVivaldiOptions.dimensionality).toBe(8);
     expect(defaultVivaldiOptions.latencyFilterEvenMedian).toBe("lower");
   });
@@ -92,7 +92,7 @@ describe("VivaldiOptions", () => {
       { trackedMembersLimit: 0 },
       "trackedMembersLimit must be an integer from 1 to 16777216, got 0",
     ],
-  ])("that cannot work are named: %o", (change, message) => {
+  ])("names an invalid option in the error: %o", (change, message) => {
     const create = (): unknown =>
       new CoordinateClient({ ...defaultVivaldiOptions, ...change }, random);
 
@@ -100,7 +100,7 @@ describe("VivaldiOptions", () => {
   });
 
   it.each(BOUNDS)(
-    "are taken at the bounds of %s, and refused and named beyond",
+    "accepts %s at its bounds and rejects values beyond them",
     (path, least, most) => {
       const create = (value: number) => (): unknown =>
         new CoordinateClient(withOption(path, value), random);
@@ -118,7 +118,7 @@ describe("VivaldiOptions", () => {
     },
   );
 
-  it("that cannot work are named within the groups as well", () => {
+  it("reports the full path of an invalid nested option", () => {
     const { defence, refinement } = defaultVivaldiOptions;
     if (defence === undefined || refinement === undefined) expect.fail("both are on by default");
     const withErrorMin = { ...defaultVivaldiOptions, defence: { ...defence, errorMin: 0 } };
@@ -135,7 +135,7 @@ describe("VivaldiOptions", () => {
     );
   });
 
-  it("cannot be changed by anyone who imports them", () => {
+  it("freezes the presets", () => {
     expect(Object.isFrozen(defaultVivaldiOptions)).toBe(true);
     expect(Object.isFrozen(defaultVivaldiOptions.defence)).toBe(true);
     expect(Object.isFrozen(defaultVivaldiOptions.refinement)).toBe(true);

@@ -1,13 +1,13 @@
 import type { Broadcast, FinishReason } from "../../src/index.ts";
 
-/** A payload of a given length whose first byte, if it has one, tells which one it is. */
+/** Creates a payload whose first byte, if it has one, is the identifying `mark`. */
 export function payloadOf(lengthBytes: number, mark = 0): Uint8Array {
   const payload = new Uint8Array(lengthBytes);
   if (lengthBytes > 0) payload[0] = mark & 0xff;
   return payload;
 }
 
-/** Creates rumours, and records in which order and why they ended. */
+/** Creates labelled broadcasts, and records the order and reasons of their `finished` calls. */
 export class BroadcastFactory {
   readonly ends: string[] = [];
   readonly #labels = new Map<Uint8Array, string>();
@@ -28,7 +28,7 @@ export class BroadcastFactory {
     };
   }
 
-  /** The labels of what was taken. */
+  /** Maps payloads back to their labels. */
   labels(payloads: readonly Uint8Array[]): string[] {
     return payloads.map((payload) => this.#labels.get(payload) ?? "unknown");
   }

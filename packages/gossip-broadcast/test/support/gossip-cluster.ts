@@ -6,13 +6,13 @@ export interface GossipClusterOptions {
   readonly memberCount: number;
   readonly retransmitMultiplier: number;
   readonly lossRatio?: number;
-  /** Members each one tells in a round. */
+  /** The number of peers that each member gossips to per round. Default 3. */
   readonly fanOut?: number;
 }
 
 /**
- * Members that do nothing but gossip, in rounds: each tells a few others what its queue gives, and
- * passes on what it hears for the first time. The epidemic of the papers, on the real queue.
+ * A round-based epidemic simulation that uses the real queue. Each member sends its queued
+ * broadcasts to a few random peers, and queues every broadcast that it has not seen before.
  */
 export class GossipCluster {
   readonly #random: SeededRandom;
@@ -45,7 +45,7 @@ export class GossipCluster {
     return this.#members.filter(({ heard }) => heard.has(rumour)).length;
   }
 
-  /** Rounds until nobody has anything left to tell. */
+  /** Runs until all queues are empty, and returns the number of rounds. */
   runUntilQuiet(maxRounds: number): number {
     let rounds = 0;
     while (this.#members.some(({ queue }) => queue.size > 0)) {
@@ -72,7 +72,7 @@ export class GossipCluster {
     }
   }
 
-  /** Distinct others. */
+  /** Picks `fanOut` distinct random peers. */
   #targetsOf(index: number): ReadonlySet<number> {
     const targets = new Set<number>();
     while (targets.size < this.#fanOut) {

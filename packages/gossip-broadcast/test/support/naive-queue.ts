@@ -8,7 +8,7 @@ interface NaiveItem {
 }
 
 /**
- * The specification as simple code: one array that is sorted each time. It is too slow for real use.
+ * A slow but simple model of the queue for property tests. It re-sorts one array on each access.
  */
 export class NaiveQueue {
   readonly #multiplier: number;
@@ -59,7 +59,7 @@ export class NaiveQueue {
   }
 
   take(overheadBytes: number, limitBytes: number, leastTransmits = 0, copies = 1): Uint8Array[] {
-    const enoughAfter = this.#enoughAfter();
+    const retransmitLimit = this.#retransmitLimit();
     let usedBytes = 0;
     const taken: NaiveItem[] = [];
     const known: NaiveItem[] = [];
@@ -75,7 +75,7 @@ export class NaiveQueue {
       if (freeBytes <= 0 || item === undefined) break;
       if (item.credit > 0) {
         this.#settle(item);
-        if (item.transmits < enoughAfter) continue;
+        if (item.transmits < retransmitLimit) continue;
         known.push(item);
       } else {
         usedBytes += overheadBytes + item.broadcast.payload.length;
@@ -85,7 +85,7 @@ export class NaiveQueue {
     }
     for (const item of taken) item.transmits += copies;
     this.#drop(
-      taken.filter((item) => item.transmits >= enoughAfter),
+      taken.filter((item) => item.transmits >= retransmitLimit),
       "transmitted",
     );
     this.#drop(known, "overheard");
@@ -109,9 +109,9 @@ export class NaiveQueue {
       item.credit += handOuts;
       this.#settle(item);
     }
-    const enoughAfter = this.#enoughAfter();
+    const retransmitLimit = this.#retransmitLimit();
     this.#drop(
-      taken.filter((item) => item.transmits >= enoughAfter),
+      taken.filter((item) => item.transmits >= retransmitLimit),
       "transmitted",
     );
     return taken.map((item) => item.broadcast.payload);
@@ -148,7 +148,7 @@ export class NaiveQueue {
     item.credit = 0;
   }
 
-  #enoughAfter(): number {
+  #retransmitLimit(): number {
     const memberCount = this.#memberCount();
     return memberCount === 0 ? 0 : this.#multiplier * String(memberCount).length;
   }

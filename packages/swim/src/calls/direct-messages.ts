@@ -1,5 +1,6 @@
 /**
- * Sends something to a single member for the layer above: a ping, a datagram, or a message over TCP.
+ * Unicast operations for the application: pings, UDP messages and TCP messages. The counterparts in
+ * memberlist are `Ping`, `SendBestEffort` and `SendReliable`.
  *
  * Source: behaviour specification §5.7, §10, §15.
  */
@@ -28,7 +29,7 @@ export type PingOutcome = { readonly rttMs: number } | { readonly timedOut: true
 /** Called when a message was sent over TCP, or could not be sent. */
 export type SendSettled = (outcome: { readonly failure?: StreamFailure }) => void;
 
-/** Called when state was sent, or could not be. `replyBytes`: the approximate size of the answer. */
+/** Receives the outcome of `sendState`. `replyBytes` is the approximate size of the response. */
 export type StateSettled = (outcome: {
   readonly failure?: ExchangeFailure;
   readonly replyBytes: number;
@@ -83,7 +84,10 @@ export class DirectMessages {
     this.#dissemination.sendWithPiggyback(target.endpoint, ping);
   }
 
-  /** @throws {SwimError} `name-required`, or `too-large` if the payload does not fit into a datagram. */
+  /**
+   * @throws {SwimError} `name-required`, or `too-large` if the payload does not fit into a
+   *   datagram.
+   */
   sendBestEffort(target: Recipient, payload: Uint8Array): void {
     this.#requireName(target);
     const bytes = payload.length + 1 + packetOverheadBytes(this.#context.settings);
@@ -93,7 +97,7 @@ export class DirectMessages {
   }
 
   /**
-   * @param isWanted - asked before the message is written. If it says no, the message fails with `aborted`.
+   * @param isWanted - checked before the write. If it returns false, the send fails with `aborted`.
    * @throws {SwimError} `name-required`, or `too-large` if receivers would not accept the payload.
    */
   sendReliable(
@@ -122,10 +126,11 @@ export class DirectMessages {
   }
 
   /**
-   * Sends a user message over TCP at once, and reads a reply on the same connection. A member of the reference or of
-   * an earlier release handles the message, and closes the connection.
+   * Sends a user message over TCP, bypassing the queue, and reads a reply on the same connection.
+   * memberlist and earlier releases handle the message but close the connection without replying.
    *
-   * @param replied - called only if a reply has come. @throws {SwimError} `name-required`.
+   * @param replied - called only if a reply arrives.
+   * @throws {SwimError} `name-required`.
    */
   askReliable(
     target: Recipient,
@@ -143,20 +148,22 @@ export class DirectMessages {
       completed: (reply: StreamMessage | undefined, repliedMs: number) => {
         if (reply?.kind === "user" && reply.payload.length > 0) replied(reply.payload, repliedMs);
       },
-      // The member may be dead. Probes and exchanges of state report what is wrong with it or with the network.
+      // Ignore failures: probes and push/pulls already report dead members and network problems.
       failed: () => {},
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);
   }
 
-  /** This member shuts down: messages that wait for their turn fail. */
+  /** Fails all queued TCP messages. Called on shutdown. */
   abandon(): void {
     this.#reliable.abandon();
   }
 
   /**
-   * Sends state of the layer above in a push/pull without members. The answer is ignored: the reference's
-   * whole state, or a few bytes of ours. @throws {SwimError} `name-required`.
+   * Sends delegate state in a push/pull that has no member records. The response is discarded.
+   * (memberlist responds with its full state, and this implementation with only a few bytes.)
+   *
+   * @throws {SwimError} `name-required`.
    */
   sendState(target: Recipient, userState: Uint8Array, nowMs: number, settled: StateSettled): void {
     this.#requireName(target);

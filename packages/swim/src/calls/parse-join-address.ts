@@ -10,7 +10,7 @@ export interface JoinAddress {
   readonly host: string;
   /** 0 to 65535. */
   readonly port: number;
-  /** What the user wrote. */
+  /** The original, unparsed address. */
   readonly text: string;
 }
 
@@ -18,7 +18,8 @@ export interface JoinAddress {
  * Parses `[name/]host[:port]`.
  *
  * @internal
- * @param defaultPort - used if the text has no port; this member's own bind port, as in the reference.
+ * @param defaultPort - used if the address has no port. As in memberlist, this should be the local
+ *   bind port.
  * @throws {SwimError} `invalid-address`.
  *
  * @example

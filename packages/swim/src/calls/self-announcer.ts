@@ -1,9 +1,9 @@
 /**
- * Announces a leave or new metadata of this member, and waits until the news was sent often enough.
+ * Broadcasts the local member's leave or new metadata, and waits until the broadcast reaches its
+ * retransmit limit. Reaching the limit does not guarantee that every member has received it. The
+ * counterparts in memberlist are `Leave` and `UpdateNode`.
  *
- * How often is set by the retransmit limit. This does not prove that all members have received it.
- *
- * Deviation: the wait also ends when the last other member goes. The reference waits until its time is over.
+ * Deviation: the wait also ends when no live peers remain. memberlist waits for the timeout.
  *
  * Source: behaviour specification §3.6, §10.
  */
@@ -11,14 +11,13 @@ import type { CoreContext } from "../core-context.ts";
 import type { Membership } from "../claims/membership.ts";
 import { describeSelf } from "../members/self-description.ts";
 
-/** Called when news was sent often enough, or not in time. */
+/** Called when the broadcast has finished retransmitting or the wait has timed out. */
 export type AnnouncementSettled = (outcome: { readonly timedOut: boolean }) => void;
 
-/** Makes announcements that a caller waits for. */
 export class SelfAnnouncer {
   readonly #context: CoreContext;
   readonly #membership: Membership;
-  /** For each announcement that a caller still waits for, what ends the wait. */
+  /** The completion callbacks of pending announcements. */
   readonly #waits = new Set<() => void>();
 
   constructor(context: CoreContext, membership: Membership) {
@@ -26,7 +25,10 @@ export class SelfAnnouncer {
     this.#membership = membership;
   }
 
-  /** Announces the leave before all other news. A second call settles at once. `timeoutMs` 0 = no limit. */
+  /**
+   * Broadcasts the leave with top priority. Completes immediately if the member is already leaving.
+   * A `timeoutMs` of 0 disables the timeout.
+   */
   leave(timeoutMs: number, nowMs: number, settled: AnnouncementSettled): void {
     if (this.#membership.isLeaving) return settled({ timedOut: false });
     this.#announce(timeoutMs, nowMs, settled, (finished) =>
@@ -34,7 +36,7 @@ export class SelfAnnouncer {
     );
   }
 
-  /** Announces new metadata. After a leave it is kept for the next join. */
+  /** Broadcasts new metadata. If the member has left, only stores it for the next join. */
   updateMeta(
     meta: Uint8Array,
     timeoutMs: number,
@@ -52,7 +54,7 @@ export class SelfAnnouncer {
     );
   }
 
-  /** A member has died or left. Without other live members, nobody need hear the news. */
+  /** Completes all pending announcements when the last live peer dies or leaves. */
   handleDeparture(): void {
     if (this.#isAlone) for (const finished of Array.from(this.#waits)) finished();
   }

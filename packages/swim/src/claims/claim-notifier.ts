@@ -1,9 +1,12 @@
 /**
- * Tells single members directly what they have missed, so that they can correct it.
+ * Sends membership messages directly to a member that appears to have missed them.
  *
- * Deviation: the reference leaves this to gossip. But gossip about a member has ended by the time it can be
- * reached again, so it stays dead until the next exchange of state. And in a small cluster a refutation is sent
- * in four to eight packets. If they are lost, a member is declared dead that has refuted in time.
+ * Deviation: memberlist relies on gossip alone, which leaves two gaps:
+ *
+ * - When an unreachable member recovers, gossip about its death has already stopped. The member
+ *   cannot refute, and stays dead until the next push/pull.
+ * - In a small cluster, a refutation is sent in only four to eight packets. If these are lost, the
+ *   member is declared dead even though it refuted in time.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
@@ -13,7 +16,7 @@ import { encodeMessage, type AliveMessage } from "../wire/index.ts";
 
 const NOTIFICATIONS_PER_SECOND = 20;
 
-/** Sends reminders, a limited number per second. */
+/** Sends rate-limited direct notifications. */
 export class ClaimNotifier {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
@@ -25,9 +28,9 @@ export class ClaimNotifier {
   }
 
   /**
-   * Tells a member that we do not consider it alive. It can then refute.
+   * Notifies a member that it is marked as suspect, dead or left, so that it can refute.
    *
-   * @param endpoint - where it is, if not at the address of its record.
+   * @param endpoint - overrides the address in the member's record.
    */
   notifyAccused(row: number, nowMs: number, endpoint?: Endpoint): void {
     const { options, table } = this.#context;
@@ -41,7 +44,7 @@ export class ClaimNotifier {
     else this.#dissemination.sendWithoutPiggyback(endpoint, encodeMessage(claim));
   }
 
-  /** Shows a member what is claimed about it. If that is wrong, it refutes. */
+  /** Sends an alive claim to the member it describes, which refutes the claim if it is wrong. */
   echoAliveClaim(row: number, claim: AliveMessage, nowMs: number): void {
     if (!this.#tokens.take(nowMs)) return;
     this.#dissemination.sendToMember(this.#context.table.record(row), [encodeMessage(claim)]);

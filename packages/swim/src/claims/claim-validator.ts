@@ -1,7 +1,7 @@
 /**
- * Refuses invalid claims before they reach the member table.
+ * Rejects invalid claims (alive, suspect and dead messages) before they reach the member table.
  *
- * A claim is invalid if no correct member sends it, or if the operator's options forbid it.
+ * A claim is invalid if a correct member would never send it, or if the options forbid it.
  *
  * Source: behaviour specification §3.1 (versions), §13 (networks), §19.1, §19.9 to §19.12.
  */
@@ -22,7 +22,7 @@ export interface Refusal {
   readonly message: string;
 }
 
-/** Checks claims against the rules and the options. Each `refuse…` method returns why not, if so. */
+/** Each `validate…` method returns the reason for rejection, or `undefined` for valid input. */
 export class ClaimValidator {
   readonly #networks: NetworkList;
   readonly #nameBytesLimit: number;
@@ -48,9 +48,9 @@ export class ClaimValidator {
   /**
    * Checks the parts of an alive claim that do not depend on what we know about the member.
    *
-   * Deviation: the reference accepts incarnation 0, any name, any address and any length of metadata. But
-   * nobody can declare a member with incarnation 0 dead, and a member whose name is too long for a packet
-   * stays a suspect for ever.
+   * Deviation: memberlist accepts incarnation 0, and any name, address or metadata length. However,
+   * a member with incarnation 0 can never be declared dead, and a member whose name does not fit in
+   * a packet stays suspect forever.
    */
   validateAlive(claim: AliveMessage): Refusal | undefined {
     if (claim.incarnation === 0) {
@@ -73,9 +73,9 @@ export class ClaimValidator {
   }
 
   /**
-   * Checks the parts of an alive claim that depend on whether we know the name.
+   * Runs the checks that differ between new and known members.
    *
-   * @param known - the row of the member, if it has one.
+   * @param known - the member's table row, or `undefined` for a new member.
    */
   validateAgainstTable(
     { options, table }: CoreContext,
@@ -111,11 +111,11 @@ export class ClaimValidator {
   /**
    * Checks the incarnation of an accusation.
    *
-   * A member raises its incarnation by one per refutation. An accusation with a much higher incarnation
-   * than we know is therefore an attack or damaged. Alive claims have no such limit, because a member must
-   * be able to refute any accusation.
+   * A refutation increments the incarnation by one, so an accusation far above the known
+   * incarnation must be forged or corrupt. Alive claims are exempt from this limit, because a
+   * member must be able to refute any accusation.
    *
-   * Deviation: the reference accepts any incarnation.
+   * Deviation: memberlist accepts any incarnation.
    */
   validateAccusation(incarnation: number, known: number): Refusal | undefined {
     if (incarnation !== MAX_INCARNATION && incarnation - known <= this.#incarnationJumpLimit) {
@@ -128,7 +128,7 @@ export class ClaimValidator {
   }
 
   #validateName(name: string): Refusal | undefined {
-    // A UTF-16 unit takes one to three bytes. So only names near the limit must be encoded to count them.
+    // A UTF-16 code unit encodes to 1–3 bytes, so only borderline names need an exact byte count.
     const tooLong =
       name.length > this.#nameBytesLimit ||
       (name.length * 3 > this.#nameBytesLimit && encodeName(name).length > this.#nameBytesLimit);
@@ -143,17 +143,20 @@ export class ClaimValidator {
   }
 }
 
-/** Incomplete versions are checked later: a new member needs all six, a known one keeps its old ones. */
+/**
+ * Checks the protocol version range. Missing versions are handled later: they are an error for a
+ * new member, while a known member keeps its previous versions.
+ */
 function validateVersions(versions: Uint8Array): Refusal | undefined {
-  const [least = 0, greatest = 0] = versions;
-  if (versions.length < 3 || (least > 0 && greatest > 0 && least <= greatest)) return undefined;
+  const [min = 0, max = 0] = versions;
+  if (versions.length < 3 || (min > 0 && max > 0 && min <= max)) return undefined;
   return {
     reason: "invalid-versions",
-    message: `invalid protocol version range ${least} to ${greatest}`,
+    message: `invalid protocol version range ${min} to ${max}`,
   };
 }
 
-/** @returns whether all six versions are there. */
+/** Whether all six protocol version fields are present. */
 export function hasAllVersions(versions: Uint8Array): boolean {
   return versions.length >= VERSION_COUNT;
 }

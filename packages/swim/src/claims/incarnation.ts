@@ -1,23 +1,23 @@
 /**
- * This member's own incarnation. No other member may raise it.
+ * The local member's incarnation number, which only the member itself may increase.
  *
- * Deviation: the reference counts modulo 2³². After one accusation with incarnation 4294967295 the next
- * one is 0, and no member ever accepts its claims again. Here the counter stops at the end, and an
- * accusation with the last incarnation does not change it.
+ * Deviation: memberlist's counter wraps at 2³². A single accusation with incarnation 4294967295
+ * resets it to 0, after which peers ignore all of the member's claims. This counter saturates
+ * instead, and ignores accusations that have the maximum incarnation.
  *
  * Source: behaviour specification §2, §19.1.
  */
 
-/** The greatest incarnation. Nobody could refute a claim that has it. */
+/** The maximum incarnation. A claim with this incarnation cannot be refuted. */
 export const MAX_INCARNATION = 0xffff_ffff;
 
 /**
- * A restarted member counts from 0 again, so an accusation far ahead of its counter may be genuine. Refuting any
- * accusation below this bound still leaves half of the range.
+ * Accusations against the local member are always refuted if their incarnation is below this bound.
+ * The counter resets to 0 on restart, so an accusation far ahead of it may be genuine. The bound
+ * keeps half of the range available for later refutations.
  */
 export const ALWAYS_REFUTED_BELOW = 0x8000_0000;
 
-/** Counts the incarnations of this member. */
 export class Incarnation {
   #current = 0;
 
@@ -25,7 +25,7 @@ export class Incarnation {
     return this.#current;
   }
 
-  /** Raises the incarnation by one, for an announcement of our own. */
+  /** Increments the incarnation for a new alive message. */
   advance(): number {
     this.#current = Math.min(this.#current + 1, MAX_INCARNATION);
     return this.#current;
@@ -34,7 +34,7 @@ export class Incarnation {
   /**
    * Raises the incarnation above that of an accusation.
    *
-   * @returns `undefined` if there is no greater one.
+   * @returns the new incarnation, or `undefined` if the accusation already has the maximum.
    */
   refute(accused: number): number | undefined {
     if (accused >= MAX_INCARNATION) return undefined;

@@ -1,8 +1,11 @@
 /**
- * Handles claims about members: `override-rules.ts` decides, and this class changes the member table.
+ * The SWIM membership state machine. It applies claims (alive, suspect and dead messages) to the
+ * member table, following the precedence rules in `override-rules.ts`. The counterparts in
+ * memberlist are `aliveNode`, `suspectNode` and `deadNode` in `state.go`.
  *
- * Only this class writes to the table. A claim changes at most one row and one timer, and causes at
- * most one piece of news and one event, all before the layer above is called.
+ * All member state transitions go through this class. A claim changes at most one row and one
+ * timer, and produces at most one broadcast. The changes are complete before the delegate is
+ * notified.
  *
  * Source: behaviour specification §3.
  */
@@ -38,29 +41,28 @@ export interface ClaimOrigin {
   /** The received message, with its type byte; `undefined` if this member made the claim. */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
-  /** Do not forward it: others know it already, or must find out for themselves. */
+  /** Suppresses the rebroadcast, for claims that peers already know or must verify themselves. */
   readonly skipsGossip?: boolean;
 }
 
-/** How others hear of a claim. */
+/** Options for broadcasting a claim. */
 interface AnnounceOptions {
   readonly encoded?: Uint8Array | undefined;
   readonly source?: Endpoint | undefined;
   readonly finished?: (() => void) | undefined;
 }
 
-/** What the other parts of a core do for `Membership`. */
+/** Callbacks from `Membership` into the rest of the protocol. */
 export interface MembershipHooks {
   readonly sendAccusation: SendAccusation;
-  /** This member has refuted an accusation. */
+  /** Called after the local member refutes an accusation. */
   refuted(nowMs: number): void;
-  /** Another member has started a suspicion. */
+  /** Called when an accusation from a peer starts a new suspicion. */
   suspicionReceived(suspect: NameKey): void;
   memberDeparted(): void;
   readonly verifyRejoin: VerifyRejoin;
 }
 
-/** The member table with its rules. */
 export class Membership {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
@@ -92,14 +94,15 @@ export class Membership {
       (row, isUnconfirmed, nowMs) => {
         const minSuspicionMs = this.#suspicions.tunedMinMs;
         const claim = { ...this.accusation(row), kind: "dead", minSuspicionMs } as const;
-        // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
+        // Do not gossip an unconfirmed death. The local member may be the faulty one, and peers
+        // would accept the death without checking.
         this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
         if (isUnconfirmed) this.#notifier.notifyAccused(row, nowMs);
       },
     );
   }
 
-  /** Between `leave` and the next `join`. */
+  /** True from a call to `leave` until the next `join`. */
   get isLeaving(): boolean {
     return this.#isLeaving;
   }
@@ -113,7 +116,7 @@ export class Membership {
     return this.#validator.allowsAddress(address);
   }
 
-  /** Announces this member: at start, with new metadata, or when it is back after a `leave`. */
+  /** Broadcasts an alive message on startup, on a metadata change, or on a rejoin after `leave`. */
   announceSelf(meta: Uint8Array, nowMs: number, finished?: () => void, address?: Uint8Array): void {
     const { options, table } = this.#context;
     const known = table.find(options.name);
@@ -130,7 +133,7 @@ export class Membership {
     this.#accept(row, claim, { ...(finished && { finished }) }, nowMs);
   }
 
-  /** Announces that this member leaves. Calls `finished` when this was sent often enough. */
+  /** Broadcasts the local member's leave, and calls `finished` when retransmission ends. */
   announceLeave(nowMs: number, finished: () => void): void {
     const { name } = this.#context.options;
     this.#isLeaving = true;
@@ -154,7 +157,8 @@ export class Membership {
     const row = this.#add(claim.node, claim);
     const lastIncarnation = table.tombstones.incarnation(claim.node);
     if (claim.incarnation > lastIncarnation) return this.#accept(row, claim, origin, nowMs);
-    // The row is dead until it is reaped again. Meanwhile our states and acks tell of the death.
+    // The claim is not newer than the tombstone, so restore the member as dead. Until the row is
+    // reaped again, our push/pulls and ping responses report the death.
     table.setIncarnation(row, lastIncarnation);
     table.setState(row, "dead", nowMs);
     this.#rejectedAlive.handleStale(row, claim, channelOf(origin), nowMs);
@@ -225,7 +229,7 @@ export class Membership {
     this.#hooks.memberDeparted();
   }
 
-  /** The suspect's machine refused our TCP connection. */
+  /** Records that the suspect's host refused a TCP connection. */
   noteConnectionRefused(key: NameKey): void {
     this.#suspicions.noteConnectionRefused(key);
   }
@@ -237,7 +241,7 @@ export class Membership {
     this.#context.table.remove(row);
   }
 
-  /** The accusation that the buddy system sends to a suspect. */
+  /** Builds a suspect message about a member, for example for Lifeguard's buddy system. */
   accusation(row: number): SuspectMessage {
     const { options, table } = this.#context;
     const incarnation = table.incarnation(row);
@@ -273,7 +277,10 @@ export class Membership {
     }
   }
 
-  /** Most alive claims are, and need no further check. Source: behaviour specification §3.1. */
+  /**
+   * Fast path: most alive claims are stale or duplicates, and can skip validation. Source:
+   * behaviour specification §3.1.
+   */
   #isStaleOrDuplicate(row: number, claim: AliveMessage): boolean {
     const { options, table } = this.#context;
     if (claim.incarnation > table.incarnation(row) || claim.node === options.name) return false;
@@ -306,13 +313,14 @@ export class Membership {
     nowMs: number,
   ): void {
     const { outbox, table } = this.#context;
-    // A row that was just added has no previous state. In a mass join that is nearly every row.
+    // Skip the snapshot for newly added rows, which are the common case in a mass join.
     const previous = table.changedMs(row) === -Infinity ? undefined : table.member(row);
     if (previous !== undefined) this.#forgetSuspicion(row);
     const record = table.record(row);
     const isMetaChanged = !record.hasMeta(claim.meta);
     const hasVersions = hasAllVersions(claim.versions);
-    // If there are no new versions, keep the old: without any, the reference exchanges no state.
+    // Keep the previous versions if the claim has none, because memberlist rejects a push/pull that
+    // contains a record without versions.
     const completeClaim = hasVersions ? claim : { ...claim, versions: record.versionBytes };
     table.setDescription(row, completeClaim);
     table.setIncarnation(row, claim.incarnation);
@@ -331,8 +339,8 @@ export class Membership {
     if (previous === undefined) return this.#publish({ kind: "member-joined", member }, nowMs);
     const { address, port } = member.endpoint;
     if (previous.endpoint.address !== address || previous.endpoint.port !== port) {
-      const ends = { previous: previous.endpoint, current: member.endpoint };
-      outbox.report({ kind: "address-changed", name: member.name, ...ends });
+      const endpoints = { previous: previous.endpoint, current: member.endpoint };
+      outbox.report({ kind: "address-changed", name: member.name, ...endpoints });
     }
     if (previous.state === "dead" || previous.state === "left") {
       return this.#publish({ kind: "member-joined", member }, nowMs);
@@ -360,13 +368,12 @@ export class Membership {
     if (about.claim !== "alive") this.#hooks.refuted(nowMs);
   }
 
-  /** An old accusation of ourselves: its sender has missed our refutation. */
+  /** Resends the refutation when a stale accusation shows that the accuser has missed it. */
   #refuteAgain(row: number, { from, node }: SuspectMessage | DeadMessage, nowMs: number): void {
     if (node !== this.#context.options.name || this.#isLeaving) return;
     this.#notifier.resendRefutation(from, this.#localAliveClaim(row), nowMs);
   }
 
-  /** What we say about ourselves. */
   #localAliveClaim(row: number): AliveMessage {
     const { options, table } = this.#context;
     const self = describeSelf(options, table.record(row).meta, table.record(row).address);
@@ -384,8 +391,8 @@ export class Membership {
     { encoded, finished, source }: AnnounceOptions,
     nowMs: number,
   ): void {
-    // Forward the received bytes, because they may have fields that we do not know. Copy them, so that a
-    // small message does not keep the memory of its whole packet.
+    // Forward the original bytes to preserve unknown fields. Copy them so that the queue does not
+    // retain the whole packet buffer.
     const payload = encoded?.slice() ?? encodeMessage(claim);
     const isOwn = claim.node === this.#context.options.name;
     this.#dissemination.announce({ row, payload, isOwn, topic, source, finished }, nowMs);
@@ -415,7 +422,7 @@ function vetoRefusal(reason: string | undefined): Refusal | undefined {
 }
 
 /**
- * What a claim is about. The spread policy decides from this how soon others hear of it.
+ * Classifies an alive claim. The gossip strategy uses the topic to decide how urgently to send it.
  *
  * @param previous - the state of the member before this alive claim; `undefined` if it is new.
  */

@@ -1,46 +1,53 @@
 /**
- * Which claim about a member wins.
+ * SWIM's precedence rules for alive, suspect and dead claims.
  *
- * These functions only decide; `membership.ts` carries the decision out. An alive claim wins with a
- * greater incarnation; a suspect or dead claim also with an equal one. Only the member itself raises its
- * incarnation. So a claim that is repeated, or has an older incarnation, changes nothing.
+ * An alive claim needs a higher incarnation to override the known state, while a suspect or dead
+ * claim needs an equal or higher incarnation. Only a member itself increases its incarnation, so
+ * duplicate and outdated claims have no effect. These functions are pure, and `membership.ts`
+ * applies their verdicts.
  *
  * Source: SWIM (Das, Gupta, Motivala 2002) §4.2; behaviour specification §3.1 to §3.4.
  */
 import type { MemberState } from "../member.ts";
 
-/** What we know about the member that a claim is about. */
+/** The member's current entry in the local table. */
 export interface KnownState {
   readonly state: MemberState;
   readonly incarnation: number;
 }
 
-/** What the decision about an alive claim depends on, besides the record. */
+/** The properties of an alive claim that determine its verdict. */
 export interface AliveClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
   /** Metadata and versions are equal to those in the record. */
   readonly isSameDescription: boolean;
   readonly isSameAddress: boolean;
-  /** If the member is dead, the claim may move it to another address. */
+  /** Whether the claim may take over a dead member's name from a different address. */
   readonly isReclaimable: boolean;
-  /** If the member has left, another address needs a greater incarnation too. The reference needs none. */
+  /**
+   * Whether a member that has left needs a higher incarnation to rejoin from a new address.
+   * memberlist accepts any incarnation in this case.
+   */
   readonly keepsDeaths: boolean;
 }
 
 export type AliveVerdict =
-  /** We know this, or something newer. */
+  /** The claim is a duplicate or is outdated. */
   | "stale"
   /** Our own announcement has come back to us. */
   | "echo"
-  /** Another member uses our name, or claims something wrong about us: announce a greater incarnation. */
+  /**
+   * Another member uses our name, or claims something wrong about us: announce a greater
+   * incarnation.
+   */
   | "refute"
   /** A member at another address has this name. */
   | "conflict"
   /** Write the claim to the table. */
   | "accept";
 
-/** Decides a claim that a *known* member is alive. An unknown one is created. */
+/** Returns the verdict on an alive claim about a member that is already in the table. */
 export function judgeAlive(known: KnownState, claim: AliveClaimFacts): AliveVerdict {
   const mayMove = known.state === "left" || (known.state === "dead" && claim.isReclaimable);
   if (!claim.isSameAddress && !mayMove) return "conflict";
@@ -62,7 +69,7 @@ export interface SuspectClaimFacts {
 
 export type SuspectVerdict = "stale" | "confirm" | "refute" | "accept";
 
-/** Decides an accusation. `undefined` = the member is unknown. */
+/** Returns the verdict on a suspect claim. `known` is `undefined` for an unknown member. */
 export function judgeSuspect(
   known: KnownState | undefined,
   claim: SuspectClaimFacts,
@@ -76,15 +83,15 @@ export function judgeSuspect(
 export interface DeadClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
-  /** We have announced that we leave. */
+  /** Whether the local member has announced its leave. */
   readonly isLeaving: boolean;
-  /** The claim comes from the member itself. Only so can we tell that it left and did not crash. */
+  /** Whether the member sent the claim itself, which distinguishes a leave from a failure. */
   readonly isOwnWord: boolean;
 }
 
 export type DeadVerdict = "stale" | "refute" | "dead" | "left";
 
-/** Decides a claim that a member is dead, or has left. `undefined` = the member is unknown. */
+/** Returns the verdict on a dead claim. `known` is `undefined` for an unknown member. */
 export function judgeDead(known: KnownState | undefined, claim: DeadClaimFacts): DeadVerdict {
   if (known === undefined || claim.incarnation < known.incarnation) return "stale";
   if (known.state === "dead" || known.state === "left") return "stale";

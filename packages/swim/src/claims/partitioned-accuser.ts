@@ -1,16 +1,17 @@
 /**
- * Recognises an accuser that was cut off. It could not reach others, so the deaths that it announces are only
- * accusations, which the accused can refute.
+ * Detects accusers that were recently partitioned from the cluster. Their dead messages are
+ * probably false positives, so they are downgraded to suspicions, which the accused member can
+ * refute. See docs/evidence.md#other-optimisations for measurements.
  *
- * Benefit, when two of six or seven members are cut off for 4 to 20 s: the others fail one of their own in none of
- * 300 simulated runs, instead of 61. Price: if such a death is true, each member waits for its own suspicion to end.
- * A member that has just joined, or one of the reference, does not know of the cut, and still believes the death.
+ * The trade-off is slower detection if the death is real, because each member waits for its own
+ * suspicion timeout. Newly joined members do not know about the partition, so they still accept the
+ * dead message.
  *
- * Deviation: the reference believes every death.
+ * Deviation: memberlist accepts a dead message regardless of its sender.
  */
 import type { CoreContext } from "../core-context.ts";
 
-/** Whether we cannot reach this other member, or could not a short while ago. */
+/** Whether the named peer is unreachable or has only recently recovered. */
 export function wasRecentlyUnreachable(
   { options, table }: CoreContext,
   name: string,

@@ -1,30 +1,30 @@
 /**
- * Lets a member come back under its name at a new address, as a pod does after a restart.
+ * Lets a member rejoin with the same name and a new address, as a restarted pod does.
  *
- * While the old record lives, the claim of the new address is a conflict, and the address is only noted: it
- * is the member's *successor*. When the old record dies, we tell the successor so. If it runs, it refutes with a
- * greater incarnation, and that claim replaces the dead record on every member. So nobody accepts an address on
- * old evidence, and late accusations of the old record do not hit the new one.
+ * While the old record is live, a claim from the new address is a name conflict, so the address is
+ * only stored as pending. When the old record dies, we send the dead message to the pending
+ * address. If the member is running there, it refutes with a higher incarnation, which replaces the
+ * dead record throughout the cluster. This way a stale claim cannot change an address, and late
+ * accusations against the old record do not affect the new record.
  *
- * Deviation: the reference refuses the new address until it has forgotten the dead record, and then waits for
- * the next push/pull.
+ * Deviation: memberlist rejects the new address until it has reaped the dead record, and then waits
+ * for the next push/pull.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { ClaimNotifier } from "./claim-notifier.ts";
 
-/** For how many names a successor is remembered; the latest ones. */
+/** The maximum number of pending addresses. The oldest entry is evicted first. */
 export const PENDING_ADDRESS_LIMIT = 1_024;
-/** How often a successor is told, since the packet or the answer may be lost. */
+/** The number of notifications sent to a pending address, to allow for packet loss. */
 const NOTIFICATION_COUNT = 4;
-/** The calls of one probe interval. */
+/** The number of notifications per probe interval. */
 const NOTIFICATIONS_PER_INTERVAL = 3;
 
-/** The addresses that have claimed the name of another member. */
 export class PendingAddressChanges {
   readonly #context: CoreContext;
   readonly #notifier: ClaimNotifier;
-  /** By name, the oldest first. */
+  /** Pending addresses by member name, oldest first. */
   readonly #endpoints = new Map<string, Endpoint>();
 
   constructor(context: CoreContext, notifier: ClaimNotifier) {
@@ -32,7 +32,7 @@ export class PendingAddressChanges {
     this.#notifier = notifier;
   }
 
-  /** A member at this address has claimed the name of a live member. */
+  /** Records an address that has claimed the name of a live member. */
   note(name: string, endpoint: Endpoint): void {
     this.#endpoints.delete(name);
     this.#endpoints.set(name, endpoint);
@@ -40,7 +40,7 @@ export class PendingAddressChanges {
     if (this.#endpoints.size > PENDING_ADDRESS_LIMIT) this.#endpoints.delete(oldest);
   }
 
-  /** The member has died or left. */
+  /** Notifies the member's pending address, if any, that the old record is now dead or left. */
   handleDeparture(name: string, nowMs: number): void {
     const endpoint = this.#endpoints.get(name);
     if (endpoint === undefined) return;

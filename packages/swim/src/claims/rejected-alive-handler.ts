@@ -1,7 +1,7 @@
 /**
- * What happens to an alive claim that cannot change its record: it is not newer, or another address has the name.
- * Either the claim is hearsay, or the member has restarted. Then it must hear what stands against it, so that it can
- * refute.
+ * Follows up on alive claims that were rejected as stale or as a name conflict. Such a claim is
+ * either outdated second-hand state or comes from a restarted member. A restarted member has to
+ * learn what the cluster has recorded about it before it can refute.
  *
  * Read next: `claim-notifier.ts`, `pending-address-changes.ts`, `exchange/rejoin-verifier.ts`.
  */
@@ -12,17 +12,20 @@ import type { AliveMessage } from "../wire/index.ts";
 import type { ClaimNotifier } from "./claim-notifier.ts";
 import { PendingAddressChanges } from "./pending-address-changes.ts";
 
-/** A claim in a state has reached this member alone; one in gossip may reach all. */
+/**
+ * How a claim arrived: by push/pull (`state`), which reaches only this member, or by gossip, which
+ * may reach every member.
+ */
 export type ClaimChannel = "state" | "gossip";
 
-/** Finds out over TCP whether a member is back. */
+/** Checks over TCP whether a member has rejoined. */
 export type VerifyRejoin = (
   member: { readonly name: string; readonly endpoint: Endpoint },
   channel: ClaimChannel,
   nowMs: number,
 ) => void;
 
-/** Answers such claims. It never changes the table. */
+/** Responds to rejected alive claims without modifying the member table. */
 export class RejectedAliveHandler {
   readonly addressChanges: PendingAddressChanges;
   readonly #context: CoreContext;
@@ -36,12 +39,16 @@ export class RejectedAliveHandler {
     this.#verifyRejoin = verifyRejoin;
   }
 
-  /** The claim is not newer than the record. If the member is gone, the claim's address is told so. */
+  /**
+   * Handles a claim that is not newer than the record. If the member is recorded as dead or left,
+   * notifies it at the claimed address.
+   */
   handleStale(row: number, claim: AliveMessage, channel: ClaimChannel, nowMs: number): void {
     const { table } = this.#context;
     const record = table.record(row);
     if (table.isLive(row)) {
-      // Two lives of the member have used one incarnation. Only a refutation makes all agree on its metadata.
+      // A restarted member can reuse an incarnation with different metadata. Prompt it to refute,
+      // so that the cluster converges on one version.
       const hasConflictingMeta =
         claim.incarnation === table.incarnation(row) && !record.hasMeta(claim.meta);
       if (hasConflictingMeta) this.#notifier.echoAliveClaim(row, claim, nowMs);
@@ -50,23 +57,23 @@ export class RejectedAliveHandler {
     const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
     const { endpoint } = hasMoved ? claimedMember(claim) : record;
     this.#notifier.notifyAccused(row, nowMs, hasMoved ? endpoint : undefined);
-    // While the news of a death spreads, old claims are the rule, and worth no call.
+    // Skip verification for a recent death, because stale claims are normal while it propagates.
     if (!hasMoved && !table.tombstones.has(claim.node)) return;
     this.#verifyRejoin({ name: claim.node, endpoint }, channel, nowMs);
   }
 
-  /** The claim has another address than the record, and may not replace it. */
+  /** Handles a claim whose address conflicts with the recorded address. */
   handleConflict(row: number, claim: AliveMessage, channel: ClaimChannel, nowMs: number): void {
     const { delegate, options, outbox, table } = this.#context;
     const existing = table.member(row);
     const other = claimedMember(claim);
     if (options.acceptNewAddress !== false && claim.node !== options.name) {
-      // The record is dead, and only a greater incarnation is missing.
+      // A dead member may change its address, so this claim failed only because it is stale.
       if (!table.isLive(row)) return this.handleStale(row, claim, channel, nowMs);
       this.addressChanges.note(claim.node, other.endpoint);
     }
-    const ends = { existing: existing.endpoint, other: other.endpoint };
-    outbox.report({ kind: "name-conflict", name: claim.node, state: existing.state, ...ends });
+    const endpoints = { existing: existing.endpoint, other: other.endpoint };
+    outbox.report({ kind: "name-conflict", name: claim.node, state: existing.state, ...endpoints });
     delegate.handleConflict?.(existing, other, nowMs);
   }
 }

@@ -1,20 +1,20 @@
 /**
- * All running suspicions, each with its timer.
+ * Tracks active suspicions and their timers.
  *
- * Deviation: if other members could have confirmed a suspicion but none did, we tell the suspect once per
- * probe interval in the last third of the wait. Perhaps our accusations were lost, so that it could not
- * refute them. The wait does not grow: the others may be dead too, or know of the death already.
- * Benefit, when one of six members is cut off for 23 s: it fails none of the others in 30 simulated runs.
- * Without this it fails about one in each.
+ * Deviation: if a suspicion gets none of its expected confirmations, the accusation may have been
+ * lost. We therefore resend it to the suspect once per probe interval during the last third of the
+ * timeout. The timeout is not extended, because the silent peers may be dead too, or may already
+ * know of the death. See docs/evidence.md#other-optimisations for measurements.
  *
- * Deviation: a late confirmation does not end a suspicion at once. We tell the suspect, and it gets one
- * more probe interval. Often our own first accusation was only slow to spread; then the confirmations come
- * back to us before the refutation can. A refused connection halves this grace period, like the suspicion itself.
+ * Deviation: a late confirmation does not expire a suspicion immediately. The suspect is notified
+ * and gets a grace period of one probe interval. This is needed because, when an accusation spreads
+ * slowly, the confirmations can arrive before the refutation. A refused connection halves the grace
+ * period, just as it halves the suspicion timeout.
  *
- * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members that have
- * recently left or failed, so a small cluster waits for confirmations that cannot arrive.
+ * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members
+ * that have recently left or failed, so a small cluster waits for confirmations that cannot arrive.
  *
- * Read next: `suspicion.ts` for how long one lasts.
+ * See `suspicion.ts` for the timeout calculation.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { NameKey } from "../members/member-record.ts";
@@ -23,9 +23,9 @@ import { minSuspicionMs, Suspicion, suspicionBounds } from "./suspicion.ts";
 import type { Timer } from "../core/timer-table.ts";
 
 /**
- * The probe interval that we calculate with if this member does not probe.
+ * The probe interval used to calculate suspicion timeouts when probing is disabled.
  *
- * Deviation: in the reference such a member declares every suspect dead at once.
+ * Deviation: with probing disabled, memberlist declares every suspect dead immediately.
  */
 const FALLBACK_PROBE_INTERVAL_MS = 1_000;
 /** The wire field is a 32-bit integer. */
@@ -34,26 +34,26 @@ const ANNOUNCED_TIMEOUT_LIMIT_MS = 0xffff_ffff;
 interface RunningSuspicion {
   readonly suspicion: Suspicion;
   readonly timer: Timer;
-  /** A confirmation has shortened the wait. So the timer fires one grace period before the deadline. */
+  /** Set when a confirmation shortens the timeout. The timer then fires one grace period early. */
   hasNewConfirmation: boolean;
-  /** The suspect has been told again, because nobody confirms. */
+  /** Whether the accusation has been resent to the suspect because no confirmation arrived. */
   wasReminded: boolean;
 }
 
-/** Tells the member of this row that it is suspected. */
+/** Sends a suspect message directly to the member in the given table row. */
 export type SendAccusation = (row: number, isFirst: boolean, nowMs: number) => void;
 
-/** Starts, shortens and ends suspicions. There is at most one for each member in the table. */
+/** Holds at most one active suspicion per member. */
 export class SuspicionTable {
   readonly #context: CoreContext;
   readonly #sendAccusation: SendAccusation;
   readonly #timedOut: (row: number, isUnconfirmed: boolean, nowMs: number) => void;
-  /** Keyed by the number of the suspect's name. */
+  /** Keyed by the suspect's `NameKey.number`. */
   readonly #running = new Map<number, RunningSuspicion>();
 
   /**
-   * @param timedOut - called when the suspect of this row did not refute in time. `isUnconfirmed`: nobody
-   *   else suspects it, although others could.
+   * @param timedOut - called when a suspect fails to refute in time. `isUnconfirmed` is true if
+   *   confirmations were expected but none arrived.
    */
   constructor(
     context: CoreContext,
@@ -69,7 +69,10 @@ export class SuspicionTable {
     return this.#running.size;
   }
 
-  /** The minimum suspicion timeout to announce with a failure; `undefined` if it is the profile's default. */
+  /**
+   * The minimum suspicion timeout to announce with a failure; `undefined` if it is the profile's
+   * default.
+   */
   get tunedMinMs(): number | undefined {
     const { options, table } = this.#context;
     const minMs = minSuspicionMs(table.size, { ...options, probeIntervalMs: this.#intervalMs });
@@ -98,7 +101,7 @@ export class SuspicionTable {
     this.#running.set(key.number, running);
   }
 
-  /** @returns whether the confirmation counts: the accuser is new, and there were not enough others. */
+  /** Records a confirmation. Returns false if it is a duplicate or no more are needed. */
   confirm(key: NameKey, accuser: string): boolean {
     const running = this.#running.get(key.number);
     const beforeMs = running?.suspicion.deadlineMs ?? 0;
@@ -108,7 +111,7 @@ export class SuspicionTable {
     return true;
   }
 
-  /** The suspect's machine refused our TCP connection. */
+  /** Records that the suspect's host refused a TCP connection. */
   noteConnectionRefused(key: NameKey): void {
     const running = this.#running.get(key.number);
     if (running === undefined) return;
@@ -123,7 +126,6 @@ export class SuspicionTable {
     this.#running.delete(key.number);
   }
 
-  /** The timer of a suspicion has fired. */
   #fire(key: NameKey, running: RunningSuspicion, nowMs: number): void {
     const { outbox, table } = this.#context;
     const row = table.row(key);
@@ -145,7 +147,7 @@ export class SuspicionTable {
     this.#context.timers.move(timer, suspicion.deadlineMs - earlierMs);
   }
 
-  /** After a new confirmation: gives the suspect its grace period. @returns whether it did. */
+  /** Starts a grace period and returns true if there has been a new confirmation. */
   #grantGracePeriod(running: RunningSuspicion, row: number, nowMs: number): boolean {
     if (!running.hasNewConfirmation) return false;
     running.hasNewConfirmation = false;
@@ -157,7 +159,7 @@ export class SuspicionTable {
     return true;
   }
 
-  /** If nobody has confirmed and time is left: tells the suspect. @returns whether it did. */
+  /** Resends the accusation and returns true if the suspicion is unconfirmed and unexpired. */
   #remindSuspect(running: RunningSuspicion, row: number, nowMs: number): boolean {
     const { suspicion, timer, wasReminded } = running;
     if (!suspicion.isUnconfirmed || nowMs >= suspicion.deadlineMs) return false;

@@ -1,21 +1,25 @@
 /**
- * How long a suspect has to refute before it is declared dead, and which members suspect it.
+ * Lifeguard's dynamic suspicion timeout: the time that a suspect has to refute before it is
+ * declared dead. The counterpart in memberlist is `suspicion.go`.
  *
- * The wait is long at first and becomes shorter as other members confirm the suspicion. So one slow
- * accuser alone cannot have a healthy member declared dead quickly (Lifeguard's dynamic suspicion).
+ * The timeout starts long and shrinks as peers confirm the suspicion, so a single slow accuser
+ * cannot quickly get a healthy member declared dead.
  *
  * Source: Lifeguard §IV-B, arXiv:1707.00788; behaviour specification §4.
  */
 
-/** The shortest and the longest wait, and how many confirmations lead to the shortest. */
+/** The range of the suspicion timeout. */
 export interface SuspicionBounds {
   readonly minMs: number;
   readonly maxMs: number;
-  /** `k ≥ 0`; 0 = too few members to confirm, so the wait is `minMs` from the start. */
+  /**
+   * The number of confirmations (`k`) that reduce the timeout to `minMs`. It is 0 if the cluster is
+   * too small for confirmations, in which case the timeout starts at `minMs`.
+   */
   readonly confirmationLimit: number;
 }
 
-/** What the bounds depend on. */
+/** The options that determine the suspicion timeout. */
 export interface SuspicionSettings {
   readonly suspicionMultiplier: number;
   readonly suspicionMaxTimeoutMultiplier: number;
@@ -45,7 +49,11 @@ export function suspicionBounds(memberCount: number, settings: SuspicionSettings
   };
 }
 
-/** @returns the shortest wait in milliseconds. Source: behaviour specification §4. @internal */
+/**
+ * Returns the minimum suspicion timeout in milliseconds. Source: behaviour specification §4.
+ *
+ * @internal
+ */
 export function minSuspicionMs(
   memberCount: number,
   settings: Pick<SuspicionSettings, "suspicionMultiplier" | "probeIntervalMs">,
@@ -55,15 +63,15 @@ export function minSuspicionMs(
 }
 
 /**
- * The whole wait, counted from the first accusation, once `confirmations` others have confirmed:
+ * Returns the suspicion timeout after `c` confirmations, measured from the first accusation:
  *
  *     T(c) = max(min, ⌊max − (max − min) · ln(c + 1) / ln(k + 1)⌋)
  *
- * The floor is to whole milliseconds. With `k = 0` it is `minMs`.
+ * The result is rounded down to whole milliseconds. If `k = 0`, the result is `minMs`.
  *
  * Source: Lifeguard §IV-B; behaviour specification §4.
  *
- * @param confirmations - distinct members, the first accuser not counted.
+ * @param confirmations - the number of distinct accusers, excluding the first.
  *
  * @example
  * suspicionTimeoutMs(1, { minMs: 4_000, maxMs: 24_000, confirmationLimit: 2 }); // => 11_381
@@ -72,7 +80,7 @@ export function suspicionTimeoutMs(confirmations: number, bounds: SuspicionBound
   const { minMs, maxMs, confirmationLimit } = bounds;
   if (confirmationLimit < 1) return minMs;
   const fraction = Math.log(confirmations + 1) / Math.log(confirmationLimit + 1);
-  // Calculate in seconds, as the reference does: otherwise rounding may give another millisecond.
+  // Calculate in seconds to match memberlist's floating-point rounding.
   const maxSeconds = seconds(maxMs);
   const rawSeconds = maxSeconds - fraction * (maxSeconds - seconds(minMs));
   return Math.max(minMs, Math.floor(1_000 * rawSeconds));
@@ -83,15 +91,16 @@ function seconds(ms: number): number {
 }
 
 /**
- * The wait is this much shorter if enough members have confirmed and the suspect's machine refused our
- * connection. A process that is gone cannot refute, and one that was restarted answers the next ping.
+ * Scales the timeout of a fully confirmed suspicion when the suspect's host has refused a
+ * connection. A long wait is pointless then: a dead process cannot refute, and a restarted process
+ * acks the next ping.
  */
 const REFUSED_TIMEOUT_FACTOR = 0.5;
 
-/** In this last part of a wait that nobody has confirmed, the suspect is told again and again. */
+/** The final fraction of the timeout, during which an unconfirmed accusation is resent. */
 const REMINDER_SHARE = 1 / 3;
 
-/** One running suspicion. */
+/** The accusers and deadline of one active suspicion. */
 export class Suspicion {
   readonly #bounds: SuspicionBounds;
   readonly #startedMs: number;
@@ -119,46 +128,49 @@ export class Suspicion {
     return this.adjustForRefusal(suspicionTimeoutMs(this.confirmationCount, this.#bounds));
   }
 
-  /** Shortens a wait if the suspicion is fully confirmed and the suspect's machine refused our connection. */
+  /**
+   * Shortens a wait if the suspicion is fully confirmed and the suspect's machine refused our
+   * connection.
+   */
   adjustForRefusal(waitMs: number): number {
     return this.#wasRefused && this.isFullyConfirmed ? waitMs * REFUSED_TIMEOUT_FACTOR : waitMs;
   }
 
-  /** Whether enough members have confirmed for the shortest wait. */
+  /** Whether there are enough confirmations to reduce the timeout to its minimum. */
   get isFullyConfirmed(): boolean {
     return this.confirmationCount >= this.#bounds.confirmationLimit;
   }
 
-  /** Whether nobody has confirmed, although other members could have. */
+  /** Whether confirmations are expected but none has arrived. */
   get isUnconfirmed(): boolean {
     const { confirmationLimit, maxMs, minMs } = this.#bounds;
     return this.confirmationCount === 0 && confirmationLimit > 0 && maxMs > minMs;
   }
 
-  /** When the suspect is first told again, if nobody confirms. */
+  /** The time at which to start resending an unconfirmed accusation to the suspect. */
   get firstReminderMs(): number {
     return this.deadlineMs - Math.round(REMINDER_SHARE * this.#bounds.maxMs);
   }
 
   /**
-   * Makes the wait last at least until this time, so that the suspect can refute after a confirmation.
+   * Postpones the deadline if necessary, to give the suspect time to refute after a confirmation.
    *
-   * Deviation: in the reference a confirmation may end the wait at once.
+   * Deviation: in memberlist, a confirmation can expire the suspicion immediately.
    */
   extendUntil(minDeadlineMs: number): void {
     this.#minDeadlineMs = Math.max(this.#minDeadlineMs, minDeadlineMs);
   }
 
   /**
-   * The suspect's machine refused our TCP connection.
+   * Records that the suspect's host refused a TCP connection.
    *
-   * Deviation: the reference does not use this evidence.
+   * Deviation: memberlist does not use this evidence.
    */
   noteConnectionRefused(): void {
     this.#wasRefused = true;
   }
 
-  /** @returns whether the confirmation counts: the accuser is new, and there were not enough others. */
+  /** Records a confirmation. Returns false if it is a duplicate or no more are needed. */
   confirm(accuser: string): boolean {
     if (this.confirmationCount >= this.#bounds.confirmationLimit) return false;
     if (this.#accusers.has(accuser)) return false;

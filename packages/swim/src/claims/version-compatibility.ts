@@ -1,10 +1,10 @@
 /**
- * Whether the members that two sides know have a common protocol version.
+ * Checks that the local and remote members in a push/pull have compatible protocol versions. The
+ * counterpart in memberlist is `verifyProtocol`.
  *
- * Deviation: in the reference one record with other versions is enough to refuse the whole exchange, even
- * if that member died long ago. This splits the cluster. Here only a live member with other versions has
- * this effect. Records of dead or suspect members with other versions, and records without versions, are
- * left out, and the exchange goes on.
+ * Deviation: memberlist rejects the whole exchange if any record is incompatible, even the record
+ * of a long-dead member, which can split the cluster. Here only an incompatible alive member fails
+ * the exchange. Other incompatible records, and records without versions, are skipped.
  *
  * Source: behaviour specification §12, §19.9.
  */

@@ -1,5 +1,6 @@
 /**
- * `@x/swim/address`, as it was released. Our own packages use `@x/swim/address/internal`.
+ * The deprecated `@x/swim/address` entry point, kept for backward compatibility. Packages in this
+ * project use `@x/swim/address/internal`.
  *
  * @packageDocumentation
  */

@@ -1,47 +1,47 @@
-/** The deprecated names of `@x/swim`. */
+/** Deprecated exports of `@x/swim`, kept for backward compatibility. */
 export {
   /** @deprecated Import it from `@x/gossip-broadcast`. */
   InvariantError,
 } from "../errors.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   MemberRecordPool,
 } from "../members/member-record.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   NetworkList,
 } from "../cidr-allowlist.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   ReportLimit,
 } from "../core/report-rate-limit.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   type Timer,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   TimerTable,
 } from "../core/timer-table.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   TokenBucket,
 } from "../core/token-bucket.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   argumentKinds,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   checkArgument,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   checkOptions,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   payloadBytes,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   shownValue,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   type ArgumentKind,
 } from "../core/argument-validation.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   parseJoinAddress,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   type JoinAddress,
 } from "../calls/parse-join-address.ts";

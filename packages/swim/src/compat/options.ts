@@ -1,13 +1,14 @@
 /**
- * `@x/swim/options`, as it was released. Our own packages use `@x/swim/options/internal`.
+ * The deprecated `@x/swim/options` entry point, kept for backward compatibility. Packages in this
+ * project use `@x/swim/options/internal`.
  *
  * @packageDocumentation
  */
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   editDistance,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   warnOfMisplacing,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated This is an internal helper. Copy its source if you need it. */
   warnOfMisspelling,
 } from "../core/unknown-option.ts";

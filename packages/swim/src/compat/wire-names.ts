@@ -1,4 +1,4 @@
-/** The deprecated names of `@x/swim/wire`. */
+/** Deprecated exports of `@x/swim/wire`, kept for backward compatibility. */
 export {
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   MsgpackFields,
@@ -58,28 +58,38 @@ export {
   StreamBuffer,
 } from "../wire/stream-buffer.ts";
 export {
-  /** @deprecated Use the numbers 2 and 255. */
+  /** @deprecated Inline the value: the overhead is 2 bytes, and the limit is 255 parts. */
   compoundPartOverheadBytes,
-  /** @deprecated Use the numbers 2 and 255. */
+  /** @deprecated Inline the value: the overhead is 2 bytes, and the limit is 255 parts. */
   maxCompoundParts,
 } from "../wire/compound.ts";
 export {
-  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  /**
+   * @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` from `node:net`.
+   */
   addressBytes,
-  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  /**
+   * @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` from `node:net`.
+   */
   addressText,
-  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  /**
+   * @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` from `node:net`.
+   */
   canonicalAddress,
-  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  /**
+   * @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` from `node:net`.
+   */
   isMemberAddress,
-  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  /**
+   * @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` from `node:net`.
+   */
   sameAddress,
 } from "../wire/ip.ts";
 export {
-  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` of `@x/swim`. */
+  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` from `@x/swim`. */
   decodeName,
-  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` of `@x/swim`. */
+  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` from `@x/swim`. */
   encodeName,
-  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` of `@x/swim`. */
+  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` from `@x/swim`. */
   nameByteLength,
 } from "../wire/utf8.ts";

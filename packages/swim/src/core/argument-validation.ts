@@ -1,6 +1,6 @@
 /**
- * Checks the arguments that callers of this package give. In plain JavaScript no compiler finds their
- * mistakes. A wrong argument throws a `TypeError` with its name and value.
+ * Runtime type checks for the public API, since JavaScript callers get no compile-time checks. An
+ * invalid argument throws a `TypeError` that includes its name and value.
  */
 import { decodeName, encodeName } from "../wire/utf8.ts";
 import { warnOfMisspelling } from "./unknown-option.ts";
@@ -8,7 +8,7 @@ import { warnOfMisspelling } from "./unknown-option.ts";
 /** The payload types that a caller can send. Text is sent as UTF-8. */
 export type Payload = string | Uint8Array;
 
-/** Which values an argument may have, and how an error message describes them. @internal */
+/** A type check, with a description of the expected type for error messages. @internal */
 export interface ArgumentKind {
   readonly expected: string;
   /** The value may contain a key or a token, so an error shows only its type. */
@@ -27,7 +27,7 @@ type KindName =
   | "signal"
   | "unchecked";
 
-/** Kinds of arguments. `unchecked`: checked elsewhere. @internal */
+/** The common type checks. Use `unchecked` for values that are validated elsewhere. @internal */
 export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
   text: { expected: "a string", accepts: (value) => typeof value === "string" },
   number: { expected: "a number", accepts: (value) => typeof value === "number" },
@@ -46,7 +46,7 @@ export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
   unchecked: { expected: "anything", accepts: () => true },
 };
 
-/** @throws {TypeError} unless the value is of the kind. @internal */
+/** Validates one argument. @throws {TypeError} if the value has the wrong type. @internal */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
   if (kind.accepts(value)) return;
   const shown = kind.isSecret ? describeType(value) : shownValue(value);
@@ -54,18 +54,18 @@ export function checkArgument(name: string, value: unknown, kind: ArgumentKind):
 }
 
 /**
- * Unknown options are ignored, with one warning if they look misspelt.
+ * Validates an options object. Unknown options are ignored, but likely typos cause a warning.
  *
  * @internal
- * @param call - what the options are for.
- * @throws {TypeError} naming an option of the wrong type.
+ * @param call - the function name to use in messages.
+ * @throws {TypeError} if an option has the wrong type.
  */
 export function checkOptions(
   call: string,
   options: unknown,
   kinds: Readonly<Record<string, ArgumentKind>>,
 ): void {
-  // The name is put together only for an error, since this runs for every event.
+  // This runs for every event, so avoid building the error label unless the check fails.
   if (!isRecord(options)) {
     checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
   }
@@ -77,7 +77,13 @@ export function checkOptions(
   }
 }
 
-/** @throws {TypeError} for anything but text, bytes or nothing. @internal */
+/**
+ * Converts an optional string or byte payload to bytes.
+ *
+ * @throws {TypeError} for any other type.
+ *
+ * @internal
+ */
 export function payloadBytes(
   payload: Payload | null | undefined,
   name: string = "payload",
@@ -102,7 +108,7 @@ export function payloadText(received: Uint8Array | { readonly payload: Uint8Arra
   );
 }
 
-/** Also true for a `Uint8Array` of another realm, as in some test runners. @internal */
+/** Detects a `Uint8Array`, even from another realm (as in some test runners). @internal */
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || tagOf(value) === "Uint8Array";
 }
@@ -115,13 +121,14 @@ function isStringArray(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
-/** Longest text quoted in a message. */
+/** Strings in error messages are truncated to this length. */
 const MAX_QUOTED_CHARACTERS = 60;
-/** Items of an array shown in a message. */
+/** Arrays in error messages are truncated to this length. */
 const MAX_QUOTED_ITEMS = 4;
 
 /**
- * A value in a message of an error: its beginning if it is text, its type if it is an object.
+ * Formats a value for an error message. Truncates strings and arrays, and shows only the type of
+ * other objects.
  *
  * @internal
  */

@@ -1,36 +1,40 @@
 /**
- * What waits for a reader that may be slow: events, records, log lines, received messages.
+ * Bounded FIFO queues that buffer events, records, log lines and messages for slow consumers.
  *
- * A `BoundedQueue` keeps the items within a count and a number of bytes. An `AwaitedQueue` is one
- * that is read with `for await`. How a loss is told to the reader is left to their users.
+ * `BoundedQueue` limits the item count and total size. `AsyncQueue` adds asynchronous reads for use
+ * with `for await`. Callers are responsible for notifying the consumer of dropped items.
  *
  * This file imports nothing, since every command loads it.
  *
  * @packageDocumentation
  */
 
-/** How much may wait. A limit that is absent does not apply. @internal */
+/** The capacity of a queue. An omitted limit means unlimited. @internal */
 export interface QueueLimits {
   readonly count?: number;
   readonly bytes?: number;
 }
 
-/** What became of an offered item. `first-dropped` is the first loss since the queue was empty. @internal */
+/**
+ * The result of `offer`. `first-dropped` marks the first drop since the queue was last empty.
+ *
+ * @internal
+ */
 export type OfferOutcome = "dropped" | "first-dropped" | "queued";
 
-/** Moving the waiting items to the front is worth it only after so many were taken. */
+/** The minimum number of consumed slots before the backing array is compacted. */
 const COMPACT_COUNT = 1_024;
 
 /**
- * First in, first out. When it is full, `offer` drops the new item and `displace` the oldest ones.
- * Adding and taking an item take constant time on average.
+ * A FIFO queue with amortised O(1) insertion and removal. When the queue is full, `offer` drops the
+ * new item, whereas `displace` evicts the oldest items.
  *
  * @internal
  */
 export class BoundedQueue<Item> {
   readonly #countLimit: number;
   readonly #bytesLimit: number;
-  /** The entries before `#head` were taken. */
+  /** Slots before `#head` have already been consumed. */
   #entries: ({ readonly item: Item; readonly bytes: number } | undefined)[] = [];
   #head = 0;
   #bytes = 0;
@@ -46,7 +50,7 @@ export class BoundedQueue<Item> {
     return this.#entries.length - this.#head;
   }
 
-  /** Of the waiting items. */
+  /** The total size of the queued items. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -56,12 +60,12 @@ export class BoundedQueue<Item> {
     return this.#entries[this.#head]?.item;
   }
 
-  /** The item that was added last, if it still waits. */
+  /** The item at the back of the queue. */
   get newest(): Item | undefined {
     return this.#entries.at(-1)?.item;
   }
 
-  /** How many items `offer` has dropped in all. */
+  /** The total number of items that `offer` has dropped. */
   get droppedCount(): number {
     return this.#droppedCount;
   }
@@ -83,7 +87,7 @@ export class BoundedQueue<Item> {
     return outcome;
   }
 
-  /** Adds the item in any case. @returns the oldest items, which were taken to make room for it. */
+  /** Adds the item, evicting the oldest items if necessary. @returns the evicted items. */
   displace(item: Item, bytes = 0): readonly Item[] {
     const displaced: Item[] = [];
     while (this.length > 0 && !this.hasRoom(bytes)) displaced.push(this.take() as Item);
@@ -91,7 +95,7 @@ export class BoundedQueue<Item> {
     return displaced;
   }
 
-  /** Adds the item even beyond the limits, as the note of a loss must be. */
+  /** Adds the item regardless of the limits, for example to queue an overflow notice. */
   add(item: Item, bytes = 0): void {
     this.#entries.push({ item, bytes });
     this.#bytes += bytes;
@@ -112,7 +116,7 @@ export class BoundedQueue<Item> {
     return entry.item;
   }
 
-  /** The waiting items, oldest first, without the first `skippedCount`. They stay in the queue. */
+  /** Returns the queued items, oldest first, without removing them. */
   peek(skippedCount = 0): Item[] {
     return this.#entries.slice(this.#head + skippedCount).map((entry) => entry?.item as Item);
   }
@@ -128,7 +132,7 @@ export class BoundedQueue<Item> {
 type Next<Item> = IteratorResult<Item, undefined>;
 
 /**
- * A queue whose reader waits for items. Several calls of `next` may wait; they are served in order.
+ * A bounded queue with asynchronous reads. Concurrent `next` calls resolve in call order.
  *
  * @internal
  */
@@ -143,12 +147,12 @@ export class AsyncQueue<Item> {
     this.waiting = new BoundedQueue(limits);
   }
 
-  /** Whether no more items will come. Waiting ones can still be read. */
+  /** Whether `end` has been called. Buffered items can still be read. */
   get isEnded(): boolean {
     return this.#isEnded;
   }
 
-  /** Gives the item to a reader that waits, or else queues it if it fits. Not for use after the end. */
+  /** Passes the item to a pending read, or buffers it if it fits. Do not call after `end`. */
   offer(item: Item, bytes = 0): OfferOutcome {
     const reader = this.#readers.shift();
     if (reader === undefined) return this.waiting.offer(item, bytes);
@@ -156,7 +160,7 @@ export class AsyncQueue<Item> {
     return "queued";
   }
 
-  /** @param failure - `next` then rejects with its reason, after the waiting items. */
+  /** Ends the queue. If `failure` is given, `next` rejects once the buffer is drained. */
   end(failure?: { readonly reason: unknown }): void {
     if (this.#isEnded) return;
     this.#isEnded = true;

@@ -1,7 +1,5 @@
 /**
- * Everything that a core can ask its driver to do.
- *
- * Read next: `protocol-core.ts`, for the calls in the other direction.
+ * The outputs of a sans-I/O state machine. See `protocol-core.ts` for the inputs.
  */
 import type { Endpoint, StreamId } from "../endpoint.ts";
 
@@ -19,7 +17,7 @@ export type Directive<Event, Report> =
        */
       readonly isCopy?: true;
     }
-  /** Open a TCP connection. The event `opened` or `failed` follows, after `timeoutMs` at the latest. */
+  /** Open a TCP connection. The driver must report `opened` or `failed` within `timeoutMs`. */
   | {
       readonly kind: "open-stream";
       readonly streamId: StreamId;

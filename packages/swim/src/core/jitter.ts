@@ -1,30 +1,29 @@
 /**
- * How long a member waits before it does what all others do too.
+ * Jitter that prevents a thundering herd when all members react to the same broadcast.
  *
- * The ring tells everybody within milliseconds. If all then answered the same member at once, its socket would keep
- * about 500 datagrams and drop the rest. So each waits a random time, in a span that grows with their number. The
- * layers above do that with acks, answers and questions.
+ * The broadcast tree reaches every member within milliseconds. If they all responded at once, the
+ * sender's socket would buffer about 500 datagrams and drop the rest. Higher layers therefore delay
+ * their acks, responses and requests by a random time that scales with the cluster size. See
+ * docs/evidence.md#large-clusters for measurements.
  *
- * Benefit: docs/evidence.md has the figures.
- *
- * Deviation: the reference reacts at once. Its slower gossip spreads the reactions over about a second.
+ * Deviation: HashiCorp Serf responds immediately, but its slower gossip spreads the responses over
+ * about a second.
  */
 
-/** The usual socket has room for two datagrams of any size from each of this many members. */
+/** No jitter is needed up to this size: a typical socket can buffer two datagrams per member. */
 export const JITTER_THRESHOLD_MEMBERS = 64;
-/** The time in which an agent reads an ack and an answer. */
+/** The time that an agent needs to process one member's ack and response. */
 const MS_PER_MEMBER = 0.2;
 
 /**
- * Draws the wait of one member.
+ * Returns a random delay in milliseconds, or 0 if `count` is at most `JITTER_THRESHOLD_MEMBERS`.
  *
- * @param count - how many members react, or how many datagrams they send in pairs.
- * @param random - uniform in [0, 1). It is not called if there are few.
- * @param limitMs - the wait is shorter than this.
- * @returns 0 if there are few.
+ * @param count - the number of responding members, assuming two datagrams from each.
+ * @param random - returns a uniform number in [0, 1). Only called if jitter is needed.
+ * @param limitMs - an exclusive upper bound on the delay.
  *
  * @example
- * sharedWaitMs(5_000, () => 0.5); // => 500
+ * clusterJitterMs(5_000, () => 0.5); // => 500
  */
 export function clusterJitterMs(
   count: number,

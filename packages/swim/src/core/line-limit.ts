@@ -5,7 +5,7 @@
  * Source: wire specification §13 (logs are rate-limited).
  */
 
-interface Period {
+interface RateWindow {
   readonly startMs: number;
   shownCount: number;
   hiddenCount: number;
@@ -16,66 +16,69 @@ interface Period {
 export class LineLimit {
   readonly #lineCount: number;
   readonly #windowMs: number;
-  readonly #periods = new Map<string, Period>();
-  /** The earliest end of a period with hidden lines. */
+  readonly #windows = new Map<string, RateWindow>();
+  /** The time at which the next count of suppressed lines is due. */
   #reportDueMs = Infinity;
 
-  /** Allows this number of lines, at least one, of each kind within the period. */
+  /** Allows `lineCount` lines of each kind per window. `lineCount` must be at least 1. */
   constructor(lineCount: number, windowMs: number) {
     this.#lineCount = lineCount;
     this.#windowMs = windowMs;
   }
 
-  /** How many kinds of lines there were. */
+  /** The number of distinct kinds seen so far. */
   get kindCount(): number {
-    return this.#periods.size;
+    return this.#windows.size;
   }
 
   has(kind: string): boolean {
-    return this.#periods.has(kind);
+    return this.#windows.has(kind);
   }
 
-  /** Counts a line as hidden if the period has no room for it. This is a shortcut before `allows`. */
+  /**
+   * Returns true and counts the line as suppressed if the current window is full. Use this as a
+   * cheap check before `allows`.
+   */
   hides(kind: string, nowMs: number): boolean {
     this.reportHidden(nowMs);
-    const period = this.#periods.get(kind);
-    if (period === undefined || period.shownCount < this.#lineCount) return false;
-    if (nowMs >= period.startMs + this.#windowMs) return false;
-    period.hiddenCount += 1;
-    this.#reportDueMs = Math.min(this.#reportDueMs, period.startMs + this.#windowMs);
+    const window = this.#windows.get(kind);
+    if (window === undefined || window.shownCount < this.#lineCount) return false;
+    if (nowMs >= window.startMs + this.#windowMs) return false;
+    window.hiddenCount += 1;
+    this.#reportDueMs = Math.min(this.#reportDueMs, window.startMs + this.#windowMs);
     return true;
   }
 
   /**
-   * Asks whether one more line may appear.
+   * Counts a line and returns whether it may be logged.
    *
-   * @param reportHidden - if lines were hidden, called before the first line of any kind after the
-   *   period.
+   * @param reportHidden - receives the number of suppressed lines, if any. It is called when the
+   *   next line of any kind arrives after the window has ended.
    */
   allows(kind: string, nowMs: number, reportHidden: (count: number) => void): boolean {
     if (this.hides(kind, nowMs)) return false;
-    let period = this.#periods.get(kind);
-    if (period === undefined || nowMs >= period.startMs + this.#windowMs) {
-      period = { startMs: nowMs, shownCount: 0, hiddenCount: 0, reportHidden };
-      this.#periods.set(kind, period);
+    let window = this.#windows.get(kind);
+    if (window === undefined || nowMs >= window.startMs + this.#windowMs) {
+      window = { startMs: nowMs, shownCount: 0, hiddenCount: 0, reportHidden };
+      this.#windows.set(kind, window);
     }
-    period.shownCount += 1;
+    window.shownCount += 1;
     return true;
   }
 
-  /** Reports the hidden lines of periods that have ended. `hides` and `allows` do this too. */
+  /** Reports the suppressed counts of expired windows. Also called by `hides` and `allows`. */
   reportHidden(nowMs: number): void {
     if (nowMs < this.#reportDueMs) return;
     this.#reportDueMs = Infinity;
-    for (const period of this.#periods.values()) {
-      const { hiddenCount, startMs } = period;
+    for (const window of this.#windows.values()) {
+      const { hiddenCount, startMs } = window;
       if (hiddenCount === 0) continue;
       if (nowMs < startMs + this.#windowMs) {
         this.#reportDueMs = Math.min(this.#reportDueMs, startMs + this.#windowMs);
         continue;
       }
-      period.hiddenCount = 0;
-      period.reportHidden(hiddenCount);
+      window.hiddenCount = 0;
+      window.reportHidden(hiddenCount);
     }
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Whether this member is slow itself.
+ * Lifeguard's local health awareness. The counterpart in memberlist is `awareness.go`.
  *
- * A member that misses acks and nacks, or that others suspect, is probably slow. It then probes less
- * often and waits longer before it suspects others.
+ * A member that misses acks and nacks, or that others suspect, is probably slow. It then probes
+ * less often and waits longer before it suspects others.
  *
- * Deviation: Lifeguard also scales the probe timeout, and adds each missed nack to the failed probe. Here,
- * as in the reference, only the interval is scaled, and missed nacks replace the failed probe. So scores
- * mean the same in a mixed cluster.
+ * Deviation: the Lifeguard paper also scales the probe timeout, and penalises a failed probe in
+ * addition to its missed nacks. Like memberlist, we scale only the probe interval, and count the
+ * missed nacks instead of the failed probe. This keeps scores comparable in a mixed cluster.
  *
  * Source: Lifeguard §IV-A, arXiv:1707.00788; behaviour specification §6.
  */
@@ -17,7 +17,7 @@ export class LocalHealth {
   readonly #changed: (score: number, previous: number) => void;
   #score = 0;
 
-  /** @param maxMultiplier - the greatest factor for durations, at least 1. */
+  /** @param maxMultiplier - the maximum factor that `scale` applies. Must be at least 1. */
   constructor(
     maxMultiplier: number,
     changed: (score: number, previous: number) => void = () => {},
@@ -30,14 +30,14 @@ export class LocalHealth {
     return this.#score;
   }
 
-  /** @param delta - above 0 if this member seems slow, below 0 if it seems healthy. */
+  /** Adjusts the score. A positive `delta` means less healthy. */
   apply(delta: number): void {
     const previous = this.#score;
     this.#score = Math.min(Math.max(previous + delta, 0), this.#maxScore);
     if (this.#score !== previous) this.#changed(this.#score, previous);
   }
 
-  /** Makes a duration longer, depending on the score. */
+  /** Multiplies a duration by the score plus one. */
   scale(durationMs: number): number {
     return durationMs * (this.#score + 1);
   }

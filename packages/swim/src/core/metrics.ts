@@ -1,8 +1,8 @@
 /**
- * Numbers for the metrics of the program that runs a member.
+ * The metrics that a member exposes to the application.
  *
- * They are passed by a function call and not as reports, because there are several for each packet. The
- * protocol does not depend on them.
+ * Each packet produces several samples, so samples use a direct callback instead of report objects.
+ * Metrics never affect protocol behaviour.
  */
 
 /** The metrics emitted by the membership layer. For an event the value is 1. */
@@ -17,7 +17,7 @@ export type SwimQuantity =
   | "unhealthy-probe"
   /** A suspect was declared dead with too few confirmations. */
   | "unconfirmed-death"
-  /** A gossip round began and ended, within one call of the core. The value of both is 0. */
+  /** Markers for timing a gossip round, emitted synchronously around it with the value 0. */
   | "gossip-begun"
   | "gossip-ended"
   /** The duration of a push/pull initiated by this member, including the merge. */
@@ -39,7 +39,7 @@ export type TrafficQuantity =
   | "stream-dialled"
   | "stream-accepted";
 
-/** Lets the listener measure how long one round of gossip takes. */
+/** Runs a gossip round between start and end markers, so that the listener can time it. */
 export function measureGossip(
   measure: (quantity: SwimQuantity, value: number) => void,
   round: () => void,

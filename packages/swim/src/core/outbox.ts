@@ -1,4 +1,4 @@
-/** Collects the directives of a core, in order, until the driver takes them. */
+/** Buffers the state machine's side effects (directives) until the driver collects them. */
 import type { Directive } from "./directive.ts";
 import type { Endpoint, StreamId } from "../endpoint.ts";
 import { rateLimitedReportKinds, ReportLimit } from "./report-rate-limit.ts";
@@ -7,7 +7,6 @@ import { swimReportLevel, type SwimReport } from "../swim-report.ts";
 
 const NOTHING: readonly Directive<SwimEvent, SwimReport>[] = Object.freeze([]);
 
-/** The waiting directives of one core. */
 export class Outbox {
   #directives: Directive<SwimEvent, SwimReport>[] = [];
   #isClosed = false;
@@ -18,7 +17,7 @@ export class Outbox {
     this.#add({ kind: "send-datagram", target, bytes });
   }
 
-  /** As `sendDatagram`, for one of many copies of a packet. */
+  /** Like `sendDatagram`, but marks the packet as redundant, so send errors may go unreported. */
   sendCopy(target: Endpoint, bytes: Uint8Array): void {
     this.#add({ kind: "send-datagram", target, bytes, isCopy: true });
   }
@@ -43,24 +42,24 @@ export class Outbox {
     this.#add({ kind: "emit", event });
   }
 
-  /** Adds a report. Reports that the network can cause are limited in rate (`report-rate-limit.ts`). */
+  /** Queues a report. Reports that remote senders can trigger are rate-limited. */
   report(report: SwimReport): void {
     for (const passed of this.#reportLimit.pass(report, this.#nowMs)) {
       this.#add({ kind: "report", report: passed });
     }
   }
 
-  /** Sets the current time, for the limit of reports. */
+  /** Updates the clock used to rate-limit reports. */
   setTime(nowMs: number): void {
     this.#nowMs = nowMs;
   }
 
-  /** Ignores all later directives. Those that wait can still be taken. */
+  /** Ignores all further directives. Directives that are already queued can still be taken. */
   close(): void {
     this.#isClosed = true;
   }
 
-  /** Takes all waiting directives. The array belongs to the caller. */
+  /** Removes and returns all queued directives. The caller owns the array. */
   take(): readonly Directive<SwimEvent, SwimReport>[] {
     if (this.#directives.length === 0) return NOTHING;
     const taken = this.#directives;

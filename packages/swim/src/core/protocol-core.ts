@@ -1,12 +1,13 @@
 /**
- * The interface of every protocol core: bytes, time and random numbers come in, directives go out.
+ * The interface of a sans-I/O protocol state machine (a "core"). Its inputs are bytes, time and
+ * random numbers, and its outputs are directives.
  *
- * A core never reads a clock, never opens a socket and never waits. A driver passes it all input and carries
- * out its directives, with real sockets (`node/`) or in a simulated network. So tests can run thousands of
- * members in one process, in virtual time, with the same code as in production.
+ * A core never reads a clock, opens a socket or blocks. A driver supplies the input and executes
+ * the directives, using real sockets (`node/`) or a simulated network. Tests can therefore run the
+ * production code for thousands of members in one process, in virtual time.
  *
- * What a driver must do: after *every* call of a core it takes the directives, carries them out in order, and
- * sets one timer for `nextDeadlineMs()`.
+ * After *every* call into the core, the driver must take the directives, execute them in order, and
+ * set its timer to `nextDeadlineMs()`.
  *
  * Read next: `directive.ts`.
  */
@@ -17,7 +18,7 @@ export type { Endpoint, StreamId } from "../endpoint.ts";
 
 /** One received UDP packet. */
 export interface Datagram {
-  /** Belongs to the core: the driver must not use this memory again. */
+  /** The packet contents. The state machine takes ownership, so do not reuse the buffer. */
   readonly bytes: Uint8Array;
   readonly source: Endpoint;
 }
@@ -29,7 +30,7 @@ export interface StreamFailure {
   readonly message: string;
 }
 
-/** What can happen to a TCP connection. */
+/** An event on a TCP connection. */
 export type StreamEvent =
   | { readonly kind: "accepted"; readonly streamId: StreamId; readonly remote: Endpoint }
   | { readonly kind: "opened"; readonly streamId: StreamId }
@@ -50,14 +51,22 @@ export interface DatagramFailure {
  * throw because of data from the network.
  */
 export interface ProtocolCore<Event, Report> {
-  /** @param nowMs - monotonic milliseconds, with fractions; never less than in the previous call. */
+  /**
+   * Processes a received UDP packet.
+   *
+   * @param nowMs - the monotonic time in milliseconds. It may be fractional and must never
+   *   decrease.
+   */
   handleDatagram(datagram: Datagram, nowMs: number): void;
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void;
   handleStream(event: StreamEvent, nowMs: number): void;
-  /** Runs all timers that are due at `nowMs`. It may be called too early. */
+  /** Runs all timers that are due at `nowMs`. Calling it early is harmless. */
   handleTimeout(nowMs: number): void;
-  /** When `handleTimeout` must be called next, in monotonic milliseconds; `Infinity` if no timer is set. */
+  /**
+   * When `handleTimeout` must be called next, in monotonic milliseconds; `Infinity` if no timer is
+   * set.
+   */
   nextDeadlineMs(): number;
-  /** Takes all waiting directives, in order. */
+  /** Removes and returns all queued directives, in order. */
   takeDirectives(): readonly Directive<Event, Report>[];
 }

@@ -1,10 +1,10 @@
-/** Measures a rate: it counts what happens, and what is older counts less. To limit a rate, use a `TokenBucket`. */
+/** Measures a rate with an exponentially decaying counter. To limit a rate, use `TokenBucket`. */
 export class RateMeter {
   readonly #halfLifeMs: number;
   #amount = 0;
   #notedMs = 0;
 
-  /** @param halfLifeMs - after this time an occurrence counts half. */
+  /** @param halfLifeMs - the time in which the count decays by half. */
   constructor(halfLifeMs: number) {
     this.#halfLifeMs = halfLifeMs;
   }
@@ -14,9 +14,9 @@ export class RateMeter {
     this.#notedMs = nowMs;
   }
 
-  /** How much has happened recently. At a steady rate this is what happens in 1.44 half-lives. */
+  /** Returns the decayed count. Under steady load, this equals the rate times 1.44 half-lives. */
   amount(nowMs: number): number {
-    // Mostly it is asked right after `note`.
+    // Fast path: most reads come directly after `note`.
     if (nowMs === this.#notedMs) return this.#amount;
     return this.#amount * 2 ** ((this.#notedMs - nowMs) / this.#halfLifeMs);
   }

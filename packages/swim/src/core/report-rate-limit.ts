@@ -1,17 +1,15 @@
 /**
- * Limits how many reports the network can cause.
- *
- * Otherwise a flood of bad packets would lead to a flood of log lines that fills the disk.
+ * Rate-limits diagnostic reports, so that a flood of bad packets cannot fill the disk with logs.
  *
  * Source: wire specification §13.14.
  */
 import type { ReportLevel, SwimReport } from "../swim-report.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
-/** The most reports of one kind per second. */
+/** The rate limit for each report kind. */
 const REPORTS_PER_SECOND = 100;
 
-/** The kinds of reports that any sender can cause as often as it likes. */
+/** The report kinds that a remote sender can trigger at will. */
 export const rateLimitedReportKinds: ReadonlySet<SwimReport["kind"]> = new Set([
   "packet-rejected",
   "stream-accepted",
@@ -45,7 +43,7 @@ interface KindLimit {
 type SuppressedReport = Extract<SwimReport, { kind: "reports-suppressed" }>;
 
 /**
- * Passes the first reports of a flood and counts the others. Works for reports of any layer.
+ * Rate-limits the reports of any protocol layer, and counts the suppressed reports.
  *
  * @internal
  */
@@ -55,15 +53,18 @@ export class ReportLimit<Report extends { readonly kind: string }> {
   readonly #limits = new Map<Report["kind"], KindLimit>();
 
   /**
-   * @param provoked - the kinds that are limited, each separately. All other kinds pass.
-   * @param levelOf - the log level of a report. The report about dropped ones gets the same level.
+   * @param provoked - the report kinds to limit. Each kind has its own token bucket.
+   * @param levelOf - returns a report's log level, which the suppression summary inherits.
    */
   constructor(provoked: ReadonlySet<Report["kind"]>, levelOf?: (report: Report) => ReportLevel) {
     this.#limitedKinds = provoked;
     this.#levelOf = levelOf;
   }
 
-  /** @returns nothing during a flood. After it, first how many reports were dropped. */
+  /**
+   * Returns the reports to emit, or an empty array if the limit is exceeded. The next allowed
+   * report is preceded by a summary of how many were suppressed.
+   */
   pass(report: Report, nowMs: number): readonly (Report | SuppressedReport)[] {
     const kind: Report["kind"] = report.kind;
     if (!this.#limitedKinds.has(kind)) return [report];

@@ -1,8 +1,8 @@
 /**
- * All timers of one core, in one heap.
+ * A timer heap for sans-I/O state machines.
  *
- * A core has no clock. Its driver reads `nextDueMs` and calls `runDue` at that time. Timers that are due at
- * the same moment run in the order in which they were set, so that equal inputs give equal outputs.
+ * The state machine has no clock, so its driver reads `nextDueMs` and calls `runDue` at that time.
+ * Timers with the same deadline run in insertion order, which keeps execution deterministic.
  */
 
 /** The timer has run, or was cancelled. */
@@ -10,10 +10,10 @@ const IDLE = -1;
 /** `runDue` has removed the timer from the heap and will run it next. */
 const DUE = -2;
 
-/** One timer. Keep it to move or cancel it. @internal */
+/** A handle for rescheduling or cancelling a timer. @internal */
 export class Timer {
   dueMs: number;
-  /** Of two timers that are due at the same time, the one with the lower number runs first. */
+  /** The insertion sequence number, which breaks ties between equal deadlines. */
   order: number;
   readonly run: (nowMs: number) => void;
   /** The index in the heap; or `IDLE` or `DUE`. */
@@ -33,7 +33,7 @@ export class Timer {
 /** A binary heap of timers: set, move and cancel in O(log n). @internal */
 export class TimerTable {
   readonly #heap: Timer[] = [];
-  /** The timers that the current `runDue` runs. */
+  /** The batch of timers that `runDue` is currently processing. */
   #due: Timer[] = [];
   #lastOrder = 0;
 
@@ -53,7 +53,7 @@ export class TimerTable {
     return timer;
   }
 
-  /** Gives a timer a new time, even if it has already run. */
+  /** Reschedules a timer, even if it has already fired. */
   move(timer: Timer, dueMs: number): void {
     this.cancel(timer);
     timer.dueMs = dueMs;
@@ -61,7 +61,10 @@ export class TimerTable {
     this.#insert(timer);
   }
 
-  /** Calls `settled` once: with `false` when the returned function is called, or `true` at `dueMs`. */
+  /**
+   * Starts a wait that times out at `dueMs`, and returns a function that completes it early.
+   * `settled` is called exactly once.
+   */
   waitFor(dueMs: number, settled: (timedOut: boolean) => void): () => void {
     let isSettled = false;
     const settle = (timedOut: boolean): void => {
@@ -89,8 +92,8 @@ export class TimerTable {
   }
 
   /**
-   * Runs all timers that are due, the earliest first. A timer that is set during the call waits for the next
-   * call, even if it is due already. So the work of one call is limited.
+   * Runs all due timers, earliest first. Timers set by a callback are deferred to the next call
+   * even if they are already due, which bounds the work per call.
    */
   runDue(nowMs: number): void {
     if (this.nextDueMs > nowMs) return;
@@ -100,7 +103,7 @@ export class TimerTable {
       const timer = this.#heap[0];
       if (timer === undefined || timer.dueMs > nowMs) break;
       this.cancel(timer);
-      // Another timer that runs before this one may still cancel it.
+      // Mark the timer so that an earlier callback in this batch can still cancel it.
       timer.heapIndex = DUE;
       due.push(timer);
     }
@@ -112,7 +115,7 @@ export class TimerTable {
       }
     } finally {
       this.#due = [];
-      // One has thrown an error. The others stay due.
+      // If a callback threw, requeue the timers that have not run yet.
       for (const timer of due) if (timer.heapIndex === DUE) this.#insert(timer);
     }
   }

@@ -1,17 +1,17 @@
-/** How far a `TokenBucket` may be from its average rate, in tokens. */
+/** The burst and debt limits of a `TokenBucket`, in tokens. */
 export interface BucketBounds {
-  /** The most tokens that it holds. Default: those of one second. */
+  /** The capacity of the bucket. Default: one second's worth of tokens. */
   readonly burst?: number;
-  /** The most tokens that `charge` leaves to be paid later. Default: no limit. */
+  /** How far `charge` may take the balance below zero. Default: no limit. */
   readonly debtLimit?: number;
 }
 
 /**
- * Limits a rate. The bucket begins full, and gains `perSecond` tokens each second until it is full again. A token
- * stands for whatever is limited: a datagram, a byte, a millisecond of work.
+ * A token bucket rate limiter. It starts full and refills at `perSecond` tokens per second. A token
+ * can represent any unit, such as a datagram, a byte or a millisecond of work.
  *
- * Most users `take` a token before they act. If costs differ, or are known only afterwards, look at what is `left`,
- * act, and `charge` the cost.
+ * Normally, call `take` before each operation. If the cost varies or is only known afterwards,
+ * check `left` before the operation and call `charge` after it.
  *
  * @internal
  */
@@ -19,11 +19,11 @@ export class TokenBucket {
   readonly #perSecond: number;
   readonly #burst: number;
   readonly #debtLimit: number;
-  /** The tokens at `#countedMs`. */
+  /** The balance as of `#countedMs`. */
   #tokens: number;
   #countedMs = 0;
 
-  /** @param perSecond - 0 or more. */
+  /** @param perSecond - the refill rate. Must not be negative. */
   constructor(perSecond: number, { burst = perSecond, debtLimit = Infinity }: BucketBounds = {}) {
     this.#perSecond = perSecond;
     this.#burst = burst;
@@ -31,13 +31,13 @@ export class TokenBucket {
     this.#tokens = burst;
   }
 
-  /** How many tokens there are. A debt is negative. */
+  /** Returns the token balance, which is negative if the bucket is in debt. */
   left(nowMs: number): number {
     const passedMs = Math.max(0, nowMs - this.#countedMs);
     return Math.min(this.#burst, this.#tokens + (passedMs * this.#perSecond) / 1_000);
   }
 
-  /** From this time on there is no debt. */
+  /** The time at which a negative balance reaches zero, or `-Infinity` if there is no debt. */
   get paidMs(): number {
     return this.#tokens < 0
       ? this.#countedMs - (1_000 * this.#tokens) / this.#perSecond
@@ -51,7 +51,7 @@ export class TokenBucket {
     return isAllowed;
   }
 
-  /** Takes this many tokens, even if that leaves a debt. */
+  /** Deducts `count` tokens, even if the balance becomes negative. */
   charge(count: number, nowMs: number): void {
     this.#tokens = Math.max(-this.#debtLimit, this.left(nowMs) - count);
     this.#countedMs = nowMs;

@@ -1,26 +1,26 @@
 /**
- * What happens to an option that a call does not know. It is ignored, since programs pass one object
- * to several calls. But a typing error would go unnoticed that way, so a name that looks like one gets
- * a warning. So does an option that this call has under another name.
+ * "Did you mean" warnings for unknown options. Unknown options are not errors, because applications
+ * often pass one object to several functions. A warning is printed only for a likely typo, or for
+ * an option that this function accepts under a different name.
  *
- * This is the only output of a core that is no report: the mistake is the programmer's, and the
- * misspelt option may be `onReport` itself.
+ * Unlike all other diagnostics, these warnings bypass the report mechanism. They are meant for the
+ * developer, and the misspelt option could be `onReport` itself.
  */
 
-/** The part of Node, Bun, Deno and browsers that shows warnings. */
+/** The globals used to print warnings in Node, Bun, Deno and browsers. */
 interface Platform {
   readonly process?: { emitWarning?(message: string, options: { readonly code: string }): void };
   readonly console?: { warn(message: string): void };
 }
 
-/** After warnings about this many names there are no more. */
+/** The maximum number of distinct names to warn about. */
 const WARNED_NAME_LIMIT = 64;
-/** A shorter name is not taken for a part of another, as `timeout` is for `timeoutMs`. */
+/** The minimum name length for a prefix or suffix match, such as `timeout` for `timeoutMs`. */
 const MIN_PARTIAL_MATCH_LENGTH = 4;
-/** A misspelt name has about one error in this many letters. */
+/** Typo detection allows one edit per this many characters. */
 const LETTERS_PER_ERROR = 4;
 
-/** The options without which a member is open to strangers, and the letters of names that may stand for them. */
+/** Options whose absence leaves a member exposed, with patterns for names used in their place. */
 const SECURITY_OPTIONS = [
   {
     meant: "encryptKey",
@@ -40,11 +40,11 @@ const SECURITY_OPTIONS = [
 const warnedNames = new Set<string>();
 
 /**
- * Warns, once for each name, about keys of `options` that look like a misspelling of a known option
- * that is not given.
+ * Warns about keys that look like a typo of a known option, unless that option is also set. Each
+ * key is reported only once.
  *
  * @internal
- * @param call - what the options are for.
+ * @param call - the function name to use in the warning.
  */
 export function warnOfMisspelling(call: string, options: object, known: readonly string[]): void {
   for (const name of Object.keys(options)) {
@@ -58,9 +58,9 @@ export function warnOfMisspelling(call: string, options: object, known: readonly
 }
 
 /**
- * Warns, once for each name, about options of a related call that this one has elsewhere.
+ * Warns once about each option that this function expects under a different name or path.
  *
- * @param places - for each such option, what this call names it.
+ * @param places - maps each misplaced option to its correct name.
  * @internal
  */
 export function warnOfMisplacing(
@@ -75,10 +75,11 @@ export function warnOfMisplacing(
 }
 
 /**
- * Warns if a member starts without a key or without `bind`, although an unknown or empty option seems to give one.
- * Other programs have many names for these, which look nothing like ours. Call it before the other two.
+ * Warns if the caller apparently tried to set an encryption key or bind address, but used an
+ * unknown option or an empty key. Typo detection would miss the very different names that other
+ * libraries use. Call this before `warnOfMisspelling` and `warnOfMisplacing`.
  *
- * @param isKnown - whether the call takes an option of this name. Those in `swim` are asked for as `swim.NAME`.
+ * @param isKnown - whether an option name is valid. Nested options are passed as `swim.NAME`.
  * @internal
  */
 export function warnOfExposure(
@@ -94,7 +95,7 @@ export function warnOfExposure(
   const baseName = (name: string): string => normalizeName(name.replace("swim.", ""));
   for (const { meant, others, lookalikes, effect } of SECURITY_OPTIONS) {
     if (given.some((name) => isKnown(name) && [meant, ...others].includes(name))) continue;
-    // As from an environment variable that is not set.
+    // An empty key typically comes from an unset environment variable.
     if (meant === "encryptKey" && meant in options)
       printWarning(`encryptKey of ${call} is empty, so ${effect}`, "EMPTY_KEY");
     for (const name of given) {
@@ -103,7 +104,7 @@ export function warnOfExposure(
   }
 }
 
-/** A warning with an `effect` comes for every member that has it. */
+/** Warns once per name. Security warnings, which have an `effect`, are printed every time. */
 function warn(call: string, name: string, meant: string, effect?: string): void {
   const hasRoom = warnedNames.size < WARNED_NAME_LIMIT;
   if (effect === undefined && (warnedNames.has(name) || !hasRoom)) return;
@@ -129,7 +130,10 @@ function looksLike(name: string, option: string): boolean {
   return editDistance(given, meant) <= errorLimit;
 }
 
-/** As `tags` is of `filterTags`, but `port` is not of `transport`. */
+/**
+ * Matches a suffix at a word boundary: `tags` matches `filterTags`, but `port` does not match
+ * `transport`.
+ */
 function isWordSuffixOf(name: string, option: string): boolean {
   const words = option.split(/(?=[A-Z])|[-_.]/);
   const ends = words.map((_, first) => normalizeName(words.slice(first).join("")));
@@ -143,7 +147,7 @@ function normalizeName(name: string): string {
 }
 
 /**
- * How many letters must be added, removed, replaced or swapped with their neighbour.
+ * Returns the edit distance, counting insertions, deletions, substitutions and transpositions.
  *
  * Source: optimal string alignment distance (Damerau 1964; Wagner and Fischer 1974).
  *

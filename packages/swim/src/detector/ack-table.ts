@@ -1,10 +1,10 @@
 /**
- * The pings that wait for an answer.
+ * Matches acks and nacks to outstanding pings, like memberlist's `ackHandlers`.
  *
- * Deviation: the reference numbers its pings from 1 and accepts any ack with the right number. Here the
- * first number is random. An answer from an address that was not asked is reported, and ignored with
- * `strictAnswerSource`. That is not the default, because members behind address translation answer from
- * other addresses.
+ * Deviation: memberlist numbers its pings from 1 and accepts any ack with a matching number. Here
+ * the initial sequence number is random, and a response from an unexpected address is reported.
+ * With `strictAnswerSource`, such a response is also ignored. That option is off by default,
+ * because members behind NAT respond from a different address.
  *
  * Source: behaviour specification §5.4, §19.13.
  */
@@ -13,15 +13,15 @@ import type { Endpoint } from "../endpoint.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { AckMessage } from "../wire/index.ts";
 
-/** What happens when a ping is answered, or not. */
+/** Callbacks for the outcome of a ping. */
 export interface AckWaiter {
-  /** Whether an answer may come from this address. */
+  /** Whether this address is an expected source of the ack or nack. */
   expectsFrom(address: string): boolean;
   handleAck(message: AckMessage, source: Endpoint, nowMs: number): void;
-  /** A relay says it got no answer. The waiter stays: the ack may still come. */
+  /** Called when a relay sends a nack. The ping stays pending, since an ack may still arrive. */
   handleNack?(source: Endpoint, nowMs: number): void;
   handleExpired(nowMs: number): void;
-  /** This member shuts down. */
+  /** Called if the local member shuts down while the ping is pending. */
   handleAbandoned?(): void;
 }
 
@@ -32,21 +32,21 @@ interface PendingAck {
 
 const SEQUENCE_NUMBER_RANGE = 2 ** 31;
 
-/** Finds the waiter for an answer by the ping's sequence number. */
+/** Outstanding pings, indexed by sequence number. */
 export class AckTable {
   readonly #context: CoreContext;
   readonly #waiting = new Map<number, PendingAck>();
   readonly #capabilityBit: number;
   #lastSequenceNumber: number;
 
-  /** @param capabilityBit - added to the numbers of our pings, which use 31 bits. */
+  /** @param capabilityBit - the high bit to add to every 31-bit sequence number, or 0. */
   constructor(context: CoreContext, capabilityBit: number) {
     this.#context = context;
     this.#capabilityBit = capabilityBit;
     this.#lastSequenceNumber = Math.floor(context.random() * SEQUENCE_NUMBER_RANGE);
   }
 
-  /** Takes the next sequence number and waits for its answer. */
+  /** Registers a waiter and returns the sequence number to use for its ping. */
   expect(waiter: AckWaiter, expiresMs: number): number {
     this.#lastSequenceNumber = (this.#lastSequenceNumber + 1) % SEQUENCE_NUMBER_RANGE;
     const sequenceNumber = this.#capabilityBit + this.#lastSequenceNumber;
@@ -58,7 +58,7 @@ export class AckTable {
     return sequenceNumber;
   }
 
-  /** Stops waiting. The waiter is not called any more. */
+  /** Removes a pending ping without notifying its waiter. */
   forget(sequenceNumber: number): void {
     const waiting = this.#waiting.get(sequenceNumber);
     if (waiting === undefined) return;
@@ -66,7 +66,7 @@ export class AckTable {
     this.#waiting.delete(sequenceNumber);
   }
 
-  /** Stops waiting for all answers. */
+  /** Abandons all pending pings and notifies their waiters. */
   clear(): void {
     const waiters = [...this.#waiting.values()].map(({ waiter }) => waiter);
     for (const { timer } of this.#waiting.values()) this.#context.timers.cancel(timer);

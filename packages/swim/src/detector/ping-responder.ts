@@ -1,12 +1,14 @@
 /**
- * Answers pings, and pings other members on request. Both happen at once, before queued messages.
+ * Acks pings and relays indirect pings. Both bypass the inbound queue. The counterparts in
+ * memberlist are `handlePing` and `handleIndirectPing` in `net.go`.
  *
- * Deviation: the reference sends answers to any address that a message names, up to 255 per datagram,
- * and pings any target. Here a datagram gets at most one answer to a ping and one to an indirect ping;
- * no member sends more than one of each. Packets to addresses that belong to no member are limited in
- * rate, so that nobody can use a cluster to flood a third party. Members always get an answer.
+ * Deviation: memberlist sends up to 255 responses per datagram to any reply address, and relays
+ * pings to any target, which allows reflection attacks. We handle at most one ping and one indirect
+ * ping per datagram, which is all that a correct member sends. Packets to non-member addresses are
+ * rate-limited, while responses to members are not.
  *
- * If a member pings us while we consider it suspect or dead, we tell it so (`claims/claim-notifier.ts`).
+ * A sender that we consider suspect or dead is notified, so that it can refute
+ * (`claims/claim-notifier.ts`).
  *
  * Source: behaviour specification §5.4, §19.14.
  */
@@ -28,29 +30,30 @@ import { addressText, isMemberAddress } from "../wire/ip.ts";
 
 type WithheldReason = Extract<SwimReport, { kind: "answer-withheld" }>["reason"];
 
-/** Hears of a sender that knows this member by name, but is not known itself. */
+/** Called when an unknown sender pings the local member by name. */
 type UnknownPingerListener = (pinger: Pinger, nowMs: number) => void;
 
 const NO_PAYLOAD = new Uint8Array(0);
 /**
- * Answers per second to senders that we do not know as members. A member that has just joined is one of
- * them until its news arrives. Each member is pinged about once a second, so there are few at a time.
+ * The rate limit for responses to unknown senders. A new member is unknown until its alive message
+ * arrives. Legitimate traffic stays far below the limit, because each member is pinged about once a
+ * second.
  */
 const UNKNOWN_SENDERS_PER_SECOND = 1_000;
 
-/** The answering side of the failure detector. */
+/** The receiving side of the failure detector. */
 export class PingResponder {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
   readonly #acks: AckTable;
   readonly #onUnknownPinger: UnknownPingerListener;
-  /** Limits answers to addresses that only the message names. */
-  readonly #strangerTokens: TokenBucket;
-  /** Limits answers to unknown addresses that a datagram came from. */
-  readonly #senderTokens = new TokenBucket(UNKNOWN_SENDERS_PER_SECOND);
+  /** Rate-limits packets to non-member addresses taken from a message body. */
+  readonly #nonMemberTokens: TokenBucket;
+  /** Rate-limits responses to the UDP source address of a non-member. */
+  readonly #unknownSenderTokens = new TokenBucket(UNKNOWN_SENDERS_PER_SECOND);
   readonly #notifier: ClaimNotifier;
   #relayCount = 0;
-  /** Whether the datagram that is being decoded had a ping, and an indirect one. */
+  /** These flags enforce the limit of one ping and one indirect ping per datagram. */
   #hasPing = false;
   #hasIndirectPing = false;
 
@@ -66,10 +69,10 @@ export class PingResponder {
     this.#acks = acks;
     this.#onUnknownPinger = onUnknownPinger;
     this.#notifier = new ClaimNotifier(context, dissemination);
-    this.#strangerTokens = new TokenBucket(options.strangerAnswersPerSecond);
+    this.#nonMemberTokens = new TokenBucket(options.strangerAnswersPerSecond);
   }
 
-  /** The messages that follow came in a new datagram. */
+  /** Resets the per-datagram limits. */
   beginDatagram(): void {
     this.#hasPing = false;
     this.#hasIndirectPing = false;
@@ -97,7 +100,7 @@ export class PingResponder {
     }
   }
 
-  /** The row of the member that sent a ping, if name and address in the message are those of a member. */
+  /** Returns the sender's table row if both its name and address match a known member. */
   #senderRow(message: SourceFields, source: Endpoint): number | undefined {
     const { sourceAddress, sourceNode = "", sourcePort = 0 } = message;
     const { table } = this.#context;
@@ -120,7 +123,7 @@ export class PingResponder {
     if (requester === undefined) return;
     const port = effectivePort(message.port, options);
     const known = this.#memberEndpoint(message.node, message.target, port);
-    if (known === undefined && !this.#strangerTokens.take(nowMs)) {
+    if (known === undefined && !this.#nonMemberTokens.take(nowMs)) {
       return this.#withhold(source, "rate-limited");
     }
     this.#relay(message, known ?? { address: addressText(message.target), port }, requester, nowMs);
@@ -155,7 +158,7 @@ export class PingResponder {
     this.#dissemination.sendWithPiggyback(target, encodeMessage(ping));
   }
 
-  /** @returns where the answer goes, or `undefined` if it may not be sent. */
+  /** Returns the reply address, or `undefined` if the response must be withheld. */
   #replyTarget(
     message: SourceFields,
     source: Endpoint,
@@ -168,22 +171,22 @@ export class PingResponder {
       this.#withhold(source, "name-required");
       return undefined;
     }
-    // A member bound to all addresses may name none, or one that cannot be reached, such as 0.0.0.0.
-    const isNamed =
+    // A member bound to all interfaces may omit its reply address or send an unusable 0.0.0.0.
+    const hasReplyAddress =
       sourceAddress !== undefined && sourcePort !== 0 && isMemberAddress(sourceAddress);
-    if (senderRow !== undefined) return isNamed ? table.record(senderRow).endpoint : source;
-    if (!isNamed) return this.#unknownSenderTarget(source, nowMs);
+    if (senderRow !== undefined) return hasReplyAddress ? table.record(senderRow).endpoint : source;
+    if (!hasReplyAddress) return this.#unknownSenderTarget(source, nowMs);
     const claimed = { address: addressText(sourceAddress), port: sourcePort };
     const isSender = claimed.address === source.address && claimed.port === source.port;
     if (isSender) return this.#unknownSenderTarget(source, nowMs);
-    if (this.#strangerTokens.take(nowMs)) return claimed;
+    if (this.#nonMemberTokens.take(nowMs)) return claimed;
     this.#withhold(source, "rate-limited");
     return undefined;
   }
 
-  /** Where to answer a sender that is no member; `undefined` if there were too many of them. */
+  /** Returns the reply address for a non-member, or `undefined` if the rate limit is exceeded. */
   #unknownSenderTarget(source: Endpoint, nowMs: number): Endpoint | undefined {
-    if (this.#senderTokens.take(nowMs)) return source;
+    if (this.#unknownSenderTokens.take(nowMs)) return source;
     this.#withhold(source, "rate-limited");
     return undefined;
   }

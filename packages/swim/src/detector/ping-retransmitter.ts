@@ -1,28 +1,29 @@
 /**
- * Repeats the direct ping of a probe while it waits for the answer.
+ * Retransmits a probe's direct ping until the ack arrives or indirect probing starts.
  *
- * Most pings without an answer were only lost. Another one costs two datagrams; to ask three relays costs
- * twelve, and a TCP connection. Each repetition comes after half of the time that is left, so a probe takes no
- * longer. It has its own sequence number, so that its answer is not mistaken for a long round trip.
+ * Most missing acks are caused by packet loss. A retransmission costs two datagrams, whereas an
+ * indirect probe through three relays costs twelve and a TCP connection. Each retransmission is
+ * sent halfway through the remaining timeout, so the probe takes no longer. It uses a new sequence
+ * number, so that its ack does not inflate the measured RTT.
  *
- * Deviation: the reference sends one direct ping.
+ * Deviation: memberlist sends one direct ping.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { AckTable, AckWaiter } from "./ack-table.ts";
 
-/** The probe whose ping is repeated. */
+/** The probe whose ping is retransmitted. */
 export interface RetransmittedProbe extends Pick<AckWaiter, "expectsFrom"> {
-  /** When the probe turns to relays. */
+  /** The time at which indirect probing starts. */
   readonly indirectMs: number;
-  /** Until when an answer counts. */
+  /** The time after which acks are ignored. */
   readonly deadlineMs: number;
   ping(sequenceNumber: number): void;
-  /** The target lives, but has not answered the first ping in time. */
+  /** Completes the probe successfully, without taking an RTT sample. */
   succeedLate(nowMs: number): void;
 }
 
-/** The repetitions of one probe. */
+/** Schedules the retransmissions of one probe. */
 export class PingRetransmitter {
   readonly #context: CoreContext;
   readonly #acks: AckTable;
@@ -37,7 +38,7 @@ export class PingRetransmitter {
     this.#schedule(nowMs);
   }
 
-  /** Sends no more pings, and stops waiting for answers. */
+  /** Stops retransmitting and stops waiting for acks. */
   cancel(): void {
     this.#context.timers.cancel(this.#timer);
     for (const sequenceNumber of this.#sequenceNumbers) this.#acks.forget(sequenceNumber);
@@ -57,7 +58,7 @@ export class PingRetransmitter {
     const waiter: AckWaiter = {
       expectsFrom: (address) => probe.expectsFrom(address),
       handleAck: (_message, _source, answeredMs) => probe.succeedLate(answeredMs),
-      // The first ping expires at the same time, and ends the probe.
+      // Nothing to do: the original ping has the same deadline, and its expiry ends the probe.
       handleExpired: () => {},
     };
     const sequenceNumber = this.#acks.expect(waiter, probe.deadlineMs);

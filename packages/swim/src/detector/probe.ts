@@ -1,16 +1,19 @@
 /**
- * Finds failed members with one probe per interval.
+ * The SWIM failure detector, which probes one member per interval. The counterparts in memberlist
+ * are `probe` and `probeNode` in `state.go`.
  *
- * A probe is a ping. Without an answer it is repeated (`ping-retransmitter.ts`). Then other members ping the
- * target as well, and this one tries TCP. If nothing answers, the target becomes a suspect.
+ * A probe starts with a direct ping, which is retransmitted if no ack arrives
+ * (`ping-retransmitter.ts`). It then falls back to indirect pings and a TCP ping. If all of these
+ * fail, the target becomes a suspect.
  *
- * Probe rounds never overlap. If one takes longer than the interval, the next one starts right after it.
+ * Probes never overlap. If a probe overruns the interval, the next probe starts when it ends.
  *
- * Deviation: if nothing answers and the TCP connection was refused, the suspicion is shorter (`claims/suspicion.ts`).
- * The reference ignores a refusal.
+ * Deviation: if the probe fails and the TCP connection was refused, the suspicion timeout is
+ * shortened (`claims/suspicion.ts`). memberlist does not use this evidence.
  *
- * Deviation: a few members direct their next probe at a newly suspected member. In memberlist, the confirmations
- * wait until the round robin reaches the suspect, which dominates the detection time at 4 to 8 members.
+ * Deviation: a few members direct their next probe at a newly suspected member. In memberlist, the
+ * confirmations wait until the round robin reaches the suspect, which dominates the detection time
+ * at 4 to 8 members.
  *
  * Source: SWIM §3.1, §4.3; Lifeguard §IV (health, buddy system, nacks); behaviour specification §5.
  */
@@ -30,14 +33,17 @@ import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { encodeMessage, type AckMessage } from "../wire/index.ts";
 
-/** Members from this protocol on answer a TCP ping. Source: behaviour specification §12. */
+/** The first protocol version that supports TCP pings. Source: behaviour specification §12. */
 const STREAM_PING_PROTOCOL = 3;
-/** Relays from this protocol on send nacks. */
+/** The first protocol version that supports nacks. */
 const NACK_PROTOCOL = 4;
-/** How many members, on average, probe a new suspect out of turn: twice the confirmations needed by default. */
+/**
+ * The average number of members that probe a new suspect out of turn. This is twice the default
+ * number of required confirmations.
+ */
 const SUSPECT_PROBER_COUNT = 4;
 
-/** The parts of the core that a probe uses. */
+/** The dependencies of `Prober`. */
 export interface ProbeParts {
   readonly membership: Membership;
   readonly dissemination: Dissemination;
@@ -61,7 +67,7 @@ export class Prober {
     this.#parts = parts;
   }
 
-  /** Starts the regular rounds, at a random moment of the first interval. */
+  /** Starts periodic probing at a random offset within the first interval. */
   start(nowMs: number): void {
     const { options, random, timers } = this.#context;
     const intervalMs = options.probeIntervalMs;
@@ -73,7 +79,10 @@ export class Prober {
     });
   }
 
-  /** Makes a new suspect the next probe target, with a probability that keeps its load independent of cluster size. */
+  /**
+   * Randomly decides whether to probe a new suspect next. The probability falls as the cluster
+   * grows, so that the load on the suspect stays constant.
+   */
   prioritise(suspect: NameKey): void {
     const { options, random, table } = this.#context;
     if (options.checkSuspects && random() * (table.liveCount - 2) < SUSPECT_PROBER_COUNT) {
@@ -82,8 +91,8 @@ export class Prober {
   }
 
   /**
-   * Tells the suspect that it is suspected, so that it can refute. The first time we exchange state as
-   * well, because a TCP stream gets through where packets are lost.
+   * Sends the accusation directly to the suspect, so that it can refute. The first attempt also
+   * starts a push/pull, because TCP may get through when UDP packets are being lost.
    */
   sendAccusation(row: number, isFirst: boolean, nowMs: number): void {
     const { dissemination, membership, pushPull } = this.#parts;
@@ -100,7 +109,8 @@ export class Prober {
     const { options, table } = this.#context;
     const row = this.#prioritySuspect && table.row(this.#prioritySuspect);
     this.#prioritySuspect = undefined;
-    // Several suspects indicate a mass failure, where the round robin is needed to find the other victims.
+    // Several suspects indicate a mass failure, where the round robin is needed to find the other
+    // victims.
     const hasOneSuspect = this.#parts.membership.suspectCount === 1;
     if (hasOneSuspect && row !== undefined && table.state(row) === "suspect") return row;
     return this.#parts.order.next(
@@ -135,12 +145,15 @@ class Probe implements AckWaiter, RetransmittedProbe {
   readonly #sequenceNumber: number;
   #retransmitter: PingRetransmitter | undefined;
   readonly #indirectTimer: Timer;
-  /** The process is gone, or a firewall on this path refuses connections. So the relays still get all their time. */
+  /**
+   * Whether the TCP ping was refused. This does not end the probe early, because the cause could be
+   * a firewall rather than a dead process.
+   */
   #wasRefused = false;
   #isPingSent = true;
   /** The members that we asked to ping the target. */
   #relays: readonly Endpoint[] = [];
-  /** How many of them send a nack if the target does not answer them. */
+  /** The number of relays that support nacks. */
   #expectedNacks = 0;
   readonly #nackSources = new Set<string>();
   #streamPing: StreamExchange | undefined;
@@ -163,7 +176,7 @@ class Probe implements AckWaiter, RetransmittedProbe {
     this.#incarnation = table.incarnation(row);
     this.#sentMs = nowMs;
     this.deadlineMs = nowMs + health.scale(options.probeIntervalMs);
-    // Its timer must be set before the one in `expect`: if both are due at once, it must run first.
+    // Set this timer before calling `expect`, so that it fires first if the deadlines are equal.
     this.indirectMs = Math.min(nowMs + options.probeTimeoutMs, this.deadlineMs);
     this.#indirectTimer = context.timers.set(this.indirectMs, (firedMs) => {
       const { endpoint, name } = this.#record;
@@ -186,13 +199,14 @@ class Probe implements AckWaiter, RetransmittedProbe {
     const ping = encodeMessage({ kind: "ping", ...fields });
     const row = table.row(this.#key);
     if (row !== undefined && table.state(row) === "suspect") {
-      // Buddy system (Lifeguard): the ping brings the suspicion along, so that the suspect can refute.
+      // Lifeguard's buddy system: attach the accusation to the ping, so the suspect can refute.
       const accusation = encodeMessage(membership.accusation(row));
       dissemination.sendToMember(this.#record, [ping, accusation]);
     } else if (sequenceNumber === this.#sequenceNumber) {
       dissemination.sendWithPiggyback(this.#record.endpoint, ping);
     } else {
-      // News for a silent member would probably be lost, and still count as sent.
+      // Do not piggyback on a retransmission. The broadcasts would probably be lost, but would
+      // still count towards their retransmit limit.
       dissemination.sendWithoutPiggyback(this.#record.endpoint, ping);
     }
   }
@@ -200,7 +214,7 @@ class Probe implements AckWaiter, RetransmittedProbe {
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
     const { address, port } = this.#record.endpoint;
     if (failure.target.address !== address || failure.target.port !== port) return;
-    // After the direct ping has timed out, the failure belongs to another datagram.
+    // If the direct ping has already timed out, this failure concerns an unrelated datagram.
     if (!this.#indirectTimer.isWaiting) return;
     const { name } = this.#record;
     const { message } = failure;
@@ -229,7 +243,7 @@ class Probe implements AckWaiter, RetransmittedProbe {
   }
 
   /**
-   * Deviation: the reference counts every nack. Here each relay counts once, so that a duplicated
+   * Deviation: memberlist counts every nack. Here each relay counts once, so that a duplicated
    * datagram does not hide that another relay is silent.
    */
   handleNack(source: Endpoint): void {
@@ -314,7 +328,8 @@ class Probe implements AckWaiter, RetransmittedProbe {
     this.#parts.pushPull.repair.noteProbeFailure(name);
     const missingCount = this.#expectedNacks - this.#nackSources.size;
     if (missingCount > 0) outbox.report({ kind: "nacks-missing", name, missingCount });
-    // Without nacks, only a refusal shows that the fault is not our own.
+    // Each missing nack worsens the local health score. If no nacks were expected, the failed probe
+    // worsens it instead, unless a refused connection shows that our network works.
     if (this.#expectedNacks > 0) health.apply(missingCount);
     else if (!this.#wasRefused) health.apply(1);
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };

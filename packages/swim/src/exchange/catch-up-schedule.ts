@@ -1,37 +1,40 @@
 /**
- * When a new member exchanges state again, so that it knows all members.
+ * Schedules catch-up push/pulls: extra anti-entropy that completes a new member's member list.
  *
- * Members that join at the same moment may miss the news about each other, because it was sent before they
- * were known. In a cluster above 32 members the next regular exchange is minutes away. So a new member
- * *catches up*: about a second after it joined it exchanges state again, until two such exchanges in a row
- * have brought no new member. It sends only its own record, since others know the rest. After a mass join or a
- * cut, all members catch up (`gossip/strategies/catch-up-trigger.ts`). The regular exchanges go on beside these: when many
- * members die, they bring the confirmations for which the probes are too few.
+ * Members that join simultaneously can miss each other's alive messages, and above 32 members the
+ * next periodic push/pull can be minutes away. A new member therefore starts another push/pull
+ * about a second after joining, and repeats it until two in a row find no new members. The request
+ * contains only the local record, since peers already know the other records.
  *
- * Benefit, with 300 members that join within 0.3 s (40 seeds): all agree within 3 s. Without it, one
- * run in ten has a gap until the next regular exchange, 2.5 minutes later.
+ * After a mass join or a partition, every member catches up
+ * (`gossip/strategies/catch-up-trigger.ts`). Periodic push/pulls continue meanwhile, because probes
+ * alone provide too few confirmations in a mass failure. See docs/evidence.md#other-optimisations
+ * for measurements.
  *
- * Deviation: the reference leaves such a gap to the next regular exchange.
+ * Deviation: memberlist waits for the next periodic push/pull.
  */
 import { type PushPullMessage, WireState } from "../wire/index.ts";
 
-/** An exchange comes after one to two times this time. By then the news about us has reached everybody. */
+/** A catch-up waits one to two times this long, so that our alive message can spread first. */
 const BASE_DELAY_MS = 800;
-/** While many members join or are accused, the exchange waits until this time after the last of them, … */
+/** A catch-up is postponed until this long after a burst of joins or accusations. */
 const QUIET_PERIOD_MS = 300;
-/** … and a random part of this time more, so that not all members exchange state at once, … */
+/** The maximum jitter added to the quiet period, so that members do not all sync at once. */
 const JITTER_MS = 400;
-/** … but in total not longer than this, nor than the regular interval. */
+/** The maximum postponement. The periodic push/pull interval applies instead if it is shorter. */
 const MAX_DELAY_MS = 30_000;
-/** If regular exchanges come more often than this, nobody needs to catch up. */
+/** Catch-up is unnecessary if the periodic push/pull interval is no longer than this. */
 export const CATCH_UP_WITHIN_MS: number = 2 * BASE_DELAY_MS;
-/** How many exchanges in a row must bring no new member. */
+/** Catch-up ends after this many consecutive push/pulls that find no new members. */
 const STABLE_EXCHANGES_REQUIRED = 2;
 
 /**
- * What a member that catches up takes from the answer. Whoever merges a suspect accuses it too, and others count that
- * as a confirmation. After a cut all members catch up, so every suspicion would shrink to its shortest time,
- * although nobody has probed the suspect. Only a suspicion of the member itself stays, so that it can refute.
+ * Removes suspect records from a catch-up response. The local member's record is kept, so that it
+ * can refute.
+ *
+ * Merging a suspect record counts as confirming the suspicion. All members catch up after a
+ * partition, so every suspicion timeout would otherwise drop to its minimum without any probe of
+ * the suspect.
  */
 export function withoutSuspects(response: PushPullMessage, localName: string): PushPullMessage {
   const nodes = response.nodes.filter(
@@ -40,20 +43,19 @@ export function withoutSuspects(response: PushPullMessage, localName: string): P
   return { ...response, nodes };
 }
 
-/** Decides when one member needs another exchange to catch up. */
 export class CatchUpSchedule {
   readonly #random: () => number;
-  /** When the next exchange to catch up was requested; `undefined` if none was. */
+  /** The time at which the pending catch-up was requested, if there is one. */
   #requestedMs: number | undefined;
   #exchangesLeft = 0;
-  /** Random, 0 to 1: sets all waits of this member within their ranges. */
+  /** A random value in [0, 1) that jitters both the base delay and the quiet period. */
   #jitterFraction = 0;
 
   constructor(random: () => number) {
     this.#random = random;
   }
 
-  /** Requests one more exchange. @returns when it is due, if nothing delays it. */
+  /** Requests a catch-up and returns its earliest start time. */
   request(nowMs: number): number {
     this.#requestedMs ??= nowMs;
     this.#jitterFraction = this.#random();
@@ -61,10 +63,10 @@ export class CatchUpSchedule {
   }
 
   /**
-   * When the requested exchange may begin; in the past if it need not wait.
+   * Returns the time at which the pending catch-up may start, which may be in the past.
    *
-   * @param lastBurstMs - when many members last joined or were accused at the same time.
-   * @param intervalMs - the time between two regular exchanges.
+   * @param lastBurstMs - the time of the latest burst of joins or accusations.
+   * @param intervalMs - the periodic push/pull interval.
    */
   readyMs(nowMs: number, lastBurstMs: number, intervalMs: number): number {
     const sinceMs = this.#requestedMs ?? nowMs;
@@ -72,12 +74,12 @@ export class CatchUpSchedule {
     return lastBurstMs + QUIET_PERIOD_MS + JITTER_MS * this.#jitterFraction;
   }
 
-  /** The requested exchange begins. */
+  /** Marks the pending catch-up as started. */
   begin(): void {
     this.#requestedMs = undefined;
   }
 
-  /** An exchange to join or to catch up is over. @returns whether another one is needed. */
+  /** Records the result of a join or catch-up, and returns whether to catch up again. */
   end(hasFoundNewMembers: boolean): boolean {
     this.#exchangesLeft = hasFoundNewMembers ? STABLE_EXCHANGES_REQUIRED : this.#exchangesLeft - 1;
     return this.#exchangesLeft > 0;

@@ -1,17 +1,18 @@
 /**
- * Keeps this member's IPv4 address in the form that the cluster has for it: 4 bytes, or 16.
+ * Adopts the encoding (4 or 16 bytes) that the cluster already uses for the local IPv4 address.
  *
- * Members of the reference compare raw bytes, and keep the form that they heard first. If an earlier program
- * under our name used the other form, they would answer our pings and refuse all our claims.
+ * memberlist compares addresses byte by byte and keeps the first encoding that it sees. If a
+ * previous process with our name used the other encoding, memberlist peers would ack our pings but
+ * reject our alive messages.
  *
- * Deviation: the reference's form depends only on its settings.
+ * Deviation: memberlist's encoding depends only on its configuration.
  */
 import type { Membership } from "../claims/membership.ts";
 import type { CoreContext } from "../core-context.ts";
 import { WireState, type PushPullNode } from "../wire/index.ts";
 import { sameAddress } from "../wire/ip.ts";
 
-/** Announces this member again if another member's state has its address in the other form. */
+/** Re-announces the local member if the remote state encodes its address differently. */
 export function adoptIpv4Encoding(
   { options, table }: CoreContext,
   membership: Membership,
@@ -23,7 +24,8 @@ export function adoptIpv4Encoding(
   if (known === undefined || row === undefined || membership.isLeaving) return;
   const { address, meta } = table.record(row);
   if (known.address.length === address.length || !sameAddress(known.address, address)) return;
-  // A dead record is soon forgotten. It is no reason to leave a form that others have accepted.
+  // Do not switch for a dead record, which will soon be reaped, if peers have already accepted the
+  // current encoding.
   const isGone = known.state === WireState.dead || known.state === WireState.left;
   if (isGone && table.size > 1) return;
   membership.announceSelf(meta, nowMs, undefined, known.address);

@@ -1,15 +1,16 @@
 /**
  * Random sampling of join targets.
  *
- * A DNS name may resolve to every member, as a Kubernetes headless service does. If each new member ran a
- * push/pull with every address, a rollout would cost n² exchanges. A few are enough, since gossip does the rest.
+ * A DNS name may resolve to every member, as a Kubernetes headless service does. If each new member
+ * ran a push/pull with every address, a rollout would cost n² exchanges. A few are enough, since
+ * gossip does the rest.
  */
 import { addressKey } from "./address-key.ts";
 import type { CoreContext } from "../core-context.ts";
 import { randomIndex } from "../core/random-choice.ts";
 import type { Endpoint } from "../endpoint.ts";
 
-/** No further exchange is started for a group once this many other members have answered. */
+/** The rest of a group is skipped once this many peers have responded. */
 const RESPONSES_PER_GROUP = 3;
 
 interface Group<Target> {
@@ -41,7 +42,7 @@ export class JoinTargetSampler<
     return [...this.#groups.values()].flatMap(({ waiting }) => waiting);
   }
 
-  /** Follows the given order, but fills each position of a group with a random target of that group. */
+  /** Returns the next target in list order. Targets within a group are shuffled. */
   takeNext(): Target | undefined {
     for (;;) {
       const target = this.#targets.next().value;
@@ -54,7 +55,7 @@ export class JoinTargetSampler<
     }
   }
 
-  /** An exchange with this member itself does not count. */
+  /** Counts a response towards the target's group, unless the target is the local member. */
   noteResponse(target: Target): void {
     const { options, table } = this.#context;
     const group = this.#groups.get(target.group);

@@ -1,8 +1,8 @@
 /**
- * Joins a cluster by exchanging state with some of its members.
+ * Joins a cluster by running a push/pull with each seed, like memberlist's `Join`.
  *
- * Deviation: the reference contacts one address after the other, and waits for the timeout of each address
- * that does not answer. Here up to `joinParallelism` addresses are contacted at once.
+ * Deviation: memberlist contacts seeds sequentially, so each unreachable seed costs a full timeout.
+ * Here up to `joinParallelism` seeds are contacted concurrently.
  *
  * Source: behaviour specification §9.
  */
@@ -22,8 +22,9 @@ export interface JoinTarget {
   /** The address as the user wrote it, for error messages. */
   readonly text: string;
   /**
-   * Marks interchangeable targets, such as the addresses of one DNS name. The join contacts a group in random
-   * order, and skips the rest of the group once three other members have answered. Default: always contacted.
+   * Marks interchangeable targets, such as the addresses of one DNS name. The join contacts a group
+   * in random order, and skips the rest of the group once three other members have answered.
+   * Default: always contacted.
    */
   readonly group?: string;
 }
@@ -37,7 +38,7 @@ export interface JoinFailure {
   readonly message: string;
 }
 
-/** How many push/pulls succeeded, and why the others failed, in the order of the targets. */
+/** The result of a join: the number of successful push/pulls, and the failures in target order. */
 export interface JoinOutcome {
   readonly joinedCount: number;
   readonly failures: readonly JoinFailure[];
@@ -45,7 +46,9 @@ export interface JoinOutcome {
   readonly skipped?: readonly JoinTarget[];
 }
 
-/** Contacts each target at most once. Calls `settled` when every exchange has succeeded or failed. */
+/**
+ * Contacts each target at most once. Calls `settled` when every exchange has succeeded or failed.
+ */
 export function joinCluster(
   context: CoreContext,
   pushPull: PushPull,

@@ -1,8 +1,9 @@
 /**
- * Merges received states into the member table, a few records at a time.
+ * Merges push/pull state into the member table incrementally. The counterpart in memberlist is
+ * `mergeState`.
  *
- * To merge ten thousand records without a break would delay our answers to pings, and others would suspect
- * us. So after each slice the driver can do other work, and a timer that is due at once continues the merge.
+ * Merging ten thousand records in one go would delay our acks and make peers suspect us. The merge
+ * therefore yields to the driver after each slice, and resumes from a zero-delay timer.
  *
  * Source: behaviour specification §3.5, §8, §14.
  */
@@ -11,12 +12,12 @@ import type { Membership } from "../claims/membership.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { WireState, type PushPullMessage, type PushPullNode } from "../wire/index.ts";
 
-/** A state that was checked and can be merged. */
+/** Validated remote state that is ready to merge. */
 export interface IncomingState {
   readonly message: PushPullMessage;
   readonly endpoint: Endpoint;
   readonly isLeftOut: (node: PushPullNode) => boolean;
-  /** So many records at its beginning are old news to others, and are not passed on. */
+  /** The number of leading records to merge without rebroadcasting, because peers have them. */
   readonly oldCount?: number;
   readonly merged: (nowMs: number) => void;
 }
@@ -25,7 +26,7 @@ interface Merge extends IncomingState {
   next: number;
 }
 
-/** Merges one state after the other, in order of arrival. */
+/** Merges remote states sequentially, in order of arrival. */
 export class MergeQueue {
   readonly #context: CoreContext;
   readonly #membership: Membership;
@@ -40,7 +41,7 @@ export class MergeQueue {
     return this.#merges.length;
   }
 
-  /** How many records all waiting states have together. Their memory depends on it. */
+  /** The total number of records in the queued states, which is used to bound memory. */
   get memberCount(): number {
     let count = 0;
     for (const { message } of this.#merges) count += message.nodes.length;
@@ -49,12 +50,12 @@ export class MergeQueue {
 
   /**
    * @param incoming.isLeftOut - whether a record must be skipped.
-   * @param incoming.merged - called once, after the last record and the state of the layer above.
+   * @param incoming.merged - called once, after all records and the delegate state are merged.
    */
   add(incoming: IncomingState, nowMs: number): void {
     this.#merges.push({ ...incoming, next: 0 });
     if (this.#merges.length > 1) return;
-    // To check a large state took time already, so let the driver work first.
+    // Validating a large state is already slow, so yield before merging its first slice.
     if (incoming.message.nodes.length > this.#context.options.mergeSliceLimit) {
       this.#continueSoon(nowMs);
     } else this.#mergeSlice(nowMs);

@@ -1,12 +1,12 @@
 /**
- * The records that one side of a push/pull sends: all that it knows, or only its own.
+ * Builds the member records for push/pull requests and responses.
  *
  * Source: behaviour specification §8; wire specification §11.2.
  */
 import type { CoreContext } from "../core-context.ts";
 import { WireState, type PushPullMessage, type PushPullNode } from "../wire/index.ts";
 
-/** Collects the records of all rows, or only that of this member. O(n). */
+/** Returns the records of all members, or only the local record. O(n). */
 export function recordsToSend(
   { options, table }: CoreContext,
   scope: "everybody" | "self",
@@ -22,11 +22,12 @@ export function recordsToSend(
 }
 
 /**
- * The records of the answer to a push/pull that another member began. O(n).
+ * Returns the records for a push/pull response. O(n).
  *
- * Besides the table it has a record of each reaped member that the request wrongly calls alive. A member that has
- * restarted finds its own death there, and refutes it. The record says "dead" also of a member that left: others
- * only suspect it then, which does no harm if it has just come back.
+ * If the request has a stale alive record for a reaped member, the response includes a dead record
+ * built from the tombstone. A restarted member thus learns of its death and can refute it. Members
+ * that left are also reported as dead, because a dead record only starts a suspicion, which is
+ * harmless if the member has just rejoined.
  */
 export function recordsForResponse(
   context: CoreContext,

@@ -1,13 +1,14 @@
 /**
- * Anti-entropy: two members exchange everything they know.
+ * Push/pull anti-entropy: two members exchange their full state over TCP. The counterpart in
+ * memberlist is `pushPullNode` in `state.go`.
  *
- * A push/pull repairs what gossip missed. A new member also joins with one. A received state is first read
- * completely, then checked, then answered, and only then merged. If it says that a member is dead, we only
- * suspect that member, since the other side may be wrong.
+ * Push/pull is used to join a cluster and to recover updates that gossip missed. The receiver reads
+ * the whole request, validates it, responds, and then merges it. A dead record only starts a
+ * suspicion, because the peer may be wrong.
  *
- * Deviation: the reference answers before it checks. A new member that was refused then believes that it has
- * joined. The reference also exchanges state only with alive members, so that a member that suspects all
- * others stays alone.
+ * Deviation: memberlist responds before validating, so a rejected member believes that it has
+ * joined. memberlist also syncs only with alive members, so a member that suspects all its peers
+ * stays isolated.
  *
  * Source: behaviour specification §3.5, §8, §12, §19.8, §19.24. Read next: `catch-up-schedule.ts`.
  */
@@ -36,21 +37,25 @@ import type { MemberState } from "../member.ts";
 
 const WIRE_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
 const NO_STATE = new Uint8Array(0);
-/** In clusters up to this size the interval is not longer. Source: behaviour specification §8. */
+/**
+ * The push/pull interval grows once the cluster exceeds this size. Source: behaviour specification
+ * §8.
+ */
 const SCALE_THRESHOLD_MEMBERS = 32;
 /**
- * Of the state that its first join brings, a member passes on only so many records: the last ones, which the seed has
- * added last. The cluster knows the others. Passing on none makes a mass join three to four times as slow.
+ * The maximum number of records that a member rebroadcasts after its first join. Only the seed's
+ * newest records are rebroadcast, since the cluster already knows the older records. Rebroadcasting
+ * nothing would slow down mass joins (docs/evidence.md#other-optimisations).
  *
- * Deviation: the reference gossips all of them back to the cluster, and so does a plain member.
+ * Deviation: memberlist rebroadcasts every record, as we do when eager gossip is disabled.
  */
 const REBROADCAST_RECORD_LIMIT = 256;
-/** Why we ask for an exchange. */
+/** The reason for starting a push/pull. */
 type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
 
 type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
-/** Whether a received state can be merged, and which records to skip; or why not. */
+/** The result of validating remote state: either a record filter or the reason for rejection. */
 type CheckedState =
   | Extract<VersionCompatibility, { kind: "agreed" }>
   | ({ readonly kind: "refused" } & ExchangeFailure);
@@ -73,7 +78,7 @@ export function scaledPushPullMs(intervalMs: number, memberCount: number): numbe
   return intervalMs * (Math.ceil(Math.log2(memberCount) - Math.log2(SCALE_THRESHOLD_MEMBERS)) + 1);
 }
 
-/** Both sides of the exchange. */
+/** Initiates and serves push/pulls. */
 export class PushPull {
   readonly #context: CoreContext;
   readonly #membership: Membership;
@@ -98,7 +103,7 @@ export class PushPull {
     this.#catchUpSchedule = new CatchUpSchedule(context.random);
     this.repair = new Repair(context, (partner, nowMs) => this.#startExtraExchange(nowMs, partner));
     this.unknownPingerSync = new UnknownPingerSync(context, (pinger, nowMs) => {
-      // In a larger cluster the members catch up, and an exchange costs more.
+      // Skip this in large clusters, where push/pulls are expensive and catch-up fills the gaps.
       if (context.table.size > SCALE_THRESHOLD_MEMBERS) return;
       if (membership.allowsAddress(addressBytes(pinger.endpoint.address))) {
         this.#startExtraExchange(nowMs, pinger);
@@ -110,7 +115,7 @@ export class PushPull {
     this.#merges = new MergeQueue(context, membership);
   }
 
-  /** Starts the regular exchanges. The first comes at a random moment of the interval. */
+  /** Starts periodic push/pulls at a random offset within the first interval. */
   start(nowMs: number): void {
     const { options, random, timers } = this.#context;
     if (options.pushPullIntervalMs === 0) return;
@@ -126,7 +131,7 @@ export class PushPull {
     this.#exchange(partner, isJoin ? "join" : "regular", nowMs, settled);
   }
 
-  /** As `exchange`, with a random member. It does nothing if no other one lives. */
+  /** Runs a push/pull with a random live peer. Does nothing if there are no live peers. */
   exchangeWithRandomPeer(nowMs: number, settled: Settled): void {
     const partner = this.#choosePartner();
     if (partner !== undefined) this.#exchange(partner, "regular", nowMs, settled);
@@ -185,7 +190,7 @@ export class PushPull {
           this.#context.measure("push-pull-ms", mergedMs - nowMs);
           if (mustCatchUp) this.catchUpSoon(mergedMs);
           if (isJoin && table.size <= SCALE_THRESHOLD_MEMBERS) {
-            // We may be among the first of many, so look at the size again.
+            // A mass join may be just starting, so check the cluster size again shortly.
             timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.#afterJoin(nowMs, dueMs));
           }
           settled(undefined, mergedMs);
@@ -200,14 +205,14 @@ export class PushPull {
   }
 
   /**
-   * Handles a push/pull that another member began.
+   * Handles an inbound push/pull request.
    *
-   * @returns the answer: our state or an error; `undefined` to close without one, if we merge too much
-   *   already.
+   * @returns the local state or an error to send back. If the merge queue is full, returns
+   *   `undefined`, and the connection is closed without a response.
    */
   accept(request: PushPullMessage, remote: Endpoint, nowMs: number): StreamMessage | undefined {
     const { options, outbox, settings } = this.#context;
-    // All waiting states together may have as many records as one message may have.
+    // The per-message record limit also applies to the merge queue as a whole.
     const memberCount = this.#merges.memberCount + request.nodes.length;
     if (
       this.#merges.size >= options.pushPullServeLimit ||
@@ -227,16 +232,16 @@ export class PushPull {
     return reply;
   }
 
-  /** Exchanges state in about a second. The regular exchanges keep their times. */
+  /** Schedules a catch-up in about a second, without affecting the periodic push/pulls. */
   catchUpSoon(nowMs: number): void {
     const { table } = this.#context;
     if (!this.#hasRegularExchanges) return;
-    // In small clusters gossip reaches nearly everybody (`#afterJoin`).
+    // Small clusters need no catch-up, as gossip rarely misses a member. See also `#afterJoin`.
     if (table.size <= SCALE_THRESHOLD_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     this.#catchUpAt(this.#catchUpSchedule.request(nowMs));
   }
 
-  /** Exchanges state once more in a moment, because events are probably missing (`repair.ts`). */
+  /** Schedules an extra push/pull to recover missed events (see `repair.ts`). */
   repairSoon(nowMs: number): void {
     this.repair.request(this.#intervalMs, nowMs);
   }
@@ -258,7 +263,7 @@ export class PushPull {
   }
 
   #startExtraExchange(nowMs: number, partner = this.#choosePartner()): void {
-    // A failure is reported, and the regular exchanges go on.
+    // Failures are already reported, and the periodic push/pulls serve as the retry.
     if (partner !== undefined) this.#exchange(partner, "repair", nowMs, () => {});
   }
 
@@ -266,20 +271,23 @@ export class PushPull {
     const { random, table, timers } = this.#context;
     if (table.size > SCALE_THRESHOLD_MEMBERS) return this.catchUpSoon(nowMs);
     if (this.#strategy.lastBurstMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    // In a small cluster only lost packets leave gaps, and one more exchange is enough.
+    // In a small cluster, only packet loss causes missed updates, so one extra push/pull suffices.
     if (this.#afterJoinTimer?.isWaiting === true) return;
     this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
       this.#startExtraExchange(dueMs),
     );
   }
 
-  /** The time between two regular exchanges in a cluster of this size. */
+  /** The periodic push/pull interval, scaled for the current cluster size. */
   get #intervalMs(): number {
     const { options, table } = this.#context;
     return scaledPushPullMs(options.pushPullIntervalMs, table.size);
   }
 
-  /** A merge adds only members that are alive. Any other would be new in every state. */
+  /**
+   * Whether the message has an unknown alive member. Members in other states are ignored, because a
+   * merge never adds them and they would look new every time.
+   */
   #hasNewMembers({ nodes }: PushPullMessage): boolean {
     const { table } = this.#context;
     return nodes.some(
@@ -308,13 +316,13 @@ export class PushPull {
     return { kind: "push-pull", isJoin, nodes, userState };
   }
 
-  /** A short answer, for a member that only wanted to send something. */
+  /** Builds the minimal response to a `sendState` request, whose sender discards the response. */
   #selfOnlyState(): PushPullMessage {
     const nodes = recordsToSend(this.#context, "self");
     return { kind: "push-pull", isJoin: false, nodes, userState: NO_STATE };
   }
 
-  /** Checks the versions and, for a join, asks the layer above. Changes nothing. */
+  /** Validates protocol versions and lets the delegate veto a join. Does not modify the table. */
   #check(message: PushPullMessage, endpoint: Endpoint): CheckedState {
     const { delegate, options, outbox, table } = this.#context;
     const agreement = checkVersionCompatibility(message.nodes, table);
@@ -335,7 +343,7 @@ export class PushPull {
   }
 }
 
-/** Whether a request comes from `Swim.sendState`: it has state of the layer above, but no members. */
+/** Whether a request comes from `Swim.sendState`, which sends delegate state but no members. */
 function isUserStateOnly({ isJoin, nodes, userState }: PushPullMessage): boolean {
   return !isJoin && nodes.length === 0 && userState.length > 0;
 }

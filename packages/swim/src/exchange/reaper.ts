@@ -1,13 +1,14 @@
 /**
  * Reaps members: removes those that died or left long ago from the table.
  *
- * Only the incarnation stays (`tombstones.ts`). A member that was reaped after it died is called *lost*.
- * Reconnect attempts to lost members heal a partition. They stop after `lostMemberTimeoutMs`, because another
- * cluster may get the address.
+ * Reaping leaves a tombstone with the member's incarnation (`tombstones.ts`). A member that was
+ * reaped after failing is called *lost*. The reaper tries to reconnect to lost members in order to
+ * heal partitions. It gives up after `lostMemberTimeoutMs`, because the address may be reassigned
+ * to another cluster.
  *
- * Deviation: the reference reaps at the end of a probe round. So it never reaps if it does not probe, and
- * only after hours in a large cluster. And it never contacts lost members, so that a cluster stays split
- * once both halves have forgotten each other.
+ * Deviation: memberlist reaps only after probing every member (`resetNodes`). That takes hours in a
+ * large cluster, and never happens if probing is disabled. memberlist also never reconnects to lost
+ * members, so a partition becomes permanent once both sides have reaped each other.
  *
  * Source: behaviour specification §5.2, §19.3, §19.20.
  */
@@ -17,13 +18,13 @@ import type { ExchangePartner, PushPull } from "./push-pull.ts";
 import { DAY_MS } from "../option-defaults.ts";
 import type { Timer } from "../core/timer-table.ts";
 
-/** The reaper runs this many times in `gossipToTheDeadMs`, but with an interval within these bounds. */
+/** The number of reaper runs per `gossipToTheDeadMs`, subject to the interval bounds below. */
 const RUNS_PER_WINDOW = 4;
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 60_000;
-/** The time between two contacts with the same lost member doubles at most this many times. */
+/** Caps the exponential backoff between reconnect attempts to a lost member. */
 const MAX_BACKOFF_EXPONENT = 6;
-/** How many members of a cluster, on average, contact a lost member when it is due. */
+/** The average number of members in the cluster that make each scheduled reconnect attempt. */
 const RECONNECTING_MEMBERS = 3;
 
 interface LostMember {
@@ -33,7 +34,7 @@ interface LostMember {
   nextAttemptMs: number;
 }
 
-/** Reaps members, and contacts lost ones. */
+/** Reaps dead and left members, and reconnects to lost members. */
 export class Reaper {
   readonly #context: CoreContext;
   readonly #membership: Membership;
@@ -47,7 +48,7 @@ export class Reaper {
     this.#pushPull = pushPull;
   }
 
-  /** How many lost members are still contacted. */
+  /** The number of lost members that are still being retried. */
   get lostCount(): number {
     return this.#lost.size;
   }
@@ -68,7 +69,7 @@ export class Reaper {
     const { options, outbox, table } = this.#context;
     table.tombstones.expire(nowMs);
     if (table.liveCount === table.size) return;
-    // Go backwards, because removing a row moves the last one, which was checked already, into its place.
+    // Iterate backwards, because removing a row moves the last row into its slot.
     for (let row = table.size - 1; row >= 0; row -= 1) {
       const { name, endpoint } = table.record(row);
       if (table.isLive(row) || name === options.name) continue;
@@ -78,7 +79,7 @@ export class Reaper {
       const incarnation = table.incarnation(row);
       this.#membership.remove(row);
       outbox.report({ kind: "member-reaped", name });
-      // An old claim had brought the row back. That is no second death.
+      // If a tombstone exists, a stale claim recreated this row. Do not record the death twice.
       if (table.tombstones.has(name)) continue;
       this.#addTombstone(name, incarnation, nowMs);
       if (hasDied) this.#addLost({ name, endpoint }, changedMs, nowMs);
@@ -87,7 +88,8 @@ export class Reaper {
 
   #addTombstone(name: string, incarnation: number, nowMs: number): void {
     const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
-    // A restarted member of an earlier release cannot refute such an incarnation, and would be locked out.
+    // Skip the tombstone if the incarnation exceeds the jump limit. A restarted member running an
+    // earlier release could not refute it, and would be locked out.
     if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
     this.#context.table.tombstones.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }
@@ -119,15 +121,15 @@ export class Reaper {
       if (lost.nextAttemptMs > nowMs || this.#membership.isLeaving) continue;
       lost.failureCount = Math.min(lost.failureCount + 1, MAX_BACKOFF_EXPONENT);
       lost.nextAttemptMs = nowMs + options.lostMemberRetryMs * 2 ** lost.failureCount;
-      // The others have lost it too, and it is enough if a few of them contact it.
+      // Every peer tracks the same lost member, so only a random few need to try reconnecting.
       const isLeftToOthers =
         table.liveCount > RECONNECTING_MEMBERS && random() * table.liveCount > RECONNECTING_MEMBERS;
       if (isLeftToOthers) continue;
       const { endpoint } = lost.partner;
       outbox.report({ kind: "lost-member-tried", name, endpoint });
       this.#pushPull.exchange(lost.partner, false, nowMs, (failure) => {
-        // The member at this address has sent us its state. If the lost name is not in it, it no longer
-        // exists.
+        // Stop retrying after a successful push/pull. If the response did not include the lost
+        // member, that member no longer exists.
         if (failure === undefined) this.#lost.delete(name);
       });
       return;

@@ -1,28 +1,29 @@
 /**
- * Calls a member that is said to be back, but whose claim is not newer than its death.
+ * Starts a push/pull with a dead member whose alive message has a stale incarnation, so that a
+ * restarted member can refute its death even when UDP is blocked.
  *
- * If it has really restarted, it gets a reminder and refutes. Both are datagrams. Where those do not arrive, an
- * exchange of state does the same: the first one tells the member of its death, and the next one brings its
- * refutation. If the claim was only hearsay, nobody answers.
+ * Normally the member is notified over UDP and refutes over UDP. If that fails, the first push/pull
+ * informs the member of its death, and the second fetches its refutation. If the alive message was
+ * only outdated second-hand state, the connection simply fails.
  *
- * Deviation: the reference believes such a claim, so it has nothing to check.
+ * Deviation: memberlist accepts such an alive message without verification.
  */
 import type { ClaimChannel } from "../claims/rejected-alive-handler.ts";
 import type { CoreContext } from "../core-context.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import type { ExchangePartner, PushPull } from "./push-pull.ts";
 
-/** A member that was away may have old claims about very many. */
+/** A rate limit is needed because a peer back from a partition can send many stale claims. */
 const PUSH_PULLS_PER_SECOND = 5;
-/** The datagrams get this share of `probeTimeoutMs`, and then mostly no call is needed. */
+/** The fraction of `probeTimeoutMs` to wait first, since a UDP refutation usually arrives. */
 const DELAY_FRACTION = 1 / 5;
 
-/** Plans at most one call for each name. */
+/** Schedules at most one push/pull per member at a time. */
 export class RejoinVerifier {
   readonly #context: CoreContext;
   readonly #pushPull: PushPull;
   readonly #tokens = new TokenBucket(PUSH_PULLS_PER_SECOND);
-  /** Each has a row in the table, so `memberLimit` holds. */
+  /** The names awaiting verification. Each has a table row, so `memberLimit` bounds the set. */
   readonly #scheduled = new Set<string>();
 
   constructor(context: CoreContext, pushPull: PushPull) {
@@ -34,13 +35,13 @@ export class RejoinVerifier {
     const { options, random, table, timers } = this.#context;
     if (this.#scheduled.has(member.name)) return;
     this.#scheduled.add(member.name);
-    // The first call that succeeds makes those of all other members needless.
+    // Add jitter for gossiped claims: many members receive them, but one verification is enough.
     const jitterFactor = channel === "state" ? 1 : 1 + (random() * table.liveCount) / 2;
     timers.set(nowMs + jitterFactor * DELAY_FRACTION * options.probeTimeoutMs, (dueMs) => {
       this.#scheduled.delete(member.name);
       const row = table.find(member.name);
       if (row === undefined || table.isLive(row) || !this.#tokens.take(dueMs)) return;
-      // If the answer has the old claim again, merging it plans the next call.
+      // If the response repeats the stale claim, merging it schedules another verification.
       this.#pushPull.exchange(member, false, dueMs, () => {});
     });
   }

@@ -1,28 +1,29 @@
 /**
- * A *repair*: an extra exchange of state, when this member has probably missed events. Gossip about them has ended.
+ * Schedules a *repair*: an extra push/pull to recover events that are no longer being gossiped.
  *
- * There are two signs. The layer above finds a gap in its events that it cannot fill itself. Or this member had to refute an accusation, so
- * it was cut off from others. It then asks the member that it could not reach last: after a partition, that one
- * has the events of the other side.
+ * There are two triggers: the delegate finds a gap in its events that it cannot fill, or the local
+ * member refutes an accusation, which suggests that it was partitioned. The repair prefers the
+ * target of the last failed probe, because that peer has the events from the other side of the
+ * partition. See docs/evidence.md#other-optimisations for measurements.
  *
- * Benefit, in a simulation of 24 members with an event per second and three partitions: 5 s after all agree,
- * one delivery is missing instead of 91.
- *
- * Deviation: the reference waits for regular exchanges, and half of those stay on the same side.
+ * Deviation: memberlist waits for periodic push/pulls, half of which pick a peer from the same side
+ * of the partition.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { MemberRecord } from "../members/member-record.ts";
 
-/** At most this many repairs in the time between two regular exchanges. */
+/** The maximum number of repairs per periodic push/pull interval. */
 const MAX_REPAIRS_PER_INTERVAL = 3;
-/** A repair waits for one to two times this share of that time, so that not all members begin at once. */
+/**
+ * The base delay of a repair, as a fraction of the push/pull interval. Jitter can double the delay,
+ * so that members do not all sync at once.
+ */
 const DELAY_FRACTION = 1 / 30;
 
-/** Exchanges state with this member, or with any. */
+/** Starts a push/pull with `partner`, or with a random peer if `partner` is `undefined`. */
 type Exchange = (partner: MemberRecord | undefined, nowMs: number) => void;
 
-/** Plans the repairs of one member. */
 export class Repair {
   readonly #context: CoreContext;
   readonly #exchange: Exchange;
@@ -34,12 +35,12 @@ export class Repair {
     this.#exchange = exchange;
   }
 
-  /** A probe of this member has failed. */
+  /** Remembers the target of a failed probe as the preferred peer for the next repair. */
   noteProbeFailure(name: string): void {
     this.#lastUnreachable = name;
   }
 
-  /** @param intervalMs - the time between two regular exchanges; 0 if there are none. */
+  /** Schedules a repair. @param intervalMs - the periodic push/pull interval, or 0 if disabled. */
   request(intervalMs: number, nowMs: number): void {
     const { delegate, options, random, timers } = this.#context;
     if (!options.eagerGossip || intervalMs === 0 || delegate.mergeRemoteState === undefined) return;
@@ -49,12 +50,13 @@ export class Repair {
     this.#timer = timers.set(Math.max(earliestMs, wantedMs), (dueMs) => {
       const partner = this.#takePartner();
       this.#exchange(partner, dueMs);
-      // In a partition gossip misses members of the same side too. After their repairs, others have everything.
+      // Events from our own side of the partition may be missing too. Follow up with a random peer,
+      // which will have completed its own repair by then.
       if (partner !== undefined) this.request(intervalMs, dueMs);
     });
   }
 
-  /** The member that we could not reach, if it is back. */
+  /** Returns the target of the last failed probe, if that member is alive again. */
   #takePartner(): MemberRecord | undefined {
     const { table } = this.#context;
     const row = this.#lastUnreachable === undefined ? undefined : table.find(this.#lastUnreachable);

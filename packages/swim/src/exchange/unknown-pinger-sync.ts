@@ -1,31 +1,29 @@
 /**
- * Exchanges state with a member that pings this one by its name, but is not in the table.
+ * Starts a push/pull with an unknown peer that pings the local member by name.
  *
- * That member knows a cluster that this one does not. It happens after a quick restart: the others have noticed
- * nothing, so they tell the restarted member nothing. Until its next exchange of state its list is wrong, and its
- * clocks are so far behind that the others take its events for old ones.
+ * This happens after a restart that was too quick for the cluster to notice. Until its next
+ * push/pull, the restarted member has an incomplete member list, and its Lamport clocks are so far
+ * behind that peers discard its events as old. See docs/evidence.md#other-optimisations for
+ * measurements.
  *
- * Benefit, when two of five members restart together (`cluster-merge.sim.test.ts` of `@x/serf`): all agree within 5 s in
- * five of five runs. Without it, in two.
- *
- * Deviation: the reference waits until a regular exchange of the others happens to choose it.
+ * Deviation: memberlist waits until a peer happens to pick it for a periodic push/pull.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { Endpoint } from "../endpoint.ts";
 
-/** A member that has just joined is unknown too, but the news of it arrives within this time. */
+/** How long to wait for the sender's alive message, in case the sender has only just joined. */
 const GRACE_PERIOD_MS = 500;
-/** The least time between two such exchanges, since anybody can send a ping. */
+/** The minimum time between these push/pulls, since any host can trigger one with a ping. */
 const COOLDOWN_MS = 5_000;
 
-/** A member as its ping names it. */
+/** The name and address of a ping's sender. */
 export interface Pinger {
   readonly name: string;
   readonly endpoint: Endpoint;
 }
 
-/** Follows up one such member at a time. */
+/** Handles one unknown sender at a time. */
 export class UnknownPingerSync {
   readonly #context: CoreContext;
   readonly #exchange: (pinger: Pinger, nowMs: number) => void;
@@ -37,7 +35,7 @@ export class UnknownPingerSync {
     this.#exchange = exchange;
   }
 
-  /** Call it for a ping from an unknown sender. Nothing happens if its name is in the table after the wait. */
+  /** Schedules a push/pull, which runs if the sender is still unknown after the grace period. */
   note(pinger: Pinger, nowMs: number): void {
     const { options, table, timers } = this.#context;
     if (!options.eagerGossip || options.pushPullIntervalMs === 0) return;

@@ -1,13 +1,14 @@
 /**
- * How news spreads in plain SWIM: in gossip rounds, and piggybacked on every ping and ack.
+ * Standard SWIM dissemination: periodic gossip rounds, and piggybacking on pings and acks. The
+ * counterparts in memberlist are `gossip` in `state.go` and `sendMsg` in `net.go`.
  *
- * Every `gossipIntervalMs` a member sends its news to `gossipFanout` others, chosen at random. It sends
- * each piece of news λ·log n times and then forgets it. If some members still miss it, an exchange of state
- * repairs that (`exchange/push-pull.ts`). A policy hears of all news from here, and may send it sooner
- * (`gossip-strategy.ts`). It may also leave out a round, and keep news that it is about to send out of other packets.
+ * Every `gossipIntervalMs`, a member sends its queued broadcasts to `gossipFanout` random peers.
+ * Each broadcast is transmitted λ·log n times, and push/pull covers any members that miss it
+ * (`exchange/push-pull.ts`). A gossip strategy can send broadcasts earlier, skip rounds, and hold
+ * back new broadcasts that it is about to send itself (`gossip-strategy.ts`).
  *
- * Deviation: the reference also counts packets to dead members. In a small cluster it sends the news of a
- * death only twice, and both packets may go to dead members. Here such packets are not counted.
+ * Deviation: packets to dead members do not count towards the retransmit limit. memberlist counts
+ * them, so in a small cluster both transmissions of a dead message can be wasted on dead members.
  *
  * Source: behaviour specification §7; SWIM §4.1. Read next: `gossip-queue.ts`.
  */
@@ -22,7 +23,7 @@ import { chooseRows } from "../core/random-choice.ts";
 import type { ReceivedPacket, GossipStrategy } from "./gossip-strategy.ts";
 import type { Timer } from "../core/timer-table.ts";
 
-/** The parts of the core that gossip uses. */
+/** The dependencies of `Dissemination`. */
 export interface GossipParts {
   readonly broadcasts: GossipQueue;
   readonly sender: PacketSender;
@@ -30,7 +31,7 @@ export interface GossipParts {
   readonly strategy: GossipStrategy;
 }
 
-/** The gossip of one member. */
+/** Runs gossip rounds and piggybacks broadcasts on probe traffic. */
 export class Dissemination {
   readonly #context: CoreContext;
   readonly #broadcasts: GossipQueue;
@@ -59,37 +60,44 @@ export class Dissemination {
     this.#armRounds(nowMs);
   }
 
-  /** Queues news, in place of older news about the same member. */
+  /** Queues a membership update, replacing any older update about the same member. */
   announce(announcement: Announcement, nowMs: number): void {
     this.#broadcasts.add(announcement);
     this.strategy.updateQueued(announcement, nowMs);
     this.#armRounds(nowMs);
   }
 
-  /** The layer above has `count` pieces of news that no packet has brought; 0 if they can wait for a round. */
+  /**
+   * Schedules gossip for `count` delegate broadcasts that did not arrive by gossip. Pass 0 if the
+   * broadcasts can wait for a periodic round.
+   */
   requestGossip(count: number, nowMs: number): void {
     if (count > 0) this.strategy.userBroadcastsQueued(count, nowMs);
     this.#armRounds(nowMs);
   }
 
-  /** The layer above has judged the user messages of a packet. */
+  /** Schedules forwarding of a packet's user messages, based on the delegate's verdicts. */
   handlePacket(packet: ReceivedPacket, nowMs: number): void {
     this.strategy.packetReceived(packet, nowMs);
     if (packet.messages.some(({ verdict }) => verdict.kind === "new")) this.#armRounds(nowMs);
   }
 
   /**
-   * Sends a ping or an answer to one, and piggybacks as much news as fits.
+   * Sends a ping, ack or nack, and piggybacks as many broadcasts as fit.
    *
-   * Deviation: the reference compresses these packets too. That saves no packet, and the time for it would count
-   * as round-trip time.
+   * Deviation: unlike memberlist, we do not compress these packets. Compression would not reduce
+   * the packet count, and would inflate the measured RTT.
    */
   sendWithPiggyback(target: Endpoint, message: Uint8Array): void {
     if (this.#broadcasts.hasAny) this.#sendWithBroadcasts(target, [message]);
     else this.sendWithoutPiggyback(target, message);
   }
 
-  /** As `sendFilled`, for the ack of a direct ping. @param ping.row - of its sender, if that is a member. */
+  /**
+   * Acks a direct ping, with piggybacked broadcasts.
+   *
+   * @param ping.row - the sender's table row, if the sender is a known member.
+   */
   sendAck(
     target: Endpoint,
     ack: Uint8Array,
@@ -109,17 +117,17 @@ export class Dissemination {
     else this.sendWithPiggyback(target, ack);
   }
 
-  /** Sends these encoded messages to a member, without any news. */
+  /** Sends encoded messages to a member without piggybacking. */
   sendToMember(record: MemberRecord, parts: readonly Uint8Array[]): void {
     this.#sender.sendTo(record, parts);
   }
 
-  /** Sends one encoded message without any news. @param record - of the receiver, if it is a member. */
+  /** Sends a single encoded message. @param record - the recipient, if it is a known member. */
   sendWithoutPiggyback(target: Endpoint, message: Uint8Array, record?: MemberRecord): void {
     this.#sender.send(target, [message], record !== undefined && supportsChecksums(record));
   }
 
-  /** Drops all waiting news, and calls its `finished` hooks. */
+  /** Drops all queued updates and calls their `finished` callbacks. */
   stop(): void {
     this.#broadcasts.reset();
   }
@@ -133,8 +141,8 @@ export class Dissemination {
   }
 
   /**
-   * Starts the rounds, if they are not running. They stop when there is no news, so that an idle process
-   * need not wake up five times a second. The first round comes at a random moment of the interval.
+   * Starts gossip rounds at a random offset, unless they are already running. Rounds stop when the
+   * queues are empty, so that an idle process does not wake up five times a second.
    */
   #armRounds(nowMs: number): void {
     const { options, random } = this.#context;
@@ -147,7 +155,7 @@ export class Dissemination {
     const { measure, options, timers } = this.#context;
     this.#roundTimer = timers.set(dueMs, (nowMs) => {
       if (this.strategy.roundBegins(nowMs)) measureGossip(measure, () => this.#gossip(nowMs));
-      // A hook that ran during the round may have planned the next one.
+      // A delegate hook may already have scheduled the next round.
       if (!this.#broadcasts.hasAny || this.#roundTimer?.isWaiting === true) return;
       this.#scheduleRound(Math.max(dueMs + options.gossipIntervalMs, nowMs));
     });
@@ -160,7 +168,8 @@ export class Dissemination {
       this.#isTarget(row, nowMs),
     );
     let packetParts: Uint8Array[] | undefined;
-    // Dead members come last, and get a copy of the packet that a live member got in this round.
+    // Send to live members first. Dead members get a copy of the last packet, so that they do not
+    // use up retransmissions.
     for (const row of rows.toSorted((a, b) => Number(table.isLive(b)) - Number(table.isLive(a)))) {
       if (packetParts === undefined || table.isLive(row)) {
         packetParts = this.#broadcasts.takePacket(this.#takeOptions);
@@ -174,7 +183,7 @@ export class Dissemination {
     return { copies: 1, excludesFresh: this.strategy.takesFreshBroadcasts };
   }
 
-  /** All others; the dead only for a while, so that a member that was declared dead by mistake can refute. */
+  /** Gossip goes to live peers, and to recently dead peers so that they can refute. */
   #isTarget(row: number, nowMs: number): boolean {
     const { options, table } = this.#context;
     if (table.isLive(row)) return table.record(row).name !== options.name;

@@ -1,15 +1,16 @@
 /**
- * Which members are *prompt*: they forward news at once, as this one does.
+ * Capability detection for eager gossip. An *eager peer* forwards broadcasts immediately, whereas a
+ * standard-gossip peer, such as memberlist, waits for its next round.
  *
- * Members of the reference forward news only in their next round. So others send along the ring in their place
- * (`strategies/broadcast-tree.ts`). A member that leaves waits for 450 ms, so that they hear of its intent to leave
- * before the leave itself. And the layer above sends them no messages that only our members understand.
+ * Standard-gossip peers need special treatment:
  *
- * So that others know, a prompt member sets the highest bit in the sequence numbers of its pings. The
- * reference counts its pings from 1 and would need decades to reach that bit. If we are wrong about a member,
- * some news is sent twice or waits for a regular round.
+ * - Their parent in the broadcast tree forwards on their behalf (`strategies/broadcast-tree.ts`).
+ * - A leaving member waits 450 ms, so that they receive its leave intent before the leave itself. A
+ *   cluster of eager peers skips this wait (see docs/bench/cluster.md for measurements).
+ * - The delegate does not send them protocol extensions.
  *
- * Benefit: among prompt members a leave does not wait. docs/bench/cluster.md has the figures.
+ * An eager peer sets the high bit of its ping sequence numbers. memberlist counts from 1 and would
+ * take decades to reach that bit. Misclassifying a peer only duplicates or delays some broadcasts.
  */
 import type { CoreContext } from "../core-context.ts";
 import { chooseRows } from "../core/random-choice.ts";
@@ -18,14 +19,14 @@ import type { MemberTable } from "../members/member-table.ts";
 /** The highest bit of a sequence number. */
 export const EAGER_BIT = 0x8000_0000;
 
-/** Remembers which members set this bit in their last ping. */
+/** Tracks which peers set `EAGER_BIT` in their latest ping. */
 export class EagerPeers {
   /** Added to the sequence numbers of our pings. */
   readonly capabilityBit: number;
   readonly #table: MemberTable;
   readonly #random: () => number;
   readonly #localName: string;
-  /** The last ping of each member, by the number of its name. */
+  /** The latest ping from each peer, keyed by `NameKey.number`. */
   readonly #pings = new Map<number, { readonly isEager: boolean; readonly atMs: number }>();
   #hasSeenStandardPeer = false;
 
@@ -37,12 +38,12 @@ export class EagerPeers {
     this.#localName = options.name;
   }
 
-  /** Whether this member is prompt itself. Without gossip rounds there are no fast ones either. */
+  /** Whether the local member uses eager gossip. Disabling gossip rounds also disables it. */
   get isLocalEager(): boolean {
     return this.capabilityBit !== 0;
   }
 
-  /** The member of this row sent a ping. @returns whether it is prompt. */
+  /** Records a ping from a member, and returns whether the member is an eager peer. */
   notePing(row: number, sequenceNumber: number, nowMs: number): boolean {
     const { number } = this.#table.record(row).key;
     const isEager = sequenceNumber >= EAGER_BIT;
@@ -51,7 +52,7 @@ export class EagerPeers {
     return isEager;
   }
 
-  /** The row of a random member that is alive and known to be prompt. O(n) if there are few. */
+  /** Returns the row of a random alive eager peer. Takes O(n) if eager peers are rare. */
   choose(): number | undefined {
     const table = this.#table;
     const isWanted = (row: number): boolean =>
@@ -59,12 +60,12 @@ export class EagerPeers {
     return chooseRows(this.#random, table.size, 1, isWanted)[0];
   }
 
-  /** Whether the member of this row is known to forward news only in its rounds. */
+  /** Whether the member is known to use standard gossip only. */
   usesStandardGossip(row: number): boolean {
     return this.#hasSeenStandardPeer && this.#isEager(row) === false;
   }
 
-  /** Whether all live members but this one are known to be prompt. O(n). */
+  /** Whether all live peers are known to use eager gossip. O(n). */
   get areAllEager(): boolean {
     const table = this.#table;
     for (let row = 0; row < table.size; row += 1) {
@@ -74,7 +75,10 @@ export class EagerPeers {
     return true;
   }
 
-  /** `undefined` if it has sent no ping since it came or came back: it may now be another program. */
+  /**
+   * Returns `undefined` if the member has not pinged us since its last state change, because it may
+   * have restarted with a different implementation.
+   */
   #isEager(row: number): boolean | undefined {
     const ping = this.#pings.get(this.#table.record(row).key.number);
     return ping !== undefined && ping.atMs >= this.#table.changedMs(row) ? ping.isEager : undefined;

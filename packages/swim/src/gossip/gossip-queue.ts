@@ -1,12 +1,13 @@
 /**
- * The news that waits to be sent, and which of it goes into the next packet.
+ * Queues broadcasts and selects which of them go into each packet. The counterpart in memberlist is
+ * `getBroadcasts` in `broadcast.go`.
  *
- * `@x/gossip-broadcast` decides how often a piece of news is sent. Claims of a member about itself (a
- * refutation, a leave) go before all other news. The layer above has a reserved share of each packet.
+ * Claims about the local member, such as a refutation or a leave, have top priority. A share of
+ * each packet is reserved for the delegate. `@x/gossip-broadcast` enforces the retransmit limit.
  *
- * Deviation: the reference first fills packets with news about members, and gives the layer above only the
- * rest. If many members restart, no user events get through. It also puts a leave behind all other news, so
- * that leaving a busy cluster times out.
+ * Deviation: memberlist gives the delegate only the space left over by membership updates, so a
+ * mass restart starves user events. memberlist also gives a leave no priority, so leaving a busy
+ * cluster can time out.
  *
  * Source: behaviour specification §7, §19.6, §19.16.
  */
@@ -17,52 +18,51 @@ import { UserBroadcasts } from "./user-broadcasts.ts";
 import { compoundPartOverheadBytes } from "../wire/compound.ts";
 import { packetOverheadBytes } from "../wire/index.ts";
 
-/** Label, encryption and checksum in their largest forms. Source: wire specification §12. */
+/**
+ * The worst-case packet overhead of encryption, checksum and compound framing. Source: wire
+ * specification §12.
+ */
 const LARGEST_ENVELOPE_BYTES = 45 + 5 + 2 + compoundPartOverheadBytes;
-/** Limit of waiting claims about ourselves. There are hardly more than two: a refutation and a leave. */
+/** The queue capacity for claims about the local member. It rarely needs more than two slots. */
 const SELF_CLAIM_LIMIT = 8;
 
 /**
  * - `join`: a member is new.
  * - `update`: an alive member has new metadata.
- * - `suspicion`: a member is suspected, or refutes that.
+ * - `suspicion`: a member is suspected, or refutes a suspicion.
  * - `failure`: a member is declared dead.
- * - `return`: it refutes that.
+ * - `return`: a member refutes its death.
  * - `change`: anything else, such as a leave.
  */
 export type UpdateTopic = "join" | "update" | "suspicion" | "failure" | "return" | "change";
 
-/** News about one member. */
+/** A membership update to broadcast. */
 export interface Announcement {
-  /** The row of the member that the news is about. */
+  /** The table row of the member that the update describes. */
   readonly row: number;
   /** Encoded message: type byte and body. */
   readonly payload: Uint8Array;
-  /** Whether it is a claim about ourselves. Such claims go first. */
+  /** Whether the update is about the local member, which gives it top priority. */
   readonly isOwn: boolean;
   readonly topic: UpdateTopic;
-  /** Who has sent it to us. */
+  /** The peer from which the update was received. */
   readonly source?: Endpoint | undefined;
-  /** Called when the news was sent often enough, or replaced by newer news. */
+  /** Called when the update reaches its retransmit limit or is superseded. */
   readonly finished?: (() => void) | undefined;
 }
 
-/** Which news goes into a packet. */
+/** Options for selecting the broadcasts of a packet. */
 export interface TakeOptions {
-  /** How many members get the packet. News about members counts as sent this often. */
+  /** The number of recipients. Each counts as one transmission of a membership update. */
   readonly copies: number;
-  /** Whether to leave out news that was never sent. Claims about ourselves always go. */
+  /** Skips broadcasts that have never been sent, except for claims about the local member. */
   readonly excludesFresh: boolean;
 }
 
-/** The waiting news of one member. */
 export class GossipQueue {
   readonly #context: CoreContext;
-  /** Claims about ourselves. */
   readonly aboutSelf: TransmitLimitedQueue;
-  /** News about others. */
   readonly aboutOthers: TransmitLimitedQueue;
-  /** News of the layer above. */
   readonly userBroadcasts: UserBroadcasts;
 
   constructor(context: CoreContext) {
@@ -79,24 +79,27 @@ export class GossipQueue {
     this.userBroadcasts = new UserBroadcasts(context);
   }
 
-  /** How many pieces of news about members wait. */
+  /** The number of queued membership updates. */
   get depth(): number {
     return this.aboutSelf.size + this.aboutOthers.size;
   }
 
-  /** Whether anything waits. If the layer above cannot say whether it has news, we assume that it has. */
+  /**
+   * Whether any broadcast is queued. Assumed true if the delegate has `takeBroadcasts` but not
+   * `hasBroadcasts`.
+   */
   get hasAny(): boolean {
     const { delegate } = this.#context;
     return this.depth > 0 || (delegate.hasBroadcasts?.() ?? delegate.takeBroadcasts !== undefined);
   }
 
-  /** Whether any news waits that was never sent. */
+  /** Whether any queued broadcast has never been sent. */
   get hasFresh(): boolean {
     if (this.aboutSelf.freshSize > 0 || this.aboutOthers.freshSize > 0) return true;
     return this.#context.delegate.hasFreshBroadcasts?.() ?? false;
   }
 
-  /** Queues news, in place of older news about the same member. */
+  /** Queues a membership update, replacing any older update about the same member. */
   add({ row, payload, isOwn, finished }: Announcement): void {
     const { options, outbox, table } = this.#context;
     const { name: key } = table.record(row);
@@ -110,18 +113,18 @@ export class GossipQueue {
     queue.enqueue(finished === undefined ? { payload, key } : { payload, key, finished });
   }
 
-  /** Takes news for one packet, which `copies` members get; empty if there is none. */
+  /** Selects up to one full packet of broadcasts. */
   takePacket(takeOptions: TakeOptions): Uint8Array[] {
     return this.take(this.packetBytes, takeOptions);
   }
 
-  /** The room for messages in one packet. */
+  /** The number of bytes available for messages in one packet. */
   get packetBytes(): number {
     const { options, settings } = this.#context;
     return options.datagramBytes - packetOverheadBytes(settings);
   }
 
-  /** @returns encoded messages that fit into `freeBytes`, with the overhead of each. */
+  /** Selects encoded messages that fit in `freeBytes`, including their framing overhead. */
   take(freeBytes: number, { copies, excludesFresh }: TakeOptions): Uint8Array[] {
     const overheadBytes = compoundPartOverheadBytes;
     const leastTransmits = excludesFresh ? 1 : 0;
@@ -135,27 +138,27 @@ export class GossipQueue {
         leastTransmits,
         copies,
       );
-      // If nothing fits beside the reserved share, use that too. A large message would never be sent.
+      // If no update fits, use the delegate's reserved space too, so large updates do not starve.
       if (updates.length === 0)
         updates = this.aboutOthers.take(overheadBytes, remaining, leastTransmits, copies);
       parts.push(...updates);
       remaining -= sizeOf(updates);
     }
-    // The layer above cannot give us only its older news.
+    // `takeBroadcasts` cannot exclude unsent broadcasts, so skip the delegate if it has any.
     const skipsUserBroadcasts =
       excludesFresh && this.#context.delegate.hasFreshBroadcasts?.() === true;
     if (!skipsUserBroadcasts) this.userBroadcasts.fill(parts, remaining);
     return parts;
   }
 
-  /** Drops everything that waits. */
+  /** Drops all queued membership updates. */
   reset(): void {
     this.aboutSelf.reset();
     this.aboutOthers.reset();
   }
 }
 
-/** How many bytes encoded messages take in a packet, with the overhead of each. */
+/** Returns the total size of the messages, including their compound framing. */
 export function sizeOf(parts: readonly Uint8Array[]): number {
   let bytes = 0;
   for (const part of parts) bytes += part.length + compoundPartOverheadBytes;

@@ -1,21 +1,21 @@
 /**
- * When and to whom news is sent besides the regular gossip rounds, and which of these rounds are left out.
+ * The strategy interface for speeding up gossip.
  *
- * `dissemination.ts` sends news in rounds and on every ping and ack. That is enough for the protocol to work.
- * It tells the policy about all news, and the policy may send it sooner. There are two implementations:
+ * The rounds and piggybacking in `dissemination.ts` are sufficient for correctness. A strategy is
+ * notified of every broadcast, and may send it early or skip a round. There are two strategies:
  *
- * - `strategies/standard-gossip.ts` sends nothing and leaves out no round (`eagerGossip: false`);
- * - `strategies/eager-gossip.ts` sends news at once along a ring that reaches everybody (the default).
+ * - `strategies/standard-gossip.ts` does nothing (`eagerGossip: false`).
+ * - `strategies/eager-gossip.ts` sends immediately along a broadcast tree (the default).
  *
- * A policy decides nothing else. It changes neither what a member believes nor how it finds failures.
+ * A strategy never changes member state or the rules of failure detection.
  */
 import type { Endpoint } from "../endpoint.ts";
 import type { NewsVerdict } from "../swim-delegate.ts";
 import type { Announcement } from "./gossip-queue.ts";
 
-/** A user message of a packet, and what the layer above has said about it. */
+/** A received user message and the delegate's verdict on it. */
 export interface JudgedMessage {
-  /** With its type byte. */
+  /** The encoded message, including its type byte. */
   readonly encoded: Uint8Array;
   readonly verdict: NewsVerdict;
 }
@@ -23,23 +23,25 @@ export interface JudgedMessage {
 /** The user messages that another member has sent us in one packet. */
 export interface ReceivedPacket {
   readonly source: Endpoint;
-  /** Whether they rode on a ping or an answer to one. */
+  /** Whether the messages were piggybacked on a ping, ack or nack. */
   readonly isProbe: boolean;
   readonly messages: readonly JudgedMessage[];
 }
 
-/** What the core reports to a policy, and what it asks it. */
 export interface GossipStrategy {
-  /** There is new news about a member. */
+  /** Called after a membership update is queued. */
   updateQueued(update: Announcement, nowMs: number): void;
-  /** The layer above has queued `count` pieces of news that no packet has brought. */
+  /** Called after the delegate queues `count` broadcasts that did not arrive by gossip. */
   userBroadcastsQueued(count: number, nowMs: number): void;
-  /** The layer above has judged all user messages of a packet, and has queued the new ones. */
+  /** Called after the delegate has processed a packet's user messages and queued the new ones. */
   packetReceived(packet: ReceivedPacket, nowMs: number): void;
-  /** A regular round is about to begin. @returns false to leave it out. */
+  /** Called before each periodic gossip round. Return false to skip the round. */
   roundBegins(nowMs: number): boolean;
-  /** Whether rounds, pings and acks must leave out news that was never sent, because the policy sends it. */
+  /**
+   * Whether the strategy is about to send the new broadcasts itself. If so, periodic rounds and
+   * piggybacking omit them.
+   */
   readonly takesFreshBroadcasts: boolean;
-  /** When many members last joined or were accused at the same time; -Infinity if never. */
+  /** The time of the latest burst of joins or accusations, or `-Infinity` if there was none. */
   readonly lastBurstMs: number;
 }

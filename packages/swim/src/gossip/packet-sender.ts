@@ -10,17 +10,15 @@ import { maxCompoundParts } from "../wire/compound.ts";
 import { MessageType, sealPacket } from "../wire/index.ts";
 import { allocatePacket } from "../wire/packet-allocator.ts";
 
-/** Members with this protocol version or later check checksums. Source: behaviour specification §12. */
+/** The first protocol version that supports checksums. Source: behaviour specification §12. */
 const CHECKSUM_PROTOCOL = 5;
 
-/** Whether a member checks checksums. */
 export function supportsChecksums({ protocolMax }: MemberRecord): boolean {
   return protocolMax >= CHECKSUM_PROTOCOL;
 }
 
-/** Sends all datagrams of one core. */
 export class PacketSender {
-  /** The spread policy may switch compression off for a while. */
+  /** Set to false by `ChurnThrottle` to suspend compression during high churn. */
   mayCompress = true;
   readonly #context: CoreContext;
 
@@ -33,7 +31,7 @@ export class PacketSender {
     this.#send(target, parts, checksum, this.mayCompress);
   }
 
-  /** As `send`, without a checksum and without compression. */
+  /** Like `send`, but without a checksum or compression. */
   sendUncompressed(target: Endpoint, parts: readonly Uint8Array[]): void {
     this.#send(target, parts, false, false);
   }
@@ -57,12 +55,12 @@ export class PacketSender {
 
   /** Sends the same parts to several members, and encodes them only once. */
   sendToAll(records: readonly MemberRecord[], parts: readonly Uint8Array[]): void {
-    let checked: Uint8Array | undefined;
+    let checksummedPacket: Uint8Array | undefined;
     for (const record of records) {
       if (parts.length > maxCompoundParts || !supportsChecksums(record)) this.sendTo(record, parts);
       else {
-        checked ??= this.#seal(parts, true, this.mayCompress);
-        this.#context.outbox.sendCopy(record.endpoint, checked);
+        checksummedPacket ??= this.#seal(parts, true, this.mayCompress);
+        this.#context.outbox.sendCopy(record.endpoint, checksummedPacket);
       }
     }
   }
@@ -73,7 +71,7 @@ export class PacketSender {
   }
 }
 
-/** A user message as it is sent by UDP: type byte and payload. */
+/** Encodes a user message for UDP by prefixing its type byte. */
 export function userMessage(payload: Uint8Array): Uint8Array {
   const message = allocatePacket(payload.length + 1);
   message[0] = MessageType.user;

@@ -1,5 +1,5 @@
 /**
- * News of the layer above, and the part of each packet that is reserved for it.
+ * Adds the delegate's broadcasts to packets, and reserves space so that they are not starved.
  *
  * Source: behaviour specification §7, §19.16.
  */
@@ -7,11 +7,13 @@ import type { CoreContext } from "../core-context.ts";
 import { userMessage } from "./packet-sender.ts";
 import { compoundPartOverheadBytes } from "../wire/compound.ts";
 
-/** News of the layer above has one more byte, its type. Source: broadcast queue specification §6. */
+/**
+ * The overhead per user message: compound framing plus a type byte. Source: broadcast queue
+ * specification §6.
+ */
 const PART_OVERHEAD_BYTES = compoundPartOverheadBytes + 1;
-/** If the layer above had no news, nothing is reserved in this many packets. */
+/** After the delegate returns no broadcasts, this many packets reserve no space for it. */
 const PACKETS_WITHOUT_RESERVE = 3;
-/** Reserves a share of each packet, and fills it. */
 export class UserBroadcasts {
   readonly #context: CoreContext;
   #packetsWithoutReserve = 0;
@@ -31,7 +33,7 @@ export class UserBroadcasts {
     return Math.max(0, Math.floor(freeBytes * share));
   }
 
-  /** Adds news of the layer above to the messages of a packet, at most `limitBytes`. */
+  /** Appends up to `limitBytes` of delegate broadcasts to `parts`. */
   fill(parts: Uint8Array[], limitBytes: number): void {
     const { delegate } = this.#context;
     if (delegate.takeBroadcasts === undefined || limitBytes <= PART_OVERHEAD_BYTES) return;
@@ -40,7 +42,7 @@ export class UserBroadcasts {
     this.#add(parts, payloads, limitBytes);
   }
 
-  /** Takes news that was never sent; none if the layer above cannot tell it from other news. */
+  /** Takes the broadcasts that have never been sent, if the delegate has `takeFreshBroadcasts`. */
   takeFresh(limitBytes: number): Uint8Array[] {
     const parts: Uint8Array[] = [];
     const payloads = this.#context.delegate.takeFreshBroadcasts?.(

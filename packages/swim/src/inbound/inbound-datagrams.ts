@@ -1,9 +1,9 @@
 /**
- * Passes each message of a datagram to the part that handles it.
+ * Decodes UDP packets and dispatches their messages, like memberlist's `ingestPacket`.
  *
- * Pings and their answers are handled at once (`ping-responder.ts`, `ack-table.ts`). All other messages wait in
- * `inbound-queue.ts` for `membership.ts` or the layer above. That layer answers each of its messages with a
- * verdict, and the gossip then gets the verdicts of a datagram together.
+ * Pings, acks and nacks are handled immediately (`ping-responder.ts`, `ack-table.ts`). Other
+ * messages pass through `inbound-queue.ts` to `membership.ts` or the delegate. The delegate returns
+ * a verdict for each user message, and the gossip strategy receives the verdicts grouped by packet.
  */
 import type { Membership } from "../claims/membership.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
@@ -30,12 +30,12 @@ import {
   type QueuedMessage,
 } from "./inbound-queue.ts";
 
-/** How many waiting messages are handled before the driver can do something else. */
+/** The number of queued messages to process before yielding to the driver. */
 const DRAIN_SLICE = 256;
 
 const REFUSED: NewsVerdict = { kind: "refused" };
 
-/** The parts of the core that handle messages. */
+/** The components that messages are dispatched to. */
 export interface DatagramHandlers {
   readonly membership: Membership;
   readonly pingResponder: PingResponder;
@@ -43,7 +43,6 @@ export interface DatagramHandlers {
   readonly dissemination: Dissemination;
 }
 
-/** Receives all datagrams of one core. */
 export class InboundDatagrams implements PacketSink {
   readonly #context: CoreContext;
   readonly #membership: Membership;
@@ -76,7 +75,7 @@ export class InboundDatagrams implements PacketSink {
     this.#drain(nowMs);
   }
 
-  /** Drops the messages that wait. */
+  /** Drops all queued messages. */
   clear(): void {
     this.#inbound.clear();
   }
@@ -136,7 +135,8 @@ export class InboundDatagrams implements PacketSink {
 
   #drain(nowMs: number): void {
     if (this.#inbound.size === 0) return;
-    // A datagram with more messages than a slice, which no member sends, counts as several.
+    // Group verdicts by datagram. A datagram with more than `DRAIN_SLICE` messages is split across
+    // groups, but correct members never send that many.
     const judged = new Map<InboundDatagram, JudgedMessage[]>();
     for (let count = 0; count < DRAIN_SLICE; count += 1) {
       const item = this.#inbound.take();
@@ -154,7 +154,7 @@ export class InboundDatagrams implements PacketSink {
     this.#drainTimer = this.#context.timers.set(nowMs, (dueMs) => this.#drain(dueMs));
   }
 
-  /** @returns the verdict, if it is a user message. */
+  /** Dispatches a queued message. For a user message, returns the delegate's verdict. */
   #handleQueued(
     { datagram, encoded, message }: InboundItem,
     nowMs: number,
@@ -166,7 +166,7 @@ export class InboundDatagrams implements PacketSink {
     else if (message.kind === "dead") this.#membership.handleDead(message, origin, nowMs);
     else {
       const port = effectivePort(message.port, this.#context.options);
-      // The claim that we forward must have a port that others can use.
+      // If the port was defaulted, drop the original bytes so that peers get the usable port.
       const isSame = port === message.port;
       const claim = isSame ? message : { ...message, port };
       this.#membership.handleAlive(claim, isSame ? origin : { source }, nowMs);
@@ -174,7 +174,7 @@ export class InboundDatagrams implements PacketSink {
     return undefined;
   }
 
-  /** Passes a message from a stream to the layer above. */
+  /** Passes a user message received over TCP to the delegate. */
   handleUserMessage(payload: Uint8Array, nowMs: number): void {
     if (this.#judge(payload, nowMs).kind === "new") this.#dissemination.requestGossip(1, nowMs);
   }

@@ -1,11 +1,10 @@
 /**
- * Received claims and user messages that wait to be handled. Alive claims go first.
+ * A priority queue for received claims and user messages, like memberlist's handoff queues.
  *
- * Pings and acks are never queued: they are handled at once. Alive claims go first, so that a refutation that
- * arrived together with accusations still comes in time.
+ * Alive claims have priority, so that a backlog of accusations cannot delay a refutation. Pings and
+ * acks bypass the queue.
  *
- * Deviation: the reference handles the newest message of each queue first, which reverses the order of user
- * messages. Here each queue keeps the order of arrival.
+ * Deviation: memberlist's queues are LIFO, which reorders user messages. These queues are FIFO.
  *
  * Source: behaviour specification §14.
  */
@@ -19,23 +18,23 @@ export type QueuedMessage = AliveMessage | SuspectMessage | DeadMessage | UserMe
 /** A received datagram. All its messages share this object. */
 export interface InboundDatagram {
   readonly source: Endpoint;
-  /** Whether it had a ping or an answer to one. */
+  /** Whether the datagram contained a ping, ack or nack. */
   isProbe: boolean;
 }
 
 export interface InboundItem {
   readonly message: QueuedMessage;
-  /** The received bytes, with the type byte, to forward them unchanged. */
+  /** The original bytes, including the type byte, kept for forwarding the message unchanged. */
   readonly encoded: Uint8Array;
   readonly datagram: InboundDatagram;
 }
 
-/** Two queues with a limit. A message that arrives when its queue is full is dropped. */
+/** Two bounded queues. A message is dropped if its queue is full. */
 export class InboundQueue {
   readonly #alive: BoundedQueue<InboundItem>;
   readonly #other: BoundedQueue<InboundItem>;
 
-  /** @param limit - the most messages in each of the two queues. */
+  /** @param limit - the capacity of each queue, in messages. */
   constructor(limit: number) {
     this.#alive = new BoundedQueue({ count: limit });
     this.#other = new BoundedQueue({ count: limit });
@@ -45,13 +44,13 @@ export class InboundQueue {
     return this.#alive.length + this.#other.length;
   }
 
-  /** @returns whether there was room. */
+  /** Queues a message. Returns false if its queue is full. */
   offer(item: InboundItem): boolean {
     const queue = item.message.kind === "alive" ? this.#alive : this.#other;
     return queue.offer(item) === "queued";
   }
 
-  /** Removes and returns the next one. */
+  /** Removes and returns the next message, alive claims first. */
   take(): InboundItem | undefined {
     return this.#alive.take() ?? this.#other.take();
   }

@@ -1,5 +1,6 @@
 /**
- * The accepting side of a TCP connection: reads one message, answers it if needed, and closes.
+ * Serves an inbound TCP connection: reads one request, responds if necessary, and closes the
+ * connection. The counterpart in memberlist is `handleConn` in `net.go`.
  *
  * Source: wire specification §11; behaviour specification §14, §15.
  */
@@ -22,7 +23,7 @@ import {
 
 type RejectionCode = Extract<SwimReport, { kind: "stream-rejected" }>["code"];
 
-/** The parts of the core that accepted connections use. */
+/** The dependencies of `InboundStream`. */
 export interface InboundParts {
   readonly streams: StreamTable;
   readonly pushPull: PushPull;
@@ -76,7 +77,7 @@ export class InboundStream implements AcceptedSession {
   }
 
   handleFailed(_failure: StreamFailure, _nowMs: number): void {
-    // Nothing was promised to the other side, so there is nothing to report.
+    // No local operation depends on an inbound connection, so the failure is not reported.
     this.#finish();
   }
 
@@ -122,7 +123,7 @@ export class InboundStream implements AcceptedSession {
 
   #reject(error: WireError): void {
     const needsReply = this.#reader.needsErrorReply(error);
-    // A connection without any byte is probably a port check: do not report it.
+    // Do not report connections that send no data, since they are probably port checks.
     if (error.code === "empty" && !needsReply) return this.#close();
     const { code, message } = error;
     const remote = this.#remote;

@@ -1,10 +1,10 @@
 /**
- * What a member has announced about itself, in a form that needs little memory.
+ * Compact, interned storage for member names, addresses, metadata and versions.
  *
- * An agent in a cluster of ten thousand members has ten thousand records. A simulation of that cluster in
- * one process has a hundred million. So cores can share a pool, in which each description is stored only
- * once. Its bytes are packed into one string, which has 16 bytes of overhead; two `Uint8Array`s have about
- * 400. Names have numbers, so that each core can find a row by name in a plain array of integers.
+ * Simulating ten thousand members in one process would need a hundred million records, so `Swim`
+ * instances can share a pool that stores each record once. A record packs its bytes into one
+ * string, which has 16 bytes of overhead, compared with about 400 for two `Uint8Array`s. Each name
+ * gets a numeric ID, so that a table can index its rows with a plain integer array.
  *
  * Read next: `member-table.ts`.
  */
@@ -14,7 +14,7 @@ import type { PushPullNode } from "../wire/index.ts";
 import { addressText, sameAddress } from "../wire/ip.ts";
 import { decodeName } from "../wire/utf8.ts";
 
-/** What a claim says about a member, besides name and incarnation. */
+/** The fields of an alive claim other than the name and incarnation. */
 export interface MemberDescription {
   /** Raw IP, 4 or 16 bytes. */
   readonly address: Uint8Array;
@@ -32,11 +32,11 @@ interface SharedVersions {
   readonly versions: ProtocolVersions;
 }
 
-/** Most clusters have only two or three combinations of versions. Each is unpacked once. */
+/** Caches unpacked version tuples. Most clusters have only two or three distinct tuples. */
 const SHARED_VERSIONS = new Map<string, SharedVersions>();
 const SHARED_VERSIONS_LIMIT = 256;
 
-/** An immutable description of one member, shared by all cores of one pool. */
+/** An immutable member description, shared by all tables that use the same pool. */
 export class MemberRecord {
   readonly key: NameKey;
   readonly port: number;
@@ -44,7 +44,7 @@ export class MemberRecord {
   readonly #packed: string;
   readonly #versions: SharedVersions;
   #endpoint: Endpoint | undefined;
-  /** The last `Member` that was created. Most cores see the same incarnation and state, and can share it. */
+  /** Caches the last snapshot, since most tables in a pool see the same incarnation and state. */
   #lastMember: Member | undefined;
 
   constructor(key: NameKey, description: MemberDescription) {
@@ -96,7 +96,7 @@ export class MemberRecord {
     return this.#endpoint;
   }
 
-  /** Whether all bytes are equal. */
+  /** Whether the record matches the description byte for byte. */
   equals(description: MemberDescription): boolean {
     return (
       this.port === description.port &&
@@ -107,7 +107,9 @@ export class MemberRecord {
     );
   }
 
-  /** Whether the address is the same. An IPv4-mapped IPv6 address is the same as its IPv4 address. */
+  /**
+   * Whether the address is the same. An IPv4-mapped IPv6 address is the same as its IPv4 address.
+   */
   hasAddress(address: Uint8Array): boolean {
     const length = this.#metaStart - VERSION_COUNT - 1;
     if (length === address.length) return hasBytesAt(this.#packed, VERSION_COUNT + 1, address);
@@ -147,12 +149,12 @@ export class MemberRecord {
   }
 }
 
-/** A name with its number in one pool. */
+/** An interned member name. */
 export interface NameKey {
   readonly name: string;
-  /** An index into arrays. It is given to another name when no table holds this one any more. */
+  /** A numeric ID for use as an array index. It is recycled once no table holds the name. */
   readonly number: number;
-  /** Its place on the ring that spreads news: 0 to 2³² − 1, the same in all members of a cluster. */
+  /** The 32-bit hash of the name, which determines the member's position on the broadcast ring. */
   readonly hash: number;
 }
 
@@ -163,7 +165,7 @@ interface PooledName extends NameKey {
 }
 
 /**
- * Names with numbers, and records, for all cores that share the pool. Unused names are forgotten.
+ * Interns member names and records across `Swim` instances, using reference counting.
  *
  * @internal
  */
@@ -171,21 +173,21 @@ export class MemberRecordPool {
   readonly #names = new Map<string, PooledName>();
   readonly #freeNumbers: number[] = [];
   #numberCount = 0;
-  /** For how many members a new table reserves memory. */
+  /** The initial capacity of each new member table. */
   readonly expectedMembers: number;
 
   /**
-   * @param options.expectedMembers - about how many members there will be; 0 = unknown. Tables then reserve
-   *   their memory at once, which makes a simulation with thousands of tables faster.
+   * @param options.expectedMembers - the expected cluster size, or 0 (the default) if unknown.
+   *   Tables preallocate this many rows, which speeds up large simulations.
    */
   constructor({ expectedMembers = 0 }: { readonly expectedMembers?: number } = {}) {
     this.expectedMembers = expectedMembers;
   }
 
-  /** @deprecated Does nothing: a pool needs no count of the tables that use it. */
+  /** @deprecated Does nothing, because the pool no longer counts its tables. */
   addUser(): void {}
 
-  /** @deprecated Always `undefined`, as it was for a pool with one table: no encodings are shared. */
+  /** @deprecated Always `undefined`, because the pool no longer caches encoded messages. */
   get shared(): { readonly nodes: never; readonly claims: never } | undefined {
     return undefined;
   }
@@ -204,7 +206,7 @@ export class MemberRecordPool {
     return this.find(decodeName(bytes, start, end));
   }
 
-  /** Adds a name, or counts one more table that holds it. Call `release` when the table removes it. */
+  /** Interns a name and increments its reference count. Pair each call with `release`. */
   hold(name: string): NameKey {
     let pooled = this.#names.get(name);
     if (pooled === undefined) {
@@ -226,7 +228,7 @@ export class MemberRecordPool {
     this.#freeNumbers.push(pooled.number);
   }
 
-  /** The record with this name and description. Uses the last record of this name, if it is equal. */
+  /** Returns a record for the description, reusing the name's latest record if it is identical. */
   record(key: NameKey, description: MemberDescription): MemberRecord {
     const pooled = this.#names.get(key.name);
     const latest = pooled?.latest;
@@ -261,14 +263,14 @@ function versionsOf(packed: string): SharedVersions {
     delegateMax,
     delegateCurrent,
   });
-  // Only forged messages have so many combinations. Start again instead of growing.
+  // Clear the cache to bound its size. Only forged messages produce this many distinct tuples.
   if (SHARED_VERSIONS.size >= SHARED_VERSIONS_LIMIT) SHARED_VERSIONS.clear();
   const shared = { bytes, versions };
   SHARED_VERSIONS.set(key, shared);
   return shared;
 }
 
-/** Missing versions count as 0, as in the reference. */
+/** Missing versions count as 0, as in memberlist. */
 function sixVersions(versions: Uint8Array): Uint8Array {
   const six = new Uint8Array(VERSION_COUNT);
   six.set(versions.subarray(0, VERSION_COUNT));

@@ -1,14 +1,14 @@
 /**
- * All members that this member knows, one row for each.
+ * The table of known members, equivalent to memberlist's `nodes` and `nodeMap`.
  *
- * A row is a cell of 16 bytes with incarnation, state and time, and a shared record with the rest. Most
- * claims need only the cell. This is fast, because in a large table reading memory takes longer than
- * everything else.
+ * Each row consists of a 16-byte cell (incarnation, state and time of the last change) and a shared
+ * `MemberRecord`. Most claims only need the cell, which matters because memory access dominates the
+ * cost in a large table.
  *
- * When a row is removed, the last row moves to its place. So a row number is valid only until the next
- * `remove`. Code that needs a member for longer must keep the key of its name.
+ * Removing a row moves the last row into its slot, so a row number is valid only until the next
+ * `remove`. Use a `NameKey` for longer-lived references.
  *
- * Source: behaviour specification §1. Read next: `membership.ts`, its only writer.
+ * Source: behaviour specification §1. See `membership.ts` for the state transitions.
  */
 import type { Member, MemberState } from "../member.ts";
 import type {
@@ -29,28 +29,28 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
   left: 3,
 };
 
-/** The bit beside the number of the state that `markBack` sets. */
+/** A flag in the cell's state word, set by `markRecovered`. */
 const RECOVERED_BIT = 4;
-/** The bit that `markRetired` sets. */
+/** A flag in the cell's state word, set by `markRetired`. */
 const RETIRED_BIT = 8;
 
-/** Words in a cell: incarnation, number of the state, and two for the time of the last change. */
+/** The 32-bit words per cell: one for the incarnation, one for the state, two for the timestamp. */
 const CELL_WORDS = 4;
 const CELL_BYTES = 4 * CELL_WORDS;
 
 const NO_ROW = -1;
 const INITIAL_CAPACITY = 16;
 
-/** The member table; the specification calls it node table. */
+/** The member table, which the specification calls the node table. */
 export class MemberTable {
-  /** What is left of the rows that were reaped. */
+  /** The last incarnations of reaped members. */
   readonly tombstones: Tombstones = new Tombstones();
   readonly #pool: MemberRecordPool;
   readonly #records: MemberRecord[] = [];
   /** All cells. `#times` is a second view of the same memory. */
   #words = new Uint32Array(0);
   #times = new Float64Array(0);
-  /** The row of each name, by the number of the name. */
+  /** Maps `NameKey.number` to a row. */
   #rows: Int32Array;
   /** How many rows are in each state. */
   readonly #counts = [0, 0, 0, 0];
@@ -73,12 +73,12 @@ export class MemberTable {
     return this.#records.length;
   }
 
-  /** Changes whenever a member becomes live or is no longer live. */
+  /** A counter that increases whenever the set of live members changes. */
   get version(): number {
     return this.#version;
   }
 
-  /** The row of the name with this number, if it has one. O(1). */
+  /** Looks up a row by `NameKey.number`. O(1). */
   rowOf(number: number): number | undefined {
     const row = this.#rows[number] ?? NO_ROW;
     return row === NO_ROW ? undefined : row;
@@ -89,7 +89,7 @@ export class MemberTable {
     return this.#counts[STATE_NUMBERS[state]] ?? 0;
   }
 
-  /** The different combinations of versions of all alive members. */
+  /** Returns the distinct protocol version tuples of the alive members. */
   liveVersions(): Iterable<Uint8Array> {
     return this.#versionCounts.keys();
   }
@@ -107,7 +107,7 @@ export class MemberTable {
 
   row(key: NameKey): number | undefined {
     const row = this.#rows[key.number] ?? NO_ROW;
-    // The number may belong to another name now.
+    // Compare the names too, because the numeric ID may have been recycled.
     return row === NO_ROW || this.record(row).name !== key.name ? undefined : row;
   }
 
@@ -122,7 +122,7 @@ export class MemberTable {
     return STATES[this.#stateNumber(row)] ?? "alive";
   }
 
-  /** Alive or suspect. */
+  /** Whether the member is alive or suspect. */
   isLive(row: number): boolean {
     return this.#stateNumber(row) <= 1;
   }
@@ -136,13 +136,16 @@ export class MemberTable {
     return this.#times[row * 2 + 1] ?? -Infinity;
   }
 
-  /** Whether the member died at or after this time, and still gets gossip so that it can refute its death. */
+  /**
+   * Whether the member died at or after `sinceMs` and is not retired. Such members still receive
+   * gossip, so that they can refute.
+   */
   isRecentlyDead(row: number, sinceMs: number): boolean {
     const isRetired = ((this.#words[row * CELL_WORDS + 1] ?? 0) & RETIRED_BIT) !== 0;
     return this.state(row) === "dead" && !isRetired && this.changedMs(row) >= sinceMs;
   }
 
-  /** Whether the last change of state was a return, and not a join. */
+  /** Whether the member's last state change was a recovery from suspect or dead. */
   hasRecovered(row: number): boolean {
     return ((this.#words[row * CELL_WORDS + 1] ?? 0) & RECOVERED_BIT) !== 0;
   }
@@ -152,16 +155,16 @@ export class MemberTable {
     return this.record(row).member(this.incarnation(row), this.state(row));
   }
 
-  /** Immutable copies of all rows that pass. O(n). */
-  members(passes: (row: number) => boolean): Member[] {
+  /** Returns snapshots of the members that match the predicate. O(n). */
+  members(predicate: (row: number) => boolean): Member[] {
     const members: Member[] = [];
     for (let row = 0; row < this.size; row += 1) {
-      if (passes(row)) members.push(this.member(row));
+      if (predicate(row)) members.push(this.member(row));
     }
     return members;
   }
 
-  /** Adds a row at the end. Its state is dead, its incarnation 0. @returns its number. */
+  /** Appends a member with state `dead` and incarnation 0, and returns its row. */
   add(name: string, description: MemberDescription): number {
     const key = this.#pool.hold(name);
     const row = this.size;
@@ -201,17 +204,17 @@ export class MemberTable {
     else if (before === STATE_NUMBERS.alive) this.#countVersions(row, -1);
   }
 
-  /** Notes that the member has come back from a suspicion or a death. The next change of state clears it. */
+  /** Flags the member as recovered from suspect or dead, until its next state change. */
   markRecovered(row: number): void {
     this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | RECOVERED_BIT;
   }
 
-  /** Notes that a dead member is not expected to return. The next change of state clears it. */
+  /** Flags a dead member as not expected to return, until its next state change. */
   markRetired(row: number): void {
     this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | RETIRED_BIT;
   }
 
-  /** Removes a row. The last row gets its number. @returns the number that the last row had before. */
+  /** Removes a row by moving the last row into its slot. Returns the moved row's old number. */
   remove(row: number): number {
     const record = this.record(row);
     const last = this.size - 1;

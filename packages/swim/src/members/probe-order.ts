@@ -1,19 +1,18 @@
 /**
- * Which member is probed next: round robin in random order.
+ * SWIM's randomised round-robin selection of probe targets.
  *
- * Every member is probed exactly once per round. So a failed member is pinged within two rounds (SWIM
- * §4.3). Each step of the round chooses one of the remaining members (a Fisher–Yates shuffle, one step at a
- * time). So no round starts with a shuffle of ten thousand rows, and a member that joins gets a random
- * place among those that remain.
+ * Each pass probes every member exactly once, so a failed member is probed within two passes. The
+ * order comes from an incremental Fisher–Yates shuffle. This avoids shuffling a large table all at
+ * once, and gives a new member a random position in the rest of the pass.
  *
  * Source: SWIM (Das, Gupta, Motivala 2002) §4.3; behaviour specification §1, §5.1, §5.2.
  */
 import { randomIndex } from "../core/random-choice.ts";
 
-/** The order of the row numbers 0 … n − 1. It must be updated together with the member table. */
+/** A permutation of the row numbers. It must be kept in sync with the member table. */
 export class ProbeOrder {
   readonly #random: () => number;
-  /** `order[0 … position)` were probed in this round, the others were not. */
+  /** The rows before `#position` have already been probed in this pass. */
   readonly #order: number[] = [];
   /** The index in `order` of each row. */
   readonly #indexOfRow: number[] = [];
@@ -28,7 +27,7 @@ export class ProbeOrder {
     return this.#size;
   }
 
-  /** How many members were probed in this round. */
+  /** The number of members visited in the current pass. */
   get position(): number {
     return this.#position;
   }
@@ -39,17 +38,17 @@ export class ProbeOrder {
     this.#size += 1;
   }
 
-  /** Removes a row. The last row gets its number, as in `MemberTable.remove`. */
+  /** Removes a row and renumbers the last row to replace it, mirroring `MemberTable.remove`. */
   remove(row: number): void {
     let index = this.#indexOfRow[row] ?? 0;
     if (index < this.#position) {
-      // Fill the gap with the row that was probed last. The new gap is then the first place of the others.
+      // Fill the gap with the most recently probed row, which moves the gap to the unprobed part.
       this.#position -= 1;
       this.#put(index, this.#order[this.#position] ?? 0);
       index = this.#position;
     }
     const last = this.#size - 1;
-    // If the gap is the last place, there is nothing to move.
+    // Fill the gap with the last entry, unless the gap is already at the end.
     if (index !== last) this.#put(index, this.#order[last] ?? 0);
     this.#size = last;
     if (row !== last) this.#put(this.#indexOfRow[last] ?? 0, row);
@@ -57,13 +56,13 @@ export class ProbeOrder {
 
   /**
    * @param wanted - whether to probe a row.
-   * @returns the next such row, or `undefined` if there is none.
+   * @returns the next row to probe, or `undefined` if no row is eligible.
    *
-   * Deviation: the reference checks only as many rows as there are. In a cluster of two or three members it
-   * may then find none, and skip a probe. Here there is a probe in every period.
+   * Deviation: memberlist gives up after n candidates, so in a cluster of two or three members it
+   * sometimes skips a probe. This method always finds a target if one exists.
    */
   next(wanted: (row: number) => boolean): number | undefined {
-    // Check the rest of this round and a whole next one. They contain every row.
+    // 2n steps cover the rest of this pass and all of the next, so every row is checked.
     for (let checked = 0; checked < 2 * this.#size; checked += 1) {
       if (this.#position >= this.#size) this.#position = 0;
       const chosen = this.#position + randomIndex(this.#random, this.#size - this.#position);

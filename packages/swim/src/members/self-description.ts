@@ -13,14 +13,14 @@ import { addressBytes, canonicalAddress } from "../wire/ip.ts";
 export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 5;
 
-/** The bytes of its address that this member begins with. */
+/** Encodes the advertised address for the first announcement, as 4 or 16 bytes. */
 function initialLocalAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
   const bytes = canonicalAddress(addressBytes(advertiseEndpoint.address));
   const isMapped = mappedAddress === true && bytes.length === 4;
   return isMapped ? addressBytes(`::ffff:${bytes.join(".")}`) : bytes;
 }
 
-/** What this member announces about itself. */
+/** Builds the local member's description for an alive message. */
 export function describeSelf(
   options: SwimOptions,
   meta: Uint8Array,
@@ -47,7 +47,7 @@ export function claimedMember(
   claim: MemberDescription & Pick<AliveMessage, "incarnation" | "node">,
   state: MemberState = "alive",
 ): Member {
-  // This record is in no pool, so it needs no number.
+  // This record is not pooled, so its key uses placeholder values.
   const record = new MemberRecord({ name: claim.node, number: -1, hash: 0 }, claim);
   return record.member(claim.incarnation, state);
 }

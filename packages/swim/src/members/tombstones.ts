@@ -1,13 +1,16 @@
 /**
- * The proof of deaths whose rows are gone: the name of each reaped member, and the incarnation with which it ended.
+ * Tombstones record the last incarnation of each reaped member, to prevent resurrection.
  *
- * A member that was away still lists the dead as alive, and says so when it is back. Only the incarnation tells
- * this from a real return.
+ * A peer that returns from a partition may still report dead members as alive. Only the incarnation
+ * distinguishes such stale state from a real rejoin.
  *
- * Deviation: the reference forgets the incarnation with the row, and then believes any claim.
+ * Deviation: memberlist keeps no tombstones, and accepts any alive message about a reaped member.
  */
 
-/** How many deaths are remembered; the latest ones. Each takes about 100 bytes besides its name. */
+/**
+ * The maximum number of tombstones. The oldest is evicted first. Each uses about 100 bytes plus the
+ * member name.
+ */
 export const TOMBSTONE_LIMIT = 16_384;
 
 interface Tombstone {
@@ -17,14 +20,14 @@ interface Tombstone {
 
 /** Members that died or left, and were removed from the table. */
 export class Tombstones {
-  /** By name, the oldest first. */
+  /** Ordered from oldest to newest. */
   readonly #byName = new Map<string, Tombstone>();
 
   get size(): number {
     return this.#byName.size;
   }
 
-  /** A claim that this member lives needs a greater incarnation. 0 if no death is remembered. */
+  /** Returns the incarnation that an alive claim must exceed, or 0 if there is no tombstone. */
   incarnation(name: string): number {
     return this.#byName.get(name)?.incarnation ?? 0;
   }
@@ -33,7 +36,7 @@ export class Tombstones {
     return this.#byName.has(name);
   }
 
-  /** @param death.untilMs - not before that of any earlier call. */
+  /** Adds a tombstone. Tombstones must be added in order of expiry. */
   remember(name: string, tombstone: Tombstone): void {
     this.#byName.set(name, tombstone);
     if (this.#byName.size <= TOMBSTONE_LIMIT) return;
@@ -41,7 +44,7 @@ export class Tombstones {
     this.#byName.delete(oldest);
   }
 
-  /** The member is alive again. */
+  /** Removes the tombstone of a member that has rejoined. */
   forget(name: string): void {
     this.#byName.delete(name);
   }

@@ -1,8 +1,8 @@
 /**
- * Reads the message of a connection without blocking the event loop.
+ * Decodes a TCP message incrementally, to avoid blocking the event loop.
  *
- * To decode a push/pull of ten thousand members takes tens of milliseconds. So it is decoded in slices, and
- * between two slices the driver can answer pings.
+ * Decoding a push/pull with ten thousand members takes tens of milliseconds. The reader yields
+ * between slices, so that pings are still acked promptly.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
@@ -14,7 +14,7 @@ export interface ReaderOutcome {
   rejected(error: WireError, nowMs: number): void;
 }
 
-/** A `StreamReader` with pauses. It calls exactly one of the two functions of the outcome, once. */
+/** A time-sliced `StreamReader`. It calls either `completed` or `rejected`, exactly once. */
 export class IncrementalReader {
   readonly #context: CoreContext;
   readonly #remote: Endpoint;
@@ -43,7 +43,7 @@ export class IncrementalReader {
     this.#attempt(() => this.#reader.push(bytes, slice), nowMs);
   }
 
-  /** The other side will write nothing more. */
+  /** Signals the end of the input. */
   end(nowMs: number): void {
     this.#hasEnded = true;
     this.#attempt(() => {}, nowMs);
@@ -53,7 +53,7 @@ export class IncrementalReader {
     return this.#reader.needsErrorReply(error);
   }
 
-  /** Stops reading. The outcome is not called any more. */
+  /** Stops reading without calling `completed` or `rejected`. */
   cancel(): void {
     this.#isSettled = true;
     this.#context.timers.cancel(this.#timer);

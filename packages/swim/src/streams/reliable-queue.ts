@@ -1,14 +1,12 @@
 /**
- * User messages that wait for a TCP connection of their own.
+ * Limits the concurrency of reliable user messages, each of which needs its own TCP connection.
+ * Without a limit, a burst could exhaust the sockets and delay our acks.
  *
- * If each message opened its connection at once, a burst would use up the sockets, and the work for all of them
- * would delay our answers to pings. So only a few connections are open at a time, and the other messages wait.
+ * The receiver's kernel accepts connections faster than the application reads them, and a full
+ * listen backlog would lock out other members. While more messages are queued, a connection
+ * therefore holds its slot until the receiver has read the message and closed the connection.
  *
- * The receiver's system accepts connections and bytes faster than its program reads them. If we filled its backlog,
- * it would miss the connections of all other members. So while messages wait, a connection counts until the
- * receiver has closed it, which it does when it has read the message.
- *
- * Deviation: the reference opens a connection for every call at once.
+ * Deviation: memberlist's `SendReliable` opens a connection immediately for every call.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { StreamFailure } from "../core/protocol-core.ts";
@@ -16,21 +14,21 @@ import type { Endpoint } from "../endpoint.ts";
 import { StreamExchange, CANCELLED, type ExchangeFailure } from "./stream-exchange.ts";
 import type { StreamTable } from "./stream-table.ts";
 
-/** The most bytes of all messages that wait or are being sent. A further message fails at once. */
+/** The maximum total size of queued and in-flight messages. Further sends fail immediately. */
 export const RELIABLE_BYTES_LIMIT: number = 64 * 1_048_576;
-/** What a waiting message needs besides its payload. So at most 65,536 can wait. */
+/** The overhead charged per message, which also caps the queue at 65,536 messages. */
 const MESSAGE_OVERHEAD_BYTES = 1_024;
-/** The most open connections: to one receiver, and to all. */
+/** The limits on concurrent connections, per recipient and in total. */
 const CONNECTIONS_PER_TARGET = 8;
 const CONNECTION_LIMIT = 128;
 
-/** Called once: when the message was written, or with the reason why not. */
+/** Called once, when the message has been written or the send has failed. */
 type Settled = (failure?: StreamFailure) => void;
 
 /** A message for one receiver. */
 export interface ReliableMessage {
   readonly payload: Uint8Array;
-  /** Asked when its turn has come, and again when its connection is open. */
+  /** Return false to cancel the send. Checked before connecting and again before writing. */
   readonly isWanted?: (() => boolean) | undefined;
 }
 
@@ -45,12 +43,12 @@ interface Lane {
   openCount: number;
 }
 
-/** Sends the reliable messages of one core. Each receiver has its own line, and the lines take turns. */
+/** Keeps one queue (lane) per recipient, and serves the lanes round-robin. */
 export class ReliableQueue {
   readonly #context: CoreContext;
   readonly #streams: StreamTable;
   readonly #lanes = new Map<string, Lane>();
-  /** The lanes that have a message and may open a connection, in the order of their turns. */
+  /** The lanes with a queued message and a free connection slot, in round-robin order. */
   readonly #ready = new Set<Lane>();
   #bytes = 0;
   #openCount = 0;
@@ -112,7 +110,7 @@ export class ReliableQueue {
     const finish = (failure: StreamFailure | undefined, finishedMs: number): void => {
       lane.openCount -= 1;
       this.#openCount -= 1;
-      // Otherwise a long line for a machine that is gone would wait for one timeout after the other.
+      // On a timeout, fail the whole lane rather than let each message time out in turn.
       const alsoFailed = failure?.code === "timed-out" ? lane.waiting.splice(0) : [];
       this.#update(lane);
       this.#openMore(finishedMs);
@@ -138,7 +136,7 @@ export class ReliableQueue {
   }
 }
 
-/** @returns nothing if the receiver has closed the connection without an answer, as it should. */
+/** Maps an exchange failure to a send failure. A close without a reply counts as success. */
 function failureOf({ code, message }: ExchangeFailure): StreamFailure | undefined {
   if (code === "closed") return undefined;
   const isOfStream =

@@ -21,30 +21,30 @@ export interface ExchangeFailure {
   readonly code: ExchangeFailureCode;
   /** The reason why either side rejected the other's data, if known. */
   readonly wireCode?: WireErrorCode;
-  /** For people. */
+  /** A human-readable description. */
   readonly message: string;
 }
 
-/** The failure of a message that its sender no longer wants to send. */
+/** The failure reported when the sender cancels a request. */
 export const CANCELLED = { code: "aborted", message: "the request was cancelled" } as const;
 
 export interface ExchangeRequest {
   readonly target: Endpoint;
-  /** Called when the connection is open, so that the newest state is sent. */
+  /** Builds the request. Called only once connected, so that the latest state is sent. */
   readonly message: () => StreamMessage;
-  /** Asked just before `message`. If it says no, the exchange fails with `aborted`. */
+  /** Checked just before `message`. If it returns false, the exchange fails with `aborted`. */
   readonly isWanted?: (() => boolean) | undefined;
-  /** The time limit for opening the connection, and again for the reply. */
+  /** The timeout, applied separately to connecting and to waiting for the reply. */
   readonly timeoutMs: number;
-  /** The latest end of the whole exchange. */
+  /** An absolute deadline for the whole exchange. */
   readonly deadlineMs?: number;
   readonly expectsReply: boolean;
-  /** Called when the reply is there, or, if none is expected, when the request was written. */
+  /** Called when the reply arrives, or after the write if no reply is expected. */
   readonly completed: (reply: StreamMessage | undefined, nowMs: number) => void;
   readonly failed: (failure: ExchangeFailure, nowMs: number) => void;
 }
 
-/** The side of a TCP connection that opens it. */
+/** The client side of a TCP request. */
 export class StreamExchange implements StreamSession {
   readonly #context: CoreContext;
   readonly #streams: StreamTable;
@@ -135,22 +135,24 @@ export class StreamExchange implements StreamSession {
   }
 }
 
-/** A state with more members than this is large. */
+/** Encoding is deferred for a push/pull with more members than this. */
 const LARGE_STATE_MEMBERS = 2_000;
-/** Serf's state in a cluster of about that size. An exchange to catch up sends it without the members. */
+/**
+ * The approximate size of Serf's state at `LARGE_STATE_MEMBERS`. It needs a separate threshold,
+ * because a catch-up request carries this state without the member list.
+ */
 const LARGE_USER_STATE_BYTES = 50_000;
-/** A stream of longer user messages would keep the processor busy with compressing them. */
+/** User messages above this size are sent uncompressed, to save CPU time. */
 const LARGE_MESSAGE_BYTES = 4_096;
 /** The approximate size of one record. */
 const MEMBER_BYTES = 128;
-/** What fits into one TCP segment on nearly all networks. */
+/** A payload size that fits in one TCP segment on nearly all networks. */
 const SEGMENT_BYTES = 1_200;
 
 /**
  * Whether it is worth compressing a message.
  *
- * Deviation: the reference compresses everything that it sends over TCP. A short message fits into one segment
- * anyway.
+ * Deviation: memberlist compresses every TCP message, even if it already fits in one segment.
  */
 export function isWorthCompressing(message: StreamMessage): boolean {
   if (message.kind === "user") return message.payload.length <= LARGE_MESSAGE_BYTES;
@@ -159,7 +161,9 @@ export function isWorthCompressing(message: StreamMessage): boolean {
   return estimatedBytes > SEGMENT_BYTES;
 }
 
-/** Whether to let the driver answer pings before encoding: collecting it took long already. */
+/**
+ * Whether to yield before encoding. Building a large push/pull is slow, so pings may be waiting.
+ */
 export function shouldDeferEncoding(message: StreamMessage): boolean {
   if (message.kind !== "push-pull") return false;
   const { nodes, userState } = message;
@@ -170,7 +174,10 @@ function rejection({ code, message }: WireError): ExchangeFailure {
   return { code: code === "empty" ? "closed" : "malformed", wireCode: code, message };
 }
 
-/** An error reply has only a text, so it gets its code here. Source: wire specification §13. */
+/**
+ * Infers an error code from the message, as error replies carry no code. Source: wire specification
+ * §13.
+ */
 function remoteError(message: string): ExchangeFailure {
   const failure = { code: "remote-error", message } as const;
   return /encrypt|decrypt/i.test(message) ? { ...failure, wireCode: "undecryptable" } : failure;

@@ -1,5 +1,5 @@
 /**
- * All TCP connections of one core: passes events to their sessions, and limits how many may be open.
+ * Tracks open TCP connections, dispatches their events, and enforces the inbound limits.
  *
  * Source: behaviour specification §14, §19.15; wire specification §13.
  */
@@ -11,15 +11,15 @@ import type { StreamEvent, StreamFailure } from "../core/protocol-core.ts";
 export interface StreamSession {
   handleOpened(nowMs: number): void;
   handleData(bytes: Uint8Array, nowMs: number): void;
-  /** The other side will write nothing more. */
+  /** Called when the peer half-closes the connection. */
   handleEnded(nowMs: number): void;
-  /** The connection is closed. */
+  /** Called when the connection fails or is aborted. */
   handleFailed(failure: StreamFailure, nowMs: number): void;
 }
 
 /** The session of a connection that another member opened. */
 export interface AcceptedSession extends StreamSession {
-  /** How much memory it uses besides the received bytes: a short message may be long when decompressed. */
+  /** The memory used by decrypted and decompressed data, in addition to the received bytes. */
   readonly expandedBytes: number;
 }
 
@@ -34,7 +34,7 @@ interface AcceptedStream {
   readonly remote: Endpoint;
   readonly session: AcceptedSession;
   arrivedBytes: number;
-  /** How much of `#heldBytes` is for this connection. */
+  /** This connection's contribution to `StreamTable.#heldBytes`. */
   heldBytes: number;
 }
 
@@ -51,9 +51,9 @@ export class StreamTable {
   readonly #accepted = new Map<StreamId, AcceptedStream>();
   /** How many accepted connections each address has. */
   readonly #sourceCounts = new Map<string, number>();
-  /** The memory of all accepted connections that are still open: received and decompressed bytes. */
+  /** The total received and decompressed bytes buffered by open inbound connections. */
   #heldBytes = 0;
-  /** A core uses odd numbers, its driver even ones. */
+  /** Outbound streams get odd IDs. The driver assigns even IDs to inbound streams. */
   #nextStreamId: StreamId = 1;
 
   constructor(context: CoreContext, accept: AcceptSession) {
@@ -101,7 +101,7 @@ export class StreamTable {
     }
   }
 
-  /** Closes all connections at once, and tells their sessions. */
+  /** Resets all connections and notifies their sessions. */
   resetAll(nowMs: number): void {
     const failure = { code: "aborted", message: "this member is shutting down" } as const;
     for (const [streamId, session] of Array.from(this.#sessions)) {
@@ -148,7 +148,10 @@ export class StreamTable {
     this.#sessions.set(streamId, session);
   }
 
-  /** Two connections with one number would get each other's bytes. Odd numbers that we have not reached do no harm. */
+  /**
+   * Rejects an inbound stream ID that could collide with another stream. Odd IDs above the outbound
+   * counter are tolerated, since they are not in use yet.
+   */
   #checkAcceptedId(streamId: StreamId): void {
     const isOurs = streamId % 2 === 1 && streamId <= this.#nextStreamId;
     if (!isOurs && !this.#sessions.has(streamId)) return;

@@ -1,18 +1,18 @@
-/** Finds the word that somebody probably meant: a command, a flag or a configuration key. */
+/** Spelling suggestions for mistyped commands, flags and settings. */
 import { editDistance } from "../core/unknown-option.ts";
 
 /**
- * A hint about the word that was probably meant, to append to an error: ` Did you mean "members"?`
+ * Builds a suggestion to append to an error message, such as ` Did you mean "members"?`
  *
- * @returns an empty text if no known word is similar.
+ * @returns an empty string if no known word is similar.
  */
 export function didYouMean(word: string, known: readonly string[], prefix = ""): string {
   const limit = Math.max(1, Math.floor(word.length / 3));
   const [nearest] = known
-    // The distance is at least the difference in length, so a very long word costs nothing.
-    .filter((each) => Math.abs(each.length - word.length) <= limit)
-    .map((each) => ({ each, distance: editDistance(word.toLowerCase(), each) }))
+    // The length difference is a lower bound on the edit distance, so filter by length first.
+    .filter((candidate) => Math.abs(candidate.length - word.length) <= limit)
+    .map((candidate) => ({ candidate, distance: editDistance(word.toLowerCase(), candidate) }))
     .filter(({ distance }) => distance <= limit)
     .sort((left, right) => left.distance - right.distance);
-  return nearest === undefined ? "" : ` Did you mean "${prefix}${nearest.each}"?`;
+  return nearest === undefined ? "" : ` Did you mean "${prefix}${nearest.candidate}"?`;
 }

@@ -1,5 +1,6 @@
 /**
- * Reads and writes durations, as files, flags and the log have them: `1m30s`, `500ms`, `-1.5h`.
+ * Parses and formats Go-style durations, such as `1m30s`, `500ms` and `-1.5h`. The syntax is that
+ * of Go's `time.ParseDuration`.
  *
  * Source: agent specification §1 (Go's duration text).
  */
@@ -12,7 +13,7 @@ export class DurationError extends Error {
 /** A duration, exact to the nanosecond. */
 export interface Duration {
   readonly ns: bigint;
-  /** The same in milliseconds, fractions included. */
+  /** The duration in milliseconds, which may be fractional. */
   readonly ms: number;
 }
 
@@ -91,7 +92,7 @@ export function durationText(ms: number): string {
 }
 
 /**
- * In the largest unit that gives a whole number.
+ * Formats a duration without rounding, in the largest unit that divides it evenly.
  *
  * @example
  * exactDuration(90_000); // => "90s"

@@ -1,5 +1,6 @@
 /**
- * `@x/swim/words/internal`: what people type, for our own packages. Any version may change it.
+ * `@x/swim/words/internal`: text parsing and formatting for the other packages of this project.
+ * This API may change in any release.
  *
  * @internal
  * @packageDocumentation

@@ -1,28 +1,28 @@
 /** Makes untrusted text safe to print. */
 
 /**
- * Escapes characters that could control a terminal, and bytes that are not text (see `decodeName`).
- * Newlines are kept, since lists of errors contain them.
+ * Escapes terminal control characters and invalid UTF-8 bytes (see `decodeName`). Newlines are
+ * kept, because error messages can span several lines.
  *
  * @example
  * harmless("caf\udce9\r"); // => "caf\\xe9\\x0d"
  */
 export function harmless(text: string): string {
-  return text.replaceAll(UNSEEN, (found) => {
+  return text.replaceAll(UNPRINTABLE, (found) => {
     return `\\x${(found.charCodeAt(0) & 0xff).toString(16).padStart(2, "0")}`;
   });
 }
 
-/** With the flag `u`, the halves of a valid surrogate pair do not match. */
-// oxlint-disable-next-line no-control-regex -- control characters are what is looked for
-const UNSEEN = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u{dc80}-\u{dcff}]/gu;
+/** The `u` flag ensures that only lone surrogates match, and not valid surrogate pairs. */
+// oxlint-disable-next-line no-control-regex -- matching control characters is intended
+const UNPRINTABLE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u{dc80}-\u{dcff}]/gu;
 
-/** Escapes line breaks, so that received text cannot add a false line. */
+/** Escapes newlines to prevent log injection. */
 export function oneLine(text: string): string {
   return text.replaceAll("\n", "\\n");
 }
 
-/** @returns the first `limit` characters of the text, and its full length if it is longer. */
+/** Truncates a string to `limit` characters. If it was longer, appends the original length. */
 export function shortened(text: string, limit: number): string {
   return text.length <= limit ? text : `${text.slice(0, limit)}… (${text.length} characters)`;
 }

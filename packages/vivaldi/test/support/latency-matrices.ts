@@ -1,9 +1,9 @@
-/** Networks to embed: the five of coordinates specification §7, and a measured one. */
+/** Test networks: synthetic topologies (coordinates specification §7) and PlanetLab data. */
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { SeededRandom } from "@x/simulator";
 
-/** RTTs between `size` members, seconds, row by row, symmetric, zeros on the diagonal. */
+/** A symmetric, row-major matrix of RTTs in seconds, with zeros on the diagonal. */
 export interface LatencyMatrix {
   readonly size: number;
   readonly rttSeconds: Float64Array;
@@ -21,12 +21,12 @@ function matrixOf(size: number, rtt: (i: number, j: number) => number): LatencyM
   return { size, rttSeconds };
 }
 
-/** On a line, `spacing` apart. */
+/** Places members on a line, `spacing` seconds apart. */
 export function lineMatrix(size = 10, spacing = 0.01): LatencyMatrix {
   return matrixOf(size, (i, j) => Math.abs(i - j) * spacing);
 }
 
-/** On a square grid, as the crow flies. */
+/** Places members on a square grid, with Euclidean distances as RTTs. */
 export function gridMatrix(size = 25, spacing = 0.01): LatencyMatrix {
   const columns = Math.sqrt(size);
   return matrixOf(size, (i, j) =>
@@ -37,13 +37,13 @@ export function gridMatrix(size = 25, spacing = 0.01): LatencyMatrix {
   );
 }
 
-/** Two sites, near within and far between: {0 … size/2} and the rest. */
+/** Splits the members into two sites. The RTT is `near` within a site and `near + far` across. */
 export function splitMatrix(size = 25, near = 0.001, far = 0.01): LatencyMatrix {
   const half = Math.floor(size / 2);
   return matrixOf(size, (i, j) => (i <= half === j <= half ? near : near + far));
 }
 
-/** One member equally far from all others, which are on a circle. */
+/** Places all members on a circle, except member 0, which is equally far from all of them. */
 export function heightMatrix(size = 25, radius = 0.1): LatencyMatrix {
   return matrixOf(size, (i, j) => {
     if (i === 0) return 2 * radius;
@@ -51,13 +51,13 @@ export function heightMatrix(size = 25, radius = 0.1): LatencyMatrix {
   });
 }
 
-/** No geometry at all: normal, independent for each pair. */
+/** Draws each pair's RTT independently from a normal distribution. */
 export function randomMatrix(size = 25, mean = 0.1, deviation = 0.01, seed = 1): LatencyMatrix {
   const random = new SeededRandom(seed);
   return matrixOf(size, () => mean + deviation * random.normal());
 }
 
-/** Samples of a network in which each RTT is delayed now and then, by about `share` of it. */
+/** Creates noisy copies of a matrix, adding a random delay of about `share` times each RTT. */
 export function delayedSlices(
   truth: LatencyMatrix,
   share: number,
@@ -70,7 +70,7 @@ export function delayedSlices(
   }));
 }
 
-/** The data file's facts are in `test/data/README.md`. */
+/** See `test/data/README.md` for the source and format of the data. */
 const PLANETLAB_SIZE = 490;
 const PLANETLAB_PAIRS = (PLANETLAB_SIZE * (PLANETLAB_SIZE - 1)) / 2;
 
@@ -79,14 +79,14 @@ function readData(file: string): ArrayBuffer {
   return Uint8Array.from(gunzipSync(packed)).buffer;
 }
 
-/** Medians of the RTTs among 490 PlanetLab members: what counts as the truth. */
+/** Loads the median RTTs between 490 PlanetLab hosts, which serve as the ground truth. */
 export function planetLabMatrix(): LatencyMatrix {
   const upper = new Float32Array(readData("planetlab-490-median.upper.f32le.gz"));
   let pair = 0;
   return matrixOf(PLANETLAB_SIZE, () => (upper[pair++] as number) / 1000);
 }
 
-/** The same network at four times: noisy samples of the truth. */
+/** Loads four time slices of the PlanetLab data, which serve as noisy samples. */
 export function planetLabSlices(): readonly LatencyMatrix[] {
   const slices = new Uint16Array(readData("planetlab-490-slices.upper.u16le.gz"));
   return [0, 1, 2, 3].map((slice) => {
@@ -96,8 +96,9 @@ export function planetLabSlices(): readonly LatencyMatrix[] {
 }
 
 /**
- * Home computers on bad lines: places on a plane, access links of very different quality, and one pair
- * in ten with a detour that takes many times as long. Median 170 ms, 99th percentile about 2 s.
+ * Models poor residential connections. Hosts lie on a plane and vary widely in access latency, and
+ * one pair in ten has a much slower route. The median RTT is 170 ms, and the 99th percentile is
+ * about 2 s.
  */
 export function homeMatrix(size = 99, seed = 1): LatencyMatrix {
   const random = new SeededRandom(seed);
@@ -115,7 +116,7 @@ export function homeMatrix(size = 99, seed = 1): LatencyMatrix {
   });
 }
 
-/** Samples of a network in which every RTT is off by much, and one in ten by several times. */
+/** Creates very noisy copies of a matrix, in which one RTT in ten also spikes 2–10 times. */
 export function erraticSlices(
   truth: LatencyMatrix,
   count = 40,

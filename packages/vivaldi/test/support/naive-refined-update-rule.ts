@@ -5,11 +5,11 @@ interface Sample {
   readonly other: Coordinate;
   readonly error: number;
   readonly rtt: number;
-  readonly vote: number;
+  readonly storedAt: number;
   residual: number;
 }
 
-/** A coordinate that moves. */
+/** A mutable coordinate. */
 export interface Point {
   vector: number[];
   error: number;
@@ -18,7 +18,7 @@ export interface Point {
 }
 
 /**
- * The default motion as simple code: vectors as values, samples as objects, and every mean is calculated again.
+ * An unoptimised model of `RefinedUpdateRule`, without typed arrays or running sums.
  */
 export class NaiveRefinedUpdateRule {
   readonly #options: VivaldiOptions;
@@ -31,8 +31,8 @@ export class NaiveRefinedUpdateRule {
   #cursor = 0;
   #observations = 0;
   #adjustmentBefore = 0;
-  #typical = 0;
-  #votes = 0;
+  #medianRtt = 0;
+  #sampleCount = 0;
 
   constructor(
     options: VivaldiOptions,
@@ -51,10 +51,10 @@ export class NaiveRefinedUpdateRule {
     const { positionGain, errorMax } = this.#options;
     const { memorySize, replaysPerObservation, replayGain } = this.#refinement;
     const rtt = Math.max(measured, 1e-6);
-    this.#vote(rtt);
+    this.#updateMedianRtt(rtt);
     this.#observations += 1;
     const error = clamp(other.error, this.#errorMin, errorMax);
-    const sample: Sample = { member, other, error, rtt, vote: this.#votes, residual: 0 };
+    const sample: Sample = { member, other, error, rtt, storedAt: this.#sampleCount, residual: 0 };
     const known = this.#samples.findIndex((held) => held.member === member);
     if (known >= 0) this.#samples[known] = sample;
     else if (this.#samples.length < memorySize) this.#samples.push(sample);
@@ -64,15 +64,15 @@ export class NaiveRefinedUpdateRule {
     }
 
     this.#step(sample, Math.min(positionGain + this.#boost(), 1), true);
-    const inTurn = this.#samples[this.#votes % this.#samples.length] as Sample;
-    if (this.#votes - inTurn.vote > 3 * this.#samples.length) this.forget(inTurn.member);
+    const inTurn = this.#samples[this.#sampleCount % this.#samples.length] as Sample;
+    if (this.#sampleCount - inTurn.storedAt > 3 * this.#samples.length) this.forget(inTurn.member);
     const gain = Math.min(replayGain + this.#boost(), 1);
     for (let count = Math.min(replaysPerObservation, this.#samples.length); count > 0; count -= 1) {
       this.#cursor = this.#cursor + 1 < this.#samples.length ? this.#cursor + 1 : 0;
       this.#step(this.#samples[this.#cursor] as Sample, gain, false);
     }
     this.#adjust();
-    this.#pullToOrigin();
+    this.#applyGravity();
   }
 
   forget(member: number): void {
@@ -101,13 +101,13 @@ export class NaiveRefinedUpdateRule {
     return gainBoost * Math.max(this.at.error - settledError, 0);
   }
 
-  #vote(rtt: number): void {
-    this.#votes += 1;
+  #updateMedianRtt(rtt: number): void {
+    this.#sampleCount += 1;
     const moved =
-      this.#votes <= 16
-        ? clamp(rtt, this.#typical / 2, this.#typical * 2)
-        : this.#typical * (rtt > this.#typical ? 17 / 16 : 15 / 16);
-    this.#typical = this.#votes === 1 ? rtt : Math.max(moved, 1e-6);
+      this.#sampleCount <= 16
+        ? clamp(rtt, this.#medianRtt / 2, this.#medianRtt * 2)
+        : this.#medianRtt * (rtt > this.#medianRtt ? 17 / 16 : 15 / 16);
+    this.#medianRtt = this.#sampleCount === 1 ? rtt : Math.max(moved, 1e-6);
   }
 
   #step(sample: Sample, gain: number, isFresh: boolean): void {
@@ -121,15 +121,15 @@ export class NaiveRefinedUpdateRule {
     const distance = adjusted > 0 ? adjusted : raw;
     const weight = at.error / (at.error + sample.error);
     if (isFresh) {
-      const wrongness = Math.min(
+      const relativeError = Math.min(
         Math.abs(distance - sample.rtt) / sample.rtt,
         refinement.sampleErrorMax,
       );
       const share = errorGain * weight;
-      at.error = clamp(share * wrongness + (1 - share) * at.error, this.#errorMin, errorMax);
+      at.error = clamp(share * relativeError + (1 - share) * at.error, this.#errorMin, errorMax);
     }
     const bound =
-      this.#typical *
+      this.#medianRtt *
       Math.min(refinement.forceLimitRtts, refinement.outlierFactor * Math.max(at.error, 0.4));
     const move = gain * weight * clamp(sample.rtt - distance, -bound, bound);
     const isCoincident = length <= 1e-6;
@@ -159,7 +159,7 @@ export class NaiveRefinedUpdateRule {
       (sum / this.#samples.length / 2) * trust + this.#adjustmentBefore * (1 - trust);
   }
 
-  #pullToOrigin(): void {
+  #applyGravity(): void {
     const { gravityRho } = this.#options;
     const keep = Math.max(1 - norm(this.at.vector) / gravityRho ** 2, 0);
     this.at.vector = this.at.vector.map((value) => value * keep);

@@ -1,4 +1,4 @@
-/** The networks that most programs have: a few regions, and clients that choose among a few servers. */
+/** Simulates typical deployments: servers in a few regions, and clients that pick a server. */
 import { SeededRandom } from "@x/simulator";
 import type { VivaldiOptions } from "@x/vivaldi";
 import { CoordinateClient } from "@x/vivaldi";
@@ -6,11 +6,14 @@ import { CoordinateClient } from "@x/vivaldi";
 export interface Shape {
   readonly title: string;
   readonly regionCount: number;
-  /** Members in each region, who all measure each other. */
+  /** The number of servers in each region. Every server measures every other server. */
   readonly serversPerRegion: number;
-  /** Each is behind a line of its own, and measures only servers. With clients, only their estimates count. */
+  /**
+   * The number of clients, which measure only servers. Each has its own access latency. If there
+   * are clients, only their estimates are scored.
+   */
   readonly clientCount?: number;
-  /** Before the samples that count, each client moves to another place. There it measures only two servers. */
+  /** Whether clients relocate after a warm-up, and then measure only two servers. */
   readonly hasMoves?: boolean;
 }
 
@@ -33,7 +36,7 @@ export const shapes: readonly Shape[] = [
 export interface Result {
   /** The median of the relative error. */
   readonly error: number;
-  /** How much further away the server that seems the nearest is than the nearest one, on average. */
+  /** The mean extra latency from choosing the nearest server by estimate instead of true RTT. */
   readonly lostMs: number;
 }
 
@@ -54,16 +57,16 @@ interface Host {
   readonly client: CoordinateClient;
   readonly accessMs: number;
   place: Place;
-  /** Whom it measures, in turn. */
+  /** The hosts that this host measures, in round-robin order. */
   peers: readonly Host[];
 }
 
 const SEED_COUNT = 20;
 const ROUNDS_BEFORE_MOVES = 200;
-/** Regions lie in a square whose side is a round trip of this length. */
+/** The side length of the square that contains the regions, expressed as an RTT. */
 const WORLD_MS = 200;
 
-/** The mean over twenty networks of this shape. All options get the same networks and samples. */
+/** Averages the results of twenty seeded networks. The seeds are the same for every trial. */
 export function resultOf(shape: Shape, trial: Trial): Result {
   const results = Array.from({ length: SEED_COUNT }, (_, seed) => runOnce(shape, trial, seed + 1));
   return {
@@ -128,7 +131,7 @@ function runOnce(shape: Shape, trial: Trial, seed: number): Result {
   };
 }
 
-/** Every sample is off by some per cent, and one in fifty is late by up to 30 ms. */
+/** Runs measurement rounds. Samples have 3 % noise, and one in fifty is delayed by up to 30 ms. */
 function measure(hosts: readonly Host[], rounds: number, random: SeededRandom): void {
   for (let round = 0; round < rounds; round++) {
     for (const host of shuffled(hosts, random)) {

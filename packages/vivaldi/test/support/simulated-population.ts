@@ -1,4 +1,4 @@
-/** Members that measure each other at random, and the error of their estimates. */
+/** Simulates members that probe random peers, and measures the error of their RTT estimates. */
 import { SeededRandom } from "@x/simulator";
 import type { Coordinate, VivaldiOptions } from "@x/vivaldi";
 import { CoordinateClient, estimatedRttSeconds } from "@x/vivaldi";
@@ -6,9 +6,9 @@ import type { LatencyMatrix } from "./latency-matrices.ts";
 
 export interface PopulationPlan {
   readonly seed: number;
-  /** The network, and its size. */
+  /** The true RTTs, which also determine the number of members. */
   readonly truth: LatencyMatrix;
-  /** One is drawn for each sample; absent: samples are the truth. */
+  /** Noisy matrices from which samples are drawn at random. If omitted, samples are exact. */
   readonly slices?: readonly LatencyMatrix[];
   readonly optionsOf: (member: number) => VivaldiOptions;
 }
@@ -38,24 +38,24 @@ export class Population {
     this.clients = members.map((member) => this.#start(member));
   }
 
-  /** What other members see of one; a liar overrides it. */
+  /** Returns the coordinate that an honest member advertises. */
   claimOf(member: number): Coordinate {
     return this.#client(member).coordinate;
   }
 
-  /** A member is replaced by a new one of its name. @returns where the old one was. */
+  /** Replaces a member's client with a new client, and returns the previous coordinate. */
   restart(member: number): Coordinate {
     const last = this.#client(member).coordinate;
     this.clients[member] = this.#start(member);
     return last;
   }
 
-  /** The network changes. */
+  /** Replaces the true RTTs to simulate a network change. */
   rewire(truth: LatencyMatrix): void {
     this.#truth = truth;
   }
 
-  /** In each cycle each member measures another one at random (coordinates specification §7). */
+  /** In each cycle, every member measures one random peer (coordinates specification §7). */
   run(cycles: number, claimOf = (member: number): Coordinate => this.claimOf(member)): void {
     for (let cycle = 0; cycle < cycles; cycle++) {
       for (let member = 0; member < this.clients.length; member++) this.#probe(member, claimOf);
@@ -105,7 +105,7 @@ export class Population {
   }
 }
 
-/** Of sorted values, by nearest rank from below. */
+/** Returns a quantile of sorted values, without interpolation. */
 export function quantile(sorted: ArrayLike<number>, share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] as number;
 }

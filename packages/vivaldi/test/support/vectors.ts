@@ -1,4 +1,4 @@
-/** Coordinates and updates recorded from the reference: `test/vectors/vivaldi.json`. */
+/** Coordinates and updates recorded from HashiCorp Serf: `test/vectors/vivaldi.json`. */
 import { readFileSync } from "node:fs";
 import type { Coordinate, VivaldiOptions } from "@x/vivaldi";
 import { referenceVivaldiOptions } from "@x/vivaldi";
@@ -86,7 +86,7 @@ export function optionsOf(config: WireConfig): VivaldiOptions {
   };
 }
 
-/** Nanoseconds to seconds as the reference's durations do it: whole seconds and the rest apart. */
+/** Converts nanoseconds to seconds with the same rounding as Go's `Duration.Seconds`. */
 export function secondsOf(nanoseconds: number): number {
   const rest = nanoseconds % 1e9;
   return (nanoseconds - rest) / 1e9 + rest / 1e9;

@@ -1,5 +1,6 @@
 /**
- * `@x/swim/text`, as it was released. Our own packages use `@x/swim/text/internal`.
+ * The deprecated `@x/swim/text` entry point, kept for backward compatibility. Packages in this
+ * project use `@x/swim/text/internal`.
  *
  * @packageDocumentation
  */

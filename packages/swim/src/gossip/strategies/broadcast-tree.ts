@@ -1,41 +1,41 @@
 /**
- * Decides to which members news is sent first, so that it reaches everybody in few hops and few packets.
+ * A binomial broadcast tree over a hash ring. memberlist has no counterpart.
  *
- * All live members are sorted into a ring by a hash of their names. Every member computes the same order. The
- * member where news begins sends it to the members 1, 2, 4, 8, … places ahead. These are its *targets*.
- *
- * A member that gets news from d places back *serves* the next d − 1 members: it sends the news to those of its
- * own targets that are among them, and they go on in the same way. So everybody has the news after at most log2(n)
- * hops, and nearly everybody gets only one copy.
- *
- * *Plain* members, such as those of the reference, do not forward along the ring. So whoever sends to a plain
- * member also sends to the members that this one should have served.
- *
- * Members may see different rings for a moment. Regular rounds then reach those that the ring has missed.
- *
- * Benefit, with 16 members and 10 events per second: a third of the datagrams that are needed if every member
+ * Every member sorts the live members into the same ring by hashing their names. A member's
+ * *targets* are the members 1, 2, 4, 8, … positions ahead of it. The originator of a broadcast
  * sends to all its targets.
  *
- * Source: the finger tables of Chord (Stoica et al. 2001 §4.3), used for one-to-all as by El-Ansary et al.
- * (2003), "Efficient Broadcast in Structured P2P Networks".
+ * A member that receives the broadcast from d positions behind is responsible for the next d − 1
+ * members (its *subtree*), and forwards only to its targets in that range. The broadcast thus
+ * reaches every member within log2(n) hops, with almost no duplicates. See
+ * docs/evidence.md#other-optimisations for measurements.
+ *
+ * Standard-gossip peers, such as memberlist, do not forward along the tree, so their parent sends
+ * to their children as well.
+ *
+ * Members can briefly disagree about the ring. Periodic gossip rounds cover any members that the
+ * tree misses as a result.
+ *
+ * Source: the finger tables of Chord (Stoica et al. 2001 §4.3), used for one-to-all as by El-Ansary
+ * et al. (2003), "Efficient Broadcast in Structured P2P Networks".
  */
 import type { Endpoint } from "../../endpoint.ts";
 import type { MemberTable } from "../../members/member-table.ts";
 
-/** After a sort, the next one waits a millisecond for every so many members. This limits the time spent on it. */
+/** Limits the CPU cost of sorting: ring rebuilds are at least 1 ms apart per this many members. */
 const SORTED_MEMBERS_PER_MS = 50;
 /**
- * Each member has one sort key: the 32-bit hash of its name times this, plus the number that the table has given
- * the name. So a sorted key also tells which member it belongs to.
+ * A ring key is `hash * NAME_NUMBER_RANGE + number`, using the fields of the member's `NameKey`.
+ * The keys therefore sort by hash and still identify their members.
  */
 const NAME_NUMBER_RANGE = 2 ** 21;
 
 /**
- * How many places ahead the targets are, in a ring of `memberCount`.
+ * Returns the ring distances from a member to its targets.
  *
- * @param transmissionCount - the most targets, at least 1. If there are fewer than log2(n), they are further
- *   apart. News then still reaches all members, but needs more hops.
- * @returns increasing distances, the first one 1; empty for a single member.
+ * @param transmissionCount - the maximum number of targets, at least 1. Below log2(n), the targets
+ *   are spaced further apart, and a broadcast needs more hops to reach every member.
+ * @returns ascending distances starting at 1, or an empty array for a single member.
  *
  * @example
  * ringDistances(16, 8); // => [1, 2, 4, 8]
@@ -48,12 +48,12 @@ export function ringDistances(memberCount: number, transmissionCount: number): n
   );
 }
 
-/** The ring as one member sees it. */
+/** The local member's view of the broadcast tree. */
 export class BroadcastTree {
   readonly #table: MemberTable;
   readonly #localName: string;
   readonly #usesStandardGossip: (row: number) => boolean;
-  /** The sort keys of all members, in order. The index of a key is the place of its member in the ring. */
+  /** The sorted ring keys. A key's index is its member's position on the ring. */
   #ringKeys: Float64Array = new Float64Array(0);
   #localIndex = -1;
   #version = -1;
@@ -61,7 +61,7 @@ export class BroadcastTree {
   /** The last result of `ringDistances`, with its arguments. */
   #cachedDistances = { memberCount: 0, transmissionCount: 0, distances: [] as readonly number[] };
 
-  /** @param usesStandardGossip - whether the member of this row is known not to forward along the ring. */
+  /** @param usesStandardGossip - whether a member is known not to forward along the tree. */
   constructor(table: MemberTable, localName: string, usesStandardGossip: (row: number) => boolean) {
     this.#table = table;
     this.#localName = localName;
@@ -69,13 +69,14 @@ export class BroadcastTree {
   }
 
   /**
-   * The members to which we send news.
+   * Returns the members to send a broadcast to.
    *
-   * @param transmissionCount - how many targets of our own we may have.
-   * @param subtreeSize - members that are this many places ahead, or more, are left out.
-   * @param limit - the most members in the result, including those that we serve in place of plain members. If
-   *   the ring is not divided (`#isDivided`), `transmissionCount` is the limit instead.
-   * @returns rows of live members: our own targets, nearest first, and then the targets of plain members.
+   * @param transmissionCount - the maximum number of the local member's own targets.
+   * @param subtreeSize - only members at a smaller ring distance are included.
+   * @param limit - the maximum result length, including the children of standard-gossip peers. If
+   *   subtrees overlap (see `#hasDisjointSubtrees`), `transmissionCount` is used instead.
+   * @returns the rows of our live targets, nearest first, followed by the children of
+   *   standard-gossip peers.
    */
   targets(
     transmissionCount: number,
@@ -88,7 +89,7 @@ export class BroadcastTree {
     const distances = this.#distances(transmissionCount);
     const maxRows = this.#hasDisjointSubtrees(transmissionCount) ? limit : transmissionCount;
     const rows: number[] = [];
-    // We send for ourselves and for each plain member that we reach. The loop adds those to this list.
+    // The loop appends each standard-gossip peer that it finds, so that we send on its behalf.
     const senders = [{ ahead: 0, reach: subtreeSize }];
     for (const sender of senders) {
       for (const distance of distances) {
@@ -106,9 +107,10 @@ export class BroadcastTree {
   }
 
   /**
-   * The size of our part of the ring for news from `source`: we, and the members that we must serve.
+   * Returns the size of our subtree, including the local member, for a broadcast from `source`.
    *
-   * @returns `Infinity` if the news did not come along the ring. Then we send it to all our targets.
+   * @returns `Infinity` if the broadcast did not arrive along the tree, in which case it must be
+   *   sent to all targets.
    */
   subtreeSizeFrom(source: Endpoint, transmissionCount: number, nowMs: number): number {
     this.#update(nowMs);
@@ -118,13 +120,13 @@ export class BroadcastTree {
   }
 
   /**
-   * The member that collects events while there are many (`event-collector.ts`): the first one in the ring that is
-   * neither suspect nor plain. O(1) in nearly all clusters.
+   * Returns the row of the event collector (`event-collector.ts`): the first alive member on the
+   * ring that is not a standard-gossip peer. Usually O(1).
    */
   collector(nowMs: number): number | undefined {
     this.#update(nowMs);
-    for (const place of this.#ringKeys) {
-      const row = this.#table.rowOf(nameNumberOf(place));
+    for (const ringKey of this.#ringKeys) {
+      const row = this.#table.rowOf(nameNumberOf(ringKey));
       if (row === undefined || this.#table.state(row) !== "alive") continue;
       if (!this.#usesStandardGossip(row)) return row;
     }
@@ -132,8 +134,8 @@ export class BroadcastTree {
   }
 
   /**
-   * Whether each member serves only a part of the ring. That needs log2(n) transmissions. With fewer, every member
-   * must send to all its targets.
+   * Whether the ring can be split into disjoint subtrees, which requires log2(n) transmissions.
+   * Otherwise every member must forward to all its targets.
    */
   #hasDisjointSubtrees(transmissionCount: number): boolean {
     return transmissionCount >= Math.log2(this.#ringKeys.length);
@@ -149,35 +151,36 @@ export class BroadcastTree {
     return this.#cachedDistances.distances;
   }
 
-  /** How many places a member serves, itself included, if its news came from `distance` places back. */
+  /** Returns the subtree size (including the root) of a member `distance` ahead of its parent. */
   #subtreeSizeAt(distance: number): number {
     return Math.min(distance, this.#ringKeys.length - distance);
   }
 
   /**
-   * Follows the ring backwards, through plain members, to find out how news from `source` has reached a member.
+   * Walks up the tree from a member, through standard-gossip peers, looking for `source`.
    *
-   * @param behind - how many places before us that member is; 0 for ourselves.
-   * @param least - only longer steps count, because steps get shorter along the way.
-   * @returns the length of the last step; `Infinity` if the ring has no such way.
+   * @param behind - how far the starting member is behind the local member on the ring.
+   * @param minDistance - only longer hops are considered, because hops get longer towards the root.
+   * @returns the distance from the starting member to its parent, or `Infinity` if there is no path
+   *   from `source`.
    */
   #lastHopDistance(
     source: Endpoint,
     distances: readonly number[],
     behind: number,
-    least: number,
+    minDistance: number,
   ): number {
     const { length } = this.#ringKeys;
     for (const distance of distances) {
-      // News never goes around the whole ring.
+      // A broadcast never travels a full circle.
       if (behind + distance >= length) break;
-      const row = distance > least ? this.#rowAt(length - behind - distance) : undefined;
+      const row = distance > minDistance ? this.#rowAt(length - behind - distance) : undefined;
       if (row === undefined) continue;
       const { address, port } = this.#table.record(row).endpoint;
       if (port === source.port && address === source.address) {
         return this.#usesStandardGossip(row) ? Infinity : distance;
       }
-      // A plain member does not forward. The member that sent to it may have sent to us in its place.
+      // If this parent uses standard gossip, `source` may be an ancestor sending on its behalf.
       const isServed =
         this.#usesStandardGossip(row) &&
         this.#lastHopDistance(source, distances, behind + distance, distance) < Infinity;
@@ -187,11 +190,11 @@ export class BroadcastTree {
   }
 
   #rowAt(distance: number): number | undefined {
-    const place = (this.#localIndex + distance) % this.#ringKeys.length;
-    return this.#table.rowOf(nameNumberOf(this.#ringKeys[place] ?? 0));
+    const index = (this.#localIndex + distance) % this.#ringKeys.length;
+    return this.#table.rowOf(nameNumberOf(this.#ringKeys[index] ?? 0));
   }
 
-  /** Sorts the ring again if members came or went, but not too often. */
+  /** Rebuilds the ring after a membership change, subject to a rate limit. */
   #update(nowMs: number): void {
     const table = this.#table;
     if (this.#version === table.version) return;
@@ -214,7 +217,7 @@ export class BroadcastTree {
     return ringKeys.subarray(0, count).sort();
   }
 
-  /** The ring has all live members. We stay in it after our leave, because we must still send that news. */
+  /** The local member stays on the ring after leaving, because it must broadcast its leave. */
   #isOnRing(row: number): boolean {
     return this.#table.isLive(row) || this.#table.record(row).name === this.#localName;
   }
@@ -231,9 +234,9 @@ export class BroadcastTree {
   }
 }
 
-/** The number of the name in a sort key. This is many times faster than `%`. */
-function nameNumberOf(place: number): number {
-  return place - Math.floor(place / NAME_NUMBER_RANGE) * NAME_NUMBER_RANGE;
+/** Extracts `NameKey.number` from a ring key. This form is many times faster than `%`. */
+function nameNumberOf(ringKey: number): number {
+  return ringKey - Math.floor(ringKey / NAME_NUMBER_RANGE) * NAME_NUMBER_RANGE;
 }
 
 /** The first index whose value is not below `wanted`. */

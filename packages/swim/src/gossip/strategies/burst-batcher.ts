@@ -1,14 +1,17 @@
 /**
- * *Gathering*: in a burst of events, a member forwards those of some milliseconds together.
+ * Batches event forwarding during a burst.
  *
- * The collector takes over only when members have seen many events. If hundreds send one in the same moment, as
- * when all answer "deploy" with "done", each event takes its own way along the ring, and everybody gets a datagram
- * for each. So a member that has just forwarded a few packets keeps the next events for a moment, for each of its
- * targets. A target learns its part of the ring from who has sent the packet, so events of any origin may share one.
+ * The collector (`event-collector.ts`) only takes over after members have observed a high event
+ * rate. If hundreds of members send an event simultaneously, every member would receive one
+ * datagram per event. A member that has just forwarded a few packets therefore buffers further
+ * events briefly, per target. Events from different origins can share a packet, because the
+ * receiver's subtree depends only on the last hop.
  *
- * Senders never wait here. A burst takes up to `WAIT_MS` longer for each hop.
+ * Batching adds up to `BATCH_DELAY_MS` per hop, but never delays an event at its origin.
  *
- * Benefit: docs/evidence.md has the figures.
+ * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * `tools/scenarios/test/storms.sim.long.test.ts`,
+ * "send fewer datagrams than events if all send one at once, and lose none".
  */
 import type { TimerTable } from "../../core/timer-table.ts";
 import { TokenBucket } from "../../core/token-bucket.ts";
@@ -16,9 +19,9 @@ import type { MemberRecord } from "../../members/member-record.ts";
 import { sizeOf, type GossipQueue } from "../gossip-queue.ts";
 import type { PacketSender } from "../packet-sender.ts";
 
-/** The longest wait of an event in one member. */
+/** The maximum batching delay per hop. */
 const BATCH_DELAY_MS = 5;
-/** This many packets are forwarded at once, and then one in each `WAIT_MS`. */
+/** The burst of packets allowed without batching. It refills by one per `BATCH_DELAY_MS`. */
 const UNBATCHED_PACKETS = 2;
 
 interface Packet {
@@ -26,13 +29,13 @@ interface Packet {
   bytes: number;
 }
 
-/** Forwards events along the ring, in the order in which they came. */
+/** Forwards events along the broadcast tree in arrival order. */
 export class BurstBatcher {
   readonly #timers: TimerTable;
   readonly #broadcasts: Pick<GossipQueue, "packetBytes">;
   readonly #sender: Pick<PacketSender, "sendTo" | "sendToAll">;
   readonly #unbatchedTokens = new TokenBucket(1_000 / BATCH_DELAY_MS, { burst: UNBATCHED_PACKETS });
-  /** At most one packet waits for each target. */
+  /** The partially filled packet for each target. */
   readonly #waiting = new Map<MemberRecord, Packet>();
 
   constructor(

@@ -1,39 +1,45 @@
 /**
- * Signs that many members have missed news, so that all of them catch up (`exchange/catch-up-schedule.ts`).
+ * Triggers an extra push/pull (`exchange/catch-up-schedule.ts`) when many members are likely to
+ * have missed updates. There are two triggers:
  *
- * - A *mass join*: a tenth of the cluster has joined within about a second. Members then see different rings.
- * - Many accusations and refutations, as after a cut. The exchanges bring the refutations in time. Without them, a
- *   cut of 8 s among 200 members shows about twice as many as failed, more than with plain gossip.
+ * - A mass join, in which a tenth of the cluster joins within about a second. Members then disagree
+ *   about the broadcast tree.
+ * - A burst of accusations and refutations, typically after a partition. The push/pulls help
+ *   refutations arrive before the suspicions expire.
  *
- * That moves the whole state once for each member. So changed tags and leaves are no such sign, and neither are a
- * few joins in a large cluster: their news goes along a ring on which all agree.
+ * A catch-up costs one full state transfer per member. Tag changes, leaves and a few joins in a
+ * large cluster therefore do not trigger it, since the tree delivers these updates reliably.
+ *
+ * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * `packages/swim/test/push-pull-scheduling.test.ts`,
+ * "is not the only one if many join at once: then all members catch up afterwards".
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 import type { UpdateTopic } from "../gossip-queue.ts";
 
-/** There is much news above this amount of a `RateMeter` with this half-life: about eight pieces per second. */
+/** The `RateMeter` value that marks a burst. It corresponds to about eight updates per second. */
 const BURST_THRESHOLD = 6;
 const HALF_LIFE_MS = 500;
-/** Joins are a mass join if their amount is above this share of all members too. */
+/** A burst of joins counts as a mass join if it exceeds this fraction of the cluster size. */
 const MASS_JOIN_SHARE = 1 / 10;
-/** In a cluster up to this size, gossip reaches nearly everybody. */
+/** Clusters up to this size need no catch-up, because gossip rarely misses a member. */
 const SMALL_CLUSTER = 32;
 
-/** Measures the rates of joins, and of accusations. */
+/** Detects bursts of joins and accusations. */
 export class CatchUpTrigger {
-  /** When there last were many of either. A member that catches up waits until they end. */
+  /** The last time that a burst was in progress. Catch-ups wait for the burst to end. */
   lastBurstMs: number = -Infinity;
   readonly #joins = new RateMeter(HALF_LIFE_MS);
   readonly #accusations = new RateMeter(HALF_LIFE_MS);
   readonly #catchUp: (nowMs: number) => void;
   #hasTriggered = false;
 
-  /** @param catchUp - called when a sign appears, and not again while there is much news. */
+  /** @param catchUp - schedules the extra push/pull. Called at most once per burst. */
   constructor(catchUp: (nowMs: number) => void) {
     this.#catchUp = catchUp;
   }
 
-  /** Counts a piece of news about another member. */
+  /** Records a membership update about a peer. */
   note(topic: UpdateTopic, memberCount: number, nowMs: number): void {
     if (topic === "update" || topic === "change") return;
     (topic === "join" ? this.#joins : this.#accusations).note(nowMs);

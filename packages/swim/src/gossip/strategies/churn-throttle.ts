@@ -1,35 +1,36 @@
 /**
- * *Many changes*: members join, leave or change their metadata several times a second.
+ * Batches membership updates during high churn, when members join, leave or change their metadata
+ * several times a second.
  *
- * Fast rounds then pause, so that many pieces of news share a packet. Packets are not compressed either, because
- * in a mass join the processors are the bottleneck, not the network.
+ * Eager rounds are delayed so that more updates share a packet, and the delay scales with the size
+ * of a growing cluster (docs/evidence.md#other-optimisations). Compression is suspended too,
+ * because a mass join is CPU-bound rather than network-bound.
  *
- * Benefit: without the pause, 300 members that join within 0.3 s need three times as many datagrams. The pause
- * also grows with the cluster: when 100 agents join at once on two cores, 0 to 5 of them give up after 10 s. With a
- * fixed pause, 14 or more do.
+ * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
+ * "news waits a moment for more, and half of its transmissions are left to regular rounds".
  *
- * Deviation: the reference always tries to compress.
+ * Deviation: memberlist always tries to compress.
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 import type { TimerTable } from "../../core/timer-table.ts";
 import type { PacketSender } from "../packet-sender.ts";
 
-/** There are many above this amount of a `RateMeter` with this half-life: about eight per second. */
+/** The `RateMeter` value that marks high churn: about eight updates per second. */
 const HIGH_CHURN_THRESHOLD = 6;
 const HALF_LIFE_MS = 500;
-/** The pause is this long for each recent piece of news. */
+/** Each recent update adds this much to the batch delay. */
 const DELAY_PER_CHANGE_MS = 2;
-/** The longest pause while the cluster does not grow, and the shortest while it does. */
+/** The maximum batch delay in a cluster that is not growing. During growth, it is the minimum. */
 const MAX_STEADY_DELAY_MS = 80;
-/** While the cluster grows, so does the pause. The member that the others join then has time to answer them. */
+/** During growth, the delay scales with cluster size, which gives the seed time to serve joins. */
 const DELAY_PER_MEMBER_MS = 5;
 const MAX_GROWTH_DELAY_MS = 400;
-/** For this time after many changes, packets are not compressed. */
+/** Compression stays off for this long after high churn ends. */
 const UNCOMPRESSED_MS = 1_000;
 
-/** Measures the rate of news about members. */
+/** Derives the batch delay and compression setting from the rate of membership updates. */
 export class ChurnThrottle {
-  /** When the last of many changes came. */
   #lastHighChurnMs = -Infinity;
   readonly #rate = new RateMeter(HALF_LIFE_MS);
   readonly #timers: TimerTable;
@@ -42,7 +43,7 @@ export class ChurnThrottle {
     this.#sender = sender;
   }
 
-  /** Counts a piece of news. */
+  /** Records a membership update. */
   note(memberCount: number, nowMs: number): void {
     this.#rate.note(nowMs);
     if (this.isChurnHigh(nowMs)) this.#lastHighChurnMs = nowMs;
@@ -55,7 +56,7 @@ export class ChurnThrottle {
     return this.#rate.amount(nowMs) > HIGH_CHURN_THRESHOLD;
   }
 
-  /** The pause between two fast rounds; 0 if there are few changes. */
+  /** Returns the delay between eager rounds, or 0 if churn is low. */
   batchDelayMs(nowMs: number): number {
     if (!this.isChurnHigh(nowMs)) return 0;
     if (nowMs - this.#grownMs > MAX_GROWTH_DELAY_MS) {
@@ -66,8 +67,8 @@ export class ChurnThrottle {
   }
 
   #switchCompression(nowMs: number): void {
-    const againMs = this.#lastHighChurnMs + UNCOMPRESSED_MS;
-    this.#sender.mayCompress = nowMs >= againMs;
-    if (nowMs < againMs) this.#timers.set(againMs, (dueMs) => this.#switchCompression(dueMs));
+    const resumeMs = this.#lastHighChurnMs + UNCOMPRESSED_MS;
+    this.#sender.mayCompress = nowMs >= resumeMs;
+    if (nowMs < resumeMs) this.#timers.set(resumeMs, (dueMs) => this.#switchCompression(dueMs));
   }
 }

@@ -1,4 +1,4 @@
-/** Creates the gossip of one member, with the spread policy that its options ask for. */
+/** Assembles the gossip components and selects the eager or standard strategy. */
 import type { CoreContext } from "../../core-context.ts";
 import { Dissemination } from "../dissemination.ts";
 import { GossipQueue } from "../gossip-queue.ts";
@@ -7,7 +7,7 @@ import { EagerPeers } from "../eager-peers.ts";
 import { EagerGossip } from "./eager-gossip.ts";
 import { StandardGossip } from "./standard-gossip.ts";
 
-/** @param catchUp - called when all members should catch up (`catch-up-trigger.ts`). */
+/** @param catchUp - schedules an extra push/pull (see `catch-up-trigger.ts`). */
 export function createGossip(
   context: CoreContext,
   catchUp: (nowMs: number) => void,

@@ -1,18 +1,19 @@
 /**
- * Sends news at once, along a ring of all members.
+ * Eager gossip: pushes broadcasts along a tree immediately, without waiting for a periodic round.
  *
- * News does not wait for the next gossip round. A *fast round* sends it along the ring (`broadcast-tree.ts`).
- * Every member that receives it for the first time forwards it. Pings, acks and regular rounds bring it to the
- * members that the ring has missed.
+ * An *eager round* sends new broadcasts along the tree (`broadcast-tree.ts`), and each member
+ * forwards them on first receipt. Periodic rounds and piggybacking cover any members that the tree
+ * misses. See docs/evidence.md for a comparison with standard gossip.
  *
- * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
- * wait a little, so that they share packets. Events wait at the collector (`event-collector.ts`), and a burst of them
- * on its way (`burst-batcher.ts`). Suspicions and failures wait for regular rounds (`packet-loss-throttle.ts`). Joins and leaves wait
- * for a short pause (`churn-throttle.ts`).
+ * The first broadcast after an idle period is never delayed. Five mechanisms adapt to load:
  *
- * Benefit: docs/evidence.md compares this policy with the plain one.
+ * - `event-collector.ts` batches a steady stream of events at one member.
+ * - `burst-batcher.ts` batches a sudden burst of events at each hop.
+ * - `packet-loss-throttle.ts` defers frequent suspicions and failures to periodic rounds.
+ * - `churn-throttle.ts` batches frequent joins and leaves.
+ * - `catch-up-trigger.ts` starts an extra push/pull after a mass join or a partition.
  *
- * Deviation: in the reference every hop waits for a round.
+ * Deviation: in memberlist, every hop waits for a gossip round.
  *
  * Source: Demers et al. (1987) §1.4; behaviour specification §7.
  */
@@ -35,30 +36,31 @@ import { BroadcastTree } from "./broadcast-tree.ts";
 import { PacketLossThrottle } from "./packet-loss-throttle.ts";
 
 /**
- * An event goes to this many members at most: our targets, and those that we serve in place of plain ones. So
- * a single member of ours serves a cluster of this size.
+ * The maximum fan-out of an event, including sends on behalf of standard-gossip peers. A single
+ * eager member can therefore cover a cluster of this size.
  */
 const MAX_EVENT_TARGETS = 64;
-/** The time between two fast rounds. All news that arrives in between is sent together. */
+/** The minimum time between eager rounds. Broadcasts queued in the meantime are batched. */
 const MIN_ROUND_INTERVAL_MS = 5;
-/** A socket has room for an event from each of this many members. So in a cluster of this size none waits on its way. */
+/** Burst batching is off up to this cluster size, as a socket can buffer one event per member. */
 const BURST_BATCHING_THRESHOLD_MEMBERS = 64;
-/** The most packets for one target in one round, so that its socket has room for all. */
+/** Limits the packets per target in one round, to avoid overflowing the target's socket buffer. */
 const PACKETS_PER_TARGET = 12;
 /**
- * Plain members get only the packets that fit into this share of `eagerGossipPerSecond`. The rest is for floods of
- * events among our members, which can slow their senders and fetch what they miss.
+ * The fraction of `eagerGossipPerSecond` available for packets that also go to standard-gossip
+ * peers. Only eager peers get the full rate, because they can apply backpressure and fetch missed
+ * events.
  */
 const STANDARD_PEER_RATE_FRACTION = 1 / 2;
 
-/** The parts of the gossip that the policy uses. */
+/** The dependencies of `EagerGossip`. */
 export interface EagerGossipParts {
   readonly broadcasts: GossipQueue;
   readonly sender: PacketSender;
   readonly eagerPeers: EagerPeers;
 }
 
-/** The default policy. */
+/** The default gossip strategy. */
 export class EagerGossip implements GossipStrategy {
   readonly #context: CoreContext;
   readonly #broadcasts: GossipQueue;
@@ -74,14 +76,14 @@ export class EagerGossip implements GossipStrategy {
   readonly #standardPeerTokens: TokenBucket;
   #timer: Timer | undefined;
   #lastRoundMs = -Infinity;
-  /** Whether the last fast round was above the rate limit. Then news is left to regular rounds. */
+  /** Whether the last eager round hit the rate limit. If so, periodic rounds take over. */
   #isRateLimited = false;
-  /** The next fast round sends to the targets that are fewer places ahead than this. */
+  /** The next eager round sends only to targets whose ring distance is below this value. */
   #subtreeSize = 0;
-  /** Whether it also sends to the collector. */
+  /** Whether the next eager round also sends to the collector. */
   #sendsToCollector = false;
 
-  /** @param catchUp - called when all members should catch up (`catch-up-trigger.ts`). */
+  /** @param catchUp - schedules an extra push/pull (see `catch-up-trigger.ts`). */
   constructor(
     context: CoreContext,
     { broadcasts, eagerPeers, sender }: EagerGossipParts,
@@ -104,20 +106,21 @@ export class EagerGossip implements GossipStrategy {
     );
   }
 
-  updateQueued(broadcasts: Announcement, nowMs: number): void {
-    const { isOwn, topic } = broadcasts;
+  updateQueued(update: Announcement, nowMs: number): void {
+    const { isOwn, topic } = update;
     if (!isOwn) {
       const memberCount = this.#context.table.size;
       this.#churn.note(memberCount, nowMs);
       this.#catchUpTrigger.note(topic, memberCount, nowMs);
     }
     if (this.#lossThrottle.defersToRound(topic, this.#transmissionLimit, nowMs)) return;
-    this.#subtreeSize = Math.max(this.#subtreeSize, this.#subtreeSizeOf(broadcasts, nowMs));
+    this.#subtreeSize = Math.max(this.#subtreeSize, this.#subtreeSizeOf(update, nowMs));
     this.#requestRound(nowMs, isOwn ? MIN_ROUND_INTERVAL_MS : this.#updateBatchDelayMs(nowMs));
   }
 
   userBroadcastsQueued(count: number, nowMs: number): void {
-    // The collector has not seen these events yet, so they do not tell whether it gathers.
+    // Check the rate before counting these events, because the collector has not seen them yet and
+    // may not be batching.
     const usesCollector = this.#collector.isUsed(nowMs);
     this.#collector.note(count, nowMs);
     this.#scheduleEventRound({ count, usesCollector }, nowMs);
@@ -125,16 +128,16 @@ export class EagerGossip implements GossipStrategy {
 
   packetReceived(packet: ReceivedPacket, nowMs: number): void {
     const collector = this.#collector;
-    const broadcasts = packet.messages
+    const newVerdicts = packet.messages
       .map(({ verdict }) => verdict)
-      .filter((one) => one.kind === "new");
-    if (broadcasts.length > 0) collector.note(broadcasts.length, nowMs);
+      .filter((verdict) => verdict.kind === "new");
+    if (newVerdicts.length > 0) collector.note(newVerdicts.length, nowMs);
     else if (!collector.mayHaveBatchInFlight(nowMs)) return;
     if (!this.#isActiveCollector(nowMs) && this.#forward(packet, nowMs)) {
-      for (const verdict of broadcasts) verdict.countAsSent();
-    } else if (broadcasts.length > 0) {
+      for (const verdict of newVerdicts) verdict.countAsSent();
+    } else if (newVerdicts.length > 0) {
       this.#scheduleEventRound(
-        { count: broadcasts.length, usesCollector: collector.isUsed(nowMs) },
+        { count: newVerdicts.length, usesCollector: collector.isUsed(nowMs) },
         nowMs,
       );
     }
@@ -142,7 +145,7 @@ export class EagerGossip implements GossipStrategy {
 
   roundBegins(nowMs: number): boolean {
     const { gossipIntervalMs } = this.#context.options;
-    // Our own refutation must not wait.
+    // Never skip a round while a claim about the local member, such as a refutation, is queued.
     const mayWait = this.#broadcasts.aboutSelf.size === 0;
     if (mayWait && this.#lossThrottle.skipsRound(this.#transmissionLimit, nowMs)) return false;
     if (this.#broadcasts.depth > 0 || this.#context.delegate.needsRounds?.() === true) return true;
@@ -157,7 +160,7 @@ export class EagerGossip implements GossipStrategy {
     return this.#catchUpTrigger.lastBurstMs;
   }
 
-  /** Plans the fast round for events that must go to the whole ring: from us, or through the collector. */
+  /** Schedules an eager round that sends events to the whole tree, or to the collector. */
   #scheduleEventRound(
     { count, usesCollector }: { readonly count: number; readonly usesCollector: boolean },
     nowMs: number,
@@ -177,9 +180,10 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Forwards a packet of events to our part of the ring: the members that its sender does not reach itself.
+   * Forwards a packet of events to the local member's subtree.
    *
-   * @returns false if it did not come along the ring, or if we may not send so many datagrams.
+   * @returns false if the packet was not forwarded, for example because it did not arrive along the
+   *   tree or the rate limit was reached.
    */
   #forward({ isProbe, messages, source }: ReceivedPacket, nowMs: number): boolean {
     if (isProbe) return false;
@@ -201,29 +205,34 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Decides which of these members get the next packet: all, or only those that are not plain (`PLAIN_SHARE`).
+   * Returns the recipients that the rate limits allow. Standard-gossip peers are dropped first (see
+   * `STANDARD_PEER_RATE_FRACTION`).
    *
-   * @returns `undefined` above the rate limit.
+   * @returns `undefined` if the packet must not be sent at all.
    */
   #applyRateLimit(rows: readonly number[], nowMs: number): MemberRecord[] | undefined {
-    const eagerPeers = rows.filter((row) => !this.#eagerPeers.usesStandardGossip(row));
+    const eagerRows = rows.filter((row) => !this.#eagerPeers.usesStandardGossip(row));
     const admitted =
-      eagerPeers.length === rows.length || this.#takeStandardPeerTokens(nowMs) ? rows : eagerPeers;
+      eagerRows.length === rows.length || this.#takeStandardPeerTokens(nowMs) ? rows : eagerRows;
     if (admitted.length === 0 && rows.length > 0) return undefined;
     if (!admitted.every(() => this.#tokens.take(nowMs))) return undefined;
     return admitted.map((row) => this.#context.table.record(row));
   }
 
   /**
-   * Takes as many tokens as we would need to send the packet to all our targets. Otherwise a member that serves
-   * only one plain member would give it many more packets than the member where they begin may.
+   * Charges one token for every target in the full tree, even if we forward to fewer. Otherwise a
+   * member with a small subtree could send to a standard-gossip peer at a much higher rate than the
+   * originator is allowed to.
    */
   #takeStandardPeerTokens(nowMs: number): boolean {
     const rows = this.#tree.targets(this.#transmissionLimit, nowMs, Infinity, MAX_EVENT_TARGETS);
     return rows.every(() => this.#standardPeerTokens.take(nowMs));
   }
 
-  /** New metadata goes only to our part of the ring. Other news goes to all targets: the ring may have changed. */
+  /**
+   * Metadata updates are forwarded only to our subtree. Other updates go to all targets, because
+   * they may have changed the ring.
+   */
   #subtreeSizeOf({ source, topic }: Announcement, nowMs: number): number {
     if (topic !== "update" || source === undefined || this.#churn.isChurnHigh(nowMs)) {
       return Infinity;
@@ -236,7 +245,7 @@ export class EagerGossip implements GossipStrategy {
     return Math.max(1, retransmitLimit(options.retransmitMultiplier, table.size));
   }
 
-  /** Whether we are the collector, and there are enough events to gather them. */
+  /** Whether the local member is the collector and the event rate is high enough for batching. */
   #isActiveCollector(nowMs: number): boolean {
     if (!this.#collector.isBatching(nowMs)) return false;
     const { options, table } = this.#context;
@@ -244,14 +253,14 @@ export class EagerGossip implements GossipStrategy {
     return row !== undefined && table.record(row).name === options.name;
   }
 
-  /** The pause between fast rounds for news about members. */
+  /** Returns the delay between eager rounds for membership updates. */
   #updateBatchDelayMs(nowMs: number): number {
     return Math.max(MIN_ROUND_INTERVAL_MS, this.#churn.batchDelayMs(nowMs));
   }
 
   #requestRound(nowMs: number, delayMs: number): void {
     const { timers } = this.#context;
-    // Even without a pause, use a timer: then all news that arrived together leaves together.
+    // Use a timer even for a zero delay, so that broadcasts queued together share a packet.
     const dueMs = Math.max(nowMs, this.#lastRoundMs + delayMs);
     if (this.#timer !== undefined) {
       if (this.#timer.dueMs > dueMs) timers.move(this.#timer, dueMs);
@@ -265,12 +274,13 @@ export class EagerGossip implements GossipStrategy {
     });
   }
 
-  /** Sends news to our targets in the ring, or events to the collector. */
+  /** Runs an eager round, sending queued broadcasts to the tree targets or the collector. */
   #sendRound(nowMs: number): void {
     const isChurnHigh = this.#churn.isChurnHigh(nowMs);
-    // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
+    // During high churn, members disagree about the ring, so save half of the transmissions for
+    // periodic rounds.
     const limit = Math.ceil(this.#transmissionLimit / (isChurnHigh ? 2 : 1));
-    // News about members gets no extra targets, because every member sends it to all of its own.
+    // Membership updates need no extra fan-out, as every member forwards them to all its targets.
     const maxTargets = this.#broadcasts.depth > 0 ? limit : MAX_EVENT_TARGETS;
     const rows = this.#tree.targets(limit, nowMs, this.#subtreeSize, maxTargets);
     const subtreeSize = this.#subtreeSize;
@@ -289,25 +299,29 @@ export class EagerGossip implements GossipStrategy {
       this.#sender.sendToAll([...receivers, ...this.#chooseDeadTargets(rows.length, nowMs)], parts);
       if (!this.#broadcasts.hasFresh) return;
     }
-    // The rest takes the same way, so that it does not overtake what was sent.
+    // Send the remaining broadcasts by the same route in the next round, to preserve their order.
     this.#subtreeSize = Math.max(this.#subtreeSize, subtreeSize);
     this.#sendsToCollector ||= sendsToCollector;
     this.#requestRound(nowMs, this.#updateBatchDelayMs(nowMs));
   }
 
-  /** A single event travels alone. If there is more news, older events fill the rest of the packet. */
+  /**
+   * Builds the next packet. Under light load it contains only new events. Otherwise,
+   * retransmissions fill the remaining space.
+   */
   #takePacket(copies: number, nowMs: number): Uint8Array[] {
-    const { depth, userBroadcasts: userShare } = this.#broadcasts;
+    const { depth, userBroadcasts } = this.#broadcasts;
     if (depth === 0 && !this.#collector.isBatching(nowMs)) {
-      const fresh = userShare.takeFresh(this.#broadcasts.packetBytes);
+      const fresh = userBroadcasts.takeFresh(this.#broadcasts.packetBytes);
       if (fresh.length > 0) return fresh;
     }
     return this.#broadcasts.takePacket({ copies, excludesFresh: false });
   }
 
   /**
-   * Dead members that get a packet too. They are not in the ring, but a member that was declared dead by mistake
-   * must hear of it to refute. They are chosen as often as regular rounds would choose them.
+   * Picks recently dead members as extra recipients, at the same rate as periodic rounds would.
+   * Dead members are not in the tree, but a member wrongly declared dead must find out in order to
+   * refute.
    */
   #chooseDeadTargets(liveTargetCount: number, nowMs: number): readonly MemberRecord[] {
     const { options, random, table } = this.#context;

@@ -1,33 +1,36 @@
 /**
- * The *collector*: one member that sends the events of all, while there are many.
+ * Batches the whole cluster's events at one member, the *collector*, when the event rate is high.
  *
- * A single event goes along the ring at once, which takes one datagram for each member. At a hundred events
- * per second that would be several times the traffic of rounds alone. So from about sixteen a second on,
- * each member sends its events only to the first member in the ring. That one gathers them for a moment and
- * sends them along the ring together. The more there are, the longer it gathers, up to a limit.
+ * Broadcasting an event on its own costs one datagram per member. At a hundred events per second,
+ * that is several times the traffic of standard gossip. Above about sixteen events per second,
+ * members therefore send their events only to the first member on the ring, which broadcasts them
+ * in batches. The batch delay grows with the event rate, up to a limit.
  *
- * If the collector crashes or stalls, no events come along the ring. Then regular rounds and the repair bring
- * them, until the collector is suspected and the next member in the ring takes over.
+ * If the collector crashes or stalls, periodic rounds and anti-entropy deliver the events until the
+ * collector is suspected and the next member on the ring takes over.
  *
- * Benefit: many events share each datagram. docs/bench/cluster.md has the figures.
+ * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * `tools/scenarios/test/steady-events.sim.long.test.ts`,
+ * "share packets if there are a hundred per second, and still need less than half a second".
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 
-/** The rates below are amounts of a `RateMeter` with this half-life. */
+/** The half-life of the event `RateMeter`. The thresholds below are values of that meter. */
 const HALF_LIFE_MS = 500;
 /** Members use the collector above this rate: about sixteen events per second. */
 const USE_COLLECTOR_THRESHOLD = 12;
-/** The collector itself begins a little earlier, because members do not see events at the same moment. */
+/**
+ * The collector starts batching at a lower rate, since members measure slightly different rates.
+ */
 const BATCHING_THRESHOLD = 9;
-/** The collector sends after this time, … */
+/** The base batch delay. Each recent event adds one millisecond. */
 const MIN_BATCH_DELAY_MS = 50;
-/** … and one millisecond more for each piece that arrived recently, but at most after this time. */
 const MAX_BATCH_DELAY_MS = 200;
-/** This many events are sent without a further wait. More would save no packets. */
+/** A batch is flushed early at this size, because a larger batch would not save packets. */
 const MAX_BATCH_EVENTS = 64;
-/** An event comes back from the collector within this time: its longest pause, and the way along the ring. */
+/** An upper bound on the collector's batch delay plus the delivery time along the tree. */
 const BATCH_IN_FLIGHT_MS = 1_000;
-/** Above this rate, about three events per second, the ring takes the place of regular rounds. */
+/** Above this rate (about three events per second), periodic rounds may be skipped. */
 const SKIP_ROUNDS_THRESHOLD = 2;
 
 /** Measures the rate of events, and decides how they are sent. */
@@ -43,46 +46,46 @@ export class EventCollector {
     if (this.isBatching(nowMs)) this.#lastBatchingMs = nowMs;
   }
 
-  /** Counts events that wait for a fast round. @returns whether they are too many to wait any longer. */
+  /** Adds `count` events to the current batch and returns whether the batch is full. */
   isFullWith(count: number): boolean {
     this.#batchedCount += count;
     return this.#batchedCount >= MAX_BATCH_EVENTS;
   }
 
-  /** A fast round sends the events that have waited. */
+  /** Resets the batch size when an eager round sends the batch. */
   noteRound(): void {
     this.#batchedCount = 0;
   }
 
-  /** The ring has brought events, or we have sent some along it. */
+  /** Records that events were sent or received along the tree. */
   noteTreeTraffic(nowMs: number): void {
     this.#lastTreeTrafficMs = nowMs;
   }
 
   /**
-   * Whether a packet from the collector may still be on its way. We must forward it even if we know all its events
-   * already, because they were our own or came by a quicker way.
+   * Whether a batch from the collector may still arrive. A batch must be forwarded to our subtree
+   * even if we have already seen all of its events.
    */
   mayHaveBatchInFlight(nowMs: number): boolean {
     return nowMs - this.#lastBatchingMs <= BATCH_IN_FLIGHT_MS;
   }
 
-  /** Whether members leave their events to the collector. */
+  /** Whether the event rate is high enough to route events through the collector. */
   isUsed(nowMs: number): boolean {
     return this.#rate.amount(nowMs) > USE_COLLECTOR_THRESHOLD;
   }
 
-  /** Whether the collector gathers the events of all others. */
+  /** Whether the event rate is high enough for the collector to batch. */
   isBatching(nowMs: number): boolean {
     return this.#rate.amount(nowMs) > BATCHING_THRESHOLD;
   }
 
-  /** How long the collector gathers events. */
+  /** Returns how long the collector waits before sending a batch. */
   batchDelayMs(nowMs: number): number {
     return Math.min(MIN_BATCH_DELAY_MS + this.#rate.amount(nowMs), MAX_BATCH_DELAY_MS);
   }
 
-  /** Whether a regular round that has only events can be skipped, because the ring has brought them. */
+  /** Whether to skip an events-only periodic round because the tree is delivering the events. */
   skipsRound(intervalMs: number, nowMs: number): boolean {
     return (
       this.#rate.amount(nowMs) > SKIP_ROUNDS_THRESHOLD &&

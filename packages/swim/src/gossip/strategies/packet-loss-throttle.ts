@@ -1,28 +1,38 @@
 /**
- * *Trouble*: members are suspected or declared dead every few seconds, because packets are lost or the network
- * is split.
+ * Slows down gossip when suspicions or failures occur every few seconds, which indicates packet
+ * loss or a partition.
  *
- * News of a single crash goes along the ring at once. During trouble, most suspicions are wrong, and each would
- * need its own packets on a network that already loses some. So suspicions and failures then wait for regular
- * rounds, where many share a packet. Suspects still have seconds to refute. Events, joins and leaves do not wait.
+ * An isolated failure is broadcast along the tree immediately. On a lossy network, however, most
+ * suspicions are false, and broadcasting each separately would add to the load. Suspicions and
+ * failures are then deferred to periodic rounds, where they share packets. Suspects still have
+ * several seconds to refute. Events, joins and leaves are not deferred.
  *
- * Every second round is left out then, because the many indirect pings and their answers carry news as well.
- * Each piece of news is still sent equally often.
+ * Every second round is also skipped, because the many indirect pings and acks already piggyback
+ * updates. The retransmit limit is unchanged. The trade-off is that real crashes are detected more
+ * slowly during heavy packet loss.
  *
- * Benefit, in a simulation of 24 members with 40 % loss: 720 datagrams per member and minute instead of 1,650.
+ * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
+ * "further suspicions wait for regular rounds, but the first failure does not".
  *
- * Deviation: in the reference the rate of rounds never changes.
+ * Deviation: memberlist gossips at a fixed rate.
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 import type { UpdateTopic } from "../gossip-queue.ts";
 
-/** One incident causes at most this much news: a suspicion, two confirmations and a refutation. */
+/** One incident causes up to four updates: a suspicion, two confirmations and a refutation. */
 const UPDATES_PER_INCIDENT = 4;
 const HALF_LIFE_MS = 10_000;
-/** With t transmissions, rounds miss a share e⁻ᵗ of the members. With fewer than this, the ring is needed. */
+/**
+ * Throttling is disabled below this retransmit limit, because periodic rounds alone would miss too
+ * many members (a fraction e⁻ᵗ for t transmissions).
+ */
 const MIN_TRANSMISSIONS = 8;
 
-/** Counts each topic separately, so that wrong suspicions do not delay the news of a crash, nor that of a restart. */
+/**
+ * Tracks each topic separately, so that false suspicions do not delay updates about a real crash or
+ * restart.
+ */
 export class PacketLossThrottle {
   readonly #rates = {
     suspicion: new RateMeter(HALF_LIFE_MS),
@@ -31,7 +41,7 @@ export class PacketLossThrottle {
   };
   #hasSkipped = false;
 
-  /** Counts a piece of news. @returns whether it waits for a regular round. */
+  /** Records an update and returns whether it should wait for a periodic round. */
   defersToRound(topic: UpdateTopic, transmissionLimit: number, nowMs: number): boolean {
     if (topic !== "suspicion" && topic !== "failure" && topic !== "return") return false;
     if (transmissionLimit < MIN_TRANSMISSIONS) return false;
@@ -39,7 +49,7 @@ export class PacketLossThrottle {
     return this.#rates[topic].amount(nowMs) > UPDATES_PER_INCIDENT;
   }
 
-  /** Whether to leave out this regular round. */
+  /** Whether to skip the current periodic round. */
   skipsRound(transmissionLimit: number, nowMs: number): boolean {
     const { failure, suspicion } = this.#rates;
     const isHigh =

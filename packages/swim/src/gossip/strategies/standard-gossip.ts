@@ -1,14 +1,15 @@
 /**
- * Sends news only in regular rounds and on pings and acks, as the reference does.
+ * Standard gossip: broadcasts are sent only in periodic rounds and by piggybacking, as in
+ * memberlist.
  *
- * This is not the reference's protocol. Our rules outside the policy still apply: which news goes first, what
- * a suspect is told, and the others that DEVIATIONS.md lists.
+ * The other differences from memberlist in DEVIATIONS.md still apply, such as message priorities
+ * and direct notification of suspects.
  *
  * Source: SWIM §4.1; behaviour specification §7.
  */
 import type { GossipStrategy } from "../gossip-strategy.ts";
 
-/** Adds nothing to rounds, pings and acks. */
+/** A no-op strategy. */
 export class StandardGossip implements GossipStrategy {
   readonly lastBurstMs: number = -Infinity;
   readonly takesFreshBroadcasts = false;
