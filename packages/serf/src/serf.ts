@@ -38,7 +38,7 @@ import {
   recentlyFailedMemberSource,
 } from "./joining/reconnect-failed-members.ts";
 import { JoinQueue } from "./joining/join-queue.ts";
-import { completeOptions, completeSnapshot } from "./compat/core-arguments.ts";
+import { completeOptions, completeSnapshot } from "./constructor-defaults.ts";
 import { SnapshotRejoin } from "./joining/snapshot-rejoin.ts";
 import { KeyManager } from "./keys/key-manager.ts";
 import { KeyResponder } from "./keys/key-responder.ts";

@@ -1,6 +1,6 @@
 /** Completes what a program of an earlier release gives to `new Serf`. */
-import type { SnapshotPort, SnapshotRecorder } from "../serf-context.ts";
-import { DEFAULTS, type ResolvedSerfOptions, type SerfOptions } from "../serf-options.ts";
+import type { SnapshotPort, SnapshotRecorder } from "./serf-context.ts";
+import { DEFAULTS, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
 
 /** Gives their defaults to the fields that a program with its own list of options has left out. */
 export function completeOptions(options: SerfOptions): ResolvedSerfOptions {
