@@ -1,18 +1,19 @@
 /**
- * The news that this member still has to send: intents, queries and user events, in three queues.
+ * The outbound gossip queues for intents, queries and user events, scheduled round-robin.
  *
- * The reference fills packets with intents first, then queries, then events, so a storm of joins
- * delays user events until it is over. Here the queues take turns. Each packet has a leading queue,
- * which is served first; the others share the space that is left, and the next packet has another
- * leader. With little news the order is the reference's. What this member itself waits for (its
- * leave, a force-leave) always goes first.
+ * HashiCorp Serf (`GetBroadcasts` in `delegate.go`) fills each packet with intents, then queries,
+ * then events, so a join storm starves user events. Here a different queue goes first in each
+ * packet, and the remaining queues share the space that is left. Under light load the order matches
+ * HashiCorp Serf. A local leave or force-leave always has top priority.
  *
- * Deviation: the turns; the length of a queue is limited when something is added, not every 30
- * seconds; a newer intent about a member replaces an older one; the retransmit limit counts only
- * members that can hear; nothing is queued while there is no other member.
+ * Deviation: besides round-robin scheduling, these queues differ as follows.
+ * - The depth limit is enforced on every insert instead of every 30 seconds.
+ * - A newer intent about a member replaces the older intent.
+ * - The retransmit limit ignores members that have failed or left.
+ * - Nothing is queued while this member has no peers.
  *
- * Deviation: with eager gossip, a copy of a join that comes back from another member counts as one
- * transmission of our own. `fifo-broadcast-queue.ts` has a similar rule for events and queries.
+ * Deviation: with eager gossip, receiving a duplicate of a join intent counts as one local
+ * transmission. `fifo-broadcast-queue.ts` has a similar rule for events and queries.
  *
  * Source: Serf specification §7, §8.3, §15; its weaknesses 10 to 12.
  */
@@ -23,33 +24,37 @@ import { unshareBytes } from "./core/unshare-bytes.ts";
 import { FifoBroadcastQueue } from "./fifo-broadcast-queue.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 
-/** What the queues need to know about their member. */
+/** The settings and callbacks of `BroadcastQueues`. */
 export interface BroadcastQueuesOptions {
   readonly retransmitMultiplier: number;
-  /** Members that can hear, including this one. */
+  /** Returns the number of live members, including the local member. */
   readonly memberCount: () => number;
   /** How many broadcasts each queue may hold. Read when something is queued. */
   readonly depthLimit: () => number;
   readonly depthWarning: number;
   /** The longest message that fits into a packet of this member. */
   readonly payloadBytesLimit: number;
-  /** Whether copies heard from others reduce our own transmissions. Only true with eager gossip. */
+  /** Whether received duplicates count as local transmissions. Only true with eager gossip. */
   readonly isOverhearing: boolean;
   /** The time of the current call. */
   readonly nowMs: () => number;
   readonly report: (report: SerfReport) => void;
-  /** Receives the length of each queue at every regular check, and that of each forwarded message. */
+  /** Receives the queue depths at each periodic check, and the size of each forwarded message. */
   readonly measure?: (quantity: SerfQuantity, value: number) => void;
 }
 
 /** The member an intent is about. A newer intent with the same subject replaces the older one. */
 export interface IntentSubject {
   readonly node: string;
-  /** Forget the member at once. Only another intent with `prune` can replace this one. */
+  /**
+   * Removes the member immediately. A prune intent can only be replaced by another prune intent.
+   */
   readonly prune?: boolean;
 }
 
-/** Own intents that a caller waits for: one leave, and force-leaves typed by people. */
+/**
+ * The capacity of the urgent queue, which holds only the local leave and operators' force-leaves.
+ */
 const URGENT_LIMIT = 1_024;
 
 /** The verdict on a message that SWIM must not forward. */
@@ -71,7 +76,7 @@ export class BroadcastQueues {
     readonly query: FifoBroadcastQueue;
     readonly event: FifoBroadcastQueue;
   };
-  /** In the reference's order. The leader changes with every packet. */
+  /** The queues in HashiCorp Serf's priority order. The starting index rotates with each packet. */
   readonly #roundRobinOrder: readonly (TransmitLimitedQueue | FifoBroadcastQueue)[];
   #leadIndex = 0;
   #localBroadcastCount = 0;
@@ -99,43 +104,46 @@ export class BroadcastQueues {
     return this.#queues[queue].size + (queue === "intent" ? this.#urgent.size : 0);
   }
 
-  /** Whether anything waits. O(1). */
+  /** Whether any message is queued. O(1). */
   get hasAny(): boolean {
     const { event, intent, query } = this.#queues;
     return this.#urgent.size + event.size + intent.size + query.size > 0;
   }
 
-  /** Whether something waits that was in no packet yet. O(1). */
+  /** Whether any queued message has never been sent. O(1). */
   get hasFresh(): boolean {
     const { event, intent, query } = this.#queues;
     return this.#urgent.freshSize + event.freshSize + intent.freshSize + query.freshSize > 0;
   }
 
-  /** Whether an event waits that was in no packet yet. */
+  /** Whether any queued user event has never been sent. */
   get hasFreshEvents(): boolean {
     return this.#queues.event.freshSize > 0 && !this.isAlone;
   }
 
-  /** How much of the queue for events is taken by those that were in no packet yet; 0 to 1. */
+  /** The fraction of the event queue's capacity used by unsent events, from 0 to 1. */
   get unsentEventShare(): number {
     return this.#queues.event.freshSize / this.#options.depthLimit();
   }
 
-  /** @returns the number of own messages queued since the last call. If any, gossip at once. */
+  /** Returns and resets the count of new local broadcasts, which should be gossiped immediately. */
   takeLocalBroadcastCount(): number {
     const newsCount = this.#localBroadcastCount;
     this.#localBroadcastCount = 0;
     return newsCount;
   }
 
-  /** @returns whether a join was queued since the last call. It may wait for the next round. */
+  /**
+   * Returns whether a join intent was queued since the last call. Joins can wait for the next
+   * round.
+   */
   takeNewJoin(): boolean {
     const hadNews = this.#hasNewJoin;
     this.#hasNewJoin = false;
     return hadNews;
   }
 
-  /** Queues an intent that a caller waits for. `finished`: called once it is sent or dropped. */
+  /** Queues an intent with top priority, and calls `finished` once it has been sent or dropped. */
   queueUrgent(intent: IntentSubject, payload: Uint8Array, finished: () => void): void {
     if (this.isAlone) {
       finished();
@@ -151,17 +159,17 @@ export class BroadcastQueues {
     this.queueLocal("intent", payload, intentKey(intent));
   }
 
-  /** Queues a join intent. It is not urgent: SWIM spreads the same member's arrival quickly. */
+  /** Queues a join intent at normal priority, because SWIM already spreads the join quickly. */
   queueJoin(intent: IntentSubject, payload: Uint8Array): void {
     if (this.#queue("intent", payload, intentKey(intent))) this.#hasNewJoin = true;
   }
 
-  /** Queues news of this member. @param key - identifies the message. */
+  /** Queues a broadcast that originates on this member. `key` identifies the message. */
   queueLocal(queue: QueueName, payload: Uint8Array, key: string): void {
     if (this.#queue(queue, payload, key)) this.#localBroadcastCount += 1;
   }
 
-  /** Queues a copy of news that another member has sent us. @returns the verdict for SWIM. */
+  /** Queues a received message for rebroadcast, and returns the verdict for SWIM. */
   forward(queue: QueueName, received: Uint8Array, key: string): NewsVerdict {
     if (!this.#queue(queue, unshareBytes(received), key)) return NOT_FORWARDED;
     const countAsSent = (): void => {
@@ -171,18 +179,20 @@ export class BroadcastQueues {
     return { kind: "new", countAsSent };
   }
 
-  /** Another member sent us a copy of this event or query. @returns the verdict for SWIM. */
+  /** Counts a received duplicate of an event or query, and returns the verdict for SWIM. */
   noteDuplicate(queue: "event" | "query", key: string): NewsVerdict {
     if (this.#options.isOverhearing) this.#queues[queue].noteDuplicate(key);
     return DUPLICATE;
   }
 
-  /** Another member sent us a copy of the newest intent about this member, which is a join. */
+  /** Counts a received duplicate of a member's latest join intent as one transmission. */
   noteDuplicateJoin(intent: IntentSubject): void {
     if (this.#options.isOverhearing) this.#queues.intent.overhear(intentKey(intent), 1, 1);
   }
 
-  /** Fills one packet: first with what this member waits for, then from the queues, which take turns to lead. */
+  /**
+   * Fills one packet with urgent intents first, then from the other queues in round-robin order.
+   */
   take(overheadBytes: number, limitBytes: number): Uint8Array[] {
     const taken = this.#urgent.take(overheadBytes, limitBytes);
     let freeBytes = limitBytes - totalBytesWithOverhead(taken, overheadBytes);
@@ -195,7 +205,7 @@ export class BroadcastQueues {
       if (queue === undefined || queue.size === 0) continue;
       const part = queue.take(overheadBytes, freeBytes);
       if (part.length === 0) continue;
-      // The queue after the first one that had something to send leads the next packet.
+      // The next packet starts one queue after the first queue that contributed to this packet.
       if (!hasMovedOn) this.#leadIndex = (index + 1) % length;
       hasMovedOn = true;
       freeBytes -= totalBytesWithOverhead(part, overheadBytes);
@@ -204,7 +214,9 @@ export class BroadcastQueues {
     return taken;
   }
 
-  /** As `take`, but only events and queries that were in no packet yet. They count as sent `copies` times. */
+  /**
+   * Like `take`, but takes only unsent events and queries, and counts each as sent `copies` times.
+   */
   takeFresh(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[] {
     const { event, query } = this.#queues;
     const queries = query.takeFresh(overheadBytes, limitBytes, copies);
@@ -229,13 +241,13 @@ export class BroadcastQueues {
     if (this.isAlone) this.clear();
   }
 
-  /** Empties all queues. Callers that wait are informed. */
+  /** Empties all queues, and calls the `finished` callback of each urgent intent. */
   clear(): void {
     this.#urgent.reset();
     for (const queue of this.#roundRobinOrder) queue.reset();
   }
 
-  /** @returns whether it was queued. */
+  /** Returns whether the message was queued. */
   #queue(name: QueueName, payload: Uint8Array, key: string): boolean {
     // Members that join later receive intents and events in the push/pull of their join.
     if (this.isAlone) return false;

@@ -1,14 +1,17 @@
-/** Completes what a program of an earlier release gives to `new Serf`. */
+/** Fills in the optional options and snapshot methods that a caller of `new Serf` may omit. */
 import type { SnapshotPort, SnapshotRecorder } from "./serf-context.ts";
 import { DEFAULTS, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
 
-/** Gives their defaults to the fields that a program with its own list of options has left out. */
+/** Applies defaults to options that were not built with `resolveSerfOptions`. */
 export function completeOptions(options: SerfOptions): ResolvedSerfOptions {
   const swim = Object.freeze({ repeatedPingCount: 0, ...options.swim });
   return Object.freeze({ ...DEFAULTS, ...options, swim });
 }
 
-/** What the port has no method for is not stored. Its restarts then go by Lamport times, as HashiCorp's do. */
+/**
+ * Replaces the port's missing methods with no-ops. Without their data, a restarted member
+ * deduplicates by Lamport time alone, as HashiCorp Serf does.
+ */
 export function completeSnapshot(port: SnapshotPort): SnapshotRecorder {
   return {
     record: (event, memberTime) => port.record(event, memberTime),

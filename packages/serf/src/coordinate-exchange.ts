@@ -1,8 +1,9 @@
 /**
- * Network coordinates, carried by the acks of direct pings and remembered per member.
+ * Piggybacks Vivaldi network coordinates on the acks of direct pings, and caches each peer's
+ * coordinate. The counterpart in HashiCorp Serf is `ping_delegate.go`.
  *
- * Deviation: the own coordinate is written to the snapshot, so that estimates are good right after
- * a restart. The reference stopped doing so in 2017 and ignores such lines.
+ * Deviation: the local coordinate is saved in the snapshot, so that estimates are accurate right
+ * after a restart. HashiCorp Serf stopped doing so in 2017 and ignores such lines.
  *
  * Source: Serf specification §16 rules 4 to 6.
  */
@@ -19,10 +20,10 @@ import type { SerfContext } from "./serf-context.ts";
 import { attempt } from "./wire/message-codec.ts";
 import { decodePingPayload, encodePingPayload } from "./wire/ping-payload.ts";
 
-/** How often the own coordinate is written to the snapshot. */
+/** The minimum interval between writes of the local coordinate to the snapshot. */
 const RECORD_INTERVAL_MS = 60_000;
 
-/** The own coordinate, and the last known one of each member of the table. */
+/** Tracks the local coordinate and the last known coordinate of each peer. */
 export class CoordinateExchange {
   readonly #context: SerfContext;
   readonly #client: CoordinateClient;
@@ -38,17 +39,16 @@ export class CoordinateExchange {
     if (recovered !== undefined) this.#client.restore(recovered);
   }
 
-  /** Own coordinate. */
   get localCoordinate(): Coordinate {
     return this.#client.coordinate;
   }
 
-  /** How often the own coordinate was reset to the origin. */
+  /** The number of times that the local coordinate was reset to the origin. */
   get resetCount(): number {
     return this.#client.stats.resets;
   }
 
-  /** The coordinate of a member, if known. The own one is always known. */
+  /** Returns a member's coordinate, if known. The local coordinate is always known. */
   coordinateOf(name: string): Coordinate | undefined {
     return name === this.#context.name ? this.#client.coordinate : this.#byName.get(name);
   }
@@ -88,14 +88,14 @@ export class CoordinateExchange {
     }
     const movedMs = estimatedRttSeconds(before, this.#client.coordinate) * 1_000;
     this.#context.measure("coordinate-moved-ms", movedMs);
-    // Only members of the table are kept, so this map cannot grow larger than the table.
+    // Cache only members that are in the registry, which bounds the size of the map.
     if (this.#context.registry.find(name) !== undefined) this.#byName.set(name, coordinate);
     if (nowMs - this.#recordedAtMs < RECORD_INTERVAL_MS) return;
     this.#recordedAtMs = nowMs;
     this.#context.snapshot?.recordCoordinate(this.#client.coordinate);
   }
 
-  /** A member was erased. */
+  /** Drops the cached state of a member that was removed from the registry. */
   forget(name: string): void {
     this.#byName.delete(name);
     this.#client.forget(name);

@@ -56,7 +56,9 @@ export type SerfErrorCode =
   /** The local member's name is empty, too long, or contains invalid characters. */
   | "invalid-name";
 
-/** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
+/**
+ * HashiCorp Serf's message prefix for a rejected response. Source: RPC specification §5.1, respond.
+ */
 export const RESPOND_ERROR_MESSAGES = "failed to respond to key query:";
 
 /** An operation of Serf failed. */

@@ -1,34 +1,37 @@
 /**
- * The user events, or the queries, that this member still has to send. Each is first sent in the order in which
- * it came, and then repeated as any other news.
+ * A broadcast queue for user events or queries. First transmissions are in FIFO order, and
+ * retransmissions go through a standard `TransmitLimitedQueue`.
  *
- * Deviation: the reference sends the longest and newest first, which reverses a burst.
+ * Deviation: HashiCorp Serf sends the longest and newest message first, which reverses a burst.
  *
- * Deviation: with eager gossip, a copy that comes back from another member counts as one transmission of our
- * own, except the first copy. News goes along a ring that reaches every member, so a copy that comes back shows
- * that the news is spreading. Where packets are lost, few copies come back, and this member sends all of its own.
+ * Deviation: with eager gossip, each received duplicate after the first counts as a local
+ * transmission. The broadcast tree reaches every member, so duplicates show that the message is
+ * spreading. Under packet loss few duplicates arrive, and this member retransmits in full.
  *
  * Source: Serf specification §7.
  */
 import { TransmitLimitedQueue, type TransmitLimitedQueueOptions } from "@x/gossip-broadcast";
 
-/** Remembered keys of repeated news. Beyond it all are forgotten, and one more copy is sent. */
+/** The size at which `#duplicateKeys` is cleared. Clearing costs one extra send per message. */
 export const DUPLICATE_KEY_LIMIT = 1_024;
 
-/** There is a *backlog* if this many messages have waited to be repeated, for this long. */
+/** The queue is backlogged once it has held `BACKLOG_COUNT` retransmissions for `BACKLOG_MS`. */
 const BACKLOG_COUNT = 64;
 const BACKLOG_MS = 2_000;
-/** To repeat more is useless: members of the reference refuse what is more than 512 Lamport times old. */
+/**
+ * The cap on queued retransmissions. HashiCorp Serf rejects messages more than 512 Lamport times
+ * old anyway.
+ */
 const RETRANSMIT_BACKLOG_LIMIT = 512;
 
-/** A queue of news in which each message is first sent in the order in which it came. */
+/** A broadcast queue that makes first transmissions in insertion order. */
 export class FifoBroadcastQueue {
-  /** By key, oldest first. */
+  /** Messages that have never been sent, by key, oldest first. */
   readonly #unsent = new Map<string, Uint8Array>();
   readonly #retransmits: TransmitLimitedQueue;
-  /** Keys of waiting messages of which a copy came back. */
+  /** The keys of queued messages for which a duplicate has been received. */
   readonly #duplicateKeys = new Set<string>();
-  /** When there were last few messages to repeat. */
+  /** The last time at which fewer than `BACKLOG_COUNT` retransmissions were queued. */
   #lastBacklogFreeMs = 0;
 
   constructor(options: TransmitLimitedQueueOptions) {
@@ -39,7 +42,7 @@ export class FifoBroadcastQueue {
     return this.#unsent.size + this.#retransmits.size;
   }
 
-  /** How many messages were in no packet yet. */
+  /** The number of messages that have never been sent. */
   get freshSize(): number {
     return this.#unsent.size;
   }
@@ -50,7 +53,7 @@ export class FifoBroadcastQueue {
     this.#unsent.set(key, payload);
   }
 
-  /** The message was sent for the first time, to this many members. */
+  /** Moves a message to the retransmit queue after its first transmission to `copies` members. */
   countAsSent(key: string, copies: number = 1): void {
     const payload = this.#unsent.get(key);
     if (payload === undefined) return;
@@ -59,7 +62,7 @@ export class FifoBroadcastQueue {
     this.#retransmits.countAsSent(key, copies);
   }
 
-  /** Another member sent us a copy. Ignored unless the message waits to be repeated. */
+  /** Counts a received duplicate. Has no effect unless the message awaits retransmission. */
   noteDuplicate(key: string): void {
     // The first copy does not count, since it may be the only one that arrived.
     if (!this.#retransmits.overhear(key, this.#duplicateKeys.has(key) ? 1 : 0)) {
@@ -70,7 +73,7 @@ export class FifoBroadcastQueue {
     this.#duplicateKeys.add(key);
   }
 
-  /** Takes messages for one packet: first those that were never sent, then others. */
+  /** Fills one packet with unsent messages first, then with retransmissions. */
   take(overheadBytes: number, limitBytes: number): Uint8Array[] {
     const { keys, payloads, freeBytes } = this.#peekFresh(overheadBytes, limitBytes);
     const repeated = this.#retransmits.take(overheadBytes, freeBytes);
@@ -85,7 +88,9 @@ export class FifoBroadcastQueue {
     return payloads;
   }
 
-  /** Drops messages until at most `keep` are left: first those that were sent most often, then the oldest. */
+  /**
+   * Drops messages until at most `keep` remain: the most transmitted first, then the oldest unsent.
+   */
   prune(keep: number): void {
     this.#retransmits.prune(Math.max(0, keep - this.#unsent.size));
     for (const key of this.#unsent.keys()) {
@@ -95,8 +100,9 @@ export class FifoBroadcastQueue {
   }
 
   /**
-   * In a lasting stream, the ring brings news faster than it can be repeated. Old messages would fill the queue
-   * and never get their turn. So each new one then takes the place of the one that was sent most often.
+   * Sheds retransmissions under sustained load, when messages arrive faster than they can be
+   * retransmitted. While the queue is backlogged, each new message evicts the most transmitted
+   * message, so that stale messages do not fill the queue.
    */
   limitBacklog(nowMs: number): void {
     const { size } = this.#retransmits;
@@ -120,7 +126,7 @@ export class FifoBroadcastQueue {
   ): { keys: string[]; payloads: Uint8Array[]; freeBytes: number } {
     const fresh = { keys: [] as string[], payloads: [] as Uint8Array[], freeBytes: limitBytes };
     for (const [key, payload] of this.#unsent) {
-      // A shorter message that would still fit must not overtake this one.
+      // Stop at the first message that does not fit, to preserve FIFO order.
       if (payload.length + overheadBytes > fresh.freeBytes) break;
       fresh.freeBytes -= payload.length + overheadBytes;
       fresh.keys.push(key);

@@ -1,11 +1,11 @@
 /**
- * A decentralised cluster: members with tags, user events, queries, key rotation and network
- * coordinates, on the wire of HashiCorp Serf.
+ * Decentralised cluster membership with tags, user events, queries, key rotation and network
+ * coordinates. Wire-compatible with HashiCorp Serf.
  *
- * This entry point is the pure core, for simulators and for transports of your own. Programs on
- * Node.js use `@x/serf/node`. Read the sources in this order: `serf.ts` (connects the parts),
- * `membership.ts` and `member-registry.ts` (the members and their status), `user-event.ts`,
- * `query-sender.ts` (asking), `query-responder.ts` (answering), `broadcast-queues.ts` (what is sent next).
+ * This entry point is the sans-I/O core, for simulators and custom transports. Node.js applications
+ * use `@x/serf/node`. To read the source, start with `serf.ts`, which wires up the components.
+ * Continue with `membership.ts`, `member-registry.ts`, `user-event.ts`, `query-sender.ts`,
+ * `query-responder.ts` and `broadcast-queues.ts`.
  *
  * @packageDocumentation
  */

@@ -1,5 +1,6 @@
 /**
- * Queries that members answer without their users. Their names start with `_serf_`.
+ * Handles internal queries, whose names start with `_serf_` and which never reach the application.
+ * The counterpart in HashiCorp Serf is `internal_query.go`.
  *
  * Source: Serf specification §11.
  */
@@ -19,7 +20,7 @@ import { encodeSerfMessage } from "./wire/message-codec.ts";
 
 const KEY_OPERATIONS = Object.keys(KEY_QUERIES) as KeyOperation[];
 
-/** Answers internal queries, and passes the others to the user. */
+/** Responds to internal queries, and delivers all other queries to the application. */
 export class InternalQueries {
   readonly #context: SerfContext;
   readonly #pipeline: DeliveryPipeline;
@@ -34,7 +35,7 @@ export class InternalQueries {
   /** Receives every delivered query. */
   receive(query: DeliveredQuery, nowMs: number): void {
     const { name, lamportTime } = query.message;
-    // A direct query has not used its time up, so the snapshot must not hear of that.
+    // A direct query does not consume a Lamport time, so its time is not saved in the snapshot.
     const isRecorded = !isDirect(query.message);
     if (!name.startsWith(INTERNAL_QUERY_PREFIX)) {
       if (isRecorded) this.#pipeline.raise(eventOf(query, nowMs), nowMs);
@@ -45,7 +46,7 @@ export class InternalQueries {
     try {
       this.#respond(query, nowMs);
     } catch (error) {
-      // A foreign query may have a deadline in the past, or allow only answers that are too short.
+      // Responding can fail if the query's deadline has passed or the response is too large.
       if (!(error instanceof SerfError)) throw error;
       const asker = requesterOf(query.message)?.endpoint;
       this.#context.report({ kind: "answer-failed", query: name, asker, message: error.message });
@@ -57,7 +58,7 @@ export class InternalQueries {
     const operation = KEY_OPERATIONS.find((known) => KEY_QUERIES[known] === name);
     if (operation !== undefined) return this.#keys.answer(operation, query, nowMs);
     if (name === "_serf_conflict") return this.#respondToConflict(query, nowMs);
-    // The ack of a ping was the whole answer.
+    // A ping needs only the ack, which is sent separately.
     if (name !== "_serf_ping") this.#context.report({ kind: "internal-query-unknown", name });
   }
 

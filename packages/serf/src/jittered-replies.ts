@@ -1,12 +1,12 @@
-/** Acks and answers that wait, so that they do not reach the asker together with all others (`jitter.ts`). */
+/** Delays acks and responses by a jitter (`jitter.ts`), so that they do not flood the requester. */
 import type { TimerTable } from "@x/swim/core/internal";
 
-/** Beyond this many, replies leave at once. */
+/** The maximum number of delayed replies. Further replies are sent immediately. */
 export const JITTERED_REPLY_LIMIT = 1_024;
 
 type Send = (nowMs: number) => void;
 
-/** Sends each reply at its time, or earlier if the member goes away. */
+/** Sends each reply after its delay, or earlier if this member leaves or shuts down. */
 export class JitteredReplies {
   readonly #timers: TimerTable;
   /** Oldest first. */
@@ -28,7 +28,7 @@ export class JitteredReplies {
     });
   }
 
-  /** Sends all that wait. Later ones do not wait. */
+  /** Flushes all delayed replies. Later replies are sent immediately. */
   close(nowMs: number): void {
     this.#isClosed = true;
     for (const send of this.#waiting) send(nowMs);

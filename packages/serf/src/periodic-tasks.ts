@@ -1,15 +1,17 @@
-/** What a member does from time to time, without a call or a message. */
+/** Background maintenance: reaping, queue depth checks, and saving the member clock. */
 import type { Reaper } from "./members/reaper.ts";
 import type { SerfContext } from "./serf-context.ts";
 
-/** How soon a new time of the member clock is recorded in the snapshot. Source: Serf specification §14. */
+/**
+ * The delay before a changed member clock is saved to the snapshot. Source: Serf specification §14.
+ */
 const SNAPSHOT_CLOCK_INTERVAL_MS = 500;
 
 /** The regular timers of one member. */
 export class PeriodicTasks {
   readonly #context: SerfContext;
   readonly #reaper: Reaper;
-  /** The member clock as the snapshot has it; `undefined` while a timer waits to record it. */
+  /** The last saved value of the member clock, or `undefined` while a save is scheduled. */
   #recordedTime: bigint | undefined = 0n;
 
   constructor(context: SerfContext, reaper: Reaper) {
@@ -26,7 +28,7 @@ export class PeriodicTasks {
     });
   }
 
-  /** Sets a timer only if the clock has moved, so that an idle member does not wake up for it. */
+  /** Schedules a save only if the clock has changed, to avoid waking an idle member. */
   recordClockSoon(): void {
     const { clocks, nowMs, snapshot, timers } = this.#context;
     if (snapshot === undefined) return;

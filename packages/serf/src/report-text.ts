@@ -145,7 +145,9 @@ const TEXTS: ReportTexts<SerfReport> = {
   "shut-down": (report) => `Stopped (${report.reason})`,
 };
 
-/** The remedy in this message is an option in an application, but a flag in the agent. */
+/**
+ * Formats the `address-misleads` warning. `setting` is the library option or agent flag to suggest.
+ */
 export function misleadingAddressText(
   { endpoint, name }: Extract<SerfReport, { kind: "address-misleads" }>,
   setting: string,

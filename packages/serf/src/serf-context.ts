@@ -1,7 +1,7 @@
 /**
- * What the parts of one Serf share, and what a Serf needs from outside.
+ * The state shared by the components of one `Serf`, and the dependencies injected into it.
  *
- * A part knows this context and the parts passed to it, never `serf.ts`.
+ * Components depend on this context and on their constructor arguments, never on `serf.ts`.
  */
 import type { Directive, Swim, SwimEnvironment, SwimReport } from "@x/swim";
 import { ReportLimit, TimerTable } from "@x/swim/core/internal";
@@ -51,7 +51,7 @@ export interface CallPosition {
 export interface SnapshotPort {
   /** @param memberTime - the member clock, which is written too if it has changed. */
   record(event: SerfEvent | QuerySighting, memberTime: LamportTime): void;
-  /** Called every half second. */
+  /** Records the member clock. Called within half a second after the clock changes. */
   recordClock(memberTime: LamportTime): void;
   recordCoordinate(coordinate: Coordinate): void;
   /** Records that a member known before the restart is no longer expected. */
@@ -78,7 +78,7 @@ export interface SnapshotPort {
   recordLeave(settled: () => void): void;
 }
 
-/** A port with every method, as all parts of the core use it. */
+/** A `SnapshotPort` with all optional methods filled in, for use inside the core. */
 export type SnapshotRecorder = Required<SnapshotPort>;
 
 /** The state recovered from the snapshot after a restart. */
@@ -87,7 +87,10 @@ export interface RecoveredState {
   readonly alive: ReadonlyMap<string, string>;
   /** Like `alive`, but for failed members. */
   readonly failed: ReadonlyMap<string, string>;
-  /** By name: the time since a member failed or went missing, including downtime. Without it, the timeout starts again. */
+  /**
+   * Milliseconds since each member failed or went missing, including local downtime. If a member
+   * has no entry, its reconnect timeout restarts.
+   */
   readonly absentForMs?: ReadonlyMap<string, number> | undefined;
   readonly lamportTime: LamportTime;
   readonly eventLamportTime: LamportTime;
@@ -120,8 +123,8 @@ export interface SerfEnvironment extends SwimEnvironment {
    */
   measure?(quantity: SerfQuantity, value: number, subject?: string): void;
   /**
-   * Writes the keyring file, primary first. `settled` is called once, with the error text if it
-   * failed. The keyring changes only after a success. Absent: there is no such file.
+   * Writes the keyring file, primary key first. It must call `settled` once, with an error message
+   * on failure. The keyring changes only on success. Omit it if there is no keyring file.
    */
   saveKeyring?(keys: readonly Uint8Array[], settled: (failure?: string) => void): void;
   /**
@@ -229,7 +232,7 @@ export class SerfContext {
     return this.#state;
   }
 
-  /** A member that leaves or stops first sends the replies that wait. */
+  /** Leaving or shutting down first flushes the replies that are delayed by jitter. */
   set state(state: InstanceState) {
     if (state !== "alive") this.replies.close(this.nowMs);
     this.#state = state;
@@ -246,7 +249,10 @@ export class SerfContext {
         : new ClusterLineage(restored, "restored"));
   }
 
-  /** Whether this member gives its events serials, and repairs. If not, it handles events as the reference does. */
+  /**
+   * Whether event IDs and anti-entropy are enabled. If not, events are handled as in HashiCorp
+   * Serf.
+   */
   get usesEventIds(): boolean {
     return this.options.swim.eagerGossip;
   }
@@ -259,7 +265,9 @@ export class SerfContext {
     this.environment.measure?.(quantity, value, subject);
   }
 
-  /** Takes in a Lamport time, and reports a jump. @returns whether the time is believed. */
+  /**
+   * Witnesses a Lamport time and reports implausible jumps. Returns whether the time was accepted.
+   */
   witness(
     clock: keyof Clocks,
     lamportTime: LamportTime,
@@ -285,7 +293,10 @@ export class SerfContext {
     this.report({ kind: "events-lost", cause, count, ...detail });
   }
 
-  /** Reports that other members can cause are limited per second. Suppressed ones are counted. */
+  /**
+   * Emits a report. Kinds that peers can trigger are rate-limited, and suppressed reports are
+   * counted.
+   */
   report(report: SerfReport): void {
     for (const passed of this.#reportLimit.pass(report, this.nowMs)) this.outbox.report(passed);
   }

@@ -16,7 +16,7 @@ export type MemberEventKind =
 /** A membership change that affects one or more members. */
 export interface MemberEvent {
   readonly kind: MemberEventKind;
-  /** At least one. There can be several only with coalescing. */
+  /** The affected members. There is exactly one unless coalescing is enabled. */
   readonly members: readonly Member[];
 }
 
@@ -42,7 +42,10 @@ export interface QueryEvent {
    * response can then be up to 96 KiB.
    */
   readonly isDirect?: boolean;
-  /** @internal `true` if copies of the answer go through other members. These take only a short one. */
+  /**
+   * @internal `true` if the response is also relayed through peers, which requires a small
+   *   response.
+   */
   readonly wantsRelays?: boolean;
   /** Milliseconds from delivery until the response deadline. */
   readonly timeoutMs: number;

@@ -1,5 +1,5 @@
 /**
- * All options of Serf, with the defaults of the reference.
+ * Serf's options. The defaults follow `DefaultConfig` in HashiCorp Serf's `config.go`.
  *
  * `resolveSerfOptions` fills in the defaults, checks every range and freezes the result, so the
  * core does not check its options again. Options of the membership layer are under `swim`.
@@ -32,7 +32,7 @@ export const SERF_PROTOCOL_MAX = 5;
 /** The maximum value of `userEventSizeLimit`. Source: Serf specification §9. */
 export const USER_EVENT_BYTES_HARD_LIMIT = 9_216;
 
-/** How long events wait to be coalesced. If one of them is 0, coalescing is off. */
+/** The timing of event coalescing. Setting either period to 0 disables coalescing. */
 export interface CoalescePeriods {
   /** The maximum time from the first event of a batch to its delivery, in milliseconds. */
   readonly coalescePeriodMs: number;
@@ -261,7 +261,7 @@ export interface SerfOptionsInput extends Partial<Omit<SerfOptions, "name" | "sw
 }
 
 /**
- * The options with all defaults applied. A program that lists all fields may leave out newer ones.
+ * The options with all defaults applied, including the fields that `SerfOptions` leaves optional.
  */
 export type ResolvedSerfOptions = SerfOptions &
   Required<Pick<SerfOptions, "partitionShare" | "seedRetryMs">> & {
@@ -270,7 +270,7 @@ export type ResolvedSerfOptions = SerfOptions &
 
 type Settings = Omit<ResolvedSerfOptions, "name" | "tags" | "swim">;
 
-/** Option → default, least and greatest value. */
+/** The `[default, minimum, maximum]` of each numeric option. */
 const NUMERIC_OPTIONS = {
   broadcastTimeoutMs: [5_000, 1, Infinity],
   leavePropagateDelayMs: [1_000, 0, Infinity],
@@ -321,7 +321,7 @@ export const DEFAULTS: Settings = {
 
 const { callback, flag, record, text, unchecked } = argumentKinds;
 
-/** The type of every option. The ranges of numbers are below. */
+/** The expected type of each option. `checkBounds` validates the numeric ranges. */
 export const serfOptionKinds: Readonly<Record<string, ArgumentKind>> = {
   ...Object.fromEntries(
     Object.entries(DEFAULTS).map(([name, value]) => [
@@ -358,7 +358,8 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   checkBounds(settings);
   const nameProblem = validateMemberName(input.name, settings.validateNames);
   if (nameProblem !== undefined) throw new SerfError("invalid-name", nameProblem);
-  // Serf reconnects to failed members itself. SWIM's list would also keep those that were force-left.
+  // Disable SWIM's lost-member retries by default. Serf reconnects to failed members itself, and
+  // SWIM would keep retrying members after a force-leave.
   const wantsLostMembers =
     (swim.lostMemberLimit ?? swim.lostMemberRetryMs ?? swim.lostMemberTimeoutMs) !== undefined;
   const swimOptions = resolveSwimOptions({
@@ -386,7 +387,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   return Object.freeze(resolved);
 }
 
-/** Encodes tags. @throws {SerfError} `tags-too-large`, with the reference's text. */
+/** Encodes tags. @throws {SerfError} `tags-too-large`, with HashiCorp Serf's message. */
 export function encodeTagsWithinLimit(tags: TagsInput, protocolVersion: number): Uint8Array {
   const meta = encodeTags(normaliseTags("tags", tags), protocolVersion);
   if (meta.length > TAG_BYTES_LIMIT) {
@@ -398,7 +399,10 @@ export function encodeTagsWithinLimit(tags: TagsInput, protocolVersion: number):
   return meta;
 }
 
-/** The reference's texts do not name the option, so the `cause` of those errors does. */
+/**
+ * Validates numeric ranges. Errors that use HashiCorp Serf's wording give the option's name in
+ * `cause`.
+ */
 function checkBounds(settings: Settings): void {
   const { protocolVersion, userEventSizeLimit } = settings;
   const range = `Must be in range: [${SERF_PROTOCOL_MIN}, ${SERF_PROTOCOL_MAX}]`;

@@ -11,7 +11,7 @@ import type { Member } from "./member.ts";
 import type { LamportTime } from "./serf-event.ts";
 import type { WireErrorCode } from "@x/swim/wire";
 
-/** One of the three broadcast queues. Own leaves and force-leaves count as intents. */
+/** One of the three broadcast queues. Local leaves and force-leaves count as intents. */
 export type QueueName = "intent" | "event" | "query";
 
 /** A membership change, as named in the log. */
@@ -23,14 +23,17 @@ export type ReceivedKind = "leave" | "join" | "user-event" | "query" | "query-re
 /**
  * Why user events are lost.
  *
- * - `missed`: events of others have not arrived, and no member that was asked has them any more.
- * - `unsent`: this member has left or shut down, and no other member is known to have these own events.
+ * - `missed`: events from peers never arrived, and the members that were asked no longer have them.
+ * - `unsent`: this member left or shut down before any peer was known to have received its events.
  */
 export type LossCause = "missed" | "unsent";
 
 /** A diagnostic report emitted by `Serf`. `serfReportLevel` returns the log level. */
 export type SerfReport = Readonly<
-  /** "EventMemberJoin: bar 127.0.0.1". `forced`: caused by a force-leave. */
+  /**
+   * A membership change, logged as "EventMemberJoin: bar 127.0.0.1". `isForced` marks a
+   * force-leave.
+   */
   | { kind: "member-changed"; change: MemberChange; member: Member; isForced: boolean }
   /** The member failed and was alive again within the flap timeout. */
   | { kind: "member-flapped"; member: Member }
@@ -249,8 +252,8 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
 };
 
 /**
- * Reports that others can cause without limit, so their rate is limited. Those that are counted
- * anyway and appear only in the debug log are not in this list.
+ * The reports that are rate-limited because peers can trigger them at will. Debug-level reports
+ * that feed counters are exempt.
  */
 export const rateLimitedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",

@@ -1,11 +1,12 @@
 /**
- * One member of a Serf cluster, as a pure state machine.
+ * One member of a Serf cluster as a sans-I/O state machine. The counterpart in HashiCorp Serf is
+ * `serf.go`.
  *
- * It owns the SWIM core, is its delegate, and forwards its packets and streams. It turns SWIM's
- * events into members with tags, and adds user events, queries, keys and coordinates. Like every
- * core it has no clock and no socket: each call takes the time, and results come by callback.
+ * `Serf` wraps the SWIM core and acts as its delegate. It adds tags, user events, queries, key
+ * rotation and coordinates. It has no clock or socket: each call takes the current time, and
+ * results are returned through callbacks.
  *
- * This file creates and connects the parts; each part has its own file. Read next: `membership.ts`,
+ * This file only creates and wires up the components. Read next: `membership.ts`,
  * `message-dispatcher.ts`, `query-sender.ts`, `query-responder.ts`.
  * Source: the whole Serf specification.
  */
@@ -123,7 +124,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#leaves = new LeaveCoordinator(context, membership, this.#userEvents);
     this.#periodicTasks = new PeriodicTasks(context, new Reaper(context, membership, intents));
     this.keys = new KeyManager(context, this.#queries);
-    // Delayed, since the vote may end while SWIM handles a message.
+    // Defer the shutdown, because the vote may end while SWIM is still handling a message.
     const loseName = (nowMs: number): void =>
       void context.timers.set(nowMs, (atMs) => this.#stop("name-conflict", atMs));
     const parts: DelegateParts = {
@@ -175,7 +176,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * @param options - with `isPolled`, the caller retries the addresses that do not answer. Otherwise this member does.
+   * Joins a cluster through the given seeds.
+   *
+   * @param options - set `isPolled` if the caller retries unreachable seeds itself.
    * @param settled - receives how many addresses answered.
    * @throws {SerfError} `not-alive`.
    */
@@ -251,7 +254,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#userEvents.rateLimiter.waitForRoom(settled);
   }
 
-  /** @throws {SerfError} `query-unsupported`, `query-too-large`, `query-limit`. */
+  /**
+   * Sends a query, and passes its acks and responses to `listener`.
+   * @throws {SerfError} `query-unsupported`, `query-too-large`, `query-limit`.
+   */
   query(
     name: string,
     payload: Payload | undefined,
@@ -305,7 +311,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#context.registry.revision;
   }
 
-  /** The watcher is called during each change, so it must only take a note. @internal */
+  /**
+   * Subscribes to member changes. The watcher runs mid-update, so it must defer any real work.
+   * @internal
+   */
   watchMembers(watcher: MemberWatcher): () => void {
     return this.#context.registry.watch(watcher);
   }
@@ -324,7 +333,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   missingMembers(): readonly MissingMember[] {
     return this.#context.missing.list();
   }
-  /** Takes a member off that list, and out of the snapshot. @internal */
+  /** Removes a member from `missingMembers` and from the snapshot. @internal */
   giveUpMissing(name: string): void {
     this.#context.missing.giveUp(name);
   }
@@ -355,7 +364,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#context.queues.depth(queue);
   }
 
-  /** The timeout of a query that sets none. */
+  /** Returns the default query timeout in milliseconds. */
   defaultQueryTimeoutMs(): number {
     return this.#queries.defaultTimeoutMs();
   }

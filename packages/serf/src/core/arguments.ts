@@ -1,4 +1,4 @@
-/** Checks the arguments of callers, as `@x/swim` does, and also tags. */
+/** Runtime argument validation: the checks of `@x/swim`, plus a check for tags. */
 import { argumentKinds, checkArgument, shownValue } from "@x/swim/core/internal";
 import type { Tags } from "../member.ts";
 
@@ -14,7 +14,7 @@ export {
 /** The accepted input formats for tags. */
 export type TagsInput = Tags | ReadonlyMap<string, string>;
 
-/** Tags as a plain object. @throws {TypeError} naming the argument, unless every value is text. */
+/** Converts tags to a plain object. @throws {TypeError} if a value is not a string. */
 export function normaliseTags(name: string, tags: TagsInput): Tags {
   const isPlain = isRecord(tags) && !(Symbol.iterator in tags);
   if (!isPlain && !isMap(tags)) {
@@ -32,7 +32,7 @@ export function normaliseTags(name: string, tags: TagsInput): Tags {
   return plain as Tags;
 }
 
-/** Also true for a `Map` of another realm, as in some test runners. */
+/** Unlike `instanceof`, also recognises a `Map` from another realm, such as a test sandbox. */
 function isMap(value: unknown): value is ReadonlyMap<string, unknown> {
   return Object.prototype.toString.call(value) === "[object Map]";
 }

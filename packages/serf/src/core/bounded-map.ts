@@ -1,6 +1,9 @@
-/** Maps that forget their oldest entry when they are full. */
+/** Size-limited maps with FIFO eviction. */
 
-/** Sets an entry. A key that is present keeps its place. */
+/**
+ * Sets an entry and evicts the oldest entry if the map exceeds `limit`. Updating an existing key
+ * does not change the eviction order.
+ */
 export function setBounded<Key, Value>(
   map: Map<Key, Value>,
   key: Key,

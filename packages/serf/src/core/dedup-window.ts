@@ -1,27 +1,29 @@
 /**
- * Decides whether a query is new, for a window of recent Lamport times.
+ * Sliding-window deduplication of queries, like `queryBuffer` in HashiCorp Serf's `serf.go`.
  *
- * The window is a ring with one slot for each recent Lamport time. A slot holds everything seen at
- * that time. Different items may share a time; the same item at the same time is delivered once.
- * Items older than the window are refused, since nobody knows any more whether they were seen.
+ * The window is a ring buffer with one slot per recent Lamport time. Each slot holds the keys of
+ * all items seen at that time. Items older than the window are rejected, because they can no longer
+ * be checked for duplicates.
  *
- * Deviation: the reference limits the number of times, but not how much one time may hold. Here all
- * items together have a `weightLimit`. To free memory the oldest times are forgotten and refused
- * from then on, so nothing is delivered twice.
+ * Deviation: HashiCorp Serf limits the number of slots but not their size. Here `weightLimit`
+ * bounds the total. When the limit is reached, the oldest slots are evicted and their Lamport times
+ * are rejected from then on, so nothing is delivered twice.
  *
  * Source: Serf specification §10.2.
  */
 import type { LamportTime } from "../serf-event.ts";
 
 /**
- * Only a `new` item is delivered and passed on. `before-minimum`: older than what this member wants
- * to hear. `too-old`: older than the window or what was forgotten. `full`: no memory left for this
- * time.
+ * The result of `admit`. Only a `new` item is delivered and rebroadcast.
+ *
+ * - `before-minimum`: the item predates the time passed to `raiseMinimumTime`.
+ * - `too-old`: the item predates the window, or its slot was evicted.
+ * - `full`: the item does not fit within the weight limit.
  */
 export type DedupVerdict = "new" | "duplicate" | "before-minimum" | "too-old" | "full";
 
 export interface WindowLimits {
-  /** How many Lamport times are remembered; the reference's QueryBuffer, 512. */
+  /** The number of Lamport times in the window. HashiCorp Serf's `QueryBuffer` defaults to 512. */
   readonly slotCount: number;
   /** Limit for the total weight of all remembered items. */
   readonly weightLimit: number;
@@ -57,7 +59,7 @@ export class DedupWindow<Item> {
     this.#keyOf = keyOf;
     this.#weigh = weigh;
     this.#slotCount = BigInt(slotCount);
-    // A loop, because `Array.from` is twenty times slower until the code is compiled.
+    // Use a loop, because `Array.from` is twenty times slower before JIT compilation.
     for (let slot = 0; slot < slotCount; slot += 1) this.#slots.push(undefined);
   }
 
@@ -66,12 +68,12 @@ export class DedupWindow<Item> {
     return this.#weight;
   }
 
-  /** Refuses everything earlier than `lamportTime` from now on; never lowers the minimum. */
+  /** Rejects items earlier than `lamportTime` from now on. The minimum never decreases. */
   raiseMinimumTime(lamportTime: LamportTime): void {
     if (lamportTime > this.#minimumTime) this.#minimumTime = lamportTime;
   }
 
-  /** Decides about an item, and remembers a new one. `clockTime` is later than `lamportTime`. */
+  /** Classifies an item and records it if it is new. `clockTime` must exceed `lamportTime`. */
   admit(lamportTime: LamportTime, item: Item, clockTime: LamportTime): DedupVerdict {
     if (lamportTime < this.#minimumTime) return "before-minimum";
     if (lamportTime < clockTime - this.#slotCount) return "too-old";
@@ -91,7 +93,7 @@ export class DedupWindow<Item> {
     return "new";
   }
 
-  /** Forgets times earlier than `lamportTime`, oldest first, until `weight` more fits. */
+  /** Evicts slots earlier than `lamportTime`, oldest first, until an item of this weight fits. */
   #makeRoom(weight: number, lamportTime: LamportTime): boolean {
     while (this.#weight + weight > this.#weightLimit) {
       let oldestTime = lamportTime;

@@ -1,11 +1,11 @@
 /** How much memory an event needs, for queues that are limited in bytes. */
 
-/** The objects of an event besides its name and payload, roughly. */
+/** The approximate memory overhead of an event, excluding its name and payload. */
 const OVERHEAD_BYTES = 192;
 
 /**
- * The approximate memory of an event while it waits in a queue. An event about members has only the overhead,
- * because the member table has the members anyway.
+ * Estimates the memory used by a queued event, in bytes. A member event counts only as the fixed
+ * overhead, because its member objects are shared with the member table.
  *
  * @example
  * eventBytes({ name: "deploy", payload: new Uint8Array(100) }); // => 298

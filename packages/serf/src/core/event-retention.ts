@@ -1,8 +1,10 @@
-/** How long a member keeps what it knows of user events. All members must agree on these times. */
+/** The retention periods for user events. All members must use the same values. */
 
-/** Every event is remembered for this long, if there is room. So a missing one is awaited for no longer. */
+/**
+ * How long events are retained, memory permitting. This also limits the wait for a missing event.
+ */
 export const EVENT_RETENTION_MS = 60_000;
-/** So long after the last event of a run, none of its events is fetched any more. */
+/** Once a sender session has been idle for this long, its events are no longer fetched. */
 export const FETCH_HORIZON_MS: number = 50 * 60_000;
-/** So long after its last event a run is listed (`events/session-table.ts`). */
+/** How long a sender session stays active after its last event (`events/session-table.ts`). */
 export const SESSION_ACTIVE_MS = 3_600_000;

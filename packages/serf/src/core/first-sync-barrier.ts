@@ -1,19 +1,21 @@
 /**
- * The moment at which this member first merges the state of another one.
+ * A barrier that holds outbound events and queries until the first sync (the first push/pull).
  *
- * Before it, its clocks know nothing of the cluster, and others may take its messages for old ones. So a member that
- * was told where to join lets its events and queries wait for this moment.
+ * Until then, the local Lamport clocks lag behind the cluster, so peers could discard this member's
+ * messages as stale. The barrier applies only once a join has been requested.
  *
- * Deviation: the reference sends at once.
+ * Deviation: HashiCorp Serf sends immediately.
  */
 import type { TimerTable } from "@x/swim/core/internal";
 
-/** Events wait for the first meeting for this long at most. */
+/** The maximum time that events are held for the first sync. */
 export const MAX_HOLD_MS = 5_000;
-/** News of a member needs a moment to reach all others. An event of that moment counts as sent after they met. */
+/**
+ * The time allowed for a join to propagate. Events within this margin count as sent after the join.
+ */
 export const JOIN_PROPAGATION_MS = 2_000;
 
-/** Knows whether this member has met its cluster, and until when its messages wait for that. */
+/** Tracks whether the first sync has happened, and how long messages must wait for it. */
 export class FirstSyncBarrier {
   readonly #timers: TimerTable;
   readonly #waiters = new Set<() => void>();
@@ -24,29 +26,31 @@ export class FirstSyncBarrier {
     this.#timers = timers;
   }
 
-  /** When it was; `undefined` until then. */
+  /** The time of the first sync, or `undefined` if it has not happened yet. */
   get atMs(): number | undefined {
     return this.#atMs;
   }
 
-  /** Whether this member was told where to join, and has met nobody yet. */
+  /** Whether a join was requested and the first sync is still pending. */
   get isAwaited(): boolean {
     return this.#joinRequestedMs !== undefined && this.#atMs === undefined;
   }
 
-  /** Until when events wait; -Infinity unless the meeting is awaited. */
+  /** The time until which events are held, or -Infinity if no first sync is pending. */
   get holdsUntilMs(): number {
     return this.#atMs === undefined
       ? (this.#joinRequestedMs ?? -Infinity) + MAX_HOLD_MS
       : -Infinity;
   }
 
-  /** This member was told where to join. Only the first call counts. */
+  /** Starts the hold period when a join is requested. Later calls have no effect. */
   expectJoin(nowMs: number): void {
     this.#joinRequestedMs ??= nowMs;
   }
 
-  /** @param settled - called once: after the meeting or at the deadline, and at once if none is awaited. */
+  /**
+   * Calls `settled` once, at the first sync or the deadline, or immediately if no sync is pending.
+   */
   wait(deadlineMs: number, settled: (timedOut: boolean) => void): void {
     if (!this.isAwaited) return settled(false);
     const waiter = this.#timers.waitFor(deadlineMs, (timedOut) => {
@@ -56,7 +60,7 @@ export class FirstSyncBarrier {
     this.#waiters.add(waiter);
   }
 
-  /** The state of another member has been merged. */
+  /** Releases the barrier after a peer's state has been merged. */
   markSynced(nowMs: number): void {
     this.#atMs ??= nowMs;
     for (const waiter of this.#waiters) waiter();

@@ -1,11 +1,11 @@
 /**
- * A Lamport clock. Its value is the next time to use, and is always later than every time this
- * member has believed.
+ * A Lamport clock with overflow protection. Its value is the next time to use. The counterpart in
+ * HashiCorp Serf is `lamport.go`.
  *
- * Deviation: the reference accepts any time. One message with time 2^64 − 1 wraps its clock to 0,
- * and from then on the other members ignore its news as too old. Here all members believe every
- * time up to `FREE_TIME`, wherever their own clock stands, so a jump cannot divide them. Above it a
- * clock moves only in steps that are too small ever to reach the end.
+ * Deviation: HashiCorp Serf accepts any time, so one message with time 2^64 − 1 wraps its clock to
+ * 0, and peers then ignore its messages as stale. Here every member accepts all times up to
+ * `MAX_UNCHECKED_TIME`, regardless of its own clock, so that a jump cannot split the cluster. Above
+ * that value, the clock advances only in steps too small to cause an overflow in practice.
  * Source: Serf specification §20 item 20.
  *
  * Source: Serf specification §4; Lamport, "Time, Clocks, and the Ordering of Events", 1978.
@@ -14,20 +14,26 @@ import type { LamportTime } from "../serf-event.ts";
 
 /** The greatest Lamport time. */
 export const MAX_LAMPORT_TIME: LamportTime = 2n ** 64n - 1n;
-/** No honest count is this far ahead: it takes eight years at 4,000 messages a second. */
+/** Larger jumps are implausible: counting this far takes eight years at 4,000 messages a second. */
 export const CLOCK_JUMP_THRESHOLD: bigint = 2n ** 40n;
-/** Times up to this one are always believed. */
+/** Times up to this value are always accepted. */
 export const MAX_UNCHECKED_TIME: LamportTime = 2n ** 62n;
-/** The longest step above `FREE_TIME`. It takes 2^38 of them to reach `IMPOSSIBLE_TIME`. */
+/**
+ * The largest step above `MAX_UNCHECKED_TIME`. Reaching `IMPOSSIBLE_TIME` takes 2^38 such steps.
+ */
 export const STEP_LIMIT: bigint = 2n ** 24n;
-/** The same for a message that is not passed on. It is well within the times for which queries are remembered. */
+/** The step limit for messages that are not gossiped. It is well within the query dedup window. */
 const UNICAST_STEP_LIMIT = 64n;
-/** A clock that others have moved stays below this time. A snapshot with such a time is not believed. */
+/**
+ * Times at or above this value are rejected, whether they come from a peer or from the snapshot.
+ */
 export const IMPOSSIBLE_TIME: LamportTime = 2n ** 63n;
-/** A member that joins takes its cluster's times up to here, which leaves room for steps. */
+/**
+ * The highest time that a joining member adopts from its cluster. It leaves room for later steps.
+ */
 const MAX_JOIN_TIME: LamportTime = (MAX_UNCHECKED_TIME + IMPOSSIBLE_TIME) / 2n;
 
-/** What has brought a time. */
+/** Where a witnessed time came from. See `LamportClock.witness`. */
 export type TimeSource = "message" | "private" | "state" | "join";
 
 /** One of the three clocks of a member: of intents, of user events, or of queries. */
@@ -46,12 +52,13 @@ export class LamportClock {
   }
 
   /**
-   * To be later than a time of another member.
+   * Advances the clock past a time received from a peer.
    *
-   * @param source - `join`: the answer to an own join. `state`: any other push/pull. It reaches only one member, so it
-   *   takes no steps: they would carry that member away from the others. `private`: a message that is not passed on.
-   *   For the same reason it takes only a step that the others can follow.
-   * @returns whether the time is believed.
+   * @param source - matters only above `MAX_UNCHECKED_TIME`, where a message that reaches a single
+   *   member must not move that member's clock far ahead of the cluster. `private` (a message that
+   *   is not gossiped) allows only a small step. `join` (the response to a local join) allows a
+   *   jump to `MAX_JOIN_TIME`. `state` (any other push/pull) does not advance the clock.
+   * @returns whether the time was accepted.
    */
   witness(seen: LamportTime, source: TimeSource = "message"): boolean {
     if (seen < this.#time) return true;

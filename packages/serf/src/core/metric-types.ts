@@ -1,15 +1,11 @@
-/**
- * Measured numbers for the metrics of the surrounding program.
- *
- * Read first: `metric-types.ts` of the membership layer.
- */
+/** The metrics reported to the application. They extend `metric-types.ts` in `@x/swim`. */
 import type { SwimQuantity, TrafficQuantity } from "@x/swim";
 
 /** The metrics emitted by Serf. Events count 1 each. */
 export type SerfQuantity =
   | SwimQuantity
   | TrafficQuantity
-  /** Size of a message of this layer, for each packet that carried it. */
+  /** The size of a Serf message in bytes, sampled once per packet that carries the message. */
   | "message-received-bytes"
   | "message-sent-bytes"
   /**

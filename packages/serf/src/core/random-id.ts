@@ -1,14 +1,14 @@
-/** Ids of runs and clusters. */
+/** Generates random IDs for sender sessions and clusters. */
 import { ID_SPAN } from "../wire/session-codec.ts";
 
-/** A number from 1 to below `ID_SPAN`. Members with different names get different ones even from one seed. */
+/** Returns an ID in [1, `ID_SPAN`). Mixing in the name separates members that share a PRNG seed. */
 export function randomId(name: string, random: () => number): number {
   const hash = nameHash(name);
   const half = (): number => murmurMix(hash, Math.floor(random() * 2 ** 32));
   return (half() * 2 ** 16 + (half() >>> 16)) % ID_SPAN || 1;
 }
 
-/** 32 bits. Events name their sender with it, so it must never change. */
+/** Returns a 32-bit hash. It identifies an event's sender on the wire, so it must never change. */
 export function nameHash(name: string): number {
   let hash = 0;
   for (let index = 0; index < name.length; index += 1)

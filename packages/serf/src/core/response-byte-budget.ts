@@ -1,21 +1,21 @@
-/** Limits the bytes that other members can make this one send, with a question that is much shorter than its answer. */
+/** Rate-limits response bytes with token buckets, to bound the amplification of small requests. */
 import { TokenBucket } from "@x/swim/core/internal";
 import { setBounded } from "./bounded-map.ts";
 
-/** For one member, and for all together. */
+/** The rate limit per requester. `BYTES_PER_SECOND` is the limit across all requesters. */
 export const MEMBER_BYTES_PER_SECOND: number = 2 * 1_048_576;
 export const BYTES_PER_SECOND: number = 8 * 1_048_576;
-/** A budget saves up the bytes of this time at most. */
+/** The burst capacity of each bucket, in seconds of its rate. */
 const BURST_SECONDS = 0.2;
-/** How many members have a budget; the latest ones. */
+/** The maximum number of per-member buckets. The least recently used bucket is evicted. */
 const MEMBER_LIMIT = 64;
 
-/** A budget for each member that asks, and one for all. */
+/** One token bucket per requester, plus a bucket shared by all requesters. */
 export class ResponseByteBudget {
   readonly #members = new Map<string, TokenBucket>();
   readonly #shared = bucket(BYTES_PER_SECOND);
 
-  /** From this time on the member may get another answer. */
+  /** Returns the earliest time at which the member may be sent another response. */
   paidMs(name: string): number {
     return Math.max(this.#members.get(name)?.paidMs ?? -Infinity, this.#shared.paidMs);
   }

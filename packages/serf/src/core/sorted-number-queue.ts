@@ -1,20 +1,20 @@
-/** Numbers in ascending order, which mostly come at the end and go at the start. Both take constant time. */
+/** A sorted queue of numbers, optimised for appending at the end and removing from the front. */
 export class SortedNumberQueue {
   #numbers: number[] = [];
-  /** The places before this one are free. */
+  /** The index of the first element that has not been removed. */
   #start = 0;
 
   get lowest(): number | undefined {
     return this.#numbers[this.#start];
   }
 
-  /** @param number - not in the line yet. */
+  /** Inserts a number, which must not be in the queue already. */
   add(number: number): void {
     if (number > (this.#numbers.at(-1) ?? -Infinity)) this.#numbers.push(number);
     else this.#numbers.splice(this.#lowerBound(number), 0, number);
   }
 
-  /** Removes the numbers below this one. */
+  /** Removes all elements less than `number`. */
   dropBelow(number: number): void {
     this.#start = this.#lowerBound(number);
     if (2 * this.#start < this.#numbers.length) return;
@@ -28,7 +28,7 @@ export class SortedNumberQueue {
     }
   }
 
-  /** The place of the first number that is not below this one. */
+  /** Binary search for the index of the first element that is at least `number`. */
   #lowerBound(number: number): number {
     let [low, high] = [this.#start, this.#numbers.length];
     while (low < high) {

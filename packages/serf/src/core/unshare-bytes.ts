@@ -1,9 +1,9 @@
-/** Bytes that are kept longer than the packet they came in. */
+/** Prevents a long-lived slice from keeping its whole packet buffer in memory. */
 
-/** The headers of a packet with one message. To keep them costs less memory and time than a copy. */
+/** An allowance for packet headers. Retaining this many extra bytes is cheaper than copying. */
 const SPARE_BYTES = 16;
 
-/** @returns a copy if the bytes are part of a larger buffer, which they would keep in memory. */
+/** Copies the bytes if they are a view into a larger buffer, so that the buffer can be freed. */
 export function unshareBytes(bytes: Uint8Array): Uint8Array {
   return bytes.buffer.byteLength <= bytes.length + SPARE_BYTES ? bytes : bytes.slice();
 }

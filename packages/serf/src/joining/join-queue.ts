@@ -1,4 +1,4 @@
-/** Runs `join` calls one after the other. Source: Serf specification §6.2. */
+/** Serialises `join` calls, like `joinLock` in HashiCorp Serf. Source: Serf specification §6.2. */
 import type { JoinOutcome, JoinTarget } from "@x/swim";
 import { SerfError } from "../errors.ts";
 import type { LocalSession } from "../events/local-session.ts";
@@ -17,22 +17,25 @@ interface WaitingJoin {
   readonly settled: (outcome: JoinOutcome) => void;
 }
 
-/** What happens to the user events in a state that comes with a join. */
+/** How to handle the past user events contained in a join's push/pull state. */
 export type OldEventPolicy =
   | "deliver"
   /** The caller of the join has asked for the old events too. */
   | "replay"
-  /** A new member: nothing from before this state is ever delivered. */
+  /** For a new member: never deliver an event that predates this state. */
   | "skip-all"
-  /** Two clusters meet. Their clocks differ, so times say nothing: only the events in this state are skipped. */
+  /**
+   * For a cluster merge: skip only the events in this state, since the two clusters' Lamport times
+   * are not comparable.
+   */
   | "skip-listed"
   /**
-   * A member joins its own cluster again. The state may have events of a cluster that has merged with ours, so
-   * none is taken from it. Those that this member has missed come as in any other case.
+   * For a rejoin of the same cluster: ignore the events in this state, because they may come from a
+   * merged cluster. Missed events are recovered in the usual way.
    */
   | "leave-out";
 
-/** The running join, and those that wait for it. */
+/** Runs joins one at a time, in FIFO order. */
 export class JoinQueue {
   /** Addresses that have not answered yet. */
   readonly seeds: UnreachableSeeds;
@@ -43,9 +46,11 @@ export class JoinQueue {
   #current: WaitingJoin | undefined;
   /** What this member knew when the current join began. */
   #before = { memberCount: 0, failed: new Set<string>() };
-  /** Whether a join has ended in a cluster. */
+  /** Whether any join has reached a peer. */
   #hasJoined = false;
-  /** A join without old events has found nobody. The wish holds for the first member that is met. */
+  /**
+   * Set if a join with `ignoreOldEvents` found no peer. The option then applies to the first sync.
+   */
   #stillIgnoresOldEvents = false;
 
   constructor(context: SerfContext, membership: Membership, localSession: LocalSession) {
@@ -56,10 +61,11 @@ export class JoinQueue {
   }
 
   /**
-   * Decides about a state that has come with a join, after its members were merged.
+   * Chooses the policy for the events in a join's push/pull state. Call it after merging the
+   * members.
    *
-   * Deviation: the reference skips all older events at every join. A member that joins its own cluster again
-   * then loses those that it has missed, or that are still on their way.
+   * Deviation: HashiCorp Serf skips all older events at every join, so a member that rejoins its
+   * cluster loses events that it missed or that are still in flight.
    *
    * @param listed - the members in the state, by name.
    */
@@ -100,7 +106,7 @@ export class JoinQueue {
     this.#current = join;
     if (join === undefined) return;
     if (this.#context.state === "shutdown") {
-      // A shutdown ends the running join, and those behind it cannot begin.
+      // After shutdown, queued joins complete without contacting any address.
       join.settled({ joinedCount: 0, failures: [] });
       return this.#startNext(nowMs);
     }

@@ -1,4 +1,7 @@
-/** Failed members as a source of addresses, since they may have been cut off and not dead. */
+/**
+ * Reconnects to failed members, which may only be partitioned. See `reconnect` in HashiCorp Serf's
+ * `serf.go`.
+ */
 import { endpointText } from "@x/swim/address/internal";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
@@ -8,14 +11,17 @@ import type { ReconnectSource } from "./reconnect-loop.ts";
 /** How many members of the cluster contact a recently failed member in one round, on average. */
 const RECENT_ATTEMPTS = 3;
 
-/** The whole cluster tries each one about once per `reconnectIntervalMs`. Source: Serf specification §15. */
+/**
+ * Contacts each failed member about once per `reconnectIntervalMs` across the whole cluster.
+ * Source: Serf specification §15.
+ */
 export function failedMemberSource(
   context: SerfContext,
   membership: Membership,
 ): ReconnectSource<RegistryEntry> {
   return {
     nextWaitMs: () => context.options.reconnectIntervalMs,
-    // A held member (`flap-damping.ts`) is reachable.
+    // Skip members held by flap damping, because they are already reachable.
     due: () => [...context.registry.failed].filter(({ name }) => !membership.isHeld(name)),
     tryingMembers: (failedCount) => failedCount,
     contact({ name, swimMember: { endpoint } }, nowMs) {

@@ -1,27 +1,29 @@
 /**
- * The loop with which a member finds others again, at addresses that it knows.
+ * A probabilistic reconnect loop, which heals partitions by contacting known addresses.
  *
- * All members of a cluster miss the same addresses. So in each round only a few of them, chosen by lot,
- * contact one address each, and the number of attempts does not grow with the cluster.
+ * All members of a cluster have the same unreachable addresses. In each round, only a few randomly
+ * chosen members contact one address each, so the number of attempts does not grow with the
+ * cluster.
  *
- * The sources of addresses are `reconnect-failed-members.ts`, `unreachable-seeds.ts` and `snapshot-rejoin.ts`. Names that
- * need a lookup are left to the driver (`seed-poller.ts` of `@x/swim`).
+ * The addresses come from `reconnect-failed-members.ts`, `unreachable-seeds.ts` and
+ * `snapshot-rejoin.ts`. Host names that need a DNS lookup are handled by `seed-poller.ts` in
+ * `@x/swim`.
  */
 import { endpointText } from "@x/swim/address/internal";
 import type { SerfContext } from "../serf-context.ts";
 
-/** Some addresses at which members may be found, and how eagerly they are tried. */
+/** Supplies the targets and the retry schedule of a reconnect loop. */
 export interface ReconnectSource<Place> {
-  /** The wait before the next round; 0 ends the search. */
+  /** Returns the delay before the next round, or 0 to stop the loop. */
   nextWaitMs(): number;
-  /** The places that are worth an attempt in this round. */
+  /** Returns the targets that are due for an attempt in this round. */
   due(nowMs: number): readonly Place[];
   /** How many members of the cluster make an attempt in this round, on average. */
   tryingMembers(dueCount: number): number;
   contact(place: Place, nowMs: number): void;
 }
 
-/** Searches until the source ends it, or this member leaves. */
+/** Runs reconnect rounds until the source returns a delay of 0 or this member leaves. */
 export function startReconnectLoop<Place>(
   context: SerfContext,
   source: ReconnectSource<Place>,
@@ -29,7 +31,7 @@ export function startReconnectLoop<Place>(
   const waitMs = source.nextWaitMs();
   if (waitMs === 0) return;
   context.timers.set(context.nowMs + waitMs, (nowMs) => {
-    // A join would bring this member back into a cluster that it has just left.
+    // Stop after a leave, because reconnecting would rejoin the cluster.
     if (context.state !== "alive") return;
     const due = source.due(nowMs);
     const isChosen =
@@ -41,7 +43,10 @@ export function startReconnectLoop<Place>(
   });
 }
 
-/** `ip:port` of all members in the table. They have been found; those that fail are a source of their own. */
+/**
+ * Returns the `ip:port` of every registered member. This includes failed members, because
+ * `failedMemberSource` already retries them.
+ */
 export function knownAddresses({ registry }: SerfContext): ReadonlySet<string> {
   return new Set(registry.entries().map(({ swimMember }) => endpointText(swimMember.endpoint)));
 }

@@ -1,17 +1,19 @@
 /**
  * Rejoins the cluster after a restart, with the members listed in the snapshot.
  *
- * Members are tried one after the other, those that had failed last. The rounds are repeated with
- * growing waits until a member answers, another member joins this one, or this one leaves.
+ * Members are contacted one at a time, with previously failed members last. Rounds repeat with
+ * exponential backoff until a peer responds, a peer joins this member, or this member leaves.
  *
- * When all members restart together, the first ones to find each other may form several clusters.
- * So from then on, those that are still missing are a source of addresses for `reconnect-loop.ts`.
+ * If all members restart together, they may form several separate clusters. After the first
+ * success, `reconnect-loop.ts` therefore keeps contacting the members that are still missing.
  *
- * The first round tries every member, however old the snapshot is. The search ends `reconnectTimeoutMs` after
- * the start, and earlier for members that had already failed (`missing-members.ts`).
+ * The first round tries every member, however old the snapshot is. Retries stop
+ * `reconnectTimeoutMs` after startup, or earlier for members that had already failed
+ * (`missing-members.ts`).
  *
- * Deviation: the reference tries each member once, and ends with the first answer. There a member
- * that restarts during an outage stays alone for ever, and clusters that formed apart stay apart.
+ * Deviation: HashiCorp Serf (`handleRejoin`) tries each member once and stops at the first
+ * response. A member that restarts during an outage stays isolated, and separate clusters never
+ * merge.
  *
  * Source: Serf specification §6.4; its weaknesses 1 and 6.
  */
@@ -23,15 +25,18 @@ import type { KnownMember } from "../members/missing-members.ts";
 import type { RecoveredState, SerfContext } from "../serf-context.ts";
 import { type ReconnectSource, startReconnectLoop, knownAddresses } from "./reconnect-loop.ts";
 
-/** The longest wait between rounds, as a multiple of the first one. */
+/** The maximum delay between rounds, as a multiple of `rejoinRetryMs`. */
 const BACKOFF_LIMIT = 64;
-/** The first search comes after this share of the first wait, since the others are starting right now. */
+/**
+ * The reconnect loop's first delay, as a fraction of `rejoinRetryMs`. It is short because the
+ * missing peers are probably starting up too.
+ */
 const FIRST_DELAY_SHARE = 1 / 8;
-/** How many members of the cluster search in the first rounds. */
+/** The average number of attempts across the cluster in each of the first rounds. */
 const MIN_ATTEMPTS_PER_ROUND = 2;
 /**
- * How many members of the cluster search in one round, at most. The number doubles with
- * the wait, so that a member that alone has missed the others need not wait for many rounds.
+ * The cap on cluster-wide attempts per round. The number of attempts doubles with the backoff, so
+ * that an address known to only one member is still tried within a few rounds.
  */
 const MAX_ATTEMPTS_PER_ROUND = 16;
 

@@ -1,8 +1,9 @@
 /**
- * Notices when a member that was told where to join has reached that cluster: one of the addresses has answered, or a
- * member with such an address has appeared. That somebody else has reached this member is not enough.
+ * Detects when a joining member has reached its target cluster: a seed has responded, or a member
+ * with a seed's address has appeared. An inbound join from an unrelated member does not count.
  *
- * This decides only who gets its latest events (`events/local-session.ts`).
+ * The result only affects which peers receive this member's recent events
+ * (`events/local-session.ts`).
  */
 import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
 import { endpointText } from "@x/swim/address/internal";
@@ -11,10 +12,10 @@ import type { LocalSession } from "../events/local-session.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { knownAddresses } from "./reconnect-loop.ts";
 
-/** How many addresses are remembered; the latest ones. */
+/** The maximum number of tracked seed addresses. The oldest address is evicted first. */
 const ADDRESS_LIMIT = 1_024;
 
-/** The addresses at which this member's cluster is, until it has reached one. */
+/** Tracks the seed addresses until this member has reached one of them. */
 export class TargetClusterDetector {
   readonly #context: SerfContext;
   readonly #localSession: LocalSession;
@@ -27,25 +28,28 @@ export class TargetClusterDetector {
     this.#localSession = localSession;
   }
 
-  /** This member is going to try until it has joined. */
+  /** Records that failed joins will be retried until one succeeds. */
   expectRetries(): void {
     this.#willRetry = true;
     this.#markJoining();
   }
 
-  /** A join begins. */
+  /** Records the seeds of a join that is starting. */
   noteTargets(targets: readonly JoinTarget[]): void {
     this.#markJoining();
     if (!this.#localSession.isJoining || targets.length === 0) return;
     const others = this.#withoutSelf(targets).map(({ endpoint }) => endpointText(endpoint));
     const known = knownAddresses(this.#context);
-    // It is its own seed, or has met one before it knew the address.
+    // There is nothing to wait for if this member is the only seed, or a seed is already a peer.
     if (others.length === 0 || others.some((one) => known.has(one)))
       this.#localSession.isJoining = false;
     for (const address of others) setBounded(this.#addresses, address, true, ADDRESS_LIMIT);
   }
 
-  /** A join has ended. A member may answer at another address than the one that it advertises. */
+  /**
+   * Handles the result of a join. `noteMember` alone is not enough, because a seed may advertise a
+   * different address from the one that was contacted.
+   */
   noteOutcome(targets: readonly JoinTarget[], { failures }: JoinOutcome, nowMs: number): void {
     const failed = new Set(failures.map(({ target }) => target));
     const hasAnswer = this.#withoutSelf(targets).some((target) => !failed.has(target));
@@ -53,13 +57,15 @@ export class TargetClusterDetector {
     else if (!this.#willRetry) this.#localSession.isJoining = false;
   }
 
-  /** A member has appeared. */
+  /** Marks the target cluster as reached if a new member has a seed's address. */
   noteMember(endpoint: Endpoint, nowMs: number): void {
     if (this.#localSession.isJoining && this.#addresses.has(endpointText(endpoint)))
       this.#localSession.markJoined(nowMs);
   }
 
-  /** A member that has restarted from its snapshot is in its cluster already. */
+  /**
+   * Marks the local session as joining, unless the registry or the snapshot already lists peers.
+   */
   #markJoining(): void {
     const { environment, name, registry } = this.#context;
     const { alive = [], failed = [] } = environment.recovered ?? {};

@@ -1,12 +1,12 @@
 /**
- * A source of addresses: those that did not answer a join when others did.
+ * Retries the seeds that did not respond during an otherwise successful join.
  *
- * They may be on the other side of a partition. If all members of one side have restarted meanwhile, they
- * have no failed members to try. Then the addresses given to `join` are the only way back.
+ * These seeds may be across a partition. If all members on one side have restarted, they have no
+ * failed members to reconnect to, so only the seeds can heal the partition.
  *
- * Like a failed member, such an address expires after `reconnectTimeoutMs`, or on a force-leave.
+ * Like a failed member, a seed expires after `reconnectTimeoutMs` or on a force-leave.
  *
- * Deviation: once one address has answered, the reference forgets the others.
+ * Deviation: HashiCorp Serf never retries the remaining seeds once one seed has responded.
  */
 import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
 import { endpointText } from "@x/swim/address/internal";
@@ -17,11 +17,11 @@ import type { LamportTime } from "../serf-event.ts";
 import type { LeaveIntentMessage } from "../wire/message.ts";
 import { type ReconnectSource, knownAddresses } from "./reconnect-loop.ts";
 
-/** How many addresses are remembered; the latest ones. */
+/** The maximum number of tracked seeds. The oldest seed is evicted first. */
 const SEED_LIMIT = 32;
 /** How many members of the cluster try an address in one interval, on average. */
 const ATTEMPTS_PER_INTERVAL = 2;
-/** The longest wait for an address, in intervals. */
+/** The maximum backoff for a seed, as a multiple of `seedRetryMs`. */
 const BACKOFF_LIMIT = 64;
 
 interface Seed {
@@ -29,16 +29,16 @@ interface Seed {
   readonly expiresMs: number;
   /** The member clock at the join. */
   readonly joinTime: LamportTime;
-  /** Wait between the next attempt and the one after it, in intervals. */
+  /** The current backoff, as a multiple of `seedRetryMs`. */
   backoff: number;
   nextTryMs: number;
 }
 
-/** Has a round every `seedRetryMs`. The wait doubles for an address that does not answer. */
+/** A reconnect source that runs every `seedRetryMs`, with exponential backoff per seed. */
 export class UnreachableSeeds implements ReconnectSource<Seed> {
   readonly #context: SerfContext;
   readonly #membership: Membership;
-  /** By address and port, the latest last. */
+  /** Keyed by `ip:port`, oldest first. */
   readonly #unreachable = new Map<string, Seed>();
 
   constructor(context: SerfContext, membership: Membership) {
@@ -46,7 +46,7 @@ export class UnreachableSeeds implements ReconnectSource<Seed> {
     this.#membership = membership;
   }
 
-  /** Takes in the result of a join. If no address answered, the caller must repeat the join. */
+  /** Records a join's unreachable seeds. If no seed responded, retrying is left to the caller. */
   noteJoinOutcome(
     targets: readonly JoinTarget[],
     { failures, joinedCount }: JoinOutcome,
@@ -73,14 +73,14 @@ export class UnreachableSeeds implements ReconnectSource<Seed> {
     }
   }
 
-  /** The member at this address was pruned or reaped. */
+  /** Stops retrying the address of a member that was pruned or reaped. */
   forget(endpoint: Endpoint): void {
     this.#unreachable.delete(endpointText(endpoint));
   }
 
   /**
-   * Handles the force-leave of a member that this one has never met. A leave intent carries no address, so every
-   * seed that might be that member is dropped. Leaves from before the join say nothing about its seeds.
+   * Handles the force-leave of an unknown member. A leave intent carries no address, so every seed
+   * that might be that member is dropped. Seeds added after the leave are kept.
    */
   noteUnknownLeave({ lamportTime, node }: LeaveIntentMessage): void {
     for (const [address, { joinTime, target }] of this.#unreachable) {

@@ -1,6 +1,6 @@
 /**
- * Base64 for the text of keys: the standard alphabet with padding, and the error messages of the
- * reference.
+ * A base64 codec for encryption keys. It uses the standard alphabet with padding, and produces the
+ * same error messages as HashiCorp Serf.
  *
  * As in the reference, line breaks are skipped and unused bits in the last character are ignored.
  * Both matter for keyring files edited by hand.
@@ -13,9 +13,9 @@ import { argumentKinds, checkArgument } from "../core/arguments.ts";
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 const PADDING = 0x3d;
 
-/** Text that is not base64. */
+/** Thrown when a string is not valid base64. */
 export class Base64Error extends Error {
-  /** Position of the first byte that is not base64, counted in bytes of UTF-8 from 0. */
+  /** The zero-based UTF-8 offset of the first invalid byte. */
   readonly inputByte: number;
 
   constructor(inputByte: number) {
@@ -61,7 +61,9 @@ export function decodeBase64(text: string): Uint8Array {
   });
 }
 
-/** @param places - of the first byte that is no sextet, and of all after it. */
+/**
+ * @param places - the offsets of the input bytes, starting at the first byte outside the alphabet.
+ */
 function checkPadding(input: Uint8Array, places: readonly number[], lastSextets: number): void {
   const [first = 0, second = input.length] = places;
   if (input[first] !== PADDING || lastSextets < 2) throw new Base64Error(first);

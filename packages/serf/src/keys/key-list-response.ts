@@ -1,4 +1,6 @@
-/** The answer to "which keys have you?", cut to a limit. Source: Serf specification §11.3. */
+/**
+ * Encodes the response to a list-keys query within a size limit. Source: Serf specification §11.3.
+ */
 import { encodeBase64 } from "./base64.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
@@ -15,14 +17,13 @@ export interface KeyListResponse {
   readonly bytesLimit: number;
 }
 
-/** Least bytes per key, to guess how many fit. Source: Serf specification §17. */
+/** A lower bound used to estimate how many keys fit. Source: Serf specification §17. */
 const MIN_BYTES_PER_KEY = 25;
 
 /**
- * Encodes the query response that lists the keys, or as many of the first ones as fit.
+ * Encodes the query response that lists the keys, truncating the list if necessary.
  *
- * A shortened list says so in its message. A complete list has no message, so the first attempt is
- * made with all keys.
+ * The full list is always tried first, because it needs no space for the truncation notice.
  *
  * @returns `undefined` if not even a response without keys fits. Then no answer is sent.
  */

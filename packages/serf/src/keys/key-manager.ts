@@ -1,8 +1,9 @@
 /**
- * Changes the keys of the cluster: asks every member to do it, and counts the answers.
+ * Cluster-wide key rotation: sends each key operation as a query and aggregates the responses. The
+ * counterpart in HashiCorp Serf is `keymanager.go`.
  *
- * Only one install, use or remove runs at a time, and no list runs meanwhile. Several lists may run
- * together.
+ * Operations are scheduled as with a readers-writer lock. `install`, `use` and `remove` run
+ * exclusively, while several `list` operations may run concurrently.
  *
  * Source: Serf specification §12.
  */
@@ -34,11 +35,9 @@ export interface KeyOutcome {
   readonly error?: string;
 }
 
-/**
- * Options for a key operation's query. `relayFactor`: extra relayed copies of each answer, 0 to
- * 255.
- */
+/** Options for a key operation's query. */
 export interface KeyQueryOptions {
+  /** The number of extra relayed copies of each response, from 0 to 255. Default 0. */
   readonly relayFactor?: number;
 }
 
@@ -65,7 +64,10 @@ export class KeyManager {
     this.#queries = queries;
   }
 
-  /** @throws {SerfError | RangeError} `invalid-base64`, `query-limit`, invalid relay factor. */
+  /**
+   * Installs a base64 key on every member.
+   * @throws {SerfError | RangeError} `invalid-base64`, `query-limit`, invalid relay factor.
+   */
   install(key: string, options: KeyQueryOptions, nowMs: number, settled: Settled): void {
     this.#run("install", decodeKey(key), options, nowMs, settled);
   }
@@ -91,8 +93,8 @@ export class KeyManager {
     nowMs: number,
     settled: Settled,
   ): void {
-    // Checked now, so that the caller gets the error: a waiting operation starts later, in the call
-    // of another one.
+    // Validate before queueing. A queued operation starts later, when it can no longer throw to its
+    // caller.
     checkRelayFactor(options.relayFactor ?? 0);
     if (this.#waiting.length >= WAITING_LIMIT) {
       throw new SerfError("query-limit", `${WAITING_LIMIT} key operations are already pending`);
@@ -112,7 +114,7 @@ export class KeyManager {
     this.#advance(nowMs);
   }
 
-  /** In order of arrival, so that lists cannot delay a change for ever. */
+  /** Starts queued operations in FIFO order, so that `list` calls cannot starve a key change. */
   #advance(nowMs: number): void {
     for (;;) {
       const next = this.#waiting[0];

@@ -1,8 +1,9 @@
 /**
- * Carries out key queries on this member's keyring and its file.
+ * Applies key queries to the local keyring and its file. HashiCorp Serf has these handlers in
+ * `internal_query.go`.
  *
- * Deviation: the changed keyring is written to the file first, and used only if that succeeded. The
- * reference changes the keyring first, and on a full disk the file no longer matches it.
+ * Deviation: a change takes effect only after it has been written to the file. HashiCorp Serf
+ * changes the keyring first, so a full disk leaves the file out of date.
  *
  * Source: Serf specification §11.2, §11.3; its weaknesses 19 and 32.
  */
@@ -25,20 +26,22 @@ export const KEY_QUERIES: Readonly<Record<KeyOperation, string>> = {
   list: "_serf_list-keys",
 };
 
-/** Changes that may wait for the disk. People make one at a time; more come from an attacker. */
+/**
+ * The cap on queued key changes. Operators make one change at a time, so only an attack reaches it.
+ */
 const WAITING_LIMIT = 64;
 
 /**
- * Longest list of keys, in bytes: some 1,300 keys.
+ * The maximum size of a key list in bytes, enough for about 1,300 keys.
  *
- * Deviation: the reference cuts the list to what fits into one answer, 17 keys of 32 bytes. Here a
- * longer answer goes over TCP (`response-sender.ts`), which members of the reference accept.
+ * Deviation: HashiCorp Serf truncates the list to fit one response (17 keys of 32 bytes). Here a
+ * larger response is sent over TCP (`response-sender.ts`), which HashiCorp Serf accepts.
  */
 const KEY_LIST_BYTES_LIMIT = 65_536;
 
 const NO_KEY = new Uint8Array(0);
 
-/** The reference's texts. Source: RPC specification, keys. */
+/** HashiCorp Serf's error messages. Source: RPC specification, keys. */
 const MESSAGES: Readonly<Record<KeyringError["code"], string>> = {
   "key-size": "key size must be 16, 24 or 32 bytes",
   "primary-missing": "key size must be 16, 24 or 32 bytes",
@@ -147,7 +150,7 @@ export class KeyResponder {
     try {
       query.reply.answer(answer, nowMs);
     } catch (error) {
-      // The disk took longer than the query waits. The change is done, but the answer is too late.
+      // The file write outlasted the query's deadline, so the result can no longer be sent.
       if (!(error instanceof SerfError)) throw error;
       this.#context.report({
         kind: "answer-failed",
@@ -159,7 +162,7 @@ export class KeyResponder {
   }
 }
 
-/** @returns the reason if the keyring refuses the change. */
+/** Applies the operation, and returns an error message if the keyring rejects it. */
 function applyKeyOperation(
   ring: Keyring,
   operation: Exclude<KeyOperation, "list">,

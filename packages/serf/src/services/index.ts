@@ -1,6 +1,6 @@
 /**
- * Services and their instances, as a program reads them from members. The rules are in
- * `@x/services`. It needs nothing of Node.js, so it also runs in a browser.
+ * Reads services and their instances from members, using the logic in `@x/services`. This entry
+ * point does not depend on Node.js, so it also runs in a browser.
  *
  * @packageDocumentation
  */

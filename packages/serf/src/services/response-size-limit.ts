@@ -1,17 +1,19 @@
-/** How long the answer to a query about services may be. A document comes in pages of that length. */
+/** Size limits for responses to service queries. Service documents are paginated to fit them. */
 import { encodeName } from "@x/swim/wire/internal";
 import { SerfError } from "../errors.ts";
 import type { QueryEvent } from "../serf-event.ts";
 
-/** An answer to a query that came straight from its asker may be this long. */
+/** The maximum payload of a response to a direct query. */
 const DIRECT_RESPONSE_BYTES = 96_000;
-/** The default limit of any other answer, less its fields other than sender and payload. */
+/**
+ * The space for the sender's name and payload in other responses: the default limit minus headers.
+ */
 const RESPONSE_BYTES = 1024 - 64;
-/** A relay message needs this much, and the name of the asker. */
+/** The overhead of a relay message, excluding the requester's name. */
 const RELAY_BYTES = 64;
 
 /**
- * The longest answer that every agent passes on. The name of its sender takes a part of its room.
+ * Returns the largest response payload that every agent accepts from a member with this name.
  *
  * @internal
  */
@@ -20,11 +22,11 @@ export function answerBytes(memberName: string): number {
 }
 
 /**
- * Responds with the longest answer that the query takes.
+ * Responds with the largest payload that the query allows.
  *
- * @param answerWithin - gives `undefined` if the query asks for something else.
- * @param onFailure - called if the answer cannot be sent, as after the query's deadline. Readers ask again.
- * @returns whether there was an answer.
+ * @param answerWithin - builds the payload, or returns `undefined` if it cannot serve the request.
+ * @param onFailure - called if sending fails, for example after the deadline. Consumers then retry.
+ * @returns whether `answerWithin` produced a payload.
  * @internal
  */
 export function respondWithin(
@@ -43,7 +45,7 @@ export function respondWithin(
       query.respond(answer);
     } catch (error) {
       if (!(error instanceof SerfError)) throw error;
-      // A query that came by gossip takes only a short answer.
+      // Gossiped queries allow only small responses, so retry with the lower limit.
       if (error.code === "response-too-large") continue;
       onFailure?.(error);
     }

@@ -1,9 +1,8 @@
 /**
- * Decodes the lines of a snapshot, also after an editor or PowerShell has saved the file with
- * `\r\n`, a byte-order mark, as UTF-16, or with spaces at the end of the lines.
+ * Decodes snapshot lines, tolerating what an editor or PowerShell may introduce: `\r\n`, a
+ * byte-order mark, UTF-16 and trailing spaces.
  *
- * The encoding is detected for each line, since a member appends its own lines to the existing
- * ones.
+ * The encoding is detected per line, because the member appends UTF-8 lines to the edited file.
  */
 import { decodeName } from "@x/swim/wire/internal";
 
@@ -34,7 +33,7 @@ export class LineDecoder {
 function decodeLine(bytes: Uint8Array): string {
   const [first, second, , fourth] = bytes;
   const hasMark = first === 0xff && second === 0xfe;
-  // None of the first letters of a line is encoded as byte 0.
+  // Zero bytes in the first two characters indicate UTF-16, since every line starts with ASCII.
   if (hasMark || (second === 0 && fourth === 0))
     return decodeUtf16(bytes.subarray(hasMark ? 2 : 0));
   const text = decodeName(bytes);

@@ -34,27 +34,30 @@ import { ID_SPAN, SEQUENCE_SPAN } from "../wire/session-codec.ts";
 export type SnapshotLine =
   | { readonly kind: "alive"; readonly name: string; readonly address: string }
   | { readonly kind: "not-alive"; readonly name: string }
-  /** Beyond the reference: a failed member that is tried again after a restart. */
+  /** Our extension: a failed member to reconnect to after a restart. */
   | { readonly kind: "failed"; readonly name: string; readonly address: string }
-  /** Beyond the reference: a failed member that need not be tried any more. */
+  /** Our extension: a failed member that should no longer be retried. */
   | { readonly kind: "forget"; readonly name: string }
   /** Our extension: when the member of an earlier line failed or went missing. */
   | { readonly kind: "absent"; readonly name: string; readonly dateMs: number }
   | { readonly kind: keyof typeof CLOCK_TITLES; readonly lamportTime: LamportTime }
   | { readonly kind: "leave" }
-  /** Beyond the reference: how far this member has got in the events of a run. */
+  /** Our extension: the local delivery offset in a sender session. */
   | ({ readonly kind: "run" } & RunPosition)
-  /** Beyond the reference: the cluster in which the run of an earlier line began. */
+  /** Our extension: the cluster in which a sender session began. */
   | { readonly kind: "home"; readonly run: number; readonly cluster: number }
-  /** Beyond the reference: the events up to this time are from before this member came into its cluster. */
+  /** Our extension: events up to this time were sent before this member joined. */
   | { readonly kind: "arrival"; readonly lamportTime: LamportTime }
-  /** Beyond the reference: the highest number of an asker's direct queries that has run here. */
+  /** Our extension: the highest sequence number among a session's direct queries handled here. */
   | ({ readonly kind: "call" } & CallPosition)
-  /** Beyond the reference: an event was delivered as a plain copy, so no position tells of it. */
+  /**
+   * Our extension: the hash of an event that was delivered without an event ID, and so has no
+   * offset.
+   */
   | { readonly kind: "copy"; readonly hash: number }
-  /** Beyond the reference: this member's cluster, or 0. The lines about runs are complete up to the time. */
+  /** Our extension: the local cluster ID, or 0. Session offsets are complete up to `lastTime`. */
   | { readonly kind: "cluster"; readonly id: number; readonly lastTime: LamportTime }
-  /** Beyond the reference since 2017: the network coordinate of this member. */
+  /** The local network coordinate. HashiCorp Serf has ignored this line since 2017. */
   | { readonly kind: "coordinate"; readonly coordinate: Coordinate };
 
 /** The result of parsing a line. */
@@ -62,7 +65,7 @@ export type ParsedLine =
   | SnapshotLine
   /** A comment, or a coordinate that cannot be used. */
   | { readonly kind: "nothing" }
-  /** The reference's message for it. */
+  /** A malformed line, with HashiCorp Serf's error message. */
   | { readonly kind: "unreadable"; readonly problem: string };
 
 const FAILED_PREFIX = "# failed: ";
@@ -86,9 +89,11 @@ const CLOCK_TITLES = {
 const DIMENSION_LIMIT = 64;
 
 /**
- * With its line break; `undefined` for a name or address with one, which is not recorded.
- * Deviation: the reference writes any name, so it can add false lines. Source: Serf specification
- * §20 item 23.
+ * Formats a line, including its line break. Returns `undefined` if a name or address contains a
+ * line break.
+ *
+ * Deviation: HashiCorp Serf writes any name, which allows line injection. Source: Serf
+ * specification §20 item 23.
  */
 export function formatSnapshotLine(line: SnapshotLine): string | undefined {
   switch (line.kind) {

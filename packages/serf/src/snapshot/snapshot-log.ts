@@ -1,12 +1,12 @@
 /**
- * Decides what a running member appends to its snapshot, and when to flush and compact it.
+ * The snapshot's append-only log: decides what to append, and when to flush and compact. The
+ * counterpart in HashiCorp Serf is `snapshot.go`.
  *
- * Pure: lines are collected here, and `node/snapshot-file.ts` writes them when `nextFlushMs()` has
- * come. Lines that would change nothing are not written.
+ * This file does no I/O. It buffers lines, and `node/snapshot-file.ts` writes them at
+ * `nextFlushMs()`. Lines that would change nothing are omitted.
  *
- * The whole state is in memory, so lines that could not be written are not lost: a compaction
- * writes everything again. That also limits the lines that wait for a slow or broken disk. Beyond
- * the limit they are dropped, and a compaction is demanded instead.
+ * The full state is in memory, so a compaction can recover from any failed write. If a slow or
+ * broken disk makes the buffer overflow, the buffer is dropped and a compaction is requested.
  *
  * Source: Serf specification §14.
  */
@@ -31,9 +31,12 @@ export interface SnapshotLogOptions {
   readonly minimumCompactionBytes?: number;
   /** How long a line may wait in memory, in milliseconds. Default 500. */
   readonly flushPeriodMs?: number;
-  /** If more characters wait, they are dropped and a compaction replaces them. Default 1 MiB. */
+  /** The buffer limit in characters. Overflowing it forces a compaction. Default 1 MiB. */
   readonly pendingLimit?: number;
-  /** The wall clock that dates failures, in Unix milliseconds. Default: none are dated; `startSerf` passes `Date.now`. */
+  /**
+   * Returns the Unix time in milliseconds, used to timestamp failures. `startSerf` passes
+   * `Date.now`. Default: failures have no timestamp.
+   */
   readonly dateMs?: () => number;
 }
 
@@ -44,10 +47,12 @@ const DEFAULT_PENDING_LIMIT = 1024 * 1024;
 /** Average length of an alive member in a compacted file. Source: Serf specification §17. */
 const BYTES_PER_MEMBER = 128;
 
-/** Compact a file that is this many times too long. Source: Serf specification §17. */
+/**
+ * Compact once the file exceeds its expected size by this factor. Source: Serf specification §17.
+ */
 const COMPACTION_FACTOR = 2;
 
-/** The size of the reference's write buffer. This much text is written at once, without waiting. */
+/** The buffer length that triggers an immediate flush. It matches HashiCorp Serf's write buffer. */
 const FLUSH_AT_ONCE_LENGTH = 4096;
 
 /** Lines that wait to be written to the file. */
@@ -60,7 +65,7 @@ export class SnapshotLog {
   #pending: string[] = [];
   #pendingLength = 0;
   #pendingSinceMs = Infinity;
-  /** What the running compaction contains. It is restored if the compaction fails. */
+  /** The pending lines covered by the running compaction, which are requeued if it fails. */
   #inCompaction: { readonly lines: readonly string[]; readonly mustCompact: boolean } | undefined;
   #mustCompact = false;
   /** Length of the last compacted content. */
@@ -83,14 +88,19 @@ export class SnapshotLog {
   }
 
   /**
-   * Whether delivered user events are recorded. Deviation: the reference stops at the leave,
-   * also if the next start ignores it. Those of the last moment then come twice.
+   * Whether delivered user events are still being recorded.
+   *
+   * Deviation: HashiCorp Serf stops recording at the leave even with `rejoinAfterLeave`, so events
+   * that arrive during the leave are redelivered after a restart.
    */
   get #recordsDeliveries(): boolean {
     return !this.#hasLeft || this.#state.hasIgnoredLeave;
   }
 
-  /** Records an event until the leave, and a query also after it. `memberTime` is the current member clock. */
+  /**
+   * Records an event or query. Queries are still recorded after a leave. `memberTime` is the
+   * current member clock.
+   */
   record(event: SnapshotEvent, memberTime: LamportTime, nowMs: number): void {
     switch (event.kind) {
       case "user":
@@ -115,8 +125,8 @@ export class SnapshotLog {
   }
 
   /**
-   * Records the last used time, one less than the clock. As in the reference also after a leave, so
-   * that others accept the member's intents when it comes back.
+   * Records the last used Lamport time, which is the clock minus one. As in HashiCorp Serf, this
+   * continues after a leave, so that peers accept the member's intents when it rejoins.
    */
   recordClock(memberTime: LamportTime, nowMs: number): void {
     // A clock of 0 has used no time. The reference underflows here (§20 item 30).
@@ -126,18 +136,18 @@ export class SnapshotLog {
       this.#append({ kind: "clock", lamportTime }, nowMs);
   }
 
-  /** Records that a member of an earlier run is no longer expected. */
+  /** Records that a member known before the restart is no longer expected. */
   recordGone(name: string, nowMs: number): void {
     if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
   }
 
-  /** Records the date at which a member failed or went missing, unless its absence already has one. */
+  /** Timestamps a member's failure or absence, unless a timestamp is already recorded. */
   recordAbsent(name: string, nowMs: number): void {
     if (this.#hasLeft || this.#dateMs === undefined || this.#state.absentDates.has(name)) return;
     this.#append({ kind: "absent", name, dateMs: Math.floor(this.#dateMs()) }, nowMs);
   }
 
-  /** Records how far this member has got in a run. */
+  /** Records the local delivery offset in a sender session. */
   recordRun(position: RunPosition, nowMs: number): void {
     if (!this.#recordsDeliveries) return;
     this.#append({ kind: "run", ...position }, nowMs);
@@ -147,10 +157,11 @@ export class SnapshotLog {
     this.#markPositionsComplete(this.#state.eventLamportTime, nowMs);
   }
 
-  /** Records that the events up to this time are from before this member came into its cluster. */
+  /** Records that events up to this time were sent before this member joined. */
   recordArrival(lamportTime: LamportTime, nowMs: number): void {
     if (this.#hasLeft) return;
-    // HashiCorp's agent, and a start without positions, go by the time of the last event.
+    // Also advance `event-clock`, which is all that HashiCorp Serf or a restart without offsets
+    // uses.
     this.record({ kind: "user", lamportTime }, 0n, nowMs);
     if (lamportTime !== this.#state.arrivalTime)
       this.#append({ kind: "arrival", lamportTime }, nowMs);
@@ -162,7 +173,7 @@ export class SnapshotLog {
       this.#append({ kind: "call", run, number }, nowMs);
   }
 
-  /** Records that an event is delivered as a plain copy. */
+  /** Records the hash of an event that is delivered without an event ID. */
   recordCopy(hash: number, nowMs: number): void {
     if (this.#recordsDeliveries) this.#append({ kind: "copy", hash }, nowMs);
   }
@@ -200,8 +211,8 @@ export class SnapshotLog {
   }
 
   /**
-   * Some of the taken lines did not reach the file completely. Nothing may be appended any more,
-   * since later lines cannot replace missing ones. Only a compaction repairs the file.
+   * Records that a write failed or was partial. Appending stops until a compaction has rewritten
+   * the file, because later lines cannot make up for the missing lines.
    */
   markLost(): void {
     this.#mustCompact = true;
@@ -214,7 +225,9 @@ export class SnapshotLog {
   }
 
   /**
-   * Deviation: the reference assumes a length per member, and with longer names it compacts after
+   * Whether the file is due for compaction.
+   *
+   * Deviation: HashiCorp Serf assumes a fixed size per member, so long names make it compact after
    * every line. Here the file must also have doubled since the last compaction.
    */
   wantsCompaction(fileBytes: number): boolean {
@@ -234,7 +247,7 @@ export class SnapshotLog {
     return content;
   }
 
-  /** Tells whether the new file has replaced the old one. */
+  /** Finishes a compaction. On failure, the lines that it covered are queued again. */
   endCompaction(outcome: "done" | "failed", nowMs: number): void {
     const covered = this.#inCompaction;
     this.#inCompaction = undefined;
@@ -248,7 +261,10 @@ export class SnapshotLog {
     for (const text of [...covered.lines, ...later]) this.#push(text, nowMs);
   }
 
-  /** Says that the positions are complete up to a time. An `event-clock` beyond that would make them invalid. */
+  /**
+   * Records that session offsets are complete up to `lastTime`. Replay discards the offsets if it
+   * finds a higher `event-clock`.
+   */
   #markPositionsComplete(lastTime: LamportTime, nowMs: number): void {
     const { cluster: id = 0, hasPositions, positionsTime } = this.#state;
     if (hasPositions && lastTime > positionsTime && lastTime < IMPOSSIBLE_TIME) {
@@ -303,7 +319,9 @@ export class SnapshotLog {
   }
 }
 
-/** Whether a time takes the place of the saved one. An impossible time, which no start believes, must not stay. */
+/**
+ * Whether `time` should replace the saved time, because it is newer or the saved time is invalid.
+ */
 function supersedesSavedTime(time: LamportTime, saved: LamportTime): boolean {
   return time > saved || saved >= IMPOSSIBLE_TIME;
 }

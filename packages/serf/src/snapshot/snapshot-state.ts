@@ -1,5 +1,6 @@
 /**
- * The state that the lines of a snapshot describe.
+ * Rebuilds a member's state by replaying the snapshot log, like `replay` in HashiCorp Serf's
+ * `snapshot.go`.
  *
  * The same `apply` is used to read a file and to record new lines, so the state in memory is always
  * what a restart would recover.
@@ -31,9 +32,9 @@ export interface RecoveredSnapshot extends RecoveredState {
 export interface SnapshotStateOptions {
   /** A leave does not clear the known members. */
   readonly rejoinAfterLeave: boolean;
-  /** Alive members that are remembered, the latest ones. Default 262,144. */
+  /** The maximum number of alive members kept. The oldest is evicted first. Default 262,144. */
   readonly aliveLimit?: number;
-  /** Failed members that are remembered, the latest ones. Default 1024. */
+  /** The maximum number of failed members kept. The oldest is evicted first. Default 1024. */
   readonly failedLimit?: number;
 }
 
@@ -42,10 +43,9 @@ export const PROBLEM_LIMIT = 64;
 
 const DEFAULT_ALIVE_LIMIT = 262_144;
 const DEFAULT_FAILED_LIMIT = 1024;
-/** Plain copies that are remembered, the latest ones. A push/pull has those of 512 Lamport times. */
+/** The maximum size of `copyHashes`. For comparison, a push/pull covers 512 Lamport times. */
 const COPY_LIMIT = 1024;
 
-/** Ends a line. */
 const LINE_FEED = 0x0a;
 
 /** The state after all lines so far. */
@@ -61,13 +61,13 @@ export class SnapshotState implements RecoveredSnapshot {
   coordinate: Coordinate | undefined;
   cluster: number | undefined;
   arrivalTime: LamportTime | undefined;
-  /** By id, the latest last. */
+  /** Delivery offsets by session ID, least recently updated first. */
   readonly positions: Map<number, RunPosition> = new Map();
   /** The positions are complete up to this time of the event clock. */
   positionsTime: LamportTime = 0n;
-  /** The highest number of the direct queries of each run, the latest run last. */
+  /** The highest direct query sequence number per session, least recently updated first. */
   readonly directQueryNumbers: Map<number, number> = new Map();
-  /** The hashes of the events that were delivered as plain copies, the latest last. */
+  /** The hashes of events that were delivered without an event ID, oldest first. */
   readonly copyHashes: Map<number, true> = new Map();
   hasIgnoredLeave = false;
   readonly #options: SnapshotStateOptions;
@@ -76,7 +76,7 @@ export class SnapshotState implements RecoveredSnapshot {
     this.#options = options;
   }
 
-  /** Whether there are lines about runs or the cluster. */
+  /** Whether a cluster ID or any session offset is recorded. */
   get hasPositions(): boolean {
     return this.cluster !== undefined || this.positions.size > 0;
   }
@@ -107,7 +107,8 @@ export class SnapshotState implements RecoveredSnapshot {
         this.lamportTime = line.lamportTime;
         return;
       case "event-clock":
-        // Another program has delivered events from this file, and has not moved the positions.
+        // The offsets are stale if another implementation advanced the event clock without updating
+        // them.
         if (line.lamportTime > this.positionsTime) this.#clearPositions();
         this.eventLamportTime = line.lamportTime;
         return;
@@ -245,20 +246,21 @@ export class SnapshotState implements RecoveredSnapshot {
     this.copyHashes.clear();
     this.lamportTime = 0n;
     this.eventLamportTime = 0n;
-    // Deviation: the reference resets the query clock too. A recorded query would then run again.
+    // Deviation: the query clock is kept, so that old queries do not run again. HashiCorp Serf
+    // resets it.
   }
 }
 
-/** Longest line in bytes: no packet holds a longer name. Longer ones are reported and skipped. */
+/** Longer lines are reported and skipped. No name that fits in a packet can exceed this limit. */
 export const LINE_BYTES_LIMIT: number = 128 * 1024;
 
 /**
- * Reads a file piece by piece, so that memory depends only on the resulting state. Never throws. A
- * last line without a line break is incomplete and ignored.
+ * A streaming snapshot parser whose memory use depends only on the resulting state. It never
+ * throws, and it ignores a final line that has no line break.
  */
 export class SnapshotReplay {
   readonly state: SnapshotState;
-  /** Length up to the last line break. Cut off the rest, an incomplete line. */
+  /** The offset just after the last line break. The caller should truncate the file here. */
   completeBytes = 0;
   readBytes = 0;
   /** The beginning of the current line; empty while a line that is too long is skipped. */
@@ -290,7 +292,7 @@ export class SnapshotReplay {
 
   #bufferPartialLine(bytes: Uint8Array): void {
     if (this.#isOverlong || bytes.length === 0) return;
-    // Zero bytes before a line have no meaning, and there may be many.
+    // Skip leading zero bytes, which a power failure can leave in large numbers.
     const part = this.#partialLine.length === 0 ? withoutLeadingZeroBytes(bytes) : bytes;
     if (this.#partialLine.length + part.length > LINE_BYTES_LIMIT) {
       this.#isOverlong = true;

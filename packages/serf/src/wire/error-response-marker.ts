@@ -1,21 +1,25 @@
 /**
- * Recognises what a typed handler sends in place of an answer that it cannot give: a MessagePack
- * extension that holds JSON (`node/typed/error-response.ts`).
+ * Recognises the error response of a typed query handler, which is a MessagePack extension
+ * containing JSON (`node/typed/error-response.ts`).
  *
- * A handler sends it for every direct query, because `askMember` of earlier releases needs it and looks
- * like any other query. So it is the asker that drops it, unless its caller has asked for failures.
+ * A failing handler sends an error response to any direct query, because `askMember` calls from
+ * earlier releases need it and look like ordinary queries. The requester drops the error response
+ * unless the query set `wantsFailures`.
  */
 import { encodeName } from "@x/swim/wire/internal";
 
-/** The number of the extension. */
+/** The MessagePack extension type of an error response. */
 export const ERROR_EXTENSION_TYPE = 0x45;
-/** The first byte of an extension with a length of 8 bits, and of 16. Source: MessagePack specification. */
+/** The format bytes of `ext 8` and `ext 16`. Source: MessagePack specification. */
 const EXT_8 = 0xc7;
 const EXT_16 = 0xc8;
-/** What follows the length. */
+/** The bytes that follow the length field in every error response. */
 const BODY_PREFIX = [ERROR_EXTENSION_TYPE, ...encodeName('{"name":')];
 
-/** Whether an answer is such a failure. Plain answers are any bytes, so its length and its opening must fit too. */
+/**
+ * Whether a payload is an error response. Untyped responses can contain any bytes, so the length
+ * and JSON prefix are checked too.
+ */
 export function isErrorResponse(payload: Uint8Array): boolean {
   const [first, high = 0, low = 0] = payload;
   if (first !== EXT_8 && first !== EXT_16) return false;

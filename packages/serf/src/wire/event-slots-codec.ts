@@ -18,9 +18,9 @@ import {
 import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
 import { extra, ID_SPAN, serial } from "./session-codec.ts";
 
-/** Positions of the event window that are accepted. The reference sends 512 by default. */
+/** The maximum number of slots accepted. HashiCorp Serf sends 512 by default. */
 export const SLOT_LIMIT = 65_536;
-/** Events that are accepted in all slots together. */
+/** The maximum number of events accepted across all slots. */
 export const EVENT_LIMIT = 262_144;
 
 type Slots = readonly (RecentUserEvents | undefined)[];
@@ -37,7 +37,7 @@ const slot = record<RecentUserEvents>({
   events: ["Events", optional(list(event, EVENT_LIMIT, "user events"))],
 });
 
-/** Often nearly all slots are empty, so a run of empty ones is written and read at once. */
+/** Most slots are often empty, so consecutive empty slots are written and read in bulk. */
 export const eventSlots: Format<Slots> = {
   write(writer, values) {
     writer.writeArrayHeader(values.length);

@@ -24,7 +24,7 @@ export interface QueryFilterOptions {
   readonly tags?: Tags | undefined;
 }
 
-/** Both formats have type bytes: 0 and 1. The bytes of the filter limit the number of names. */
+/** The name list needs no count limit, because the filter's size in bytes already bounds it. */
 const names = list(text, Infinity, "names");
 const tagFilter = record<Extract<QueryFilter, { kind: "tag" }>>({
   kind: "tag",
@@ -43,7 +43,10 @@ export function encodeFilter(filter: QueryFilter): Uint8Array {
   return writer.finish();
 }
 
-/** In the reference's order: names first, then one for each tag. @returns `undefined` if none. */
+/**
+ * Encodes the name filter, then the tag filters, as HashiCorp Serf does. Returns `undefined` if
+ * there are none.
+ */
 export function encodeFilters(options: QueryFilterOptions): readonly Uint8Array[] | undefined {
   const filters: Uint8Array[] = [];
   if (options.nodes !== undefined && options.nodes.length > 0) {
@@ -56,8 +59,11 @@ export function encodeFilters(options: QueryFilterOptions): readonly Uint8Array[
 }
 
 /**
- * Deviation: an empty filter crashes the reference. Source: Serf specification §20 item 19. @throws
- * {WireError} `empty`, `unknown-type`, or an error of the msgpack reader.
+ * Decodes one filter.
+ *
+ * Deviation: an empty filter crashes HashiCorp Serf. Source: Serf specification §20 item 19.
+ *
+ * @throws {WireError} `empty`, `unknown-type`, or an error of the msgpack reader.
  */
 export function decodeFilter(bytes: Uint8Array): QueryFilter {
   const [type] = bytes;

@@ -46,12 +46,12 @@ import { pushPullState } from "./push-pull-codec.ts";
 import { serial } from "./session-codec.ts";
 
 /**
- * How many filters a query may contain. The reference has no limit. Its largest query (9216 bytes)
- * has room for some hundreds of real filters, and each may need an expression.
+ * The maximum number of filters in a query, each of which may need a regular expression. HashiCorp
+ * Serf has no limit, but its largest query (9216 bytes) fits only a few hundred real filters.
  */
 export const QUERY_FILTER_COUNT_LIMIT = 1024;
 
-/** How many keys a key response may list. One that fits into a datagram holds fewer than 3,000. */
+/** The maximum number of keys in a key response. A datagram fits fewer than 3,000. */
 export const KEY_COUNT_LIMIT = 4096;
 
 /** How many tags a member record may hold. Metadata of 512 bytes has room for 256 empty ones. */
@@ -170,7 +170,7 @@ const FORMATS: {
 
 const KINDS = Object.keys(FORMATS) as SerfMessage["kind"][];
 
-/** These come inside other messages, never alone as a user message of SWIM. */
+/** Message kinds that are only valid inside another message, never as a SWIM user message. */
 const INNER_KINDS = ["push-pull", "conflict-response", "key-request", "key-response"] as const;
 
 /** @returns the result of `decode`, or the `WireError` that it throws. */
@@ -187,15 +187,15 @@ export function attempt<Result>(decode: () => Result): Result | WireError {
 export type InboundMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER_KINDS)[number] }>;
 
 /**
- * Longest message accepted, in bytes, except queries and answers. No datagram holds more, and gossip
- * spreads by datagrams only, so a longer message from a stream could not be passed on.
+ * The maximum size of an inbound message other than a query or response. A larger message could
+ * arrive over TCP, but would not fit in a datagram for rebroadcast.
  */
 const GOSSIP_BYTES_LIMIT = 65_536;
 
-/** Shared to save memory, since encoding never calls itself. */
+/** One writer is shared to save memory, which is safe because encoding is never re-entered. */
 const writer = new MsgpackWriter();
 
-/** @throws {RangeError} for a number that does not fit into its field, a mistake of the caller. */
+/** Encodes a message. @throws {RangeError} if a number does not fit in its field. */
 export function encodeSerfMessage(message: SerfMessage): Uint8Array {
   writer.reset();
   writer.writeByte(KINDS.indexOf(message.kind));
@@ -208,7 +208,10 @@ export function decodeSerfMessage(encoded: Uint8Array): SerfMessage {
   return FORMATS[kindOf(encoded)].read(new MsgpackReader(encoded, 1));
 }
 
-/** For user messages. @throws {WireError} `misplaced-type`, `too-large`, or as above. */
+/**
+ * Decodes the payload of a SWIM user message.
+ * @throws {WireError} `misplaced-type`, `too-large`, or any error of `decodeSerfMessage`.
+ */
 export function decodeInboundMessage(encoded: Uint8Array): InboundMessage {
   const kind = kindOf(encoded);
   if ((INNER_KINDS as readonly string[]).includes(kind)) {

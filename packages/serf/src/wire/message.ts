@@ -1,10 +1,10 @@
 /**
- * The decoded and validated messages between Serf members.
+ * The types of decoded Serf messages. The counterpart in HashiCorp Serf is `messages.go`.
  *
- * Names are text decoded from raw bytes without loss (`utf8.ts` of `@x/swim/wire`), since a member
- * may send any bytes and names are compared byte for byte. Lamport times are bigints, since they
- * are unsigned 64-bit numbers. On the wire nil and empty are different, and a message that is
- * encoded again must keep the difference. So a nil byte string or list is `undefined` here.
+ * Names are decoded losslessly (`utf8.ts` in `@x/swim/wire`), because they may contain any bytes
+ * and are compared byte for byte. Lamport times are unsigned 64-bit integers, held as bigints. A
+ * nil byte string or array decodes to `undefined`, so that re-encoding preserves the difference
+ * between nil and empty.
  *
  * Read next: `message-codec.ts`.
  *
@@ -19,11 +19,11 @@ export interface LeaveIntentMessage {
   readonly kind: "leave";
   readonly lamportTime: LamportTime;
   readonly node: string;
-  /** Forget the member at once. `false` from members older than 2019. */
+  /** Removes the member from the list immediately. Always `false` from versions before 2019. */
   readonly prune: boolean;
 }
 
-/** "`node` is here and stays." */
+/** Announces that `node` has joined, superseding any older leave intent. */
 export interface JoinIntentMessage {
   readonly kind: "join";
   readonly lamportTime: LamportTime;
@@ -34,7 +34,10 @@ export interface JoinIntentMessage {
 export interface RecentUserEvent {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
-  /** These come only from our members, and earlier releases send only the serial. */
+  /**
+   * The event ID. HashiCorp Serf omits this field and the next two. Our earlier releases send only
+   * the ID.
+   */
   readonly serial?: EventId | undefined;
   readonly coalesce?: boolean | undefined;
   readonly ageMs?: number | undefined;
@@ -57,7 +60,7 @@ export interface PushPullStateMessage {
   /** The slots of the window, `undefined` if empty. Receivers ignore the position. */
   readonly events: readonly (RecentUserEvents | undefined)[] | undefined;
   readonly queryLamportTime: LamportTime;
-  /** Only from our members. */
+  /** Our extension: the anti-entropy state for user events. */
   readonly standing?: EventSyncState | undefined;
   /** Only from our members: the names that the sender has pruned, with the time of each prune. */
   readonly prunedMembers?: Entries<LamportTime> | undefined;
@@ -70,7 +73,9 @@ export interface UserEventMessage {
   readonly payload: Uint8Array | undefined;
   /** Receivers may keep only the newest event of this name. */
   readonly coalesce: boolean;
-  /** Only in an event of our members, unless it has passed through the push/pull of another program. */
+  /**
+   * Our extension: the event ID. It is lost if the event passes through a HashiCorp Serf push/pull.
+   */
   readonly serial?: EventId | undefined;
 }
 
@@ -80,13 +85,13 @@ export const QueryFlag = {
   noBroadcast: 2,
   /** See `queries/direct-query.ts`. */
   direct: 0x100,
-  /** In a repeat (`queries/reask.ts`): many members get this copy. */
+  /** Set on a retry (`queries/reask.ts`) that is sent to many members. */
   askedMany: 0x200,
-  /** They will be asked once more if their answer is lost again. */
+  /** Set on a retry that will be followed by another retry if the response is lost again. */
   notLast: 0x400,
 } as const;
 
-/** The longest direct query, and the longest answer to one: 64 KiB of content, and room for its framing. */
+/** The maximum size of a direct query or its response: 64 KiB of content plus room for framing. */
 export const DIRECT_BYTES_LIMIT = 98_304;
 
 export interface QueryMessage {
@@ -108,11 +113,11 @@ export interface QueryMessage {
   readonly timeoutNs: bigint;
   readonly name: string;
   readonly payload: Uint8Array | undefined;
-  /** Only in a direct query, and not in one of an earlier release. */
+  /** The ID of a direct query. Gossiped queries and earlier releases omit it. */
   readonly serial?: EventId | undefined;
 }
 
-/** Bits of `QueryResponseMessage.flags`. `direct`: the sender has understood that bit of the query. */
+/** Bits of `QueryResponseMessage.flags`. `direct` confirms support for `QueryFlag.direct`. */
 export const QueryResponseFlag = { ack: 1, direct: 0x100 } as const;
 
 export interface QueryResponseMessage {
@@ -165,7 +170,7 @@ export interface KeyResponseMessage {
   readonly result: boolean;
   /** Free text; empty when there is nothing to say. */
   readonly message: string;
-  /** Base64. `undefined` = nil, as in every answer except that to a list. */
+  /** The base64 keys in a list-keys response. `undefined` (nil) in all other responses. */
   readonly keys: readonly string[] | undefined;
   /** Base64 or empty. Always empty from members older than 2020. */
   readonly primaryKey: string;

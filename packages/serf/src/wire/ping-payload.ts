@@ -13,8 +13,8 @@ import type { Coordinate } from "@x/vivaldi";
 const PING_VERSION = 1;
 
 /**
- * How many dimensions are decoded at most. Members of a Serf cluster use 8. Any other number is
- * refused later with its own reason, when the coordinate is used.
+ * The maximum number of dimensions decoded. Serf uses 8, and the coordinate client later rejects
+ * any other count with a more specific error.
  */
 export const COORDINATE_DIMENSION_LIMIT = 64;
 
@@ -35,7 +35,10 @@ export function encodePingPayload(coordinate: Coordinate): Uint8Array {
   return writer.finish();
 }
 
-/** It may have any float, which the client checks. @throws {WireError} `unknown-type`, … */
+/**
+ * Decodes the payload of an ack. Validating the floats is left to the coordinate client.
+ * @throws {WireError} if the version is unknown or the payload is malformed.
+ */
 export function decodePingPayload(bytes: Uint8Array): Coordinate {
   const version = bytes[0];
   if (version === undefined)

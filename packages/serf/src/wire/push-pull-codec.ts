@@ -29,7 +29,7 @@ import { extra, standing } from "./session-codec.ts";
 export const pushPullStateLimits = {
   /** Members with status times, and members that have left. */
   memberCount: 262_144,
-  /** Every state has them for a day, so a member keeps only so many. */
+  /** This limit is low because each pruned name is included in every push/pull for a day. */
   prunedCount: 1_024,
   slotCount: SLOT_LIMIT as number,
   eventCount: EVENT_LIMIT as number,
@@ -37,7 +37,9 @@ export const pushPullStateLimits = {
 
 const { memberCount, prunedCount } = pushPullStateLimits;
 
-/** Status times that were checked already. There is one for every member, so they are decoded late. */
+/**
+ * Validated status times that are decoded lazily, because the map has an entry for every member.
+ */
 class LazyStatusTimes implements Entries<LamportTime> {
   readonly #bytes: Uint8Array;
   readonly size: number;
@@ -68,7 +70,7 @@ const statusTimes: Format<Entries<LamportTime>> = {
   },
 };
 
-/** The record of a state. */
+/** The wire format of the push/pull state. */
 export const pushPullState: Format<PushPullStateMessage> = record({
   kind: "push-pull",
   lamportTime: ["LTime", unsigned64],

@@ -1,10 +1,11 @@
 /**
- * The messages with which two of our members compare their user events (`events/event-repair.ts`).
+ * The wire format of anti-entropy messages for user events (`events/event-repair.ts`).
  *
- * Each is a user message of SWIM: one type byte, then one msgpack record. The summary and the question have the
- * types of e206de5's summary and inventory, but other fields, so that each release takes the other's for empty ones.
+ * Each is a SWIM user message: one type byte, then one msgpack record. The digest and request reuse
+ * the type bytes of an earlier release's summary and inventory messages. Their field names differ,
+ * so each release decodes the other release's messages as empty.
  *
- * Deviation: the reference does not know these messages, and never gets one.
+ * Deviation: HashiCorp Serf does not support these messages, and they are never sent to it.
  */
 import { WireError } from "@x/swim/wire";
 import {
@@ -34,56 +35,64 @@ import {
   type DigestMessage,
 } from "./session-codec.ts";
 
-/** The most wanted ranges, and the most events, in one message. */
+/** The maximum numbers of requested ranges and of events in one message. */
 export const RANGE_LIMIT = 256;
 export const REPAIR_EVENT_LIMIT = 4_096;
-/** An answer takes no further event once it has so many bytes of them. */
+/** No more events are added to a response once they total this many bytes. */
 export const RESPONSE_BYTES = 1_048_576;
-/** That leaves room for the longest list of runs. */
+/** The message size limit, which leaves room for the longest session list alongside the events. */
 const MESSAGE_BYTES_LIMIT = 2 * RESPONSE_BYTES;
 
-/** The events of a run from `first` to before `end`. */
+/** The half-open range [`first`, `end`) of sequence numbers in a sender session. */
 export interface SequenceRange {
   readonly run: number;
   readonly first: number;
   readonly end: number;
 }
 
-/** "Of these buckets I know these runs. Tell me what else you know of them, and send me the wanted events." */
+/**
+ * An anti-entropy request. It lists the sessions that the requester knows in the selected digest
+ * buckets, and asks for newer session state and for the events in `wanted`.
+ */
 export interface RepairRequest {
   readonly kind: "question";
   readonly from: string;
   readonly lineage: LineageReport;
-  /** Since when the sender is a member of its cluster. */
+  /** Milliseconds since the requester joined its cluster. */
   readonly arrivalAgeMs: number;
   /** One bit for each bucket. */
   readonly buckets: number;
   readonly known: readonly { readonly run: number; readonly end: number }[];
-  /** An empty range asks only for the report on its run. */
+  /** The requested events. An empty range requests only the session's report. */
   readonly wanted: readonly SequenceRange[];
-  /** The runs in which the sender asks where to begin. The answer names them even if they are retired. */
+  /** Sessions for which the requester needs a start offset. They are reported even if retired. */
   readonly unknown: readonly number[];
-  /** The answer repeats it, so that the sender can tell a late or recorded answer from a fresh one. */
+  /**
+   * A value echoed in the response, so that the requester can detect late or replayed responses.
+   */
   readonly stamp: number;
-  /** The sender has opened a connection for it, and reads the answer there. Earlier releases ignore this. */
+  /** Requests the response on the same connection as the request. Earlier releases ignore this. */
   readonly wantsReply?: boolean | undefined;
 }
 
-/** The answer to a question. */
+/** The response to a `RepairRequest`. */
 export interface RepairResponse {
   readonly kind: "answer";
   readonly from: string;
   readonly lineage: LineageReport;
-  /** That of the question; 0 from an earlier release. */
+  /** The `stamp` of the request. Earlier releases leave it at 0. */
   readonly stamp: number;
   readonly runs: readonly SessionReport[];
   readonly events: readonly { readonly message: UserEventMessage; readonly ageMs: number }[];
 }
 
-/** Every message of a comparison. */
+/** Any anti-entropy message. */
 export type RepairMessage = DigestMessage | RepairRequest | RepairResponse;
 
-/** Far above the reference's types, which count from 0. Earlier releases used 0xe2 and 0xe3. */
+/**
+ * The type bytes, chosen far above HashiCorp Serf's, which start at 0. Earlier releases used 0xe2
+ * and 0xe3.
+ */
 const TYPES = { summary: 0xe0, question: 0xe1, answer: 0xe4 };
 
 const FORMATS = {
@@ -130,7 +139,7 @@ export function encodeRepairMessage(message: RepairMessage): Uint8Array {
   return writer.finish();
 }
 
-/** Whether a user message has the type of a question. */
+/** Whether a SWIM user message has the type byte of a `RepairRequest`. */
 export function isRepairRequest(encoded: Uint8Array): boolean {
   return encoded[0] === TYPES.question;
 }

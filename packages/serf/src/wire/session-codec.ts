@@ -1,9 +1,11 @@
 /**
- * What our members tell each other about runs (`events/sender-session.ts`): in an event, in a push/pull, and in a repair.
+ * The wire format of sender session metadata (`events/sender-session.ts`), which is carried in
+ * events, push/pull state and anti-entropy messages.
  *
- * Members share no clock, so a moment travels as an age in milliseconds.
+ * Members' clocks are not synchronised, so timestamps are sent as ages in milliseconds.
  *
- * Deviation: the reference does not know these fields. It skips them, and forwards an event with them unchanged.
+ * Deviation: these fields are our extension. HashiCorp Serf ignores them, but preserves them when
+ * it forwards an event.
  */
 import {
   bytes,
@@ -18,76 +20,84 @@ import {
 } from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
 
-/** The most runs in one list, and the most clusters in a lineage. */
+/** The maximum numbers of sessions in a list and of clusters in a lineage. */
 export const SESSION_LIMIT = 8_192;
 export const CLUSTER_LIMIT = 64;
-/** Ids of runs and clusters are below this, and never 0. */
+/** The exclusive upper bound of session and cluster IDs, which start at 1. */
 export const ID_SPAN: number = 2 ** 48;
-/** The numbers of a run's events begin at 1, and are below this. */
+/** The exclusive upper bound of sequence numbers, which start at 1. */
 export const SEQUENCE_SPAN = 0xffff_ffff;
 
-/** Identifies an event, or a direct query. The other fields help a member that does not know the run. */
+/**
+ * Identifies an event or direct query by session ID (`run`) and sequence number. The optional
+ * fields help a receiver that does not know the session yet.
+ */
 export interface EventId {
   readonly run: number;
   readonly number: number;
-  /** Whom to ask: the `nameHash` of the sender. */
+  /** The sender's `nameHash`, which lets a receiver ask the sender about the session. */
   readonly sender?: number | undefined;
-  /** Only in the first event of a run: the cluster in which it began. */
+  /** The cluster in which the session began. Set only on the session's first event. */
   readonly originCluster?: number | undefined;
-  /** The sender has yet to reach the cluster that it was told to join (`events/local-session.ts`). */
+  /** Set if the sender has not reached its target cluster yet (`events/local-session.ts`). */
   readonly isBeforeJoin?: boolean | undefined;
 }
 
-/** Which cluster a member belongs to, and since when that is one with others (`events/start-offset/cluster-lineage.ts`). */
+/** A member's cluster ID and merge history (`events/start-offset/cluster-lineage.ts`). */
 export interface LineageReport {
   readonly cluster: number;
-  /** The sender has met none of our members yet, and is going to take the lineage of the answer. */
+  /**
+   * Set if the sender has not yet synced with a peer that tracks lineage, and will adopt the
+   * responder's lineage.
+   */
   readonly isNew: boolean;
-  /** Each cluster that it is one with, and for how long; `Infinity` for the one in which it began. */
+  /** The merged clusters and the time since each merge. The original cluster has age `Infinity`. */
   readonly clusters: readonly { readonly cluster: number; readonly ageMs: number }[];
 }
 
-/** What a member, the reporter, knows of a run. */
+/** The state of a sender session as seen by one member, the reporter. */
 export interface SessionReport {
   readonly id: number;
-  /** The cluster in which the run began; 0 if that is not known. */
+  /** The cluster in which the session began, or 0 if unknown. */
   readonly originCluster: number;
-  /** Where the receiver begins, if it does not know the run. */
+  /** The proposed start offset for a receiver that does not know the session. */
   readonly begin: number;
-  /** Where the reporter has begun itself, and its window (`events/delivery-window.ts`). */
+  /** The reporter's start offset. `next` and `end` are its window (`events/delivery-window.ts`). */
   readonly first: number;
   readonly next: number;
   readonly end: number;
-  /** Earlier events cannot be fetched any more, so the receiver gives them up. */
+  /** Events below this sequence number can no longer be fetched, so the receiver skips them. */
   readonly goneBelow: number;
-  /** The age of the run; `Infinity` if the reporter knows it only from its snapshot. */
+  /** The age of the session, or `Infinity` if the reporter knows it only from the snapshot. */
   readonly beganAgeMs: number;
-  /** The age of its last event, and the Lamport time of that. */
+  /** The age of the session's last event. `lastTime` is that event's Lamport time. */
   readonly lastAgeMs: number;
   readonly lastTime: LamportTime;
-  /** A receiver that does not know the run has missed more events than it can count. */
+  /** Set if a receiver that is new to the session has missed an unknown number of events. */
   readonly hasUncountedLoss: boolean;
-  /** The age of the event before `begin`, if it is left out for its age. Earlier releases do not tell it. */
+  /**
+   * The age of the event before `begin`, if it was skipped as too old. Earlier releases omit this.
+   */
   readonly skippedAgeMs: number;
 }
 
-/** "My runs have these sums." */
+/** An anti-entropy digest: checksums over the sessions that the sender knows. */
 export interface DigestMessage {
   readonly kind: "summary";
   readonly from: string;
-  /** 0 in the message of an earlier release, which has the same type. */
+  /** The cluster ID. It decodes as 0 from an earlier release's message with the same type byte. */
   readonly cluster: number;
   readonly salt: number;
   readonly sums: Uint8Array;
 }
 
-/** Our part of a push/pull. */
+/** The anti-entropy state that this implementation adds to a push/pull. */
 export interface EventSyncState {
   readonly summary: DigestMessage;
   readonly lineage: LineageReport;
-  /** Only in the answer to a join. */
+  /** The session reports, which are sent only in the response to a join. */
   readonly runs?: readonly SessionReport[] | undefined;
-  /** The latest runs that are in no summary. */
+  /** The most recent retired sessions, which the digest does not cover. */
   readonly retired: readonly SessionReport[];
 }
 
@@ -120,7 +130,7 @@ export function extra<Value>(format: Format<Value>): Format<Value | undefined> {
 export const id: Format<number> = unsigned(ID_SPAN - 1);
 export const eventNumber: Format<number> = unsigned(SEQUENCE_SPAN);
 
-/** Nil means "always": `Infinity`. */
+/** An age in milliseconds. `Infinity` is encoded as nil. */
 export const age: Format<number> = {
   write: (writer, ms) =>
     ms > ID_SPAN ? writer.writeNil() : writer.writeUnsigned(Math.max(0, Math.round(ms))),
@@ -135,7 +145,10 @@ const fullEventId = tupleFormat<EventId>({
   isBeforeJoin: extra(flag),
 });
 
-/** Every event has one, so the list ends with its last field that has a value. Earlier releases read only two. */
+/**
+ * The wire format of an event ID. Every event carries an ID, so unset trailing fields are omitted
+ * to save space. Earlier releases read only the first two fields.
+ */
 export const serial: Format<EventId | undefined> = extra<EventId>({
   write(writer, { isBeforeJoin = false, number, originCluster, run, sender }) {
     const length = isBeforeJoin

@@ -33,8 +33,9 @@ export function encodeTags(tags: Tags, protocolVersion: number): Uint8Array {
 }
 
 /**
- * Never throws. Without the marker all is the role. From a damaged map the tags before the damage
- * are used, as in the reference. The result has no prototype, so a tag may be named `__proto__`.
+ * Decodes tags without throwing. Metadata that lacks the marker byte is treated as the `role` tag.
+ * If the map is corrupt, the tags decoded so far are returned, as in HashiCorp Serf. The result has
+ * no prototype, so a tag may be named `__proto__`.
  */
 export function decodeTags(meta: Uint8Array): Tags {
   const tags = Object.create(null) as Record<string, string>;

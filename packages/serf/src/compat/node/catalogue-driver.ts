@@ -1,20 +1,25 @@
-/** The released `CatalogueDriver`: a reader that is told nothing about its agent. */
+/** The deprecated `CatalogueDriver`: a `CatalogueReader` that receives no status from its agent. */
 import type { TaggedMember } from "@x/services/internal";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";
 
-/** Gives a catalogue its documents, the results of its tries, and the time. @internal */
+/**
+ * Drives a catalogue by fetching documents, running connection tests and setting timers. @internal
+ */
 export class CatalogueDriver<Member extends TaggedMember> extends CatalogueReader<Member> {
   constructor(options: ReaderOptions, duties?: ReaderDuties) {
     super(options, duties);
     this.core.keepsMissing = false;
   }
 
-  /** Whether it has the documents of all living members, and has tried what it lists. */
+  /** Whether the documents of all live members are fetched and all connection tests are done. */
   get isComplete(): boolean {
     return !this.core.isWaiting && !this.isBusy;
   }
 
-  /** Resolves when it `isComplete`, when it is closed, or after `limitMs`: then with port tags. */
+  /**
+   * Resolves once `isComplete` is true, the driver closes, or `limitMs` elapses. After a timeout,
+   * port tags stand in for the missing documents.
+   */
   whenComplete(limitMs: number): Promise<void> {
     return this.whenAllFetched(limitMs);
   }
