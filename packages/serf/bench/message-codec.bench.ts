@@ -1,4 +1,4 @@
-/** How many Serf messages per second does a member write and read? */
+/** Measures the encoding and decoding throughput of Serf messages. */
 import { bench, describe } from "vitest";
 import { decodeSerfMessage, encodeSerfMessage } from "../src/wire/message-codec.ts";
 import type { SerfMessage } from "../src/wire/message.ts";
@@ -46,10 +46,10 @@ const messages: Readonly<Record<string, SerfMessage>> = {
 describe.each(Object.entries(messages))("%s, times per second", (_name, message) => {
   const encoded = encodeSerfMessage(message);
 
-  bench("written", () => {
+  bench("encode", () => {
     encodeSerfMessage(message);
   });
-  bench("read", () => {
+  bench("decode", () => {
     decodeSerfMessage(encoded);
   });
 });

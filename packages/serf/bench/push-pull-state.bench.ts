@@ -1,4 +1,4 @@
-/** How long does it take to merge the state of a cluster of 10,000 that is known already? */
+/** Measures encoding and merging the push/pull state of 10,000 already known members. */
 import { bench, describe } from "vitest";
 import { SerfParts } from "../test/support/serf-parts.ts";
 

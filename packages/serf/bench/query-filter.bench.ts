@@ -1,4 +1,4 @@
-/** How many queries per second does a member decide not to answer, by their filters? */
+/** Measures the throughput of query filter matching. */
 import { bench, describe } from "vitest";
 import { QueryFilterMatcher } from "../src/queries/query-filter.ts";
 import { encodeFilters } from "../src/wire/filter-codec.ts";
@@ -14,10 +14,10 @@ const longTags = { role: "a".repeat(500) };
 describe("filters, decisions per second", () => {
   const matcher = new QueryFilterMatcher();
 
-  bench("a usual query, expressions known", () => {
+  bench("a typical query, cached expressions", () => {
     matcher.matches(filters, "b", tags);
   });
-  bench("a usual query, expressions never seen", () => {
+  bench("a typical query, uncached expressions", () => {
     new QueryFilterMatcher().matches(filters, "b", tags);
   });
   bench("a hostile expression against a long tag", () => {

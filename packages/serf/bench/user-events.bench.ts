@@ -1,4 +1,4 @@
-/** How many user events per second does one member take in, and send? */
+/** Measures how many user events one member can receive and send per second. */
 import { bench, describe } from "vitest";
 import { resolveSerfOptions, Serf } from "@x/serf";
 import { encodeMessage } from "@x/swim/wire";
@@ -7,7 +7,7 @@ import { encodeSerfMessage } from "../src/wire/message-codec.ts";
 const EVENT_COUNT = 10_000;
 const source = { address: "10.0.0.2", port: 7_946 };
 
-/** A member that knows one other, so that news is queued. */
+/** Creates a member with one peer, because a member without peers queues no broadcasts. */
 function member(): Serf {
   const swim = { advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
   const serf = new Serf(resolveSerfOptions({ name: "self", swim }), {
@@ -44,7 +44,7 @@ const datagrams = Array.from({ length: EVENT_COUNT }, (_, index) =>
 );
 
 describe("user events (10,000 of 20 bytes per iteration)", () => {
-  bench("received, delivered and queued for others", () => {
+  bench("received, delivered and queued for rebroadcast", () => {
     const serf = member();
     for (const bytes of datagrams) {
       serf.handleDatagram({ bytes, source }, 1);

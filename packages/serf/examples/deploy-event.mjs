@@ -1,7 +1,7 @@
 /**
- * Tells every member of a cluster to deploy, and watches them hear it.
+ * Broadcasts a `deploy` event from one member and receives it on another.
  *
- * Plain JavaScript: it runs as it is on every supported Node.js.
+ * This example is plain JavaScript, so it runs unchanged on every supported Node.js version.
  */
 // #region first-program
 import { startSerf } from "@x/serf/node";

@@ -1,4 +1,4 @@
-/** Asks all web servers for their load, and says who did not answer. */
+/** Queries all web servers for their load, and lists the servers that did not respond. */
 import { startSerf, type RunningSerf } from "@x/serf/node";
 
 async function start(name: string, role: string, join: string[]): Promise<RunningSerf> {

@@ -1,4 +1,4 @@
-/** Watches members come, change, leave and fail. */
+/** Prints membership events as a member joins, updates its tags and leaves. */
 import { startSerf } from "@x/serf/node";
 
 await using watcher = await startSerf({ name: "watcher", bind: "127.0.0.1:0", profile: "local" });

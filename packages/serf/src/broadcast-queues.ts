@@ -128,9 +128,9 @@ export class BroadcastQueues {
 
   /** Returns and resets the count of new local broadcasts, which should be gossiped immediately. */
   takeLocalBroadcastCount(): number {
-    const newsCount = this.#localBroadcastCount;
+    const count = this.#localBroadcastCount;
     this.#localBroadcastCount = 0;
-    return newsCount;
+    return count;
   }
 
   /**
@@ -138,9 +138,9 @@ export class BroadcastQueues {
    * round.
    */
   takeNewJoin(): boolean {
-    const hadNews = this.#hasNewJoin;
+    const hadNewJoin = this.#hasNewJoin;
     this.#hasNewJoin = false;
-    return hadNews;
+    return hadNewJoin;
   }
 
   /** Queues an intent with top priority, and calls `finished` once it has been sent or dropped. */
@@ -198,7 +198,7 @@ export class BroadcastQueues {
     let freeBytes = limitBytes - totalBytesWithOverhead(taken, overheadBytes);
     const { length } = this.#roundRobinOrder;
     const lead = this.#leadIndex;
-    let hasMovedOn = false;
+    let hasRotated = false;
     for (let turn = 0; turn < length && freeBytes > overheadBytes; turn += 1) {
       const index = (lead + turn) % length;
       const queue = this.#roundRobinOrder[index];
@@ -206,8 +206,8 @@ export class BroadcastQueues {
       const part = queue.take(overheadBytes, freeBytes);
       if (part.length === 0) continue;
       // The next packet starts one queue after the first queue that contributed to this packet.
-      if (!hasMovedOn) this.#leadIndex = (index + 1) % length;
-      hasMovedOn = true;
+      if (!hasRotated) this.#leadIndex = (index + 1) % length;
+      hasRotated = true;
       freeBytes -= totalBytesWithOverhead(part, overheadBytes);
       for (const payload of part) taken.push(payload);
     }

@@ -81,7 +81,7 @@ export class FifoBroadcastQueue {
     return [...payloads, ...repeated];
   }
 
-  /** As `take`, but only messages that were never sent. They count as sent `copies` times. */
+  /** Like `take`, but only messages that were never sent. They count as sent `copies` times. */
   takeFresh(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[] {
     const { keys, payloads } = this.#peekFresh(overheadBytes, limitBytes);
     for (const key of keys) this.countAsSent(key, copies);

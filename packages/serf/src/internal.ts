@@ -1,5 +1,5 @@
 /**
- * `@x/serf/internal`: parts of the core, for our own packages. Any version may change it.
+ * `@x/serf/internal`: parts of the core, for this project's packages. This API is unstable.
  *
  * @packageDocumentation
  */

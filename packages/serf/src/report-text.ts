@@ -1,6 +1,6 @@
 /**
- * The log message of each report. Where HashiCorp Serf logs the same fact, the wording is identical,
- * because operators search for these messages.
+ * The log message of each report. Where HashiCorp Serf logs the same fact, the wording is
+ * identical, because operators search for these messages.
  *
  * Source: agent specification §4 (recorded lines).
  */

@@ -47,7 +47,9 @@ export interface CallPosition {
   readonly number: number;
 }
 
-/** Stores what a member needs after a restart. Never waits or throws; reports its own errors. */
+/**
+ * Stores what a member needs after a restart. Never waits or throws; reports its localClock errors.
+ */
 export interface SnapshotPort {
   /** @param memberTime - the member clock, which is written too if it has changed. */
   record(event: SerfEvent | QuerySighting, memberTime: LamportTime): void;
@@ -118,8 +120,8 @@ export interface SerfEnvironment extends SwimEnvironment {
   readonly snapshot?: SnapshotPort;
   readonly recovered?: RecoveredState;
   /**
-   * Receives metric samples (see `core/metric-types.ts`). It must not throw or call back into the state
-   * machine.
+   * Receives metric samples (see `core/metric-types.ts`). It must not throw or call back into the
+   * state machine.
    */
   measure?(quantity: SerfQuantity, value: number, subject?: string): void;
   /**
@@ -273,10 +275,14 @@ export class SerfContext {
     lamportTime: LamportTime,
     source: TimeSource | "snapshot" = "message",
   ): boolean {
-    const own = this.clocks[clock];
-    const from = own.time;
-    if (source === "snapshot" ? own.restore(lamportTime) : own.witness(lamportTime, source)) {
-      if (own.time - from > CLOCK_JUMP_THRESHOLD) {
+    const localClock = this.clocks[clock];
+    const from = localClock.time;
+    if (
+      source === "snapshot"
+        ? localClock.restore(lamportTime)
+        : localClock.witness(lamportTime, source)
+    ) {
+      if (localClock.time - from > CLOCK_JUMP_THRESHOLD) {
         this.report({ kind: "clock-jumped", clock, from, to: lamportTime });
       }
       return true;

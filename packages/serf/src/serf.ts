@@ -90,8 +90,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   /** @param given - from `resolveSerfOptions`. */
   constructor(given: SerfOptions, environment: SerfEnvironment) {
     const options = completeOptions(given);
-    const hooks = createSwimDelegate(options, () => parts);
-    this.#swim = new Swim(options.swim, environment, hooks);
+    const delegate = createSwimDelegate(options, () => parts);
+    this.#swim = new Swim(options.swim, environment, delegate);
     const snapshot = environment.snapshot && completeSnapshot(environment.snapshot);
     const context = (this.#context = new SerfContext(options, environment, this.#swim, snapshot));
     this.#coordinates = options.disableCoordinates ? undefined : new CoordinateExchange(context);
@@ -184,7 +184,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    */
   join(
     targets: readonly JoinTarget[],
-    options: { readonly ignoreOldEvents: boolean; readonly isPolled?: boolean },
+    options: {
+      /** Do not deliver user events that were sent before the join. */
+      readonly ignoreOldEvents: boolean;
+      /** Whether the caller, not the member, retries unreachable seeds. Default `false`. */
+      readonly isPolled?: boolean;
+    },
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {
@@ -207,7 +212,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    */
   forceLeave(
     name: string,
-    options: { readonly prune: boolean },
+    options: {
+      /** Remove the member from the member list completely. */
+      readonly prune: boolean;
+    },
     nowMs: number,
     settled: AnnouncementSettled,
   ): void {
@@ -233,7 +241,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   userEvent(
     name: string,
     payload: Payload | undefined,
-    options: { readonly coalesce: boolean },
+    options: {
+      /** Allow receivers to deliver only the newest event with this name. */
+      readonly coalesce: boolean;
+    },
     nowMs: number,
   ): void {
     this.#enter(nowMs);
@@ -407,8 +418,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   takeDirectives(): readonly SerfDirective[] {
     const { queues, outbox, nowMs, state } = this.#context;
     if (state !== "shutdown") {
-      const newsCount = queues.takeLocalBroadcastCount();
-      if (newsCount > 0) this.#swim.requestGossip(nowMs, false, newsCount);
+      const broadcastCount = queues.takeLocalBroadcastCount();
+      if (broadcastCount > 0) this.#swim.requestGossip(nowMs, false, broadcastCount);
       if (queues.takeNewJoin()) this.#swim.requestGossip(nowMs, true);
       this.#periodicTasks.recordClockSoon();
     }

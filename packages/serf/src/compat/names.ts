@@ -18,6 +18,6 @@ export {
   type Re2Options,
 } from "../queries/re2-expression.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Intended for internal use. If you need it, copy it from the source. */
   eventBytes,
 } from "../core/event-bytes.ts";

@@ -4,9 +4,11 @@ export {
   Catalogue,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
   DEFAULT_DRAIN_REASON,
-  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
   DOCUMENT_QUERY,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   DOCUMENT_TAG,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   FIELD_BYTES_LIMIT,
@@ -14,17 +16,23 @@ export {
   INSTANCE_LIMIT,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   WITHHELD_TAG,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /**
+   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   */
   announcement,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   checkInstances,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   decodeDocument,
-  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
   documentAnswer,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
   drainTagName,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /**
+   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   */
   encodeDocument,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   instanceFields,
@@ -44,9 +52,13 @@ export {
   isServiceName,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   isStateTag,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   portTagCatalogue,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   readDocumentTag,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   readPort,
@@ -58,23 +70,37 @@ export {
   serviceTagName,
   /** @deprecated Use `serving` of a catalogue's service. */
   wouldBeUsable,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /**
+   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   */
   type AnnouncedInstance,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /**
+   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   */
   type Announcement,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /**
+   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   */
   type AnnouncementInput,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   type DocumentTag,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /**
+   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   */
   type HashedDocument,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   type MemberNews,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   type AddressedMember,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   type InstanceFieldsInput,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   type ServiceDocument,
 } from "@x/services/internal";
 export {

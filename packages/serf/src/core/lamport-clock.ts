@@ -71,7 +71,7 @@ export class LamportClock {
     return this.restore(seen);
   }
 
-  /** As `witness`, for a time from this member's own snapshot. */
+  /** Like `witness`, for a time from this member's own snapshot. */
   restore(saved: LamportTime): boolean {
     if (saved >= IMPOSSIBLE_TIME) return false;
     if (saved >= this.#time) this.#time = saved + 1n;

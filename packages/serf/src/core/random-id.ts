@@ -16,7 +16,9 @@ export function nameHash(name: string): number {
   return hash;
 }
 
-/** Hashes two numbers of 32 bits into one. Source: the finaliser of MurmurHash3 (Austin Appleby). */
+/**
+ * Hashes two numbers of 32 bits into one. Source: the finaliser of MurmurHash3 (Austin Appleby).
+ */
 export function murmurMix(hash: number, value: number): number {
   let mixed = Math.imul(hash ^ value, 0x85eb_ca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2_ae35);

@@ -35,9 +35,10 @@ export function failedMemberSource(
 }
 
 /**
- * Extra attempts with a bias towards recent failures, while failed members outnumber live ones. A member makes only
- * one uniform attempt per round, so among hundreds of dead members it would need an hour to find a partitioned one.
- * The k-th most recent failure is chosen with probability 1 / (k · (k + 1)).
+ * Extra attempts with a bias towards recent failures, while failed members outnumber live ones. A
+ * member makes only one uniform attempt per round, so among hundreds of dead members it would need
+ * an hour to find a partitioned one. The k-th most recent failure is chosen with probability 1 / (k
+ * · (k + 1)).
  *
  * Deviation: HashiCorp Serf makes only the uniform attempt.
  */

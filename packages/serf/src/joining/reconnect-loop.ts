@@ -13,20 +13,20 @@ import { endpointText } from "@x/swim/address/internal";
 import type { SerfContext } from "../serf-context.ts";
 
 /** Supplies the targets and the retry schedule of a reconnect loop. */
-export interface ReconnectSource<Place> {
+export interface ReconnectSource<Target> {
   /** Returns the delay before the next round, or 0 to stop the loop. */
   nextWaitMs(): number;
   /** Returns the targets that are due for an attempt in this round. */
-  due(nowMs: number): readonly Place[];
+  due(nowMs: number): readonly Target[];
   /** How many members of the cluster make an attempt in this round, on average. */
   tryingMembers(dueCount: number): number;
-  contact(place: Place, nowMs: number): void;
+  contact(target: Target, nowMs: number): void;
 }
 
 /** Runs reconnect rounds until the source returns a delay of 0 or this member leaves. */
-export function startReconnectLoop<Place>(
+export function startReconnectLoop<Target>(
   context: SerfContext,
-  source: ReconnectSource<Place>,
+  source: ReconnectSource<Target>,
 ): void {
   const waitMs = source.nextWaitMs();
   if (waitMs === 0) return;
@@ -37,9 +37,9 @@ export function startReconnectLoop<Place>(
     const isChosen =
       due.length > 0 &&
       context.random() * context.registry.presentCount <= source.tryingMembers(due.length);
-    const place = isChosen ? due[Math.floor(context.random() * due.length)] : undefined;
+    const target = isChosen ? due[Math.floor(context.random() * due.length)] : undefined;
     startReconnectLoop(context, source);
-    if (place !== undefined) source.contact(place, nowMs);
+    if (target !== undefined) source.contact(target, nowMs);
   });
 }
 

@@ -62,9 +62,9 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
           const ageMs =
             recovered.absentForMs?.get(name) ?? (recovered.failed.has(name) ? 0 : undefined);
           const absentSinceMs = ageMs === undefined ? undefined : nowMs - ageMs;
-          return { name, address, target, absentSinceMs, lot: this.#context.random() };
+          return { name, address, target, absentSinceMs, shuffleKey: this.#context.random() };
         })
-        .sort((a, b) => a.lot - b.lot);
+        .sort((a, b) => a.shuffleKey - b.shuffleKey);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
     this.#endMs = nowMs + this.#context.options.reconnectTimeoutMs;
     // Snapshots of earlier releases have no failure dates.

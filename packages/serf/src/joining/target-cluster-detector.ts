@@ -74,7 +74,7 @@ export class TargetClusterDetector {
   }
 
   #withoutSelf(targets: readonly JoinTarget[]): readonly JoinTarget[] {
-    const localSession = endpointText(this.#context.swim.localMember.endpoint);
-    return targets.filter(({ endpoint }) => endpointText(endpoint) !== localSession);
+    const localAddress = endpointText(this.#context.swim.localMember.endpoint);
+    return targets.filter(({ endpoint }) => endpointText(endpoint) !== localAddress);
   }
 }

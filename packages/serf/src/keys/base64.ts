@@ -2,7 +2,7 @@
  * A base64 codec for encryption keys. It uses the standard alphabet with padding, and produces the
  * same error messages as HashiCorp Serf.
  *
- * As in the reference, line breaks are skipped and unused bits in the last character are ignored.
+ * As in HashiCorp Serf, line breaks are skipped and unused bits in the last character are ignored.
  * Both matter for keyring files edited by hand.
  *
  * Source: Serf specification §3.9, §12; RFC 4648 §4.
@@ -48,11 +48,11 @@ export function encodeBase64(bytes: Uint8Array): string {
 export function decodeBase64(text: string): Uint8Array {
   checkArgument("key", text, { ...argumentKinds.text, isSecret: true });
   const input = encodeName(text);
-  const places = [...input.keys()].filter((at) => input[at] !== 0x0a && input[at] !== 0x0d);
-  const sextets = places.map((at) => ALPHABET.indexOf(String.fromCharCode(input[at] ?? 0)));
+  const offsets = [...input.keys()].filter((at) => input[at] !== 0x0a && input[at] !== 0x0d);
+  const sextets = offsets.map((at) => ALPHABET.indexOf(String.fromCharCode(input[at] ?? 0)));
   const end = sextets.indexOf(-1);
   const count = end === -1 ? sextets.length : end;
-  if (end !== -1) checkPadding(input, places.slice(end), count % 4);
+  if (end !== -1) checkPadding(input, offsets.slice(end), count % 4);
   else if (count % 4 > 0) throw new Base64Error(input.length - (count % 4));
   return Uint8Array.from({ length: Math.floor((count * 3) / 4) }, (_, index) => {
     const at = Math.floor((index * 4) / 3);
@@ -62,14 +62,14 @@ export function decodeBase64(text: string): Uint8Array {
 }
 
 /**
- * @param places - the offsets of the input bytes, starting at the first byte outside the alphabet.
+ * @param offsets - the offsets of the input bytes, starting at the first byte outside the alphabet.
  */
-function checkPadding(input: Uint8Array, places: readonly number[], lastSextets: number): void {
-  const [first = 0, second = input.length] = places;
+function checkPadding(input: Uint8Array, offsets: readonly number[], lastSextets: number): void {
+  const [first = 0, second = input.length] = offsets;
   if (input[first] !== PADDING || lastSextets < 2) throw new Base64Error(first);
   if (lastSextets === 2 && input[second] !== PADDING) {
     throw new Base64Error(second === input.length ? second : second - 1);
   }
-  const extra = places[4 - lastSextets];
+  const extra = offsets[4 - lastSextets];
   if (extra !== undefined) throw new Base64Error(extra);
 }

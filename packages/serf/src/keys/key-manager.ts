@@ -152,7 +152,7 @@ export class KeyManager {
   }
 }
 
-/** Counts answers as the reference does. */
+/** Counts answers as HashiCorp Serf does. */
 class KeyTally {
   readonly #memberCount: number;
   readonly #messages = new Map<string, string>();

@@ -103,8 +103,8 @@ export class KeyResponder {
     if (problem !== undefined) return this.#settle(operation, query, problem);
     const { environment } = this.#context;
     const apply = (failure?: string): void => {
-      const late = failure ?? applyKeyOperation(keyring, operation, key);
-      this.#settle(operation, query, late);
+      const errorMessage = failure ?? applyKeyOperation(keyring, operation, key);
+      this.#settle(operation, query, errorMessage);
     };
     if (environment.saveKeyring === undefined) apply();
     else environment.saveKeyring(wanted.keys, apply);

@@ -1,6 +1,4 @@
-/**
- * System errors in the operating system's own words, as the reference prints them.
- */
+/** Formats system errors with the operating system's wording, as HashiCorp Serf does. */
 
 const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
   ENOENT: "no such file or directory",
@@ -19,8 +17,8 @@ const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
 };
 
 /**
- * @returns only the reason: `no space left on device`, not `ENOSPC: …, write`. For an error that is
- *   not from the system, its message.
+ * Returns only the description of a system error, such as `no space left on device`, without Node's
+ * code and syscall. For any other error, returns its message.
  */
 export function errnoText(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;

@@ -1,9 +1,10 @@
 /**
- * Passes events to the readers of `events()`.
+ * Fans events out to the consumers of `events()`.
  *
- * During the start there can be no reader, so user events wait for the first one. With a snapshot they go on doing so
- * after the start: the events of the downtime come at any time, and nothing brings them again. The list of members
- * tells of the other kinds.
+ * No consumer can subscribe during startup, so user events are buffered for the first consumer.
+ * With a snapshot, buffering continues after startup, because events missed during downtime can
+ * arrive at any time and are never redelivered. Member events are not buffered, since the member
+ * list has the same information.
  */
 import { EventBuffer } from "@x/swim/internal";
 import type { Overflow } from "@x/swim/node";
@@ -11,7 +12,7 @@ import { eventBytes } from "../core/event-bytes.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
-/** The queues of the readers of one member. */
+/** The per-consumer event buffers of one member. */
 export class EventSubscribers {
   readonly buffer: EventBuffer<SerfEvent | Overflow>;
   readonly #buffersAfterStart: boolean;
@@ -35,7 +36,10 @@ export class EventSubscribers {
     this.buffer.push(event);
   }
 
-  /** Call it just before the start returns. Other promises may still bring events before the caller goes on. */
+  /**
+   * Ends startup buffering. Call it just before startup returns. It takes effect on the next tick,
+   * because pending promises may deliver events before the caller can subscribe.
+   */
   finishStartup(): void {
     process.nextTick(() => (this.#isBuffering = this.#buffersAfterStart));
   }

@@ -1,15 +1,17 @@
-/** Lets `JSON.stringify` print an event, as loggers do. Its Lamport time is a `bigint`, which JSON refuses. */
+/** Makes events safe to log with `JSON.stringify`, which would throw on a `bigint` Lamport time. */
 import { payloadText } from "@x/swim";
 import type { QueryEvent, SerfEvent, UserEvent } from "../serf-event.ts";
 
-/** It is not enumerable, so that the event can still be spread, cloned and compared as plain data. */
+/**
+ * A non-enumerable `toJSON`, so that events can still be spread, cloned and compared as plain data.
+ */
 const TO_JSON: PropertyDescriptor = {
   value(this: UserEvent | QueryEvent): object {
     return { ...this, lamportTime: String(this.lamportTime), payload: payloadText(this) };
   },
 };
 
-/** In JSON, the event's Lamport time and its payload are then texts. */
+/** Adds a `toJSON` method that serialises the Lamport time and the payload as strings. */
 export function attachToJson(event: SerfEvent): void {
   if ("lamportTime" in event) Object.defineProperty(event, "toJSON", TO_JSON);
 }

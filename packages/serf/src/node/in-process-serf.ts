@@ -1,10 +1,10 @@
 /**
- * A running member: connects the core, its driver and its files, and offers promises.
+ * The promise-based API of a member, which wraps the sans-I/O core, its driver and its files.
  *
- * Every call that waits takes an `AbortSignal`. Aborting rejects with `signal.reason`. It does not
- * take back what was already sent to other members.
+ * Asynchronous calls take an `AbortSignal`. Aborting rejects with `signal.reason`, but does not
+ * undo messages that were already sent.
  *
- * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
+ * Read next: `running-serf.ts` (the interface), `start-serf.ts` (construction).
  */
 import { type JoinOutcome, type SwimReport, SwimError, type JoinTarget } from "@x/swim";
 import {
@@ -62,7 +62,7 @@ export interface InProcessSerfParts {
   readonly driver: NodeDriver<SerfEvent, SerfReport | SwimReport>;
   readonly events: EventBuffer<SerfEvent | Overflow>;
   readonly snapshot: SnapshotFile | undefined;
-  /** Only with a snapshot. */
+  /** Set only if the member has a snapshot. */
   readonly gate: WriteAheadGate<SerfEvent | SerfOverflow> | undefined;
   readonly wait: ReadinessGate;
   readonly resolve: Resolve;
@@ -274,7 +274,7 @@ export class InProcessSerf implements LocalSerf {
     return this.#events.subscribe(options);
   }
 
-  /** For `services/member-update-feed.ts`. */
+  /** Subscribes to member changes. Used by `services/member-update-feed.ts`. */
   readonly watchMembers: Serf["watchMembers"] = (watcher) => this.#core.watchMembers(watcher);
 
   coordinate(name?: string): Coordinate | undefined {
@@ -299,7 +299,7 @@ export class InProcessSerf implements LocalSerf {
     return closing;
   }
 
-  /** As `close`. The first reason counts. */
+  /** Closes the member and sets `closeReason`, unless a reason is already set. */
   closeBecause(reason: CloseReason): Promise<void> {
     this.#closeReason ??= reason;
     this.#closing ??= this.#close();
@@ -357,7 +357,7 @@ export class InProcessSerf implements LocalSerf {
     return this.#driver.call(enter);
   }
 
-  /** As `#call`, for an event or a query. */
+  /** Like `#call`, but adds a hint to the error for an oversized event or query. */
   #send<Result>(
     name: string,
     payload: Payload | undefined,
@@ -384,10 +384,10 @@ function closedError(): SerfError {
   return new SerfError("not-alive", "this member is shut down: start a new member");
 }
 
-/** Looks one address up. */
+/** Resolves one seed address to its join targets. */
 type Resolve = (text: string, signal: AbortSignal | undefined) => Promise<readonly JoinTarget[]>;
 
-/** An address that cannot be looked up does not stop the others. */
+/** Resolves every address, collecting lookup failures instead of stopping at the first. */
 async function resolveAll(
   resolve: Resolve,
   texts: readonly string[],
@@ -415,8 +415,8 @@ const ERROR_HINTS: Partial<Record<SerfErrorCode, string>> = {
 };
 
 /**
- * Adds to the error of an event or a query what a program can do about it. The core uses the reference's words,
- * which clients of an agent depend on. They stay at the start of the message, and the `cause` has them alone.
+ * Appends a remedy to a size limit error. The core uses HashiCorp Serf's exact messages, which RPC
+ * clients depend on, so the original error is kept as `cause` and its message as the prefix.
  */
 function withHint(error: unknown, name: string, payload: Payload | undefined): unknown {
   if (!(error instanceof SerfError) || ERROR_HINTS[error.code] === undefined) return error;

@@ -2,7 +2,8 @@
  * A member of a Serf cluster on real sockets and files.
  *
  * Most programs need `startSerf` only. Read `running-serf.ts` (what it returns), `start-serf.ts`,
- * `in-process-serf.ts`; the files a member keeps are in `open-snapshot.ts`, `snapshot-file.ts` and `keyring-file.ts`.
+ * `in-process-serf.ts`; the files a member keeps are in `open-snapshot.ts`, `snapshot-file.ts` and
+ * `keyring-file.ts`.
  *
  * @packageDocumentation
  */

@@ -1,5 +1,6 @@
 /**
- * `@x/serf/node/internal`: files and their errors, for our own packages. Any version may change it.
+ * `@x/serf/node/internal`: files and their errors, for this project's packages. This API is
+ * unstable.
  *
  * @packageDocumentation
  */

@@ -1,9 +1,9 @@
 /**
- * Reads the JSON of files that people edit.
+ * A validating JSON scanner for files that operators edit.
  *
- * `JSON.parse` makes the value, after a check of our own. Its errors would quote the text, which may
- * be a key, and do not always name the position. The check has the reference's messages, and finds
- * the end of the first value, which alone counts in a configuration file.
+ * The input is scanned before it goes to `JSON.parse`, whose errors can quote secrets and do not
+ * always give a position. The scanner produces HashiCorp Serf's error messages. It also finds the
+ * end of the first value, because the rest of a configuration file is ignored.
  *
  * Source: agent specification §2.
  */
@@ -17,7 +17,7 @@ export type JsonValue =
   | readonly JsonValue[]
   | { readonly [key: string]: JsonValue };
 
-/** The text is not JSON. The message names the position. */
+/** Thrown for invalid JSON. The message includes the position. */
 export class JsonError extends Error {
   override readonly name = "JsonError";
 }
@@ -31,9 +31,9 @@ const DIGITS = /\d+/y;
 const UNESCAPED_CHARACTERS = /[^"\\\u0000-\u001f]*/y;
 
 /**
- * Reads a text that contains exactly one value.
+ * Parses a string that contains exactly one JSON value.
  *
- * @throws {JsonError} `unexpected end of JSON input` for a cut or empty file; otherwise the invalid
+ * @throws {JsonError} `unexpected end of JSON input` for truncated or empty input; else the invalid
  *   character with line and column, also if it follows the value.
  */
 export function readJson(text: string): JsonValue {
@@ -44,10 +44,10 @@ export function readJson(text: string): JsonValue {
 }
 
 /**
- * Reads the first value of a text, and ignores the rest.
+ * Parses the first JSON value in a string, and ignores the rest.
  *
- * @param onRepeatedKey - gets each key that its object has had before. The last value counts.
- * @throws {JsonError} `EOF` for a file without a value, `unexpected EOF` for a cut one,
+ * @param onRepeatedKey - called for each duplicate key in an object. The last value wins.
+ * @throws {JsonError} `EOF` for empty input, `unexpected EOF` for truncated input,
  *   otherwise the offending character with line and column.
  *
  * @example
@@ -65,7 +65,7 @@ class JsonReader {
   readonly #onRepeatedKey: ((key: string) => void) | undefined;
   #position = 0;
 
-  /** @param truncatedMessage - the error for a text that ends too early. */
+  /** @param truncatedMessage - the error message for truncated input. */
   constructor(text: string, truncatedMessage: string, onRepeatedKey?: (key: string) => void) {
     this.#text = text.startsWith("\ufeff") ? text.slice(1) : text;
     this.#truncatedMessage = truncatedMessage;
@@ -84,7 +84,7 @@ class JsonReader {
     return this.#position === this.#text.length;
   }
 
-  /** The error for the next character. */
+  /** Builds the syntax error for the character at the current position. */
   unexpected(context: string): JsonError {
     const code = this.#text.codePointAt(this.#position);
     if (code === undefined) return new JsonError(this.#truncatedMessage);
@@ -159,7 +159,10 @@ class JsonReader {
     return this.#take(SPACE) && this.#take(character);
   }
 
-  /** Moves past a character, or past the match of a sticky expression. @returns whether it is next. */
+  /**
+   * Consumes a character or a sticky regex match at the current position. Returns whether it
+   * matched.
+   */
   #take(wanted: string | RegExp): boolean {
     if (typeof wanted === "string") {
       if (this.#text[this.#position] !== wanted) return false;

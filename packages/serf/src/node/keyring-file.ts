@@ -32,8 +32,8 @@ export class KeyringFileError extends Error {
 }
 
 /**
- * Formats a keyring file as the reference does: one key per line, indented by two spaces, without a
- * line break at the end.
+ * Formats a keyring file as HashiCorp Serf does: one key per line, indented by two spaces, without
+ * a line break at the end.
  *
  * @param keys - raw keys, primary first.
  */
@@ -42,7 +42,7 @@ export function keyringFileText(keys: readonly Uint8Array[]): string {
 }
 
 /**
- * The keys in the text of a keyring file, primary first.
+ * Parses the contents of a keyring file, and returns the keys with the primary key first.
  *
  * @throws {KeyringFileError} `not-a-keyring`, `invalid-key` or `empty`.
  */
@@ -70,10 +70,10 @@ export async function readKeyringFile(path: string): Promise<readonly Uint8Array
 }
 
 /**
- * Writes a keyring file, as `replaceFile` does.
+ * Writes a keyring file, replacing it atomically where the file system allows.
  *
  * @param keys - raw keys, primary first.
- * @throws the file system's error. The old keys are still in the file then.
+ * @throws the file system's error, in which case the file keeps the old keys.
  */
 export async function writeKeyringFile(path: string, keys: readonly Uint8Array[]): Promise<void> {
   await replaceFile(path, keyringFileText(keys), KEYRING_MODE);
@@ -88,7 +88,7 @@ function parseStringArray(text: string): readonly string[] {
     const message = `the keyring file is not valid JSON: ${cause.message}`;
     throw new KeyringFileError("not-a-keyring", message, { cause });
   }
-  // An empty keyring, as in the reference.
+  // Treat `null` as an empty keyring, as HashiCorp Serf does.
   if (value === null) return [];
   if (!isStringArray(value)) {
     throw new KeyringFileError(

@@ -1,4 +1,4 @@
-/** Tells a program that the network has lost user events. */
+/** Notifies the application of user events that were lost or never sent. */
 import type { SwimReport } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
@@ -15,21 +15,26 @@ export interface SerfOverflow {
   readonly reason?: "missed" | "missed-uncounted";
 }
 
-/** @returns the item for readers, if the report is about events that this member has missed. */
+/**
+ * Converts a report of missed events to an `overflow` item. Returns `undefined` for other reports.
+ */
 export function overflowOf(report: SerfReport | SwimReport): SerfOverflow | undefined {
   if (report.kind !== "events-lost" || report.cause !== "missed") return undefined;
   const reason = report.mayBeMore === true ? "missed-uncounted" : "missed";
   return { kind: "overflow", droppedCount: report.count, reason };
 }
 
-/** What has happened, in words. */
+/** Formats an overflow as a human-readable message. */
 export function overflowMessage({ droppedCount, reason }: SerfOverflow): string {
   if (reason === undefined) return `${droppedCount} events were dropped`;
   const count = reason === "missed" ? droppedCount : "an unknown number of";
   return `${count} events have not reached this member`;
 }
 
-/** Tells the caller of `leave` or `close` how many own events may have reached nobody, unless there are none. */
+/**
+ * Reports unsent events to the caller of `leave` or `close`, through `onUnsent` or a process
+ * warning.
+ */
 export function notifyUnsent(
   count: number,
   call: "leave" | "close",

@@ -1,8 +1,11 @@
-/** The default of `onReport`: tells a program that another member has its name. Nothing else would show it. */
+/** The default `onReport` handler. It warns of name conflicts, which would otherwise be silent. */
 import type { SwimReport } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
-/** Warns once if both members stay up, and when this one shuts down. The winner of a vote hears nothing. */
+/**
+ * Warns if this member shuts down after losing the vote, and warns once if the conflict stays
+ * unresolved. The winner of a vote emits no warning.
+ */
 export function nameConflictWarner(name: string): (report: SerfReport | SwimReport) => void {
   let hasWarned = false;
   const warn = (consequence: string): void =>
@@ -21,7 +24,7 @@ export function nameConflictWarner(name: string): (report: SerfReport | SwimRepo
   };
 }
 
-/** There is no vote, or nobody but this member has voted. */
+/** Whether the conflict stays unresolved, because voting is disabled or no peer voted. */
 function isUndecided(report: SerfReport | SwimReport): boolean {
   if (report.kind === "name-conflict-voted") return report.hasWon && report.voteCount <= 1;
   return "isPutToVote" in report && report.isOwn && !report.isPutToVote;

@@ -1,6 +1,6 @@
 /**
- * Opens a snapshot. It cuts off an incomplete last line, recovers a complete `.compact` file left
- * by a crash, and reads the file in pieces, so that a very long one needs time but little memory.
+ * Opens a snapshot with crash recovery: truncates a torn last line, and restores a complete
+ * `.compact` file left by a crash. The file is streamed, so large files need little memory.
  *
  * Read next: `snapshot-file.ts`, the opened snapshot.
  *
@@ -17,17 +17,18 @@ import {
 import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
 const LINE_BREAK = 0x0a;
-/** The only line break of old editors on a Mac. */
+/** The line separator used by classic Mac OS editors. */
 const CARRIAGE_RETURN = 0x0d;
 
-/** The reference writes a compacted file under this suffix first. */
+/** HashiCorp Serf writes a compacted file under this suffix first. */
 const COMPACT_SUFFIX = ".compact";
 
-/** More than the last line of a compacted file needs: title, twenty digits, two line breaks. */
+/** Enough bytes for a compacted file's last line: a label, twenty digits and two line breaks. */
 const LAST_LINE_BYTES = 64;
 
 /**
- * Opens a snapshot and reads its content, or creates a new file. At the null device nothing is kept.
+ * Opens and replays a snapshot, creating the file if needed. With the null device, nothing is
+ * saved.
  *
  * @throws the file system's error if the file cannot be read or opened for writing.
  */
@@ -41,7 +42,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   let replay = await replayOf(found, options);
   let hasOldLineBreaks = false;
   if (replay.completeBytes === 0 && replay.readBytes > 0) {
-    // Without a line feed, the whole file would count as one incomplete line.
+    // The file has no line feed, so try again with carriage returns as line separators.
     const other = await replayOf(await filesystem.read(path), options, CARRIAGE_RETURN);
     hasOldLineBreaks = other.completeBytes === other.readBytes;
     if (hasOldLineBreaks) replay = other;
@@ -52,7 +53,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   const tornBytes = replay.readBytes - completeBytes;
   try {
     if (tornBytes > 0) await handle.truncate(completeBytes);
-    // A new file must also survive a loss of power.
+    // Sync the directory, so that a newly created file survives a power failure.
     if (found === undefined) await filesystem.syncDirectory(path);
   } catch (error) {
     await closeQuietly(handle);
@@ -63,7 +64,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
     options.onReport?.({ kind: "torn-line-cut", message });
   }
   const log = new SnapshotLog(state, options);
-  // Our lines end with another character, so the whole file must be rewritten.
+  // Force a rewrite, because appending would mix LF and CR line endings.
   if (hasOldLineBreaks) log.markLost();
   return new SnapshotFile(
     { ...options, path, filesystem },
@@ -84,12 +85,12 @@ async function replayOf(
 ): Promise<SnapshotReplay> {
   const rejoinAfterLeave = options.rejoinAfterLeave ?? false;
   const replay = new SnapshotReplay({ ...options, rejoinAfterLeave }, lineBreak);
-  if (file !== undefined) for await (const piece of file) replay.push(piece);
+  if (file !== undefined) for await (const chunk of file) replay.push(chunk);
   return replay;
 }
 
 /**
- * When the reference compacts, it removes the old file before it renames the new one. A crash in
+ * When HashiCorp Serf compacts, it removes the old file before it renames the new one. A crash in
  * between leaves only `.compact`. Source: Serf specification §20 item 27.
  */
 async function recoverCompacted(filesystem: SnapshotFilesystem, path: string): Promise<void> {
@@ -108,18 +109,18 @@ async function recoverCompacted(filesystem: SnapshotFilesystem, path: string): P
 }
 
 /**
- * Whether the file ends with its query clock, as a complete one does. Source: Serf specification
- * §14.
+ * Whether a compacted file is complete, judged by its final `query-clock` line. Source: Serf
+ * specification §14.
  */
 async function isComplete(compacted: AsyncIterable<Uint8Array>): Promise<boolean> {
   let end = "";
-  for await (const piece of compacted) {
-    end = (end + Buffer.from(piece).toString("latin1")).slice(-LAST_LINE_BYTES);
+  for await (const chunk of compacted) {
+    end = (end + Buffer.from(chunk).toString("latin1")).slice(-LAST_LINE_BYTES);
   }
   return /(^|\n)query-clock: [0-9]+\n$/.test(end);
 }
 
 async function hasLine(file: AsyncIterable<Uint8Array>): Promise<boolean> {
-  for await (const piece of file) if (piece.includes(LINE_BREAK)) return true;
+  for await (const chunk of file) if (chunk.includes(LINE_BREAK)) return true;
   return false;
 }

@@ -1,8 +1,8 @@
 /**
- * The answers of one query, as an asynchronous iteration.
+ * Exposes the acks and responses of a query as a replayable async iterable.
  *
- * The answers are stored, so every iteration starts with the first one, even if it begins late. The
- * core limits their number: it accepts one ack and one answer from each member.
+ * All items are retained, so an iterator that starts late still sees them all. Memory is bounded,
+ * because the core accepts only one ack and one response per member.
  */
 import type { QueryHandle } from "../queries/query-sender.ts";
 import type { LamportTime } from "../serf-event.ts";

@@ -1,8 +1,8 @@
-/** Reads small text files of operators: configuration, tags, keys, tokens. */
+/** Reads small operator-supplied text files, such as configuration, tags, keys and tokens. */
 import { closeSync, openSync, readSync } from "node:fs";
 import { type DecodedText, decodeText } from "@x/swim/internal";
 
-/** Much more than such a file needs, but still read quickly. */
+/** The file size limit. It is far above any realistic size, yet small enough to read quickly. */
 const LIMIT_MEBIBYTES = 16;
 const CHUNK_BYTES = 64 * 1024;
 
@@ -14,19 +14,19 @@ const CHUNK_BYTES = 64 * 1024;
 export function readTextFile(path: string): DecodedText {
   const file = openSync(path, "r");
   try {
-    const pieces: Uint8Array[] = [];
+    const chunks: Uint8Array[] = [];
     let leftBytes = LIMIT_MEBIBYTES * 2 ** 20;
     for (;;) {
-      const piece = new Uint8Array(CHUNK_BYTES);
-      const byteCount = readSync(file, piece);
+      const chunk = new Uint8Array(CHUNK_BYTES);
+      const byteCount = readSync(file, chunk);
       if (byteCount === 0) break;
-      pieces.push(piece.subarray(0, byteCount));
+      chunks.push(chunk.subarray(0, byteCount));
       leftBytes -= byteCount;
       if (leftBytes < 0) {
         throw new RangeError(`the file exceeds the limit of ${LIMIT_MEBIBYTES} MiB`);
       }
     }
-    return decodeText(Buffer.concat(pieces));
+    return decodeText(Buffer.concat(chunks));
   } finally {
     closeSync(file);
   }

@@ -1,11 +1,12 @@
 /**
- * Replaces the content of a small file (tags, keys) in the way an editor does.
+ * Atomic replacement of small files, such as the tags file and the keyring.
  *
- * The new content is written to a temporary file, synced, and renamed over the old one, so that
- * after a crash the file has either the old or the new content. Owner, mode and symbolic links are
- * kept. Sometimes a rename is not possible: this account may not write to the directory, a single
- * file is mounted into a container, or the file belongs to another account. Then the file is
- * written in place, as the reference always does, and a crash at that moment can destroy it.
+ * The content is written to a temporary file, synced, and renamed over the target, so a crash
+ * leaves either the old or the new content. Owner, mode and symbolic links are preserved.
+ *
+ * This is impossible if the directory is not writable, the file is bind-mounted into a container,
+ * or another user owns the file. The fallback is to write in place, as HashiCorp Serf always does.
+ * A crash during such a write can corrupt the file.
  *
  * A killed process may leave its temporary file. The next write removes it.
  */
@@ -26,7 +27,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { errorCode } from "@x/swim/internal";
 import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
-/** System errors that mean: no rename here, but the file itself may be writable. */
+/** Error codes after which a failed rename falls back to writing in place. */
 const RENAME_UNSUPPORTED_CODES = new Set([
   "EACCES",
   "EBUSY",
@@ -42,7 +43,9 @@ export function isRenameRefused(error: unknown): boolean {
   return RENAME_UNSUPPORTED_CODES.has(errorCode(error));
 }
 
-/** A temporary name beside `path`. Nobody can guess it, so nobody can create a link there first. */
+/**
+ * Returns a temporary path next to `path`. The name is unpredictable, to prevent symlink attacks.
+ */
 export function temporaryPath(path: string): string {
   return `${path}.${randomUUID()}.tmp`;
 }
@@ -52,7 +55,9 @@ function isTemporaryName(name: string, base: string): boolean {
   return name.startsWith(`${base}.`) && /^[0-9a-f-]{36}\.tmp$/.test(name.slice(base.length + 1));
 }
 
-/** Another process may still be writing a newer file. */
+/**
+ * Temporary files younger than this are kept, because another process may still be writing them.
+ */
 const LEFTOVER_AGE_MS = 60_000;
 
 /**
@@ -75,8 +80,8 @@ export async function removeLeftovers(path: string, ageMs: number): Promise<void
 const LAST_WRITES = new Map<string, Promise<void>>();
 
 /**
- * Writes `content` to the file at `path`, or creates it. The null device takes it without effect;
- * other devices, pipes and sockets are refused.
+ * Replaces or creates the file at `path`. Writing to the null device is a no-op. Other devices,
+ * pipes and sockets are rejected.
  *
  * @param newFileMode - for a new file; an existing one keeps its mode.
  * @throws the system's error; the old content is still there then.
@@ -107,15 +112,15 @@ async function replaceNow(path: string, content: Buffer, newFileMode: number): P
     return;
   }
   await syncDirectory(dirname(target));
-  // If the directory cannot be listed, old temporary files stay. The file itself is written.
+  // Cleanup is best effort, because the write itself has succeeded.
   await removeLeftovers(target, LEFTOVER_AGE_MS).catch(() => undefined);
 }
 
 /**
- * Removes the file that `path` leads to, so that a loss of power does not bring it back. A link stays,
- * and the next `replaceFile` follows it.
+ * Durably removes a file. If `path` is a symbolic link, only its target is removed, and the next
+ * `replaceFile` recreates the target.
  *
- * @param emptyContent - written instead where the file cannot be removed, as where it cannot be renamed.
+ * @param emptyContent - written in place if the file cannot be removed, as with a bind mount.
  * @throws the system's error.
  */
 export async function removeFile(path: string, emptyContent: string): Promise<void> {
@@ -129,12 +134,12 @@ export async function removeFile(path: string, emptyContent: string): Promise<vo
     if (!isRenameRefused(error)) throw error;
     return writeInPlace(target, Buffer.from(emptyContent));
   }
-  // They have what the file had. If the directory cannot be listed, they stay.
+  // Leftover temporary files hold copies of the content, so try to remove them too.
   await removeLeftovers(target, 0).catch(() => undefined);
   await syncDirectory(dirname(target));
 }
 
-/** The file that a path leads to. If a link leads to a missing file, that file's path. */
+/** Resolves symbolic links like `realpath`, but also works if the target does not exist. */
 export async function followLinks(path: string): Promise<string> {
   try {
     return await realpath(path);
@@ -150,7 +155,7 @@ export async function followLinks(path: string): Promise<string> {
   }
 }
 
-/** The system's information about a file; `undefined` if there is none. */
+/** Like `stat`, but returns `undefined` if the file does not exist. */
 export async function statOf(path: string): Promise<Stats | undefined> {
   try {
     return await stat(path);
@@ -167,7 +172,7 @@ async function replaceByRename(
   newFileMode: number,
 ): Promise<void> {
   const temporary = temporaryPath(target);
-  // Until the new file has its final owner, only this account may read it.
+  // Keep the temporary file private until it has the original file's owner and mode.
   const file = await open(temporary, "wx", existing === undefined ? newFileMode : 0o600);
   try {
     try {
@@ -184,7 +189,7 @@ async function replaceByRename(
   }
 }
 
-/** @throws `EPERM` if this account may not change the owner. */
+/** @throws `EPERM` if the current user may not change the owner. */
 export async function copyOwnerAndMode(existing: Stats, file: FileHandle): Promise<void> {
   const { uid, gid } = await file.stat();
   if (uid !== existing.uid || gid !== existing.gid) await file.chown(existing.uid, existing.gid);
@@ -198,7 +203,7 @@ async function writeInPlace(path: string, content: Buffer): Promise<void> {
     try {
       await overwrite(file, content);
     } catch (error) {
-      // The old content is restored. On a full disk, for example, there is still room for it.
+      // Try to restore the old content, which still fits even if the disk is full.
       await overwrite(file, before).catch(() => undefined);
       throw error;
     }
@@ -217,12 +222,12 @@ async function overwrite(file: FileHandle, content: Buffer): Promise<void> {
 }
 
 /**
- * The directory is not readable, or cannot be synced: on Windows (EISDIR, EPERM), and on some
- * network and shared file systems (EINVAL, ENOTSUP).
+ * Errors ignored when syncing a directory. They occur if the directory is unreadable (EACCES), on
+ * Windows (EISDIR, EPERM), and on some network and shared file systems (EINVAL, ENOTSUP).
  */
 const DIRECTORY_SYNC_UNSUPPORTED_CODES = ["EACCES", "EISDIR", "EPERM", "EINVAL", "ENOTSUP"];
 
-/** Makes a rename in this directory survive a loss of power, if the system can do that. */
+/** Makes a rename in this directory survive a power failure, if the system can do that. */
 export async function syncDirectory(
   path: string,
   openDirectory: (path: string) => Promise<Pick<FileHandle, "sync" | "close">> = open,

@@ -1,10 +1,10 @@
 /**
- * Limits the work for all expressions of one request, such as a filtered list of members.
+ * A CPU budget for the regular expressions of one request, such as a filtered member list.
  *
- * Compiling is limited by its estimate, before it begins. Matching is limited by the processor time
- * that it has taken: its worst case is a thousand times its usual cost, so an estimate would refuse
- * ordinary requests in a large cluster. Expensive requests also share one allowance, so that many of
- * them in a row do not keep the process from answering pings.
+ * Compilation is charged in advance from a cost estimate. Matching is charged by measured CPU time,
+ * because its worst case is a thousand times its usual cost, and an estimate would reject ordinary
+ * requests in a large cluster. Expensive requests also share a token bucket, so that a series of
+ * them cannot stop the process from answering pings.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import {
@@ -14,28 +14,34 @@ import {
   type Re2Options,
 } from "../queries/re2-expression.ts";
 
-/** The most expressions in one request. */
+/** The maximum number of expressions in one request. */
 export const REQUEST_EXPRESSION_LIMIT = 256;
-/** A request may always take this much processor time, in milliseconds. The rest is shared: … */
+/** The CPU time that each request may use before it draws on the shared budget. */
 const PER_REQUEST_CPU_MS = 20;
-/** … at most this much at once, … */
+/** The burst capacity of the shared budget. */
 const SHARED_CPU_BURST_MS = 500;
-/** … and this share of the time in the long run. */
+/** The refill rate of the shared budget, as a fraction of elapsed time. */
 const SHARED_CPU_RATIO = 0.25;
-/** See `re2-cost.ts`. */
+/** Converts the cost estimate of `re2-cost.ts` to milliseconds. */
 const MS_PER_COST_UNIT = 0.01;
 
-/** The clock is read after this much work at worst, about 10 ms: instructions times characters. */
+/**
+ * The work (instructions × characters) between CPU time readings, about 10 ms in the worst case.
+ */
 const WORK_BETWEEN_READINGS = 100_000;
 
-/** The milliseconds of processor time that expensive requests share. A refused one empties it, and leaves no debt. */
+/**
+ * Creates the shared budget, in CPU milliseconds. A rejected request empties it but leaves no debt.
+ */
 export function createCpuBudget(): TokenBucket {
   return new TokenBucket(1_000 * SHARED_CPU_RATIO, { burst: SHARED_CPU_BURST_MS, debtLimit: 0 });
 }
 
 let processCpuBudget: TokenBucket | undefined;
 
-/** Make one for each request, and use it without waiting in between. */
+/**
+ * Compiles filters under a CPU budget. Create one instance per request, and use it synchronously.
+ */
 export class RequestFilters {
   #count = 0;
   #costLeft = DEFAULT_EXPRESSION_COST_LIMIT;
@@ -43,10 +49,10 @@ export class RequestFilters {
   #lastReading: NodeJS.CpuUsage | undefined;
   #freeMs = PER_REQUEST_CPU_MS;
   readonly #cpuBudget: TokenBucket;
-  /** A request earns nothing while it runs. */
+  /** All charges use this timestamp, so that the budget does not refill during the request. */
   readonly #startMs: number;
 
-  /** @param allowance - default: one for the whole process. */
+  /** @param allowance - the shared CPU budget. Defaults to a process-wide budget. */
   constructor(
     allowance: TokenBucket = (processCpuBudget ??= createCpuBudget()),
     nowMs: number = performance.now(),
@@ -56,12 +62,12 @@ export class RequestFilters {
   }
 
   /**
-   * As `compileRe2`.
+   * Compiles a pattern like `compileRe2`, and charges the cost to this request.
    *
-   * @returns whether the expression matches anywhere in a text. This throws a `Re2Error` when the
-   *   time of the request is used up.
-   * @throws {Re2Error} also if the expressions so far are too many or too large together, or if
-   *   other requests have used up the time.
+   * @returns a function that tests for a match anywhere in a string. It throws a `Re2Error` once
+   *   the CPU budget is exhausted.
+   * @throws {Re2Error} if the pattern is invalid, the request's expressions are too many or too
+   *   large, or the shared budget is exhausted.
    */
   compile(
     pattern: string,

@@ -1,11 +1,11 @@
-/** Lets a member of Serf use the search of `@x/swim/node`: for the option `retryJoin`, and for the agent. */
+/** Connects a Serf member to the seed polling of `@x/swim/node`, for `retryJoin` and the agent. */
 import { type InitialJoinAttempts, type SearchingMember, startRetryJoin } from "@x/swim/internal";
 import type { Transport } from "@x/swim/node";
 import type { InProcessSerf } from "./in-process-serf.ts";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
-/** What a search needs from a member. Its joins ask for no old events. */
+/** Adapts a member to the seed poller's interface. The poller's joins ignore old events. */
 export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve"> {
   return {
     endpoint: serf.localMember.endpoint,
@@ -23,7 +23,10 @@ export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve
   };
 }
 
-/** Does nothing without `retryJoin`. A member that has left refuses joins; the end comes when it closes. */
+/**
+ * Starts seed polling if `retryJoin` is set. Polling continues until the member closes, although
+ * its joins are rejected after a leave.
+ */
 export function startSerfRetryJoin(
   serf: InProcessSerf,
   transport: Transport,

@@ -73,20 +73,28 @@ export interface QueryOptions extends Cancellable {
    * size.
    */
   readonly timeoutMs?: number;
-  /** The number of extra copies of each response that other members relay, from 0 to 255. */
+  /**
+   * The number of extra copies of each response that other members relay, from 0 to 255. Default 0.
+   */
   readonly relayFactor?: number;
-  /** Ask each recipient to acknowledge the query. */
+  /** Ask each recipient to acknowledge the query. Default `false`. */
   readonly ack?: boolean;
   /**
    * End the query as soon as every member that is expected to answer has acked and responded.
    * Default `true`.
    */
   readonly endEarly?: boolean;
-  /** @internal Sends this in place of the query. For the doctor of the agent. */
+  /** @internal A path probe to send instead of the query. Used by the agent's doctor. */
   readonly probe?: PathProbe;
-  /** @internal A typed handler's failure counts as its response. For typed queries, which can read it. */
+  /**
+   * @internal Delivers typed handlers' error responses instead of dropping them. Used by typed
+   *   queries.
+   */
   readonly wantsFailures?: boolean;
-  /** @internal A `relayFactor` does not make it a gossiped query. For documents, which every member may ask for. */
+  /**
+   * @internal Keeps the query direct even with a `relayFactor`. Used to fetch service documents,
+   *   which every member may request.
+   */
   readonly staysDirect?: boolean;
   /** @internal Runs again on a member that restarts before it responds. For `askMember`. */
   readonly rerunsAfterRestart?: boolean;
@@ -104,7 +112,8 @@ export type QueryAnswer =
  * A running query. Iterate it to get acks and responses. The iteration ends at the deadline, or
  * earlier with `endEarly`.
  *
- * Before the first join it waits, for half of its timeout and 5 s at most. Meanwhile `expected` is empty.
+ * If the first join is still pending, the query is held for up to half its timeout, and at most 5
+ * s. `expected` is empty during that time.
  */
 export interface RunningQuery extends AsyncIterable<QueryAnswer> {
   readonly id: number;
@@ -124,11 +133,41 @@ export type { KeyOutcome };
  * `error`.
  */
 export interface KeyManager {
-  /** @param key - base64, 16, 24 or 32 bytes decoded. @throws {SerfError} `invalid-base64`. */
-  install(key: string, options?: { relayFactor?: number } & Cancellable): Promise<KeyOutcome>;
-  use(key: string, options?: { relayFactor?: number } & Cancellable): Promise<KeyOutcome>;
-  remove(key: string, options?: { relayFactor?: number } & Cancellable): Promise<KeyOutcome>;
-  list(options?: { relayFactor?: number } & Cancellable): Promise<KeyOutcome>;
+  /**
+   * Installs a key on every member.
+   * @param key - base64, 16, 24 or 32 bytes decoded.
+   * @throws {SerfError} `invalid-base64`.
+   */
+  install(
+    key: string,
+    options?: {
+      /** The number of extra copies of each response that other members relay. Default 0. */
+      relayFactor?: number;
+    } & Cancellable,
+  ): Promise<KeyOutcome>;
+  /** Makes an installed key the primary key on every member. */
+  use(
+    key: string,
+    options?: {
+      /** The number of extra copies of each response that other members relay. Default 0. */
+      relayFactor?: number;
+    } & Cancellable,
+  ): Promise<KeyOutcome>;
+  /** Removes a key from every member. The primary key cannot be removed. */
+  remove(
+    key: string,
+    options?: {
+      /** The number of extra copies of each response that other members relay. Default 0. */
+      relayFactor?: number;
+    } & Cancellable,
+  ): Promise<KeyOutcome>;
+  /** Lists the installed keys, and how many members have each key. */
+  list(
+    options?: {
+      /** The number of extra copies of each response that other members relay. Default 0. */
+      relayFactor?: number;
+    } & Cancellable,
+  ): Promise<KeyOutcome>;
 }
 
 /**
@@ -141,7 +180,8 @@ export type CloseReason = "requested" | "name-conflict" | "thread-failed";
  * A running member. The objects it returns never change; a newer state is a new object.
  *
  * Every call throws or rejects with a `TypeError` if an argument has the wrong type. The error
- * names it. Unknown options are ignored, with one process warning if they look misspelt or misplaced.
+ * names it. Unknown options are ignored, with one process warning if they look misspelt or
+ * misplaced.
  */
 export interface RunningSerf extends AsyncDisposable {
   readonly localMember: Member;
@@ -157,6 +197,8 @@ export interface RunningSerf extends AsyncDisposable {
   readonly state: "alive" | "leaving" | "left" | "shutdown";
   readonly isEncrypted: boolean;
   /**
+   * Joins a cluster through one or more seeds.
+   *
    * @param addresses - one or more of `[name/]host[:port]`.
    * @returns the number of addresses contacted.
    * @throws {SerfError} `join-failed` with all failures in `failures`, when none answered;
@@ -171,24 +213,44 @@ export interface RunningSerf extends AsyncDisposable {
    */
   leave(options?: LeaveOptions): Promise<void>;
   /**
-   * @throws {SerfError} `broadcast-timeout`. An unknown name is no error: the intent is sent as
-   * well.
+   * Marks a member as left. The leave intent is broadcast even if the name is unknown locally.
+   *
+   * @throws {SerfError} `broadcast-timeout`.
    */
-  forceLeave(name: string, options?: { prune?: boolean } & Cancellable): Promise<void>;
+  forceLeave(
+    name: string,
+    options?: {
+      /** Remove the member from the member list completely. Default `false`. */
+      prune?: boolean;
+    } & Cancellable,
+  ): Promise<void>;
   /**
    * Replaces all tags except those set by `announceService`. Drains are stored as tags, so this
    * call can end a drain. Doing so emits a process warning unless `mayEndDrain` is set.
    *
    * @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed).
    */
-  setTags(tags: TagsInput, options?: { mayEndDrain?: boolean } & Cancellable): Promise<void>;
+  setTags(
+    tags: TagsInput,
+    options?: {
+      /** Do not warn if the new tags end a drain. Default `false`. */
+      mayEndDrain?: boolean;
+    } & Cancellable,
+  ): Promise<void>;
   /**
    * Broadcasts an event to all members. Events above the cluster's rate limit are queued.
    *
-   * @throws {SerfError} `event-too-large`, with the reference's text; `event-limit` if 32 MiB of events wait
-   *   already; `not-alive` after shutdown.
+   * @throws {SerfError} `event-too-large`, with HashiCorp Serf's message; `event-limit` if 32 MiB
+   *   of events are already queued; `not-alive` after shutdown.
    */
-  userEvent(name: string, payload?: Payload, options?: { coalesce?: boolean }): void;
+  userEvent(
+    name: string,
+    payload?: Payload,
+    options?: {
+      /** Allow receivers to deliver only the newest event with this name. Default `false`. */
+      coalesce?: boolean;
+    },
+  ): void;
   /**
    * Whether the outbound event queue is short. If it is not, senders should wait before sending
    * more.
@@ -199,7 +261,11 @@ export interface RunningSerf extends AsyncDisposable {
    * backpressure, so that a full queue never rejects an event.
    */
   roomForEvent?(options?: Cancellable): Promise<void>;
-  /** @throws {SerfError} `query-too-large`, `query-unsupported`, `query-limit`, `not-alive`. */
+  /**
+   * Sends a query. Iterate the result to receive acks and responses.
+   *
+   * @throws {SerfError} `query-too-large`, `query-unsupported`, `query-limit`, `not-alive`.
+   */
   query(name: string, payload?: Payload, options?: QueryOptions): RunningQuery;
   /**
    * Yields events through a bounded buffer. An `overflow` item tells a slow consumer how many
@@ -208,7 +274,12 @@ export interface RunningSerf extends AsyncDisposable {
    * `snapshotPath` and no `onEvent`, all that arrived before it subscribed. The same applies to
    * consumers created alongside the first, before any `await`.
    */
-  events(options?: { bufferLimit?: number } & Cancellable): AsyncIterable<SerfEvent | SerfOverflow>;
+  events(
+    options?: {
+      /** The maximum number of events buffered. Default: the member's `eventBufferLimit`. */
+      bufferLimit?: number;
+    } & Cancellable,
+  ): AsyncIterable<SerfEvent | SerfOverflow>;
   readonly keys: KeyManager;
   /**
    * Returns a member's coordinate, or the local coordinate if `name` is omitted. Returns
@@ -230,7 +301,9 @@ export interface RunningSerf extends AsyncDisposable {
   close(options?: CloseOptions): Promise<void>;
 }
 
-/** A member that also has everything that a mock of {@link RunningSerf} may omit. */
+/**
+ * A {@link RunningSerf} with the additional properties that a real member has but a mock may omit.
+ */
 export interface StartedSerf extends RunningSerf {
   readonly closeReason: CloseReason | undefined;
   readonly hasRoomForEvent: boolean;
@@ -238,10 +311,10 @@ export interface StartedSerf extends RunningSerf {
   /** This member's clock. On a test network, its timers run in virtual time. */
   readonly clock: Clock;
   /**
-   * Removes the tags in `deleted`, then adds those in `set`. `@x/serf/services` makes such changes for
-   * services and drains.
+   * Removes the tags in `deleted`, then adds the tags in `set`. The helpers in `@x/serf/services`
+   * build such changes for services and drains.
    *
-   * @throws as `setTags`.
+   * @throws the same errors as `setTags`.
    */
   updateTags(change: Partial<TagChange>, options?: Cancellable): Promise<void>;
 }
@@ -260,7 +333,7 @@ export interface LocalSerf extends StartedSerf {
   member(name: string): Member | undefined;
   /** @internal For `@x/shards`: see `PauseRecovery` of `@x/swim/internal`. */
   readonly catchUp?: () => number;
-  /** @internal With the option `joinsLater`: takes in the last outcome at every seed. */
+  /** @internal Records the latest join result for each seed. Used with the `joinsLater` option. */
   noteSeeds?(outcomes: readonly AddressOutcome[]): void;
   /** @internal For the agent: takes a member out of `missingMembers` and of the snapshot. */
   giveUpMissing?(name: string): void;

@@ -1,4 +1,4 @@
-/** The time of a snapshot file. */
+/** The injectable clock that schedules snapshot writes. */
 
 /** The clock and the timers, replaceable in tests. */
 export interface SnapshotClock {
@@ -8,7 +8,7 @@ export interface SnapshotClock {
   schedule(afterMs: number, run: () => void): () => void;
 }
 
-/** Those of this process. */
+/** The real clock, backed by Node.js timers. */
 export const nodeClock: SnapshotClock = {
   nowMs: () => performance.now(),
   schedule(afterMs, run) {

@@ -1,11 +1,11 @@
 /**
- * The snapshot of a member in a file: it survives a kill, a full disk and a loss of power.
+ * Crash-safe file I/O for the snapshot, which survives a kill, a full disk and a power failure. The
+ * counterpart in HashiCorp Serf is `Snapshotter` in `snapshot.go`.
  *
  * - Lines are appended within 500 ms by a timer, or at once when `written` is called. When `flush`,
  *   `leave` or `close` succeeds, the lines are synced to the disk.
- * - A compaction writes a new file, syncs it, renames it over the old one and syncs the directory,
- *   so that there is a complete file at every moment. Only if a rename is refused (a file mounted
- *   into a container, a directory this account may not write to) does it rewrite the old file in
+ * - A compaction replaces the file atomically: write, sync, rename, and sync the directory. If
+ *   renaming is impossible (a bind-mounted file or a read-only directory), the file is rewritten in
  *   place.
  * - After a failed write nothing more is appended, since the file may end in the middle of a line.
  *   Every 30 s a compaction is tried, which writes the whole state again.
@@ -53,7 +53,7 @@ export interface SnapshotReport {
 /** Options of `openSnapshot`. */
 export interface SnapshotFileOptions extends Partial<SnapshotStateOptions>, SnapshotLogOptions {
   readonly path: string;
-  /** Wait after a failed write or compaction before the next attempt. Default 30,000. */
+  /** The retry delay after a failed write or compaction, in milliseconds. Default 30,000. */
   readonly retryPeriodMs?: number;
   readonly filesystem?: SnapshotFilesystem;
   readonly clock?: SnapshotClock;
@@ -93,7 +93,7 @@ export class SnapshotFile {
   #cancelTimer: (() => void) | undefined;
   #timerDueMs = Infinity;
   #isDueWriteQueued = false;
-  /** The directory must be synced, since a loss of power could still undo the last rename. */
+  /** The directory must be synced, since a power failure could still undo the last rename. */
   #mustSyncDirectory = false;
   #noCompactionBeforeMs = -Infinity;
   #isClosed = false;
@@ -112,7 +112,7 @@ export class SnapshotFile {
     this.#fileBytes = opened.completeBytes;
   }
 
-  /** The calls below, as a core takes them. */
+  /** Adapts this file to the core's `SnapshotRecorder` interface. */
   recorder(recordLeave: SnapshotRecorder["recordLeave"]): SnapshotRecorder {
     return {
       record: (event, memberTime) => this.record(event, memberTime),
@@ -134,17 +134,17 @@ export class SnapshotFile {
     this.#note((nowMs) => this.#log.record(event, memberTime, nowMs));
   }
 
-  /** Records the member clock. The owner of the clock calls this soon after it has moved. */
+  /** Records the member clock. The core calls this shortly after the clock advances. */
   recordClock(memberTime: LamportTime): void {
     this.#note((nowMs) => this.#log.recordClock(memberTime, nowMs));
   }
 
-  /** Records that a member of an earlier run is no longer expected. */
+  /** Records that a member known before the restart is no longer expected. */
   recordGone(name: string): void {
     this.#note((nowMs) => this.#log.recordGone(name, nowMs));
   }
 
-  /** Records how far this member has got in the events of a run. */
+  /** Records the local delivery offset in a sender session. */
   recordRun(position: RunPosition): void {
     this.#note((nowMs) => this.#log.recordRun(position, nowMs));
   }
@@ -154,7 +154,7 @@ export class SnapshotFile {
     this.#note((nowMs) => this.#log.recordCluster(id, nowMs));
   }
 
-  /** Records that the events up to this time are from before this member came into its cluster. */
+  /** Records that events up to this time were sent before this member joined. */
   recordArrival(eventTime: LamportTime): void {
     this.#note((nowMs) => this.#log.recordArrival(eventTime, nowMs));
   }
@@ -164,7 +164,7 @@ export class SnapshotFile {
     this.#note((nowMs) => this.#log.recordCall(position, nowMs));
   }
 
-  /** Records that an event is delivered as a plain copy. */
+  /** Records the hash of an event that is delivered without an event ID. */
   recordCopy(hash: number): void {
     this.#note((nowMs) => this.#log.recordCopy(hash, nowMs));
   }
@@ -175,8 +175,7 @@ export class SnapshotFile {
   }
 
   /**
-   * Whether all recorded lines are in the file. Lines that a compaction will write again do not
-   * count.
+   * Whether no write is pending. Lines that were dropped in favour of a compaction are not counted.
    */
   get isSettled(): boolean {
     return this.#isClosed || (this.#workCount === 0 && this.#log.pendingLength === 0);
@@ -190,8 +189,8 @@ export class SnapshotFile {
     await this.#enqueue(async () => {
       if (this.#isClosed || this.#log.mustCompact) return;
       await this.#appendPending();
-      // Usually the flush timer starts a compaction, but only if lines are waiting then. After frequent
-      // calls of `written` there are none, so check it here too.
+      // Check for compaction here too. The flush timer normally does this, but it never fires if
+      // frequent `written` calls keep the buffer empty.
       if (!this.#log.mustCompact && this.#isCompactionDue()) this.#queueDueWrite();
     });
   }
@@ -199,7 +198,7 @@ export class SnapshotFile {
   /**
    * Records a graceful leave. Resolves when it is synced to the disk. Announce the leave only then.
    *
-   * @throws the file system's error if it is not.
+   * @throws the file system's error if the write or sync fails.
    */
   leave(): Promise<void> {
     this.#note((nowMs) => this.#log.recordLeave(nowMs));
@@ -209,7 +208,7 @@ export class SnapshotFile {
   /**
    * Resolves when everything recorded so far is synced to the disk.
    *
-   * @throws the file system's error if it is not.
+   * @throws the file system's error if the write or sync fails.
    */
   flush(): Promise<void> {
     return this.#enqueue(async () => {
@@ -268,7 +267,7 @@ export class SnapshotFile {
     this.#cancelTimer = this.#clock.schedule(afterMs, () => this.#queueDueWrite());
   }
 
-  /** At most one such write waits in the queue, even if the disk is slow. */
+  /** Queues a background write. At most one is queued at a time, however slow the disk is. */
   #queueDueWrite(): void {
     if (this.#isDueWriteQueued) return;
     this.#cancelTimer?.();
@@ -320,7 +319,7 @@ export class SnapshotFile {
     try {
       await this.#handle.sync();
     } catch (cause) {
-      // After a failed sync nobody knows which of the bytes are on the disk.
+      // After a failed sync the contents on disk are unknown, so force a rewrite.
       this.#log.markLost();
       this.#report("sync-failed", `cannot sync ${this.#path}, rewriting it`, cause);
       throw cause;
@@ -351,7 +350,7 @@ export class SnapshotFile {
     this.#report("compacted", `rewrote ${this.#path}, ${content.length} bytes`);
     this.#mustSyncDirectory = true;
     if (replaced !== handle) await closeQuietly(replaced);
-    // Callers that need a durable rename wait for `#sync`, which tries again.
+    // A failure can be ignored here, because `#sync` retries for callers that need durability.
     await this.#syncDirectory().catch(() => undefined);
   }
 
@@ -366,7 +365,7 @@ export class SnapshotFile {
     }
   }
 
-  /** @returns the open file with this content, at its final path. */
+  /** Replaces the snapshot's content, in place if renaming fails, and returns the open file. */
   async #writeCompacted(content: Uint8Array): Promise<SnapshotHandle> {
     try {
       return await this.#replace(content);
@@ -401,8 +400,7 @@ export class SnapshotFile {
 }
 
 /**
- * Closes a file whose content no longer matters: it was replaced, or the caller gets an earlier
- * error anyway.
+ * Closes a file and ignores errors. Use it for a replaced file, or while handling an earlier error.
  */
 export async function closeQuietly(handle: SnapshotHandle): Promise<void> {
   await handle.close().catch(() => undefined);

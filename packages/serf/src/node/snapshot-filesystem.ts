@@ -1,4 +1,4 @@
-/** The file system operations of a snapshot. Tests replace them and let them fail at any byte. */
+/** The snapshot's file system interface, which tests replace for fault injection. */
 import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -16,9 +16,9 @@ import { refuseSpecialFile } from "./special-file.ts";
 export interface SnapshotHandle {
   /** Appends all bytes. If it rejects, some of them may be in the file. */
   append(bytes: Uint8Array): Promise<void>;
-  /** Cuts the file to a length. */
+  /** Truncates the file to the given length. */
   truncate(lengthBytes: number): Promise<void>;
-  /** Resolves when everything written survives a loss of power. */
+  /** Resolves when everything written survives a power failure. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
@@ -26,8 +26,8 @@ export interface SnapshotHandle {
 /** The operations that a snapshot needs. Every method may reject. */
 export interface SnapshotFilesystem {
   /**
-   * The content, piece by piece; `undefined` if there is no such file. Iterate it only once. The
-   * file is closed when the iteration ends or is stopped.
+   * Streams the file in chunks, or returns `undefined` if it does not exist. The result can be
+   * iterated only once, and the file is closed when the iteration ends.
    */
   read(path: string): Promise<AsyncIterable<Uint8Array> | undefined>;
   /**
@@ -36,29 +36,29 @@ export interface SnapshotFilesystem {
    *   the file at `model`.
    */
   open(path: string, mode: "append" | "create", model?: string): Promise<SnapshotHandle>;
-  /** Replaces `target` if it exists, in one step. */
+  /** Renames a file, atomically replacing any existing `target`. */
   rename(source: string, target: string): Promise<void>;
-  /** No error if there is no such file. */
+  /** Removes a file if it exists. */
   remove(path: string): Promise<void>;
-  /** Makes renames in the directory of `path` survive a loss of power. */
+  /** Makes renames in the directory of `path` survive a power failure. */
   syncDirectory(path: string): Promise<void>;
-  /** The target of a link. It is replaced instead of the link itself. */
+  /** Resolves symbolic links, so that a compaction replaces the target instead of the link. */
   followLinks?(path: string): Promise<string>;
   /** Removes temporary files that a killed process has left beside `path`. */
   removeLeftovers?(path: string): Promise<void>;
 }
 
 /**
- * Mode of a snapshot. Deviation: the reference marks a compacted file as executable (0755) for no
+ * Mode of a snapshot. Deviation: HashiCorp Serf marks a compacted file as executable (0755) for no
  * reason. Source: Serf specification §14.
  */
 const SNAPSHOT_MODE = 0o644;
 const CHUNK_BYTES = 65_536;
 
-/** The file system of this machine, used as `platform` needs it. */
+/** Returns the real file system, with the workarounds that `platform` needs. */
 export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesystem {
-  // Windows cannot cut a file that is open for appending, so each write names its position there.
-  // Source: `fs__open` in libuv, which takes FILE_WRITE_DATA away.
+  // Windows cannot truncate a file opened for appending, so use positioned writes there.
+  // Source: `fs__open` in libuv, which removes FILE_WRITE_DATA.
   const canAppend = platform !== "win32";
   const flags = constants.O_WRONLY | constants.O_CREAT | (canAppend ? constants.O_APPEND : 0);
   return {
@@ -95,7 +95,7 @@ export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesys
     },
     syncDirectory: (path) => syncDirectory(dirname(path)),
     followLinks,
-    // All of them can be removed, since only one member uses a snapshot at a time.
+    // Leftovers of any age can be removed, since only one member uses a snapshot at a time.
     removeLeftovers: (path) => removeLeftovers(path, 0),
   };
 }
@@ -105,7 +105,7 @@ export const nodeSnapshotFilesystem: SnapshotFilesystem = snapshotFilesystemOn(p
 
 const nothing = (): Promise<undefined> => Promise.resolve(undefined);
 
-/** For a snapshot at the null device: it is empty, and takes everything. */
+/** A no-op file system, used when the snapshot path is the null device. */
 export const nullSnapshotFilesystem: SnapshotFilesystem = {
   read: nothing,
   open: () =>
@@ -115,7 +115,9 @@ export const nullSnapshotFilesystem: SnapshotFilesystem = {
   syncDirectory: nothing,
 };
 
-/** Reads a file and closes it. The first use of a read stream would make the start of an agent slower. */
+/**
+ * Reads a file in chunks and closes it. Read streams are avoided because they slow agent startup.
+ */
 async function* readChunks(file: FileHandle): AsyncIterable<Uint8Array> {
   try {
     for (;;) {
@@ -128,7 +130,7 @@ async function* readChunks(file: FileHandle): AsyncIterable<Uint8Array> {
   }
 }
 
-/** @param endPosition - where the next bytes go; `null` leaves that to the system. */
+/** @param endPosition - returns the offset for the next write, or `null` in append mode. */
 function nodeHandle(file: FileHandle, endPosition: () => Promise<number | null>): SnapshotHandle {
   return {
     async append(bytes) {

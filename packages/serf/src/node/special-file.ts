@@ -1,17 +1,17 @@
 /**
- * Recognises devices, pipes and sockets. A rename would replace one by a regular file, and for root
- * even `/dev/null`.
+ * Detects devices, pipes and sockets, so that an atomic rename never replaces them with a regular
+ * file. A process running as root could otherwise overwrite `/dev/null`.
  */
 import type { Stats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { devNull } from "node:os";
 
-/** If the path cannot be examined, the operation that follows says why. */
+/** Ignores `stat` errors, because the file operation that follows will report them. */
 function statIfPossible(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
 }
 
-/** Whether `path` is the null device, under any name. People give it to switch a file off. */
+/** Whether `path` is the null device, under any name. Operators use it to disable a file. */
 export async function isNullDevice(path: string): Promise<boolean> {
   const found = await statIfPossible(path);
   return (
@@ -19,7 +19,10 @@ export async function isNullDevice(path: string): Promise<boolean> {
   );
 }
 
-/** @throws {Error} with `path`, like the system's errors, if it is a device, a pipe or a socket. */
+/**
+ * Throws if `path` is a device, pipe or socket. Like system errors, the error has a `path`
+ * property.
+ */
 export async function refuseSpecialFile(path: string): Promise<void> {
   const found = await statIfPossible(path);
   if (found === undefined || found.isFile() || found.isDirectory()) return;

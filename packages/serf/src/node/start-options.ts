@@ -37,7 +37,7 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   readonly bind?: string;
   /**
    * The address that peers use to reach this member. Set it if that address differs from `bind`,
-   * for example behind NAT. The port defaults to the bound port.
+   * for example behind NAT. The port defaults to the bound port. Default: derived from `bind`.
    */
   readonly advertise?: string;
   /** The timing profile, which should match the network between the members. Default `lan`. */
@@ -53,8 +53,9 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly ignoreOldEvents?: boolean;
   /**
-   * @internal For the agent, which opens its ports before it joins, and logs why it waits: whether it has seeds.
-   * It reports them to `noteSeeds`.
+   * @internal Whether the caller has seeds that it will join after startup. The agent sets this,
+   *   because it opens its ports first. It logs the wait itself and passes the join results to
+   *   `noteSeeds`.
    */
   readonly joinsLater?: boolean;
 
@@ -106,8 +107,9 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**
-   * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log lines.
-   * `console` receives no debug lines, because it has no level filter. Default: nothing is logged.
+   * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log
+   * lines. `console` receives no debug lines, because it has no level filter. Default: nothing is
+   * logged.
    */
   readonly log?: Logger;
   /**
@@ -176,7 +178,7 @@ const KNOWN_OPTIONS = new Set([
   ...swimOptionNames.map((name) => `swim.${name}`),
 ]);
 
-/** The options that `startSwim` takes directly, and `startSerf` in `swim`. */
+/** Maps misplaced or misnamed options, such as SWIM options outside `swim`, to the correct form. */
 const NESTED_SWIM_OPTIONS = new Map<string, string>([
   ...swimOptionNames
     .filter((name) => !(name in KINDS))
@@ -189,7 +191,7 @@ const NESTED_SWIM_OPTIONS = new Map<string, string>([
   .set("startJoin", "join")
   .set("port", 'bind: "ADDRESS:PORT"');
 
-/** @throws {TypeError} naming an option of another type, or an entry of `retryJoin` that is no address. */
+/** @throws {TypeError} if an option has the wrong type or a `retryJoin` entry is not an address. */
 export function checkStartOptions(options: StartSerfOptions): void {
   checkArgument('argument "options" of startSerf', options, record);
   warnOfExposure("startSerf", options, (name) => KNOWN_OPTIONS.has(name));
@@ -198,7 +200,7 @@ export function checkStartOptions(options: StartSerfOptions): void {
   checkRetryJoin(options);
 }
 
-/** The remaining options belong to the protocol, which checks them itself. */
+/** Extracts the protocol options, which `resolveSerfOptions` validates. */
 export function protocolOptions(options: StartSerfOptions): ProtocolOptions {
   const entries = Object.entries(options).filter(([name]) => !Object.hasOwn(START_KINDS, name));
   return Object.fromEntries(entries) as ProtocolOptions;

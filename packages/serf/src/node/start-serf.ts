@@ -1,5 +1,6 @@
 /**
- * Starts a member with one call.
+ * Starts a member by opening its sockets and files and connecting them to the core. The counterpart
+ * in HashiCorp Serf is `Create` in `serf.go`.
  *
  * Read next: `running-serf.ts` (what it returns), `in-process-serf.ts` (how it works).
  */
@@ -68,7 +69,9 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSe
   return startSerfWithOverflowListener(options, () => undefined);
 }
 
-/** @param onOverflow - hears of missed events, in their place among the calls of `onEvent`. */
+/**
+ * Like `startSerf`, but reports missed events to `onOverflow`, in order with the `onEvent` calls.
+ */
 export async function startSerfWithOverflowListener(
   given: StartSerfOptions,
   onOverflow: (overflow: SerfOverflow) => void,
@@ -76,7 +79,7 @@ export async function startSerfWithOverflowListener(
   checkStartOptions(given);
   const options = withLogging(given);
   options.signal?.throwIfAborted();
-  const readers = new EventSubscribers(options);
+  const subscribers = new EventSubscribers(options);
   const keyring = await keyringOf(options);
   const snapshot = await openSnapshotOf(options);
   let transport: Transport | undefined;
@@ -84,7 +87,7 @@ export async function startSerfWithOverflowListener(
   try {
     transport = options.transport ?? (await bindSockets(options));
     options.signal?.throwIfAborted();
-    live = launch({ options, transport, snapshot, keyring }, readers, onOverflow);
+    live = launch({ options, transport, snapshot, keyring }, subscribers, onOverflow);
   } catch (error) {
     await transport?.close();
     await snapshot?.close(0n);
@@ -97,7 +100,7 @@ export async function startSerfWithOverflowListener(
       ignoreOldEvents,
       ...(signal === undefined ? {} : { signal }),
     });
-    readers.finishStartup();
+    subscribers.finishStartup();
     return live;
   } catch (error) {
     await live.close();
@@ -107,11 +110,11 @@ export async function startSerfWithOverflowListener(
 
 function launch(
   opened: OpenedResources,
-  readers: EventSubscribers,
+  subscribers: EventSubscribers,
   onOverflow: (overflow: SerfOverflow) => void,
 ): InProcessSerf {
   const { options, transport, snapshot } = opened;
-  // The environment calls the driver, but must exist before it.
+  // Assigned later, because the environment refers to the driver but must be created first.
   let driver: NodeDriver<SerfEvent, SerfReport | SwimReport> | undefined;
   let live: InProcessSerf | undefined;
   let wait: ReadinessGate | undefined;
@@ -128,7 +131,7 @@ function launch(
       attachToJson(event);
       options.onEvent?.(event);
     }
-    readers.push(event);
+    subscribers.push(event);
   };
   const gate =
     snapshot === undefined
@@ -148,7 +151,7 @@ function launch(
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
     onEvent: raise,
     onReport(report) {
-      // Events may wait for the snapshot, or for others to be coalesced with. Reports do not.
+      // Detect readiness from reports, because the snapshot and coalescing can delay events.
       if (report.kind === "member-changed" && report.member.name !== core.name) wait?.end();
       const overflow = overflowOf(report);
       if (overflow !== undefined) raise(overflow);
@@ -156,7 +159,7 @@ function launch(
       // After a lost name conflict the core stops by itself. Then the sockets and files are closed
       // too.
       if (report.kind !== "shut-down" || report.reason !== "name-conflict") return;
-      // The files have reported their own errors. `closed` resolves nevertheless.
+      // File errors have already been reported, and `closed` resolves regardless.
       live?.closeBecause(report.reason).catch(() => undefined);
     },
     ...(options.onTransportReport && { onTransportReport: options.onTransportReport }),
@@ -177,7 +180,7 @@ function launch(
   live = new InProcessSerf({
     core,
     driver,
-    events: readers.buffer,
+    events: subscribers.buffer,
     snapshot,
     gate,
     wait,
@@ -194,10 +197,10 @@ function environmentOf(opened: OpenedResources, enter: Enter): SerfEnvironment {
     keys: readonly Uint8Array[],
     settled: (failure?: string) => void,
   ): void => {
-    const tell = (failure?: string): void => enterUnlessClosed(enter, () => settled(failure));
+    const settle = (failure?: string): void => enterUnlessClosed(enter, () => settled(failure));
     writeKeyringFile(path, keys).then(
-      () => tell(),
-      (error: unknown) => tell(`failed to write keyring file: ${messageOf(error)}`),
+      () => settle(),
+      (error: unknown) => settle(`failed to write keyring file: ${messageOf(error)}`),
     );
   };
   return {
@@ -219,7 +222,7 @@ function environmentOf(opened: OpenedResources, enter: Enter): SerfEnvironment {
 /** Runs an action inside the core at the current time. @throws {SerfError} `not-alive`. */
 type Enter = (action: (nowMs: number) => void) => void;
 
-/** After the member was closed, the action is not needed any more. */
+/** Runs an action inside the core, or drops it if the member has been closed. */
 function enterUnlessClosed(enter: Enter, action: () => void): void {
   try {
     enter(action);
@@ -228,11 +231,13 @@ function enterUnlessClosed(enter: Enter, action: () => void): void {
   }
 }
 
-/** Only a leave waits for the file, which reports its own failures. */
+/**
+ * Connects the snapshot to the core. A leave waits for the write, and proceeds even if it fails.
+ */
 function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotRecorder {
   return snapshot.recorder((settled) => {
-    const tell = (): void => enterUnlessClosed(enter, settled);
-    void snapshot.leave().then(tell, tell);
+    const settle = (): void => enterUnlessClosed(enter, settled);
+    void snapshot.leave().then(settle, settle);
   });
 }
 
@@ -295,7 +300,7 @@ async function openSnapshotOf(options: StartSerfOptions): Promise<SnapshotFile |
     ...(onSnapshotReport === undefined ? {} : { onReport: onSnapshotReport }),
     ...(onMeasure && { onMeasure }),
   }).catch((error: NodeJS.ErrnoException) => {
-    // The error of a read names no file.
+    // Node's read errors omit the path, so add it.
     if (error.syscall === undefined || error.path !== undefined) throw error;
     throw Object.assign(error, {
       path: snapshotPath,

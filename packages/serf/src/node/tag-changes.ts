@@ -1,30 +1,30 @@
-/** What `setTags` and `updateTags` make of a member's tags, in whichever thread the member runs. */
+/** Computes the result of `setTags` and `updateTags`, for both in-process and threaded members. */
 import { isDrainTag, type TagChange, tagsWhere } from "@x/services/internal";
 import { argumentKinds, checkOptions, normaliseTags, type TagsInput } from "../core/arguments.ts";
 import type { Tags } from "../member.ts";
 import type { RunningSerf } from "./running-serf.ts";
 
 /**
- * Adds the tags of a member's services to those that its program wants.
+ * Merges a member's service tags into the tags that the application requested.
  *
- * @param deleted - the tags that the program has deleted by their names.
+ * @param deleted - the names of the tags that the application explicitly deleted.
  */
 export type TagInterceptor = (wanted: Tags, deleted: readonly string[]) => Tags;
 
 const interceptors = new WeakMap<RunningSerf, TagInterceptor>();
 
-/** From now on, every change of the member's tags passes through the keeper. */
+/** Registers an interceptor for all later changes to the member's tags. */
 export function keepTags(serf: RunningSerf, interceptor: TagInterceptor): void {
   interceptors.set(serf, interceptor);
 }
 
-/** The tags after `setTags`. @throws as that. */
+/** Validates the argument of `setTags` and returns the resulting tags. */
 export function replacedTags(serf: RunningSerf, tags: TagsInput): Tags {
   const wanted = normaliseTags("tags", tags);
   return interceptors.get(serf)?.(wanted, []) ?? wanted;
 }
 
-/** The tags after `updateTags`. @throws as that. */
+/** Validates the argument of `updateTags` and returns the resulting tags. */
 export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags {
   checkOptions("updateTags", change, { set: argumentKinds.record, deleted: argumentKinds.texts });
   if (change.set === undefined && change.deleted === undefined) {
@@ -38,7 +38,10 @@ export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags
   return interceptors.get(serf)?.(wanted, deleted) ?? wanted;
 }
 
-/** A program that sets its usual tags again may not think of a drain. Traffic then returns too early. */
+/**
+ * Warns if `setTags` removed a drain tag, which is easy to do by accident and restores traffic
+ * early.
+ */
 export function warnOfEndedDrain(before: Tags, after: Tags): void {
   const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));
   if (ended === undefined) return;

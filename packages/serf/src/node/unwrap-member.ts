@@ -1,4 +1,6 @@
-/** The first argument of the calls that work on a member. */
+/**
+ * Validates the member argument of library functions, and extracts the member from a node or agent.
+ */
 import { shownValue } from "@x/swim/core/internal";
 import type { RunningSerf } from "./running-serf.ts";
 
@@ -7,14 +9,19 @@ export interface HasMember<Serf extends RunningSerf = RunningSerf> {
   readonly serf: Serf;
 }
 
-/** For the calls that take any object with some methods of a member. @throws {TypeError} for a node. */
+/**
+ * Throws a `TypeError` if a node was passed instead of `node.serf`. Partial members are accepted.
+ */
 export function rejectNodeArgument(given: object): void {
   if (!("serf" in Object(given))) return;
   if (["userEvent", "query", "events"].some((method) => method in given)) return;
   throw new TypeError("the first argument must be a member, got a node: pass node.serf");
 }
 
-/** @throws {TypeError} for anything but a member, or what runs one. @internal */
+/**
+ * Returns the given member, or the member of a node or agent. @throws {TypeError} otherwise.
+ * @internal
+ */
 export function unwrapMember<Serf extends RunningSerf>(
   call: string,
   given: Serf | HasMember<Serf>,

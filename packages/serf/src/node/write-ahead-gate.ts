@@ -1,15 +1,14 @@
 /**
- * Delivers an event only after the snapshot's lines about it are in the file. So a member that is
- * killed at any moment does not hear the event again after its restart.
+ * Write-ahead logging for event delivery. An event is delivered only after the snapshot has
+ * recorded it, so a killed member does not redeliver the event after restarting.
  *
- * The lines are written but not synced. What the operating system has accepted survives the end of
- * the process, and a sync for each event would cost too much to protect against a loss of power.
- * Events that arrive during a write share the next one, so each batch costs one write.
+ * Writes are not synced. They survive a process crash, and syncing each event against power failure
+ * would cost too much. Events that arrive during a write share the next write (group commit).
  *
- * Delivery does not depend on the file. If it cannot be written, events do not wait for it. If a
- * write hangs, events wait up to a time limit, a number and 8 MiB, and are then delivered in order.
+ * A broken disk does not block delivery. If a write fails, events are delivered anyway. If it
+ * hangs, events are released in order once `holdMs`, `heldLimit` or 8 MiB is reached.
  *
- * Deviation: the reference delivers first and writes within 500 ms. If it is killed in between, it
+ * Deviation: HashiCorp Serf delivers first and writes within 500 ms. If it is killed in between, it
  * delivers the event again.
  */
 
@@ -23,7 +22,7 @@ export interface WriteAheadLog {
   written(): Promise<void>;
 }
 
-/** Options of a `DeliveryGate`. */
+/** Options of a `WriteAheadGate`. */
 export interface WriteAheadGateOptions<Event> {
   readonly record: WriteAheadLog;
   readonly deliver: (event: Event) => void;
@@ -31,7 +30,7 @@ export interface WriteAheadGateOptions<Event> {
   readonly onBypass?: (message: string) => void;
   /** How many events may be held. Default 8,192. */
   readonly heldLimit?: number;
-  /** The bytes of an event. Without it, bytes are not limited. */
+  /** Returns an event's size in bytes. If omitted, the byte limit does not apply. */
   readonly sizeOf?: (event: Event) => number;
   /** How long events may be held, in milliseconds. Default 1,000. */
   readonly holdMs?: number;
@@ -49,14 +48,14 @@ export class WriteAheadGate<Event> {
   readonly #heldLimit: number;
   readonly #holdMs: number;
   readonly #sizeOf: (event: Event) => number;
-  /** Of all events that wait. */
+  /** The total size of all undelivered events. */
   #heldBytes = 0;
   /** Events whose lines are in the current write. */
   #inCurrentWrite: Event[] = [];
-  /** Events that came after that write began. They wait for the next one. */
+  /** Events that arrived during the current write and must wait for the next write. */
   #held: Event[] = [];
   #isWaiting = false;
-  /** The current write takes too long: until it ends, events are delivered at once. */
+  /** Set while the current write is stalled, during which events are delivered immediately. */
   #isBypassed = false;
   #isReleasing = false;
   #timer: NodeJS.Timeout | undefined;
@@ -124,7 +123,7 @@ export class WriteAheadGate<Event> {
     try {
       this.#deliver(event);
     } catch (error) {
-      // The other events must still be delivered, and the error must not be hidden.
+      // Rethrow asynchronously, so that the remaining events are still delivered.
       queueMicrotask(() => {
         throw error;
       });

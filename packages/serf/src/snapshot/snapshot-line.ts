@@ -1,10 +1,10 @@
 /**
  * The format of a snapshot file. Each line describes one change.
  *
- * The reference reads `alive:`, `not-alive:`, `clock:`, `event-clock:`, `query-clock:` and `leave`.
- * It ignores `coordinate:` lines, which its versions before 2017 wrote, and lines that start with
- * `#`. Additional information is stored in such lines, so that either program can read the other's
- * file:
+ * HashiCorp Serf reads `alive:`, `not-alive:`, `clock:`, `event-clock:`, `query-clock:` and
+ * `leave`. It ignores `coordinate:` lines, which its versions before 2017 wrote, and lines that
+ * start with `#`. Additional information is stored in such lines, so that either program can read
+ * the other's file:
  *
  *     alive: NAME IP:PORT            # failed: NAME IP:PORT
  *     not-alive: NAME                # forget: NAME
@@ -131,7 +131,7 @@ export function formatSnapshotLine(line: SnapshotLine): string | undefined {
 }
 
 /**
- * Parses a line without its line break. Leading zero bytes, which a loss of power may leave, are
+ * Parses a line without its line break. Leading zero bytes, which a power failure may leave, are
  * ignored. Source: Serf specification §20 item 26.
  */
 export function parseSnapshotLine(text: string): ParsedLine {
@@ -214,7 +214,7 @@ function parseClock(kind: keyof typeof CLOCK_TITLES, digits: string): ParsedLine
         `strconv.ParseUint: parsing ${JSON.stringify(digits)}: ${why}`,
     );
   if (!/^[0-9]+$/.test(digits)) return refusal("invalid syntax");
-  // Any number of leading zeros is allowed, as in the reference. Longer numbers are out of range.
+  // Any number of leading zeros is allowed, as in HashiCorp Serf. Longer numbers are out of range.
   const significant = digits.replace(/^0+(?=.)/, "");
   const lamportTime = significant.length > 20 ? MAX_LAMPORT_TIME + 1n : BigInt(significant);
   return lamportTime > MAX_LAMPORT_TIME ? refusal("value out of range") : { kind, lamportTime };
@@ -225,7 +225,7 @@ function parseCoordinate(text: string): ParsedLine {
     const coordinate = coordinateOf(JSON.parse(text));
     return coordinate ? { kind: "coordinate", coordinate } : { kind: "nothing" };
   } catch (error) {
-    // The reference ignores such a line silently.
+    // HashiCorp Serf ignores such a line silently.
     if (error instanceof SyntaxError) return { kind: "nothing" };
     throw error;
   }

@@ -129,7 +129,7 @@ export class SnapshotLog {
    * continues after a leave, so that peers accept the member's intents when it rejoins.
    */
   recordClock(memberTime: LamportTime, nowMs: number): void {
-    // A clock of 0 has used no time. The reference underflows here (§20 item 30).
+    // A clock of 0 has used no time. HashiCorp Serf underflows here (§20 item 30).
     if (memberTime === 0n) return;
     const lamportTime = memberTime - 1n;
     if (supersedesSavedTime(lamportTime, this.#state.lamportTime))

@@ -24,7 +24,7 @@ import {
 export interface RecoveredSnapshot extends RecoveredState {
   /** There was a `leave` line, but it was ignored because of `rejoinAfterLeave`. */
   readonly hasIgnoredLeave: boolean;
-  /** Lines that could not be parsed, with the reference's messages; at most `PROBLEM_LIMIT`. */
+  /** Lines that could not be parsed, with HashiCorp Serf's messages; at most `PROBLEM_LIMIT`. */
   readonly problems: readonly string[];
 }
 
@@ -275,7 +275,7 @@ export class SnapshotReplay {
     this.#lineBreak = lineBreak;
   }
 
-  /** Reads the next piece of the file. */
+  /** Reads the next chunk of the file. */
   push(chunk: Uint8Array): void {
     let start = 0;
     for (;;) {
@@ -320,7 +320,7 @@ export class SnapshotReplay {
   }
 }
 
-/** As `SnapshotReplay`, for a whole file at once. */
+/** Like `SnapshotReplay`, for a whole file at once. */
 export function replaySnapshot(bytes: Uint8Array, options: SnapshotStateOptions): SnapshotReplay {
   const replay = new SnapshotReplay(options);
   replay.push(bytes);

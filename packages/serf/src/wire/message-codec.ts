@@ -1,8 +1,8 @@
 /**
  * Encodes and decodes Serf messages: one type byte, then one msgpack record.
  *
- * Encoded messages equal the reference's byte for byte. Decoding accepts every form that the
- * reference accepts and throws only `WireError`. As in the reference, bytes after the first complete
+ * Encoded messages equal HashiCorp Serf's byte for byte. Decoding accepts every form that HashiCorp
+ * Serf accepts and throws only `WireError`. As in HashiCorp Serf, bytes after the first complete
  * value are ignored (a relay forwards them).
  *
  * To pass a message on, send the received bytes and do not encode it again, so that fields unknown
@@ -230,7 +230,7 @@ export function decodeInboundMessage(encoded: Uint8Array): InboundMessage {
 /**
  * Decodes a message of one kind.
  *
- * Deviation: for a key request, the reference skips the type byte without a check, and crashes if
+ * Deviation: for a key request, HashiCorp Serf skips the type byte without a check, and crashes if
  * there is none. Source: Serf specification §20 item 19.
  *
  * @throws {WireError} `misplaced-type` for another kind, or as `decodeSerfMessage`.
@@ -258,9 +258,9 @@ function kindOf(encoded: Uint8Array): SerfMessage["kind"] {
 /**
  * There is no length field: everything after the header is the inner message, a view of the bytes.
  *
- * Deviation: the reference forwards everything, also a relay inside a relay, so an attacker can make
- * members forward a packet in a circle. Here a nested relay, an empty inner message and an invalid
- * port are refused. Source: Serf specification §3.10, §20 item 21.
+ * Deviation: HashiCorp Serf forwards everything, also a relay inside a relay, so an attacker can
+ * make members forward a packet in a circle. Here a nested relay, an empty inner message and an
+ * invalid port are rejected. Source: Serf specification §3.10, §20 item 21.
  */
 function readRelay(reader: MsgpackReader): RelayMessage {
   const { target, node } = relayHeader.read(reader);

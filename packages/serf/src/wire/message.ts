@@ -79,7 +79,7 @@ export interface UserEventMessage {
   readonly serial?: EventId | undefined;
 }
 
-/** Bits of `QueryMessage.flags`. The reference knows only the first two. */
+/** Bits of `QueryMessage.flags`. HashiCorp Serf knows only the first two. */
 export const QueryFlag = {
   ack: 1,
   noBroadcast: 2,
@@ -98,12 +98,12 @@ export interface QueryMessage {
   readonly kind: "query";
   readonly lamportTime: LamportTime;
   readonly id: number;
-  /** The asker's raw IP, normally 4 or 16 bytes; `undefined` = nil. */
+  /** The requester's raw IP, normally 4 or 16 bytes; `undefined` = nil. */
   readonly address: Uint8Array | undefined;
   readonly port: number;
-  /** The asker's name; empty from members older than 2020. */
+  /** The requester's name; empty from versions before 2020. */
   readonly sourceNode: string;
-  /** Still encoded, so that a query with an invalid filter can be passed on. `undefined` = nil. */
+  /** Still encoded, so that a query with an invalid filter can be forwarded. `undefined` = nil. */
   readonly filters: readonly Uint8Array[] | undefined;
   /** Bits of `QueryFlag`. Unknown bits are kept. */
   readonly flags: number;
@@ -172,7 +172,7 @@ export interface KeyResponseMessage {
   readonly message: string;
   /** The base64 keys in a list-keys response. `undefined` (nil) in all other responses. */
   readonly keys: readonly string[] | undefined;
-  /** Base64 or empty. Always empty from members older than 2020. */
+  /** Base64 or empty. Always empty from versions before 2020. */
   readonly primaryKey: string;
 }
 
@@ -185,7 +185,7 @@ export interface RelayMessage {
   readonly port: number;
   /** IPv6 zone, usually empty. */
   readonly zone: string;
-  /** Name of the target; empty from members older than 2020. */
+  /** Name of the target; empty from versions before 2020. */
   readonly node: string;
   /** A complete Serf message, type byte first. It is never empty and never a relay itself. */
   readonly inner: Uint8Array;

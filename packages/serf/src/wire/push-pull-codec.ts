@@ -23,7 +23,7 @@ import type { PushPullStateMessage } from "./message.ts";
 import { extra, standing } from "./session-codec.ts";
 
 /**
- * The longest accepted lists of a received state. The reference has no limits. No real cluster
+ * The longest accepted lists of a received state. HashiCorp Serf has no limits. No real cluster
  * comes near them, and a state with all lists at their limit is read in a fraction of a second.
  */
 export const pushPullStateLimits = {

@@ -144,7 +144,10 @@ export function isRepairRequest(encoded: Uint8Array): boolean {
   return encoded[0] === TYPES.question;
 }
 
-/** @returns `undefined` for a message of another type. @throws {WireError} `too-large`, or an error of the record. */
+/**
+ * @returns `undefined` for a message of another type. @throws {WireError} `too-large`, or an error
+ *   of the record.
+ */
 export function decodeRepairMessage(encoded: Uint8Array): RepairMessage | undefined {
   const kind = KINDS.find((each) => TYPES[each] === encoded[0]);
   if (kind !== undefined && encoded.length > MESSAGE_BYTES_LIMIT) {

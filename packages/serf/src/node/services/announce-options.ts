@@ -32,6 +32,7 @@ export interface AnnounceServiceOptions {
   readonly tags?: readonly string[];
   /** The instance's key-value metadata. */
   readonly meta?: Tags;
+  /** The load-balancing weight of the instance. Default 1. */
   readonly weight?: number;
   /**
    * The health check. It may be async, and may return `passing`, `warning` or `critical`. It fails
@@ -94,14 +95,17 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
   finishMs: number,
 };
 
-/** Keys of an agent's or of Consul's instances that say who gets traffic, and where. */
+/**
+ * Agent and Consul settings that affect routing. They are rejected, since ignoring them is unsafe.
+ */
 const UNSUPPORTED_KEYS =
   /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;
 
 /**
- * Any other unknown option gets a warning, since programs pass one object to several calls.
+ * Validates the options. Most unknown options only cause a warning, because applications often pass
+ * one object to several calls.
  *
- * @throws {TypeError} naming an option that has another type, or that asks for what a program cannot announce.
+ * @throws {TypeError} if an option has the wrong type or matches `UNSUPPORTED_KEYS`.
  */
 export function checkAnnounceOptions(options: AnnounceServiceOptions): void {
   checkArgument('argument "options" of announceService', options, record);

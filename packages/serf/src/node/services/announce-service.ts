@@ -1,5 +1,5 @@
 /**
- * Announces the services of a program, and stops them without losing a request.
+ * Service registration for applications, with graceful shutdown that drains traffic first.
  *
  * Read next: `program-services.ts`.
  */
@@ -21,9 +21,9 @@ const DEFAULT_CHECK_TIMEOUT_MS = 1_000;
 const DEFAULT_DRAIN_MS = 1_500;
 const DEFAULT_FINISH_MS = 10_000;
 
-/** The stops of one member's services. */
+/** The shutdown progress shared by all services of one member. */
 interface ShutdownState {
-  /** Those that still drain, or finish their requests. */
+  /** One promise per stopping service, which settles once the service has finished its requests. */
   readonly finishing: Set<Promise<void>>;
   closed?: Promise<void>;
 }
@@ -31,13 +31,16 @@ interface ShutdownState {
 const shutdownStates = new WeakMap<StartedSerf, ShutdownState>();
 
 /**
- * Announces an instance of a service, after the first run of its `check`. A member may have several.
+ * Announces an instance of a service, after the first run of its `check`. A member may have
+ * several.
  *
- * @param member - a member, or a node or agent. The instance then joins the agent's list.
- * @returns what stops the program's member: it drains, waits for `drainMs`, lets `server` finish its
- *   requests, leaves and closes. It may be called several times. If the stops of several instances run
- *   together, the member leaves when all their servers have finished.
- * @throws {TypeError | RangeError} naming an option; or the error of a `server` that cannot listen.
+ * @param member - a member, node or agent. With a node or agent, the instance is added to the
+ *   agent's service list.
+ * @returns an idempotent shutdown function. It drains the member, waits for `drainMs`, lets
+ *   `server` finish its requests, and then leaves and closes the member. If several instances stop
+ *   concurrently, the member leaves once all their servers have finished.
+ * @throws {TypeError | RangeError} for an invalid option, or the error of a `server` that cannot
+ *   listen.
  *
  * @example
  * const server = createServer(serve).listen(8080);
@@ -59,11 +62,11 @@ export async function announceService(
   const first = { state, check: check && (await check.runOnce()) };
 
   const services = ProgramServices.of(serf);
-  // The core takes `undefined` for a key that is left out.
+  // The cast is safe, because `undefined` fields are treated as omitted.
   const entry = { name, id, address, port, tags, meta, weight } as InstanceEntry;
   const added = services.add(entry, first);
   server?.warnIfUnreachable({ host: address ?? serf.localMember.endpoint.address, port });
-  check?.repeat((said) => services.report(added.id, "check", said), added.gone);
+  check?.repeat((result) => services.report(added.id, "check", result), added.gone);
   await added.told;
 
   const finish = async (): Promise<void> => {
@@ -80,10 +83,11 @@ export async function announceService(
 }
 
 /**
- * Sets the state of an instance that `announceService` has announced. A `critical` one gets no traffic.
- * The others hear of it at once. If the instance has a `check` that finds a worse state, that counts.
+ * Sets the health state of an instance registered with `announceService`, and broadcasts the change
+ * immediately. A `critical` instance receives no traffic. A worse result from the instance's
+ * `check` takes precedence.
  *
- * @param id - by default the name of its service.
+ * @param id - the instance ID, which defaults to the service name.
  * @throws {RangeError} if the member has no such instance.
  *
  * @example
@@ -113,17 +117,19 @@ function checkOf(
   return run && new FunctionHealthCheck({ service, run, intervalMs, timeoutMs }, serf.clock);
 }
 
-/** The requests of every server may still need the member. */
+/**
+ * Closes the member once all stopping servers have finished, since their requests may still use it.
+ */
 async function closeAfter(serf: StartedSerf, finished: Promise<void>): Promise<void> {
-  const ending: ShutdownState = shutdownStates.get(serf) ?? { finishing: new Set() };
-  shutdownStates.set(serf, ending);
-  ending.finishing.add(finished);
+  const shutdown: ShutdownState = shutdownStates.get(serf) ?? { finishing: new Set() };
+  shutdownStates.set(serf, shutdown);
+  shutdown.finishing.add(finished);
   try {
     await finished;
   } finally {
-    // This also reaches those that are added meanwhile.
-    for (const other of ending.finishing) await Promise.allSettled([other]);
-    await (ending.closed ??= leaveAndClose(serf));
+    // Iterating the live set also covers services that start stopping during the wait.
+    for (const other of shutdown.finishing) await Promise.allSettled([other]);
+    await (shutdown.closed ??= leaveAndClose(serf));
   }
 }
 

@@ -34,7 +34,7 @@ export async function followServices(
   const serf = unwrapMember("followServices", member);
   checkFollowOptions(options);
   const { clock = systemClock } = serf;
-  // The addresses of a test network are not to be reached with real sockets.
+  // Skip connection tests on a simulated network, whose addresses real sockets must not contact.
   const { waitMs = START_WAIT_MS, makesTries = clock === systemClock, onWarning } = options;
   const reader = new CatalogueReader<Member>({
     ...documentSourceOf(serf),

@@ -1,10 +1,10 @@
-/** Runs the function with which a program checks its own service. */
+/** A health check that periodically calls a function supplied by the application. */
 import { type CheckState, isCheckState } from "@x/services/internal";
 import { shownValue } from "@x/swim/core/internal";
 import { isError, messageOf } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 
-/** A check with all its values. */
+/** The settings of a health check, with defaults applied. */
 export interface FunctionCheckSettings {
   readonly service: string;
   readonly run: (signal: AbortSignal) => unknown;
@@ -12,13 +12,15 @@ export interface FunctionCheckSettings {
   readonly timeoutMs: number;
 }
 
-/** `fetch` resolves with an answer that is not `ok`, and `.catch((error) => error)` with an error. */
+/**
+ * Whether a check's return value passes. Errors and non-`ok` `fetch` responses count as failures.
+ */
 function isSuccess(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return value === undefined || Boolean(value);
   return !isError(value) && Reflect.get(value, "ok") !== false;
 }
 
-/** One check of one instance. */
+/** Runs the health check of one instance. */
 export class FunctionHealthCheck {
   readonly #check: FunctionCheckSettings;
   readonly #clock: Clock;
@@ -30,16 +32,16 @@ export class FunctionHealthCheck {
     this.#clock = clock;
   }
 
-  /** Never rejects, and never takes longer than its time. */
+  /** Runs the check once, within its timeout. Never rejects. */
   async runOnce(ended?: AbortSignal): Promise<CheckState> {
     const { run, service, timeoutMs } = this.#check;
     const running = new AbortController();
     const stopped = new Promise<never>((_, reject) =>
       running.signal.addEventListener("abort", () => reject(running.signal.reason)),
     );
-    const late = (): void =>
+    const onTimeout = (): void =>
       running.abort(new Error(`timed out after ${timeoutMs} ms (checkTimeoutMs)`));
-    const timer = this.#clock.startTimer(late, timeoutMs);
+    const timer = this.#clock.startTimer(onTimeout, timeoutMs);
     const end = (): void => running.abort();
     ended?.addEventListener("abort", end);
     try {
@@ -48,7 +50,7 @@ export class FunctionHealthCheck {
       if (isCheckState(value)) return value;
       return isSuccess(value) ? "passing" : "critical";
     } catch (error) {
-      // Nothing else would show an error in the function itself.
+      // Warn when the check starts throwing, because a bug in it would otherwise be invisible.
       if (!this.#isFailing && ended?.aborted !== true) {
         const text = `the health check of ${shownValue(service)} failed: ${messageOf(error)}`;
         process.emitWarning(text, { code: "CHECK_FAILED" });
@@ -61,7 +63,7 @@ export class FunctionHealthCheck {
     }
   }
 
-  /** Runs again an interval after the end of each run, until the signal aborts. */
+  /** Repeats the check until the signal aborts, waiting one interval after each run ends. */
   repeat(onResult: (state: CheckState) => void, ended: AbortSignal): void {
     if (ended.aborted) return;
     const cancel = (): void => timer.cancel();

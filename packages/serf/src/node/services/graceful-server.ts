@@ -1,4 +1,4 @@
-/** The server of an announced service: where it listens, and how it ends. */
+/** Port discovery and graceful shutdown for the server of an announced service. */
 import { once } from "node:events";
 import type { Server, Socket } from "node:net";
 import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
@@ -6,12 +6,19 @@ import type { Clock } from "@x/swim/node";
 
 /** How often idle connections are closed while a server finishes its requests. */
 const IDLE_CHECK_MS = 100;
-/** A server that does not listen after this time was never told to, or has failed before we knew it. */
+/**
+ * Warn if the server is not listening after this long: `listen` was never called or already failed.
+ */
 const SLOW_LISTEN_MS = 5_000;
-/** A server at `localhost` may listen at both addresses and show only one, as Fastify does. */
+/**
+ * Hosts exempt from the reachability warning. A server on `localhost` may listen on both IPv4 and
+ * IPv6 but report only one address, as Fastify does.
+ */
 const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 
-/** Knows the connections of a server, since an HTTP server forgets those that become WebSockets. */
+/**
+ * Wraps a server and tracks its sockets, because an HTTP server stops tracking upgraded WebSockets.
+ */
 export class GracefulServer {
   readonly #server: Server & { closeIdleConnections?(): void; closeAllConnections?(): void };
   readonly #sockets = new Set<Socket>();
@@ -36,7 +43,7 @@ export class GracefulServer {
     await once(this.#server, "listening").finally(() => timer.cancel());
   }
 
-  /** @throws {TypeError} for a socket file. */
+  /** The listening port. @throws {TypeError} if the server listens on a Unix socket. */
   get port(): number | undefined {
     const address = this.#server.address();
     if (typeof address !== "string") return address?.port;
@@ -45,7 +52,10 @@ export class GracefulServer {
     );
   }
 
-  /** Another port than the server's is that of a proxy, which can reach loopback. */
+  /**
+   * Warns if the server listens only on loopback but is announced at another address. If the ports
+   * differ, a local proxy is assumed and there is no warning.
+   */
   warnIfUnreachable(announced: { readonly host: string; readonly port: number | undefined }): void {
     const { host, port } = announced;
     const bound = this.#server.address();
@@ -59,7 +69,11 @@ export class GracefulServer {
     );
   }
 
-  /** `close` of an HTTP server would wait for every kept connection that had a request when it was called. */
+  /**
+   * Closes the server, giving requests up to `limitMs` to finish. Idle connections are closed
+   * repeatedly, because `close` alone would wait for keep-alive connections that were busy when it
+   * was called.
+   */
   async finish(clock: Clock, limitMs: number): Promise<void> {
     const server = this.#server;
     let isClosed = false;
@@ -74,7 +88,7 @@ export class GracefulServer {
   }
 }
 
-/** Resolves after this time of the clock. */
+/** Resolves after `delayMs` on the given clock. */
 export function delay(clock: Clock, delayMs: number): Promise<void> {
   return new Promise((resolve) => clock.startTimer(resolve, delayMs));
 }

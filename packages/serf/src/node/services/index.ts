@@ -1,5 +1,6 @@
 /**
- * The part of `@x/serf/services` that needs Node.js: a live service catalogue, and a load-balancing client.
+ * The part of `@x/serf/services` that needs Node.js: a live service catalogue, and a load-balancing
+ * client.
  *
  * @packageDocumentation
  */

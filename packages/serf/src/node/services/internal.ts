@@ -1,5 +1,6 @@
 /**
- * `@x/serf/services/internal`: drivers of `@x/services`, for our own packages. Any version may change it.
+ * `@x/serf/services/internal`: drivers of `@x/services`, for this project's packages. This API is
+ * unstable.
  *
  * @internal
  * @packageDocumentation

@@ -1,8 +1,9 @@
 /**
- * The own member as the source of a `CatalogueReader`: it brings the changes of its list, and asks for documents.
+ * Connects a `CatalogueReader` to the local member, which supplies membership changes and fetches
+ * service documents.
  *
- * Events would not do: they may wait seconds for others to be coalesced with, and there is none for a
- * member that begins to leave.
+ * Member events are not used for this, because coalescing can delay them by seconds and no event is
+ * emitted when a member starts leaving.
  */
 import type { Clock } from "@x/swim/node";
 import type { Member } from "../../member.ts";
@@ -11,13 +12,13 @@ import type { MemberNews } from "@x/services/internal";
 import type { RunningSerf } from "../running-serf.ts";
 import { DeadlineTimer, type DocumentSource } from "@x/services/node/internal";
 
-/** How often the list of a member in another thread is looked at, in milliseconds. */
+/** The polling interval for the member list of a member that runs in a worker thread. */
 const POLL_INTERVAL_MS = 100;
 
 type WatchedSerf = Pick<RunningSerf, "localMember" | "members" | "memberRevision"> &
   Partial<Pick<Serf, "watchMembers">>;
 
-/** Asks for documents with the queries of a running member. @internal */
+/** Returns a source that fetches service documents through the member's queries. @internal */
 export function documentSourceOf(serf: Pick<RunningSerf, "query">): DocumentSource {
   return {
     ask: async ({ name, payload, ...query }) => serf.query(name, payload, query),
@@ -25,7 +26,7 @@ export function documentSourceOf(serf: Pick<RunningSerf, "query">): DocumentSour
   };
 }
 
-/** Watches a running member's list, and hands on the members that have changed. @internal */
+/** Watches the member list and reports changes in batches. @internal */
 export class MemberNewsFeed {
   readonly #serf: WatchedSerf;
   readonly #onNews: (news: MemberNews<Member>) => void;
@@ -34,7 +35,7 @@ export class MemberNewsFeed {
   readonly #stop: () => void;
   #revision = Number.NaN;
 
-  /** @param onNews - gets the whole list at once, and then what has changed. */
+  /** @param onNews - called immediately with the full list, and then with each batch of changes. */
   constructor(serf: WatchedSerf, clock: Clock, onNews: (news: MemberNews<Member>) => void) {
     this.#serf = serf;
     this.#onNews = onNews;
@@ -48,7 +49,9 @@ export class MemberNewsFeed {
     this.#changed.clear();
   }
 
-  /** The changes of one packet or exchange arrive together, when the member has handled it. */
+  /**
+   * Batches changes until the next microtask, so that one packet or push/pull yields one update.
+   */
   #queueChange(name: string, member: Member | undefined, isSuspected: boolean): void {
     if (this.#changed.size === 0) queueMicrotask(() => this.flush());
     if (isSuspected) this.#suspects.add(name);
@@ -56,7 +59,7 @@ export class MemberNewsFeed {
     this.#changed.set(name, member);
   }
 
-  /** Hands on now what it has noted. */
+  /** Delivers the pending changes immediately. */
   flush(): void {
     const changed = [...this.#changed];
     if (changed.length === 0) return;
@@ -75,11 +78,11 @@ export class MemberNewsFeed {
   }
 
   #startPolling(clock: Clock): () => void {
-    const alarm = new DeadlineTimer(clock, () => {
-      alarm.set(clock.nowMs() + POLL_INTERVAL_MS);
+    const timer = new DeadlineTimer(clock, () => {
+      timer.set(clock.nowMs() + POLL_INTERVAL_MS);
       if (this.#serf.memberRevision !== this.#revision) this.#sendAll();
     });
-    alarm.set(clock.nowMs() + POLL_INTERVAL_MS);
-    return () => alarm.cancel();
+    timer.set(clock.nowMs() + POLL_INTERVAL_MS);
+    return () => timer.cancel();
   }
 }

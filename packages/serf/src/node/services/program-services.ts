@@ -1,4 +1,4 @@
-/** The instances that a program announces on its member, and what becomes of them when it sets tags. */
+/** Tracks the instances that an application announces, and reconciles them with its tag updates. */
 import {
   type CheckState,
   findById,
@@ -21,9 +21,9 @@ const servicesByMember = new WeakMap<StartedSerf, ProgramServices>();
 export class ProgramServices {
   readonly #serf: StartedSerf;
   readonly #list: ServiceList;
-  /** By the ids of instances. Each aborts when its instance is gone. */
+  /** One controller per instance ID, aborted when the instance is removed. */
   readonly #abortControllers = new Map<string, AbortController>();
-  /** The ids of those with a check or a state. */
+  /** The IDs of instances that have a health check or an explicit state. */
   readonly #idsWithHealth = new Set<string>();
 
   private constructor(serf: StartedSerf) {
@@ -31,11 +31,11 @@ export class ProgramServices {
     this.#list = agentLists.get(serf) ?? new StandaloneServiceList(serf);
     keepTags(serf, (wanted, deleted) => this.#fitTags(wanted, deleted));
     void serf.closed.then(() => {
-      for (const life of this.#abortControllers.values()) life.abort();
+      for (const controller of this.#abortControllers.values()) controller.abort();
     });
   }
 
-  /** Those of this member. */
+  /** Returns the member's `ProgramServices`, creating it on first use. */
   static of(serf: StartedSerf): ProgramServices {
     const services = servicesByMember.get(serf) ?? new ProgramServices(serf);
     servicesByMember.set(serf, services);
@@ -43,11 +43,12 @@ export class ProgramServices {
   }
 
   /**
-   * Adds an instance, in the place of any with its id.
+   * Adds an instance, replacing any instance with the same ID.
    *
-   * @param first - the first results. A source without one passes.
-   * @returns its id; a signal that aborts when it is gone; and a promise that resolves when the cluster has been told.
-   * @throws {RangeError} with its faults.
+   * @param first - the initial state and check result. An undefined value counts as passing.
+   * @returns the instance ID, a signal that aborts when the instance is removed, and a promise that
+   *   resolves once the change has been broadcast.
+   * @throws {RangeError} if the instance is invalid.
    */
   add(
     service: InstanceEntry,
@@ -63,14 +64,21 @@ export class ProgramServices {
     for (const text of isMoved ? [moved] : warnings) {
       process.emitWarning(text, { code: "SERVICE_REPLACED" });
     }
-    const life = new AbortController();
-    if (this.#serf.state === "shutdown") life.abort();
-    this.#abortControllers.set(id, life);
+    const controller = new AbortController();
+    if (this.#serf.state === "shutdown") controller.abort();
+    this.#abortControllers.set(id, controller);
     if ((first.state ?? first.check) !== undefined) this.#idsWithHealth.add(id);
-    return { id, gone: life.signal, told: this.#list.announce().catch(ignoreBroadcastTimeout) };
+    return {
+      id,
+      gone: controller.signal,
+      told: this.#list.announce().catch(ignoreBroadcastTimeout),
+    };
   }
 
-  /** Takes a new result. @throws {RangeError} if no instance has this id. */
+  /**
+   * Records a check result or an explicit state. @throws {RangeError} if the instance ID is
+   * unknown.
+   */
   report(given: string, source: ProgramSource, state: CheckState): void {
     const id = findById(this.#instances, given)?.id;
     if (id === undefined) {
@@ -93,8 +101,9 @@ export class ProgramServices {
   }
 
   /**
-   * Leaves room for every later state of the instances. A program that deletes or changes the tag of a
-   * service without a check or a state takes that service over.
+   * Merges the service tags into the application's tags, reserving space for later state changes.
+   * If the application changes or deletes a service's tag, that service is no longer managed here.
+   * Services with a check or a state are protected from such changes.
    */
   #fitTags(wanted: Tags, deleted: readonly string[]): Tags {
     const list = this.#list;

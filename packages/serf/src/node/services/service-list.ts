@@ -1,6 +1,7 @@
 /**
- * A member has one document, and so one list of instances. The member of an agent has the agent's list,
- * which a program's instances join. Any other member gets a list of its own: `standalone-service-list.ts`.
+ * The interface to a member's service instances. A member publishes one service document, so it has
+ * exactly one list. Inside an agent, the application shares the agent's list. Other members use
+ * `standalone-service-list.ts`.
  */
 import {
   type AcceptedChange,
@@ -17,31 +18,34 @@ import {
 import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";
 
-/** The reason of the drain with which a program stops. @internal */
+/** The drain reason used during an application's graceful shutdown. @internal */
 export const STOP_REASON = "stopping";
 
-/** Keeps and announces the state of a member's services. A refused change throws a `RangeError`. @internal */
+/** Stores and announces a member's services. An invalid change throws a `RangeError`. @internal */
 export interface ServiceList {
   readonly state: MemberState;
   readonly documents: RecentDocuments;
   /** Applies a change, and announces it soon. */
   apply(change: MemberChange): AcceptedChange;
-  /** Announces the state at once. Resolves when the cluster has been told. */
+  /** Announces the state immediately, and resolves once it has been broadcast. */
   announce(): Promise<void>;
   /**
-   * For a `setTags` that is under way: withdraws these instances of the program, or changes nothing.
+   * Prepares a `setTags` call by withdrawing the given instances. If it throws, nothing changes.
    *
-   * @returns the tags of the remaining instances, with the given ones.
+   * @returns `otherTags` merged with the tags of the remaining instances.
    */
   fit(otherTags: Tags, withdrawn: readonly string[]): Tags;
-  /** Drains the member until its process ends. Resolves when the cluster has been told. */
+  /** Drains the member until its process exits, and resolves once the drain has been broadcast. */
   drainForStop(): Promise<void>;
 }
 
-/** The lists of the members that belong to an agent. @internal */
+/** Maps each agent's member to the agent's service list. @internal */
 export const agentLists: WeakMap<RunningSerf, ServiceList> = new WeakMap();
 
-/** The tags may be an old copy of the member's. The core itself takes out the port tags of its instances. */
+/**
+ * Strips the document and withheld tags that this list generated, including outdated values from an
+ * old copy of the member's tags. Port tags are left for `applyChange` to strip.
+ */
 export function otherTagsOf(tags: Tags, { documents, state }: ServiceList): Tags {
   return tagsWhere(tags, (tag) => {
     if (tag === DOCUMENT_TAG) return !documents.has(readDocumentTag(tags)?.hash ?? "");

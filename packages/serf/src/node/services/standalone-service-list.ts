@@ -1,6 +1,6 @@
 /**
- * The list of instances of a member without an agent. Every decision is that of `applyChange`: this
- * file gives it the time, announces its states, and answers for its documents.
+ * The service list of a member that has no agent. The logic is in the pure `applyChange`. This file
+ * supplies the clock, announces each new state, and serves the service documents.
  */
 import {
   type AcceptedChange,
@@ -55,18 +55,22 @@ export class StandaloneServiceList implements ServiceList {
     return this.#announcer.documents;
   }
 
-  /** A member that leaves announces nothing more. The caller announces a new instance itself. */
+  /**
+   * Applies a change and schedules its announcement, unless the member is leaving. For a new
+   * instance, the caller must call `announce` instead.
+   */
   apply(change: MemberChange): AcceptedChange {
     const before = change.kind === "announce" ? this.#withMemberTags() : this.#state;
     const accepted = this.#applyOrThrow(before, change);
     this.#commit(accepted.state);
-    const isNews = this.#state.tags !== before.tags && change.kind !== "announce";
-    if (!isNews || this.#serf.state !== "alive") return accepted;
+    const needsAnnouncement = this.#state.tags !== before.tags && change.kind !== "announce";
+    if (!needsAnnouncement || this.#serf.state !== "alive") return accepted;
     try {
       this.#commit(this.#withMemberTags());
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      // The tags were set past `fit`. The state matters more, so the earlier ones come back.
+      // Tags that bypassed `fit` conflict with the service state. The service state takes priority,
+      // so the announcement restores the previous tags.
       this.#warnOfFailure(error);
     }
     this.#announcer.announceSoon();
@@ -105,7 +109,7 @@ export class StandaloneServiceList implements ServiceList {
     if (!this.#servesDocuments) void this.#serveDocuments();
   }
 
-  /** The member has the last word on its other tags, since a call that has passed `fit` may still fail. */
+  /** Rereads the non-service tags from the member, because `setTags` can still fail after `fit`. */
   #withMemberTags(): MemberState {
     const tags = otherTagsOf(this.#serf.localMember.tags, this);
     return this.#applyOrThrow(this.#state, { kind: "tags", tags }).state;
@@ -132,7 +136,10 @@ export class StandaloneServiceList implements ServiceList {
   }
 }
 
-/** The tags have changed all the same, and go on spreading. */
+/**
+ * Whether the error is a broadcast timeout, after which the new tags still apply and keep
+ * spreading.
+ */
 export function isBroadcastTimeout(error: unknown): boolean {
   return error instanceof SerfError && error.code === "broadcast-timeout";
 }

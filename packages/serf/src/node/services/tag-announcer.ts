@@ -1,4 +1,4 @@
-/** Gives a running member the tags of its newest state, at a limited pace. */
+/** Publishes the latest service state as member tags, with rate limiting. */
 import { isDeepStrictEqual } from "node:util";
 import { type MemberState, RecentDocuments, tagsWhere } from "@x/services/internal";
 import { TokenBucket } from "@x/swim/core/internal";
@@ -6,20 +6,23 @@ import type { Clock } from "@x/swim/node";
 import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";
 
-/** Each announcement reaches every member, and a new document costs each reader a fetch. */
+/**
+ * Rate-limited because each announcement reaches all members and may make each consumer fetch a
+ * document.
+ */
 const ANNOUNCEMENTS_PER_SECOND = 20;
 
-/** What an announcer needs. @internal */
+/** The dependencies of a `TagAnnouncer`. @internal */
 export interface AnnouncerPorts {
   readonly clock: Clock;
   readonly state: () => MemberState;
-  /** Gets the error of an announcement that nobody waits for. */
+  /** Receives errors from background announcements. */
   readonly onFailure: (error: Error) => void;
 }
 
 /** Announces the states of one member. @internal */
 export class TagAnnouncer {
-  /** Those that readers may have heard of. */
+  /** The recently announced documents, which consumers may still request. */
   readonly documents: RecentDocuments = new RecentDocuments();
   readonly #serf: RunningSerf;
   readonly #clock: Clock;
@@ -27,12 +30,12 @@ export class TagAnnouncer {
   readonly #onFailure: (error: Error) => void;
   readonly #rateLimit = new TokenBucket(ANNOUNCEMENTS_PER_SECOND);
   readonly #waiters: (() => void)[] = [];
-  /** The tags of the state that was announced last, and what the member has made of them. */
+  /** The tags of the last announced state. `#memberTags` is the member's tags as last observed. */
   #announced: Tags;
   #memberTags: Tags;
   #timer: { cancel(): void } | undefined;
 
-  /** @param started - the state with whose tags the member has started. */
+  /** @param started - the service state that the member's initial tags came from. */
   constructor(serf: RunningSerf, started: MemberState, ports: AnnouncerPorts) {
     this.#serf = serf;
     this.#announced = started.tags;
@@ -44,9 +47,9 @@ export class TagAnnouncer {
   }
 
   /**
-   * Finds what the surrounding program has changed on the member itself since the last call.
+   * Detects tag changes that the application made directly on the member since the last call.
    *
-   * @returns these tags with the same changes; `undefined` if there is none.
+   * @returns `tags` with those changes applied, or `undefined` if nothing changed.
    */
   withExternalChanges(tags: Tags): Tags | undefined {
     const [known, present] = [this.#memberTags, this.#serf.localMember.tags];
@@ -58,7 +61,7 @@ export class TagAnnouncer {
     };
   }
 
-  /** Announces at once, or after a moment together with further changes. */
+  /** Announces immediately if the rate limit allows. Otherwise, batches changes until it does. */
   announceSoon(): void {
     if (this.#timer !== undefined) return;
     if (this.#state().tags !== this.#announced) {
@@ -68,17 +71,16 @@ export class TagAnnouncer {
     this.#resolveWaiters();
   }
 
-  /** Resolves when the member has the tags of a change that waits for its turn. */
+  /** Resolves once any change delayed by the rate limit has been applied to the member's tags. */
   async whenApplied(): Promise<void> {
     if (this.#timer !== undefined)
       await new Promise<void>((resolve) => this.#waiters.push(resolve));
   }
 
   /**
-   * The member has the tags when this returns.
+   * Sets the member's tags synchronously, and resolves once they have been broadcast.
    *
-   * @param options - `isRepeated` also sends tags that the member has already.
-   * @returns a promise that resolves when the cluster has been told.
+   * @param options - set `isRepeated` to broadcast even if the tags are unchanged.
    */
   async announce(options: { readonly isRepeated?: boolean } = {}): Promise<void> {
     const { tags, document } = this.#state();
@@ -86,9 +88,9 @@ export class TagAnnouncer {
     this.documents.add(document);
     if (!options.isRepeated && isDeepStrictEqual({ ...tags }, { ...this.#serf.localMember.tags }))
       return;
-    const told = this.#serf.setTags(tags, { mayEndDrain: true });
+    const broadcast = this.#serf.setTags(tags, { mayEndDrain: true });
     this.#memberTags = this.#serf.localMember.tags;
-    await told;
+    await broadcast;
   }
 
   close(): void {

@@ -1,6 +1,6 @@
 /**
- * A network in memory for the tests of your program: with a clock that the test advances, and with
- * loss, partitions and crashes. It is that of `@x/swim/testing`, with members of Serf.
+ * An in-memory network for application tests, with virtual time, packet loss, partitions and
+ * crashes. It runs Serf members on the network from `@x/swim/testing`.
  *
  * @packageDocumentation
  */

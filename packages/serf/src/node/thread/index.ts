@@ -1,7 +1,8 @@
 /**
- * A member in a worker thread, which keeps answering while its program is blocked.
+ * Runs a member in a worker thread, so that it answers probes while the application is blocked.
  *
- * Read `start-serf-thread.ts`, `thread-serf-proxy.ts` (the program's side), `thread-main.ts` (the thread's).
+ * Read `start-serf-thread.ts`, `thread-serf-proxy.ts` (parent thread) and `thread-main.ts`
+ * (worker).
  *
  * @packageDocumentation
  */

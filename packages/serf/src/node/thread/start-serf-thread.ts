@@ -29,7 +29,7 @@ export interface StartSerfThreadOptions
  * Like `startSerf`, but runs the member in a worker thread. The member keeps answering probes while
  * the application is blocked, and events, queries and responses are buffered.
  *
- * @throws as `startSerf`; and {TypeError} for an option that needs the program's own thread.
+ * @throws the errors of `startSerf`, or a `TypeError` for an option that a worker cannot support.
  *
  * @example
  * await using serf = await startSerfThread({ name: "blue", blockedLimitMs: 60_000 });

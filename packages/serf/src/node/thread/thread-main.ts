@@ -1,4 +1,4 @@
-/** The code of the thread that `startSerfThread` starts. The build turns it into `#thread-code`. */
+/** The entry point of the `startSerfThread` worker. The build bundles it as `#thread-code`. */
 import { Keyring } from "@x/swim";
 import { loggerOf, type LogWriter, serveParentThread, systemClock } from "@x/swim/internal";
 import type { Payload } from "../../core/arguments.ts";
@@ -23,7 +23,7 @@ interface RunOptions extends Omit<StartSerfOptions, "onEvent"> {
   readonly onStarted: () => void;
 }
 
-/** How many received queries the program can still answer. The oldest is forgotten first. */
+/** The maximum number of received queries awaiting a response. The oldest is evicted first. */
 const RECEIVED_QUERY_LIMIT = 16_384;
 
 class WorkerApi {
@@ -32,7 +32,7 @@ class WorkerApi {
   });
   readonly #outgoingQueries = new Map<number, RunningQuery>();
   #lastKey = 0;
-  /** The program calls nothing else before `run` has set it. */
+  /** Set by `run`, before the parent thread calls any other method. */
   declare member: LocalSerf;
 
   async run({
@@ -57,10 +57,10 @@ class WorkerApi {
     await this.member.close();
   }
 
-  /** @returns how many own events were not sent. */
+  /** Starts closing the member, and returns the number of unsent events. */
   close(): number {
     let unsentCount = 0;
-    // `run` throws its error.
+    // Ignore errors here, because `run` awaits the same close and throws them.
     this.member.close({ onUnsent: (count) => (unsentCount = count) }).catch(() => undefined);
     return unsentCount;
   }

@@ -1,24 +1,27 @@
-/** What the thread gives its program in place of objects with methods. */
+/** The plain data that the worker sends to the parent thread, since methods cannot be cloned. */
 import type { Member } from "../../member.ts";
 import type { MemberEvent, QueryEvent, UserEvent } from "../../serf-event.ts";
 import type { RunningQuery } from "../running-serf.ts";
 
-/** An event. A query has a key, with which the program answers it, and the thread's time. */
+/** A cloneable event. A query carries a `key` to respond with, and the worker's time of sending. */
 export type SerialisedEvent =
   | MemberEvent
   | UserEvent
   | (Omit<QueryEvent, "respond"> & { readonly key: number; readonly sentMs: number });
 
-/** What may still change about a query. */
+/** The fields of a query that can change while it runs. */
 export interface QueryProgress extends Pick<RunningQuery, "lamportTime" | "expected"> {
   readonly missing: readonly string[];
 }
 
-/** A query that the program has begun. */
+/** A query that the parent thread has started. */
 export interface StartedQuery extends Pick<RunningQuery, "id"> {
   readonly progress: QueryProgress;
   readonly key: number;
-  /** Until the deadline. The two threads need not count time from the same moment. */
+  /**
+   * The time left until the deadline. It is relative, because the threads' clock origins may
+   * differ.
+   */
   readonly leftMs: number;
 }
 

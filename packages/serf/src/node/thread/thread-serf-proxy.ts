@@ -1,4 +1,4 @@
-/** A member whose calls go to its thread. `running-serf.ts` documents them. */
+/** The parent thread's proxy for a member in a worker. `running-serf.ts` documents the methods. */
 import {
   type EventBuffer,
   type MemberThread,
@@ -43,7 +43,9 @@ import {
 
 const { number, record, signal, text } = argumentKinds;
 
-/** What can still be read when the thread has ended, besides the members. */
+/**
+ * The properties that are cached, like the member list, to stay readable after the worker exits.
+ */
 const FINAL_VALUES = [
   "localMember",
   "missingMembers",
@@ -61,7 +63,7 @@ export class ThreadSerfProxy implements LocalSerf {
   readonly #thread: MemberThread;
   readonly #events: EventBuffer<SerfEvent | Overflow>;
   #list: MemberList | undefined;
-  /** The thread's time minus the program's: they need not count from the same moment. */
+  /** The estimated offset between the two threads' clocks: worker time minus parent time. */
   #offsetMs = -Infinity;
   #ready: Promise<void> | undefined;
   #markClosed: () => void = () => undefined;
@@ -233,7 +235,7 @@ export class ThreadSerfProxy implements LocalSerf {
   }
 
   /**
-   * Gives a query its `respond` again.
+   * Rebuilds an event received from the worker, restoring a query's `respond` method.
    *
    * @returns `undefined` for a query whose deadline has passed while this program was blocked.
    */
@@ -245,7 +247,7 @@ export class ThreadSerfProxy implements LocalSerf {
     return { ...query, timeoutMs, respond: this.#responder(key) };
   }
 
-  /** Reads what must stay readable after the end of the thread, and compares the two clocks. */
+  /** Caches the values that must outlive the worker, and updates the clock offset. */
   readAll(): void {
     this.#ageMs(this.#thread.read("nowMs"));
     this.#currentList();
@@ -262,19 +264,24 @@ export class ThreadSerfProxy implements LocalSerf {
     this.#markClosed();
   }
 
-  /** How long ago the thread read this time. The quickest message so far counts as having taken none. */
+  /**
+   * Estimates the age of a worker timestamp, assuming that the fastest message so far had no
+   * latency.
+   */
   #ageMs(threadMs: number): number {
     const offsetMs = threadMs - this.clock.nowMs();
     this.#offsetMs = Math.max(this.#offsetMs, offsetMs);
     return this.#offsetMs - offsetMs;
   }
 
-  /** It stands apart from `eventOf`, so that the function keeps nothing of the query in memory. */
+  /** Creates `respond` outside `eventOf`, so that the closure does not retain the query. */
   #responder(key: number): (payload: Payload) => void {
     return (payload) => this.#thread.call("respond", key, payload);
   }
 
-  /** The members are copied only when they have changed. */
+  /**
+   * Returns the cached member list, copying it from the worker only if its revision has changed.
+   */
   #currentList(): MemberList {
     const newer = this.#thread.isEnded
       ? undefined

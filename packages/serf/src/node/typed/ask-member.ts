@@ -1,4 +1,6 @@
-/** Asks one member, and turns every way in which that can fail into an error of its own. */
+/**
+ * A request/response call to a single member, with a distinct error code for each kind of failure.
+ */
 import { shownValue } from "@x/swim/core/internal";
 import { messageOf } from "@x/swim/internal";
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
@@ -20,7 +22,7 @@ export interface AskMemberOptions extends Cancellable {
   readonly timeoutMs?: number;
 }
 
-/** One call. */
+/** The query name, target, request and response validator of one call. */
 export interface MemberCall<Answer> {
   readonly name: string;
   readonly member: string;
@@ -42,7 +44,7 @@ export async function askMember<Answer>(
   checkOptions("askMember", options, { timeoutMs: number, signal });
   const payload = encodeValue(call.question);
   const absence = absenceOf(serf, member);
-  // Before the first join, the query waits.
+  // Fail fast only once ready. Until then the query is held, and the target may still appear.
   if (absence !== undefined && serf.isReady) throw absence;
   const asking = {
     ...options,

@@ -1,25 +1,26 @@
 /**
- * What a member sends in place of an answer that it cannot give, so that its asker need not wait.
+ * The error response that a failed handler sends, so that the requester need not wait for a
+ * timeout.
  *
- * Only a typed caller of a direct query gets it (`wire/error-response-marker.ts`). It is a MessagePack extension,
- * which no plain value can be, and holds JSON.
+ * Only typed callers of direct queries receive it (`wire/error-response-marker.ts`). It is JSON
+ * inside a MessagePack extension, so it cannot be confused with an ordinary value.
  */
 import { decode, encode, ExtData } from "@msgpack/msgpack";
 import { errorCode, isError, messageOf } from "@x/swim/internal";
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { ERROR_EXTENSION_TYPE, isErrorResponse } from "../../wire/error-response-marker.ts";
 
-/** A longer text is cut. */
+/** The error's name, message and code are each truncated to this length. */
 const MESSAGE_LENGTH_LIMIT = 2_000;
 
-/** Why a member has not answered. */
+/** A decoded error response. */
 export interface ErrorResponse {
   readonly isTooLarge: boolean;
-  /** With the `name`, `message` and `code` of what was thrown there. */
+  /** An error with the `name`, `message` and `code` of the remote error. */
   readonly error: Error;
 }
 
-/** Encodes what was thrown. Its stack stays here. */
+/** Encodes a thrown value, without its stack trace. */
 export function encodeErrorResponse(
   thrown: unknown,
   { isTooLarge }: { readonly isTooLarge: boolean },
@@ -33,7 +34,9 @@ export function encodeErrorResponse(
   return encode(new ExtData(ERROR_EXTENSION_TYPE, encodeName(json)));
 }
 
-/** @returns `undefined` for an ordinary answer. @throws if it begins like a failure, and is none. */
+/**
+ * Decodes an error response, or returns `undefined` for a normal response. @throws if malformed.
+ */
 export function decodeErrorResponse(payload: Uint8Array): ErrorResponse | undefined {
   if (!isErrorResponse(payload)) return undefined;
   const json = decodeName((decode(payload) as ExtData).data as Uint8Array);

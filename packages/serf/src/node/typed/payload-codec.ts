@@ -1,8 +1,8 @@
 /**
- * Turns values into payloads and back, as standard MessagePack. A value arrives as it was sent, or is
- * refused by name.
+ * Serialises typed payloads as standard MessagePack. A value that would not survive a round trip is
+ * rejected with an error that gives its path.
  *
- * Objects are told apart by their tag, not by `instanceof`, which fails for those of another realm.
+ * Types are detected with `Object.prototype.toString`, because `instanceof` fails across realms.
  */
 import {
   decode,
@@ -20,10 +20,10 @@ import { MsgpackScanner } from "@x/swim/wire/internal";
  */
 export type Parse<Value> = (value: unknown) => Value;
 
-/** The scanner reads no deeper. */
+/** The maximum nesting depth that `MsgpackScanner` supports. */
 const DEPTH_LIMIT = 31;
 
-/** What to send in place of a value that would arrive as something else. */
+/** The remedy to suggest in the error for each unsupported type. */
 const UNSUPPORTED_TYPE_HINTS: Readonly<Record<string, string>> = {
   BigInt: "convert it to a number or a string",
   Map: "a payload cannot contain a Map or a Set, so convert it to an object or an array",
@@ -44,20 +44,22 @@ extensionCodec.register({
   decode: decodeTimestampExtension,
 });
 
-/** Fields that are `undefined` are left out. @throws {TypeError} naming a part that is not plain data. */
+/**
+ * Encodes a value, omitting `undefined` fields. @throws {TypeError} if any part is not plain data.
+ */
 export function encodeValue(value: unknown): Uint8Array {
   assertSerialisable(value, []);
   return encode(value, { extensionCodec, ignoreUndefined: true });
 }
 
 /**
- * An integer that a number cannot hold, as Go and Python may send, becomes a `bigint`.
+ * Decodes a payload. Integers outside the safe range, which Go or Python may send, become bigints.
  *
- * @throws if the payload is not exactly one value, or `parse` refuses it.
+ * @throws if the payload is not exactly one value, or `parse` rejects it.
  */
 export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | undefined): Value {
-  // The library reserves memory for an array as soon as it reads its length. So look first whether
-  // all items are there.
+  // Check first that the payload is complete, because the decoder allocates arrays from their
+  // declared length.
   const scanner = new MsgpackScanner();
   if (scanner.scan(payload, 0, payload.length) !== payload.length || !scanner.isComplete) {
     throw new RangeError("not a single MessagePack value");
@@ -114,7 +116,10 @@ function formatPath(path: readonly (string | number)[]): string {
   return `value${path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("")}`;
 }
 
-/** The library makes a `bigint` of every integer of 64 bits. Those that a number holds exactly become one. */
+/**
+ * Converts bigints in the safe range to numbers. The decoder returns all 64-bit integers as
+ * bigints.
+ */
 function narrowBigInts(value: unknown): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (Array.isArray(value) || tagOf(value) === "Object") {

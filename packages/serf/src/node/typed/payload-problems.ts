@@ -1,4 +1,4 @@
-/** Tells a program about payloads that it did not get, or could not answer. Nothing of this is thrown. */
+/** Reports lost, undecodable and unanswered payloads through a callback instead of throwing. */
 import { messageOf } from "@x/swim/internal";
 
 /** Describes a failure to handle an event or query. */
@@ -29,7 +29,7 @@ export interface ProblemOptions {
   readonly onProblem?: (problem: PayloadProblem) => void;
 }
 
-/** @returns the default of `onProblem` for one name. Other members cannot flood the log through it. */
+/** Creates the default `onProblem`. It warns once per kind, so that peers cannot flood the log. */
 export function problemWarner(): (problem: PayloadProblem) => void {
   const warned = new Set<string>();
   return ({ kind, name, message }) => {
@@ -42,7 +42,7 @@ export function problemWarner(): (problem: PayloadProblem) => void {
   };
 }
 
-/** The problem for something that was thrown. */
+/** Wraps a thrown value as a `PayloadProblem`. */
 export function problemOf(
   kind: PayloadProblem["kind"],
   about: Pick<PayloadProblem, "name" | "from">,

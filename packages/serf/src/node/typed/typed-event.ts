@@ -1,4 +1,4 @@
-/** A user event whose payload is a value. */
+/** Typed user events, whose payloads are encoded and decoded automatically. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import type { UserEvent } from "../../serf-event.ts";
 import { rejectNodeArgument } from "../unwrap-member.ts";
@@ -16,8 +16,18 @@ export interface ReceivedEvent<Value> {
 /** The name and type of an event. It can be used with any member. */
 export interface TypedEvent<Value> {
   readonly name: string;
-  /** @throws as `userEvent`; and for a value that is not plain data. */
-  send(serf: Pick<RunningSerf, "userEvent">, value: Value, options?: { coalesce?: boolean }): void;
+  /**
+   * Broadcasts a value.
+   * @throws the errors of `userEvent`, or a `TypeError` if the value is not plain data.
+   */
+  send(
+    serf: Pick<RunningSerf, "userEvent">,
+    value: Value,
+    options?: {
+      /** Allow receivers to deliver only the newest event with this name. Default `false`. */
+      coalesce?: boolean;
+    },
+  ): void;
   /**
    * Yields subsequent events with this name, including those sent locally, until the member is
    * closed.
@@ -31,7 +41,7 @@ export interface TypedEvent<Value> {
 /**
  * Declares an event.
  *
- * @param options.parse - checks received values. Without it, the senders are trusted to keep to the type.
+ * @param options.parse - validates received values. If omitted, values are not checked at runtime.
  *
  * @example
  * const deploy = defineEvent<{ version: string }>("deploy");
@@ -40,7 +50,10 @@ export interface TypedEvent<Value> {
  */
 export function defineEvent<Value>(
   name: string,
-  options: { readonly parse?: Parse<Value> } = {},
+  options: {
+    /** Validates each received value. */
+    readonly parse?: Parse<Value>;
+  } = {},
 ): TypedEvent<Value> {
   checkArgument("event name", name, argumentKinds.text);
   checkOptions("defineEvent", options, { parse: argumentKinds.callback });

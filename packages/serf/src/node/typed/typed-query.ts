@@ -1,4 +1,4 @@
-/** A query whose question and answers are values. */
+/** Typed queries, whose requests and responses are encoded and decoded automatically. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import { RESPOND_ERROR_MESSAGES, SerfError } from "../../errors.ts";
 import type { QueryEvent } from "../../serf-event.ts";
@@ -25,16 +25,19 @@ export interface TypedAnswers<Answer>
 /** The name and types of a query. It can be used with any member. */
 export interface TypedQuery<Question, Answer> {
   readonly name: string;
-  /** @throws as `query`; and for a value that is not plain data. */
+  /**
+   * Sends the query.
+   * @throws the errors of `query`, or a `TypeError` if the request is not plain data.
+   */
   ask(
     serf: Pick<RunningSerf, "query">,
     question: Question,
     options?: QueryOptions & ProblemOptions,
   ): TypedAnswers<Answer>;
   /**
-   * Answers the queries of this name from now on. One slow answer does not delay the others.
+   * Registers a handler for this query. Handlers run concurrently.
    *
-   * @returns resolves when the member is closed; rejects with `signal.reason` if that aborts.
+   * @returns a promise that resolves when the member closes, or rejects when `signal` aborts.
    */
   answer(
     serf: Pick<RunningSerf, "events">,
@@ -43,14 +46,15 @@ export interface TypedQuery<Question, Answer> {
   ): Promise<void>;
 }
 
-/** What `defineQuery` returns. */
+/** A typed query that can also be sent to a single member, as returned by `defineQuery`. */
 export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Answer> {
   /**
    * Queries one member directly. The request and response can each be up to 96 KiB, including
    * headers. The handler runs at most once, unless the member restarts during the call.
    *
-   * @throws {SerfError} `answer-failed` for the handler's error, `query-too-large`, `response-too-large`,
-   *   `no-such-member`, `member-failed`, `query-timeout`, `answer-undecodable`; or as `ask`.
+   * @throws {SerfError} `answer-failed` for the handler's error, `query-too-large`,
+   *   `response-too-large`, `no-such-member`, `member-failed`, `query-timeout`,
+   *   `answer-undecodable`; or as `ask`.
    */
   askMember(
     serf: AskingSerf,
@@ -60,13 +64,13 @@ export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Ans
   ): Promise<Answer>;
 }
 
-/** How many calls of one `respond` may run at the same time. Further queries get no answer. */
+/** The maximum number of concurrent calls to one handler. Further queries are rejected. */
 const CONCURRENT_HANDLER_LIMIT = 1_024;
 
 /**
  * Declares a query.
  *
- * @param options - check received values. Without them, the others are trusted to keep to the types.
+ * @param options - validators for received values. If omitted, values are not checked at runtime.
  *
  * @example
  * const load = defineQuery<void, number>("load");
@@ -75,7 +79,12 @@ const CONCURRENT_HANDLER_LIMIT = 1_024;
  */
 export function defineQuery<Question, Answer>(
   name: string,
-  options: { readonly parseQuestion?: Parse<Question>; readonly parseAnswer?: Parse<Answer> } = {},
+  options: {
+    /** Validates each received request. */
+    readonly parseQuestion?: Parse<Question>;
+    /** Validates each received response. */
+    readonly parseAnswer?: Parse<Answer>;
+  } = {},
 ): DefinedQuery<Question, Answer> {
   const { callback, text } = argumentKinds;
   checkArgument("query name", name, text);
@@ -90,7 +99,7 @@ export function defineQuery<Question, Answer>(
     onSkipped: respondWithError,
   } as const;
 
-  /** @param failed - gets the members that have sent a failure in place of an answer. */
+  /** @param failed - collects the names of the members that sent an error response. */
   async function* decoded(
     answers: AsyncIterable<QueryAnswer>,
     failed: Set<string>,
@@ -149,7 +158,7 @@ export function defineQuery<Question, Answer>(
           event.respond(answer);
         } catch (cause) {
           const problem = problemOf("unanswered", { name, from: event.sourceNode }, cause);
-          // The reference's words call every query a key query. Only its clients need them.
+          // Strip HashiCorp Serf's misleading "key query" prefix, which only its RPC clients need.
           const message = problem.message.replace(`${RESPOND_ERROR_MESSAGES} `, "");
           if (answer === undefined) respondWithError(event, cause);
           else if (cause instanceof SerfError && cause.code === "response-too-large") {
@@ -171,13 +180,16 @@ export function defineQuery<Question, Answer>(
   };
 }
 
-/** Those who gossip a query expect no answer from a member that has none. */
+/**
+ * Sends an error response to a direct query. Senders of gossiped queries expect silence on failure.
+ */
 function respondWithError(event: QueryEvent, thrown: unknown, kind = { isTooLarge: false }): void {
   if (event.isDirect !== true) return;
   try {
     event.respond(encodeErrorResponse(thrown, kind));
   } catch (error) {
-    // The asker has given up, or this member is closed. The problem itself is reported all the same.
+    // The deadline has passed or this member is closed. The caller still reports the problem
+    // locally.
     if (!(error instanceof SerfError)) throw error;
   }
 }

@@ -9,23 +9,27 @@ import { problemOf, type PayloadProblem, type ProblemOptions } from "./payload-p
 
 /** The options of `events`, and `onProblem`. */
 export interface ReceiveOptions extends Cancellable, ProblemOptions {
+  /**
+   * The maximum number of events buffered for this consumer. Default: the member's
+   * `eventBufferLimit`.
+   */
   readonly bufferLimit?: number;
 }
 
-/** What was declared. */
+/** The definition created by `defineEvent` or `defineQuery`. */
 export interface TypedDefinition<Event, Value> {
   readonly kind: Event extends { readonly kind: infer Kind } ? Kind : never;
   readonly name: string;
   readonly parse: Parse<Value> | undefined;
   /** The default of `onProblem`. */
   readonly warn: (problem: PayloadProblem) => void;
-  /** Called for one that is skipped, besides `onProblem`. */
+  /** Called, in addition to `onProblem`, for each event that cannot be decoded. */
   readonly onSkipped?: (event: Event, error: unknown) => void;
 }
 
 const { callback, number, signal } = argumentKinds;
 
-/** Collects from now on, even before the first read. */
+/** Subscribes immediately, so that events are buffered even before iteration starts. */
 export function subscribeTyped<Event extends UserEvent | QueryEvent, Value>(
   serf: Pick<RunningSerf, "events">,
   { kind, name, parse, warn, onSkipped }: TypedDefinition<Event, Value>,
