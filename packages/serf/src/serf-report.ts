@@ -50,7 +50,7 @@ export type SerfReport = Readonly<
       /** How many members are still present, including this one. */
       presentCount: number;
     }
-  /** The partition has healed: no large share of the members is missing any more. */
+  /** The partition has healed: enough of the failed members have recovered. */
   | {
       kind: "partition-healed";
       /** The members that are back. */
@@ -162,7 +162,7 @@ export type SerfReport = Readonly<
   | { kind: "queue-pruned"; queue: QueueName; droppedCount: number }
   /** A broadcast is too large for this member's packets. */
   | { kind: "broadcast-too-large"; queue: QueueName; bytes: number }
-  /** An answer to an unknown query, or one that came too late. */
+  /** An ack or response was dropped, for example because its query had already ended. */
   | {
       kind: "response-dropped";
       from: string;

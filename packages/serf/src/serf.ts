@@ -340,7 +340,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return [...this.#context.registry.left].map(({ name }) => name).reverse();
   }
 
-  /** Members of the snapshot that have neither come back nor left. */
+  /** Returns the members listed in the snapshot that have not rejoined or left. */
   missingMembers(): readonly MissingMember[] {
     return this.#context.missing.list();
   }

@@ -192,7 +192,7 @@ export interface RunningSerf extends AsyncDisposable {
    * date.
    */
   readonly memberRevision: number;
-  /** Members of the snapshot that have neither come back nor left. They are not in `members`. */
+  /** Members listed in the snapshot that have not rejoined or left. They are not in `members`. */
   readonly missingMembers?: readonly MissingMember[];
   readonly state: "alive" | "leaving" | "left" | "shutdown";
   readonly isEncrypted: boolean;

@@ -146,7 +146,7 @@ export class SnapshotState implements RecoveredSnapshot {
    * @param dateMs - the current date, from which `absentForMs` is computed.
    */
   copy(dateMs: number = 0): RecoveredSnapshot {
-    // The clock may have been set back.
+    // Clamp ages at zero, because the wall clock may have been set back.
     const ages = [...this.absentDates].map(
       ([name, ms]) => [name, Math.max(0, dateMs - ms)] as const,
     );
