@@ -31,6 +31,7 @@ import { stopAndFlushEvents } from "./handler/flush-on-shutdown.ts";
 import { rpcEnvironment } from "./handler/rpc-environment.ts";
 import { agentLines, limitLines } from "./log/line-limit.ts";
 import { ServiceChangeLog } from "./log/service-change-log.ts";
+import type { Backend } from "./rpc/server/requests/backend.ts";
 import type { RpcServer } from "./rpc/server/session/rpc-server.ts";
 import type { ServiceCalls } from "@x/services/internal";
 import { confirmResponse } from "./services/drain-confirmation-query.ts";
@@ -132,7 +133,6 @@ export class Agent {
       metrics,
       events,
       handlers: () => this.#handlers.handlers,
-      persistTags: () => {},
       changeTags: (next) => own.changeTags(next),
       agentStats: () => ({ ...own.stats, ...stateFileErrorStats(files) }),
       services: this.services,
@@ -288,7 +288,9 @@ export class Agent {
     if (config.disableRpc) return;
     this.#unusedSettings.noteRpc({ ...options, authKey });
     const onDrop = (count: number): void => metrics.count(LOST_EVENTS, count);
-    const settings = { ...options, authKey, backend: this.backend, onDrop };
+    // The constructor supplied every optional part, so the backend is complete.
+    const backend = this.backend as Backend;
+    const settings = { ...options, authKey, backend, onDrop };
     this.#rpc = await openRpc(this.#parts, settings, this.#serf);
     await this.#localServices.rpcStarted(rpcEnvironment(this.rpcAddress ?? "", authKey));
   }

@@ -9,8 +9,6 @@ import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { AddressOutcome } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../agent-error.ts";
-import { type AgentBackendParts, completeParts } from "../compat/backend-parts.ts";
-import type { RpcBackend } from "../compat/rpc-backend.ts";
 import { AgentStats } from "./agent-stats.ts";
 import type { BackendParts } from "./backend-parts.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
@@ -40,7 +38,7 @@ const PING_QUERY = "_serf_ping";
 const decoder = new TextDecoder();
 
 /** The messages of its errors are sent to the client. */
-export class AgentBackend implements RpcBackend {
+export class AgentBackend {
   readonly keys: BackendKeys;
   readonly #parts: BackendParts;
   readonly #stats: AgentStats;
@@ -51,8 +49,8 @@ export class AgentBackend implements RpcBackend {
     Record<"agent.ipc.accept" | "agent.ipc.command", (value: number) => void>
   >;
 
-  constructor(parts: AgentBackendParts) {
-    this.#parts = completeParts(parts);
+  constructor(parts: BackendParts) {
+    this.#parts = parts;
     this.#stats = new AgentStats(parts.serf);
     this.#counters = {
       "agent.ipc.accept": parts.metrics.recorder("counter", ["agent", "ipc", "accept"]),
@@ -73,7 +71,7 @@ export class AgentBackend implements RpcBackend {
   }
 
   /** @internal */
-  get runningAgent(): RpcBackend["runningAgent"] {
+  get runningAgent(): BackendParts["runningAgent"] {
     return this.#parts.runningAgent;
   }
 

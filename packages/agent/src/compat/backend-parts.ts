@@ -2,6 +2,7 @@
 import { SerfError, type Tags } from "@x/serf";
 import type { JoinOptions } from "@x/serf/node";
 import type { ServiceCalls } from "@x/services/internal";
+import { AgentBackend as CurrentBackend } from "../backend/agent-backend.ts";
 import type { BackendParts } from "../backend/backend-parts.ts";
 import type { OperatorCommands } from "../backend/operator-commands.ts";
 import type { Readiness } from "../readiness.ts";
@@ -29,8 +30,21 @@ export interface AgentBackendParts
   readonly onTagsChanged?: () => void;
 }
 
-/** A callback that is left out does nothing. */
-export function completeParts(parts: AgentBackendParts): BackendParts {
+/** Executes RPC commands on an agent's member. Error messages are sent to the client. */
+export class AgentBackend extends CurrentBackend {
+  constructor(parts: AgentBackendParts) {
+    super(completeParts(parts));
+  }
+
+  /** Keeps `agent.backend instanceof AgentBackend` true, although an agent uses the base class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    const type = this === AgentBackend ? CurrentBackend : this;
+    return Function.prototype[Symbol.hasInstance].call(type, value);
+  }
+}
+
+/** Fills in defaults for the omitted callbacks. */
+function completeParts(parts: AgentBackendParts): BackendParts {
   const { serf, log, metrics, events, catalogue, runningAgent, operator, services } = parts;
   return {
     serf,

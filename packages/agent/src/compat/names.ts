@@ -2,7 +2,7 @@
 export {
   /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
   AgentBackend,
-} from "../backend/agent-backend.ts";
+} from "./backend-parts.ts";
 export type {
   /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
   AgentBackendParts,

@@ -20,7 +20,12 @@ function start() {
     metrics: new Metrics(() => 0, "host"),
     events: new EventFanout(() => {}),
     handlers: () => [],
-    persistTags: () => {},
+    changeTags: async (next) => ({ told: serf.setTags(next(serf.localMember.tags)) }),
+    agentStats: () => undefined,
+    onJoined: () => {},
+    onJoinOutcomes: () => {},
+    onCatalogueReader: () => {},
+    readiness: () => undefined,
     leave: () => serf.leave(),
     shutdown: () => {},
   });

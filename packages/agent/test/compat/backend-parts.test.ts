@@ -1,6 +1,7 @@
 import { SerfError } from "@x/serf";
 import { describe, expect, it } from "vitest";
-import { AgentBackend } from "../../src/backend/agent-backend.ts";
+import { AgentBackend as CurrentBackend } from "../../src/backend/agent-backend.ts";
+import { AgentBackend } from "../../src/compat/backend-parts.ts";
 import { EventFanout } from "../../src/events/event-fanout.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
@@ -39,6 +40,15 @@ function start() {
     lines: () => log.ring.entries().map(({ line }) => line.slice(20)),
   };
 }
+
+it("treats an agent's backend as an instance of AgentBackend, but not of a subclass", () => {
+  class Subclass extends AgentBackend {}
+  const backend: unknown = Object.create(CurrentBackend.prototype);
+
+  expect(backend).toBeInstanceOf(AgentBackend);
+  expect(backend).not.toBeInstanceOf(Subclass);
+  expect(start().backend).toBeInstanceOf(AgentBackend);
+});
 
 describe("the tags of an AgentBackend without changeTags", () => {
   it("deletes, then sets, and writes the file before it tells the cluster", async () => {

@@ -3,7 +3,7 @@ import { resolveNetwork } from "../../../src/config/agent-network.ts";
 import { defaultAgentConfig } from "../../../src/config/config-keys.ts";
 import { loadConfig } from "../../../src/config/load-config.ts";
 import { connectRpc, type RpcClient } from "../../../src/rpc/client/index.ts";
-import { startRpcServer } from "../../../src/rpc/server/session/rpc-server.ts";
+import { startRpcServer } from "../../../src/compat/rpc-server.ts";
 import { ScriptedBackend } from "../../support/scripted-backend.ts";
 
 /** As plain JavaScript calls it: nothing checks types before it runs. */

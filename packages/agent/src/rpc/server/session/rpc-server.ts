@@ -8,7 +8,6 @@ import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
 import { joinHostPort, unmappedAddress } from "@x/swim/address/internal";
-import { completeBackend, type RpcBackend } from "../../../compat/rpc-backend.ts";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { Authenticator } from "./authenticator.ts";
 import { ConnectionDriver } from "./connection-driver.ts";
@@ -22,38 +21,17 @@ import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { Backend, Unsubscribe } from "../requests/backend.ts";
 
-/** An RPC server's listen address, token and backend. */
+/** The public `RpcServerOptions`, which documents each field, with a complete backend. */
 export interface RpcServerOptions {
-  /** The IP address or host name to listen on. An empty string means all interfaces. */
   readonly host: string;
-  /** The port to listen on. 0 picks a free port. */
   readonly port: number;
-  /** A Unix socket to listen on instead of `host` and `port`. */
-  readonly unix?: UnixAddress;
-  /** Executes the RPC commands. */
-  readonly backend: RpcBackend;
-  /** The token that clients must send. An empty string disables authentication. Default: empty. */
-  readonly authKey?: string;
-  /**
-   * A restricted token in addition to `authKey`. Clients with this token have read access. On this
-   * agent only, they can also register instances, send heartbeats and drain.
-   * An empty string disables the token. Default: empty.
-   */
-  readonly servicesToken?: string;
-  /**
-   * The maximum number of connected clients. At the limit, a new client evicts the oldest client
-   * that has not authenticated (or, without `authKey`, has not completed the handshake). If there
-   * is no such client, the new client is disconnected. Default 1024.
-   */
-  readonly connectionLimit?: number;
-  /**
-   * A client that reads none of its pending output for this many milliseconds is disconnected.
-   * Default 30,000.
-   */
-  readonly writeTimeoutMs?: number;
-  /** Overrides for the default limits. */
-  readonly limits?: Partial<ConnectionLimits>;
-  /** Called when an event is dropped, with the number of slow streams that missed it. */
+  readonly unix?: UnixAddress | undefined;
+  readonly backend: Backend;
+  readonly authKey?: string | undefined;
+  readonly servicesToken?: string | undefined;
+  readonly connectionLimit?: number | undefined;
+  readonly writeTimeoutMs?: number | undefined;
+  readonly limits?: Partial<ConnectionLimits> | undefined;
   readonly onDrop?: (streamCount: number) => void;
 }
 
@@ -80,6 +58,15 @@ const KEEP_ALIVE_MS = 30_000;
  * @throws the system's error, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
+  checkServerOptions(options);
+  const listener = createServer({ allowHalfOpen: true, noDelay: true });
+  if (options.unix === undefined) await listenOnPort(listener, options.host, options.port);
+  else await listenOnFile(listener, options.unix);
+  return new RpcServer(listener, options);
+}
+
+/** @throws {TypeError} if an option is missing or has the wrong type. */
+export function checkServerOptions(options: Record<"host" | "port" | "backend", unknown>): void {
   const { callback, text, number, record } = argumentKinds;
   checkOptions("startRpcServer", options, {
     host: text,
@@ -97,10 +84,6 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   checkArgument("host", options.host, text);
   checkArgument("port", options.port, number);
   checkArgument("backend", options.backend, record);
-  const listener = createServer({ allowHalfOpen: true, noDelay: true });
-  if (options.unix === undefined) await listenOnPort(listener, options.host, options.port);
-  else await listenOnFile(listener, options.unix);
-  return new RpcServer(listener, options);
 }
 
 /** A running RPC server. `startRpcServer` creates it. */
@@ -129,7 +112,7 @@ export class RpcServer implements AsyncDisposable {
   constructor(listener: Server, options: RpcServerOptions) {
     this.address = addressOf(listener);
     this.#listener = listener;
-    this.#backend = completeBackend(options.backend);
+    this.#backend = options.backend;
     this.#membersCache = new MembersResponseCache(this.#backend);
     this.#auth = new Authenticator(options.authKey ?? "", options.servicesToken);
     this.#limits = { ...defaultConnectionLimits, ...options.limits };

@@ -1,0 +1,71 @@
+/** The public `startRpcServer`, which accepts a backend written against any release. */
+import {
+  type RpcServer,
+  checkServerOptions,
+  startRpcServer as start,
+} from "../rpc/server/session/rpc-server.ts";
+import type { ConnectionLimits } from "../rpc/server/streams/connection-limits.ts";
+import type { UnixAddress } from "../rpc/unix-address.ts";
+import { completeBackend, type RpcBackend } from "./rpc-backend.ts";
+
+/** An RPC server's listen address, token and backend. */
+export interface RpcServerOptions {
+  /** The IP address or host name to listen on. An empty string means all interfaces. */
+  readonly host: string;
+  /** The port to listen on. 0 picks a free port. */
+  readonly port: number;
+  /** A Unix socket to listen on instead of `host` and `port`. */
+  readonly unix?: UnixAddress;
+  /** Executes the RPC commands. */
+  readonly backend: RpcBackend;
+  /** The token that clients must send. An empty string disables authentication. Default: empty. */
+  readonly authKey?: string;
+  /**
+   * A restricted token in addition to `authKey`. Clients with this token have read access. On this
+   * agent only, they can also register instances, send heartbeats and drain.
+   * An empty string disables the token. Default: empty.
+   */
+  readonly servicesToken?: string;
+  /**
+   * The maximum number of connected clients. At the limit, a new client evicts the oldest client
+   * that has not authenticated (or, without `authKey`, has not completed the handshake). If there
+   * is no such client, the new client is disconnected. Default 1024.
+   */
+  readonly connectionLimit?: number;
+  /**
+   * A client that reads none of its pending output for this many milliseconds is disconnected.
+   * Default 30,000.
+   */
+  readonly writeTimeoutMs?: number;
+  /** Overrides for the default limits. */
+  readonly limits?: Partial<ConnectionLimits>;
+  /** Called when an event is dropped, with the number of slow streams that missed it. */
+  readonly onDrop?: (streamCount: number) => void;
+}
+
+/**
+ * Starts an RPC server that executes its commands through a backend.
+ *
+ * @throws the system error if listening fails, such as `EADDRINUSE`.
+ */
+export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
+  // Validate first, because the adapter would hide a missing backend.
+  checkServerOptions(options);
+  const backend = completeBackend(options.backend);
+  // Spreading would lose inherited options, such as an `authKey` getter of a class.
+  const { host, port, unix, authKey, servicesToken, connectionLimit, writeTimeoutMs, limits } =
+    options;
+  const onDrop = (count: number): void => options.onDrop?.(count);
+  return start({
+    host,
+    port,
+    unix,
+    backend,
+    authKey,
+    servicesToken,
+    connectionLimit,
+    writeTimeoutMs,
+    limits,
+    onDrop,
+  });
+}
