@@ -1,5 +1,5 @@
 /**
- * Shows the events of a cluster, through the RPC port of a running agent, ours or HashiCorp's.
+ * Shows the events of a cluster, through the RPC port of a running agent, ours or HashiCorp Serf's.
  *
  * Plain JavaScript: it runs as it is on every supported Node.js. Start an agent first. If it is not
  * at 127.0.0.1:7373 or needs a token, set SERF_RPC_ADDR and SERF_RPC_AUTH.

@@ -1,11 +1,11 @@
-/** Starts the mDNS discovery of an agent. Its code is loaded only if it is configured. */
+/** Starts an agent's mDNS discovery. The mDNS code is loaded only if `discover` is set. */
 import { hostname } from "node:os";
 import type { Endpoint } from "@x/swim";
 import { AgentError } from "./agent-error.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
 
-/** @throws {AgentError} `listener-failed`, with the text for the operator. */
+/** @throws {AgentError} `listener-failed`, with a message for the operator. */
 export async function openDiscovery(
   { config, log }: CompleteAgentParts,
   advertised: Endpoint,

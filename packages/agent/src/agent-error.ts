@@ -8,12 +8,14 @@ export type AgentErrorCode =
   | "start-failed"
   /** Discovery or the RPC server could not be started. */
   | "listener-failed"
-  /** The operation is refused by a rule of the agent. */
+  /** The agent rejected the operation. */
   | "refused"
   /** No seed responded to the join. */
   | "join-failed";
 
-/** An operation of the agent failed. The message is the reference's text for operators. */
+/**
+ * Thrown when an agent operation fails. The message is for operators and matches HashiCorp Serf.
+ */
 export class AgentError extends Error {
   override readonly name = "AgentError";
   readonly code: AgentErrorCode;

@@ -11,7 +11,7 @@ import { parseUnixAddress } from "./rpc/unix-address.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { rpcWarnings } from "./start/security-warnings.ts";
 
-/** @throws {AgentError} `listener-failed`, with the text for the operator. */
+/** @throws {AgentError} `listener-failed`, with a message for the operator. */
 export async function openRpc(
   { config: { rpcAddress }, log }: CompleteAgentParts,
   options: Omit<RpcServerOptions, "host" | "port" | "unix">,
@@ -22,7 +22,7 @@ export async function openRpc(
     const { host, port } = unix ? { host: "", port: "0" } : splitHostPort(rpcAddress);
     const place = { host, port: parsePort(port), ...(unix && { unix }) };
     const server = await startRpcServer({ ...options, ...place });
-    // The mode of a socket file decides who may connect.
+    // A Unix socket is protected by its file mode, so it needs no warning.
     if (unix) return server;
     const hasToken = Boolean(options.authKey);
     const exposure = { rpcHost: server.address.host, rpcAddress, hasToken, isEncrypted };

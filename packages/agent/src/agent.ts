@@ -1,8 +1,9 @@
 /**
- * A long-running member of a cluster, with scripts, discovery and a port for RPC clients.
+ * The agent: a long-running cluster member with event handlers, discovery and an RPC server. Its
+ * counterpart in HashiCorp Serf is `cmd/serf/command/agent/agent.go`.
  *
- * This file opens the parts in order, connects them, and closes them in the opposite order. The
- * program that uses the agent (`apps/agent`) handles flags, signals and exit codes.
+ * This file starts the components in order, wires them together, and closes them in reverse order.
+ * The application (`apps/agent`) handles flags, signals and exit codes.
  *
  * Source: agent specification §3 (sequence).
  */
@@ -56,11 +57,13 @@ import { describeStartupError } from "./start/startup-error.ts";
 import { quantityMetrics } from "./telemetry/metric-names.ts";
 import { handleVersionQuery } from "./telemetry/version-query.ts";
 
-/** Events that are dropped for slow scripts and clients count like those that the member itself has lost. */
+/**
+ * The member's lost-events metric, which also counts events dropped for slow handlers and clients.
+ */
 const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 
 interface StartedParts {
-  readonly own: AgentServices;
+  readonly localServices: AgentServices;
   readonly found: LoadedCatalogue | undefined;
   readonly serviceLog: ServiceChangeLog;
   readonly files: AgentFiles;
@@ -71,7 +74,7 @@ export class Agent {
   readonly backend: AgentBackend;
   /** Registers, drains and sends heartbeats for the agent's local instances. */
   readonly services: ServiceCalls;
-  /** @internal For the program that reloads it. */
+  /** @internal The status of the agent's files, which the application updates on reload. */
   readonly files: AgentFiles;
   readonly #parts: CompleteAgentParts;
   readonly #serf: LocalSerf;
@@ -92,20 +95,20 @@ export class Agent {
     parts: CompleteAgentParts,
     serf: LocalSerf,
     events: EventFanout,
-    { own, found, serviceLog, files }: StartedParts,
+    { localServices, found, serviceLog, files }: StartedParts,
   ) {
     this.#parts = parts;
     this.#config = parts.config;
     this.#serf = serf;
     this.#events = events;
-    this.#localServices = own;
+    this.#localServices = localServices;
     this.files = files;
-    this.services = createServiceCalls(own, serf);
+    this.services = createServiceCalls(localServices, serf);
     const { config, log, metrics } = parts;
     this.#handlers = new HandlerRunner(config.eventHandlers.flatMap(parseHandlerSpec), {
       self: () => serf.localMember,
       log: limitLines("scripts", agentLines(log)),
-      environment: () => own.environment,
+      environment: () => localServices.environment,
       timeoutMs: config.handlerTimeoutMs,
       onRun: (script, durationMs) => metrics.sample(["agent", "invoke", script], durationMs),
       onDrop: () => metrics.count(LOST_EVENTS),
@@ -113,7 +116,7 @@ export class Agent {
     });
     events.subscribe((event) => this.#handlers.handle(event));
     events.subscribeLosses((event) => this.#handlers.handle(event));
-    // The former name of a machine is never missing.
+    // If this member was renamed, do not wait for its former name to rejoin.
     if (found?.saved?.formerName !== undefined) serf.giveUpMissing?.(found.saved.formerName);
     this.#readiness = new ReadinessTracker({
       serf,
@@ -133,8 +136,8 @@ export class Agent {
       metrics,
       events,
       handlers: () => this.#handlers.handlers,
-      changeTags: (next) => own.changeTags(next),
-      agentStats: () => ({ ...own.stats, ...stateFileErrorStats(files) }),
+      changeTags: (next) => localServices.changeTags(next),
+      agentStats: () => ({ ...localServices.stats, ...stateFileErrorStats(files) }),
       services: this.services,
       onJoined: () => this.#retries?.noteJoined(),
       onJoinOutcomes: (outcomes) => this.#readiness.noteAnswers(outcomes),
@@ -154,14 +157,14 @@ export class Agent {
    * process warning lists any unused settings. To apply every setting, use `startNode` from
    * `@x/gateway/node`.
    *
-   * @throws {AgentError} `setup-failed` or `start-failed`, with the text for the operator.
+   * @throws {AgentError} `setup-failed` or `start-failed`, with a message for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.
    */
   static async start(given: AgentStartOptions = {}): Promise<Agent> {
     const parts = await completeParts(given, () => void agent.close());
     const { config, network, log } = parts;
     const setup = await setUpAgent(config, agentLines(log));
-    const own = await AgentServices.start(config, setup.tags, {
+    const localServices = await AgentServices.start(config, setup.tags, {
       advertised: () => predictAdvertiseAddress(network),
       log: agentLines(log),
     });
@@ -169,14 +172,14 @@ export class Agent {
     const serviceLog = new ServiceChangeLog(config.nodeName, agentLines(log));
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
-    // Events may come before the agent's constructor has run. They wait for its listeners.
+    // Buffer events that arrive before the constructor has subscribed the agent's listeners.
     const early: EventOrLoss[] = [];
     let deliver = (event: EventOrLoss): void => void early.push(event);
     let serf: LocalSerf;
     const earlyReports: MemberReport[] = [];
     let follow = (report: MemberReport): void => void earlyReports.push(report);
     try {
-      const options = memberOptions(parts, { ...setup, tags: own.startTags });
+      const options = memberOptions(parts, { ...setup, tags: localServices.startTags });
       serf = await startSerf({
         ...options,
         onEvent: (event) => deliver(event),
@@ -189,20 +192,25 @@ export class Agent {
         },
       });
     } catch (error) {
-      await own.close();
+      await localServices.close();
       const context = { bind: network.bind, snapshotPath: config.snapshotPath };
       const { text, field } = describeStartupError(error, context);
       throw new AgentError("start-failed", text, { cause: error, field });
     }
     warnOfUnencryptedGossip(serf, config, log);
     const files = agentFiles(config, setup.keyring);
-    const agent: Agent = new Agent(parts, serf, events, { own, found, serviceLog, files });
+    const agent: Agent = new Agent(parts, serf, events, {
+      localServices,
+      found,
+      serviceLog,
+      files,
+    });
     follow = (report) => {
       agent.#readiness.handleReport(report);
       agent.#persistentCatalogue.handleReport(report);
     };
     for (const report of earlyReports.splice(0)) follow(report);
-    await own.attach(serf);
+    await localServices.attach(serf);
     const answering = { config, log, keyKeeping: setup.keyKeeping };
     deliver = (event) => {
       if (event.kind !== "query") return events.handle(event);
@@ -211,7 +219,8 @@ export class Agent {
         agent.#persistentCatalogue.catalogue.read(),
       );
       if (respondWithin(event, serf.localMember.name, () => confirmation)) return;
-      if (!handleVersionQuery(event, answering) && !own.handleQuery(event)) events.handle(event);
+      if (!handleVersionQuery(event, answering) && !localServices.handleQuery(event))
+        events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);
     if (given.isFullNode !== true) agent.#unusedSettings.watch(config, given);
@@ -240,8 +249,8 @@ export class Agent {
   }
 
   /**
-   * Calls the listener when `isReady`, `hasMetOthers` or `isInDoubt` of `readiness` has changed. It
-   * must not throw.
+   * Calls the listener when `isReady`, `hasMetOthers` or `isInDoubt` changes in `readiness`. The
+   * listener must not throw.
    *
    * @returns a function that ends the subscription.
    */
@@ -250,10 +259,10 @@ export class Agent {
   }
 
   /**
-   * Joins the members of `start_join`, once.
+   * Makes a single attempt to join the `start_join` addresses.
    *
-   * @returns how many addresses answered.
-   * @throws {AgentError} `join-failed` if none did.
+   * @returns the number of addresses that responded.
+   * @throws {AgentError} `join-failed` if no address responded.
    */
   startJoin(): Promise<number> {
     const joined = this.backend.join(this.#config.startJoin, {
@@ -264,7 +273,11 @@ export class Agent {
     return joined;
   }
 
-  /** @throws {AgentError} `listener-failed`, with the text for the operator. */
+  /**
+   * Starts mDNS discovery if `discover` is set.
+   *
+   * @throws {AgentError} `listener-failed`.
+   */
   async startDiscovery(): Promise<void> {
     this.#unusedSettings.noteUsed("discover");
     this.#mdns = await openDiscovery(this.#parts, this.#serf.localMember.endpoint, (addresses) =>
@@ -276,9 +289,11 @@ export class Agent {
   }
 
   /**
-   * @param authKey - the token that clients must send; empty = none.
-   * @param options - `servicesToken` is a second token, which allows less.
-   * @throws {AgentError} `listener-failed`, with the text for the operator.
+   * Starts the RPC server, unless `disableRpc` is set.
+   *
+   * @param authKey - the token that clients must send. An empty string disables authentication.
+   * @param options - `servicesToken` is an additional token with restricted permissions.
+   * @throws {AgentError} `listener-failed`, with a message for the operator.
    */
   async startRpc(
     authKey: string,
@@ -301,8 +316,7 @@ export class Agent {
   }
 
   /**
-   * The address of the RPC server after its start: as configured, but with the real port if that
-   * was 0.
+   * The running RPC server's address. A configured port of 0 is replaced with the bound port.
    */
   get rpcAddress(): string | undefined {
     if (this.#rpc === undefined) return undefined;
@@ -310,7 +324,7 @@ export class Agent {
     return rpcAddress.replace(/:0*$/, `:${this.#rpc.address.port}`);
   }
 
-  /** The port of the RPC server after its start; 0 if it is a socket file. */
+  /** The running RPC server's port, or 0 for a Unix socket. */
   get rpcPort(): number | undefined {
     return this.#rpc?.address.port;
   }
@@ -339,7 +353,7 @@ export class Agent {
     );
   }
 
-  /** Runs the whole graceful leave. A second call returns the same promise. */
+  /** Leaves the cluster gracefully. Repeated calls return the same promise. */
   leave(): Promise<void> {
     this.#parts.log.log("INFO", "agent", "requesting graceful leave from Serf");
     this.#retries?.stop();
@@ -352,12 +366,12 @@ export class Agent {
   }
 
   /**
-   * Applies the settings that a reload may change, such as handlers, tags, services and the log level.
-   * All others need a restart: they keep their old values, with a warning.
+   * Applies the reloadable settings, such as handlers, tags, services and the log level. A change
+   * to any other setting logs a warning and takes effect only after a restart.
    *
    * @param next - the whole configuration, such as `{ ...agent.config, tags }`.
-   * @param onWarning - gets each warning that the reload logs, such as that it discards tags.
-   * @throws with the text for the operator. Nothing is applied then, unless the fault is one of a
+   * @param onWarning - receives each warning that the reload logs, such as about discarded tags.
+   * @throws if the reload fails. No setting is applied in that case, unless the error comes from a
    * full node's HTTP server.
    */
   async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
@@ -377,7 +391,7 @@ export class Agent {
     const unapplied = restartKeys.map(restartWarning);
     for (const text of unapplied) log.log("WARN", "agent", text);
     for (const text of [...warnings, ...unapplied]) onWarning?.(text);
-    // The reload has succeeded, also if the cluster is slow to hear of it.
+    // A failed tag broadcast does not fail the reload, because the settings are already applied.
     await this.#localServices.announce().catch((error: unknown) => {
       log.log("WARN", "agent", `Failed to announce the new tags: ${(error as Error).message}`);
     });
@@ -386,15 +400,15 @@ export class Agent {
   }
 
   /**
-   * Closes RPC connections and stops the member. Events that wait for a script still run, for 10 s at most.
-   * A second call returns the same promise.
+   * Closes RPC connections and stops the member. Queued event handlers get up to 10 s to finish.
+   * Repeated calls return the same promise.
    */
   close(): Promise<void> {
     this.#closing ??= this.#closeAll();
     return this.#closing;
   }
 
-  /** Starts no more scripts, so that `close` does not wait for them. */
+  /** Stops launching event handlers, so that `close` does not wait for them. */
   abandonHandlers(): void {
     this.#handlers.close();
   }

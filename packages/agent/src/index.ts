@@ -1,9 +1,9 @@
 /**
  * The long-running Serf node: configuration, scripts, RPC, discovery.
  *
- * Read the sources in this order: `agent.ts` (the parts and their order), `config/load-config.ts`
- * (the configuration), `handler/handler-runner.ts` (scripts), `rpc/server/session/rpc-server.ts` (the RPC
- * port). RPC clients use `@x/agent/rpc-client`, which loads nothing else.
+ * Read the sources in this order: `agent.ts` (lifecycle), `config/load-config.ts` (configuration),
+ * `handler/handler-runner.ts` (event handlers) and `rpc/server/session/rpc-server.ts` (RPC). To
+ * load only the RPC client, import `@x/agent/rpc-client`.
  *
  * @packageDocumentation
  */

@@ -1,5 +1,5 @@
 /**
- * `@x/agent/internal`: what the program checks and reloads, for our own packages. Any version may change it.
+ * `@x/agent/internal`: validation and reload functions for our own packages. This API is unstable.
  *
  * @packageDocumentation
  */

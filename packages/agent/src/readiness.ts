@@ -1,9 +1,9 @@
 /**
- * Whether an agent still waits for its cluster, and why.
+ * Readiness: whether an agent is still waiting to find its cluster, and why.
  *
- * A member that has just started knows only itself, and `ClusterWait` of `@x/swim` says when its wait is
- * over. An agent reports this as its `Readiness`, with the evidence (`readiness-tracker.ts`). What its list
- * is worth then is another question, which `list-state.ts` of `@x/services` answers.
+ * A newly started member knows only itself, and the readiness gate in `@x/swim` decides when it has
+ * waited long enough. `readiness-tracker.ts` reports that decision with its evidence. Whether the
+ * service list is complete is decided separately, by `list-state.ts` in `@x/services`.
  */
 import type { MissingMember } from "@x/serf";
 import type { AddressOutcome } from "@x/swim/node";
@@ -28,28 +28,33 @@ export interface Readiness {
    * is not ready or a seed is not responding.
    */
   readonly isInDoubt: boolean;
-  /** The last outcome at each address of `start_join`, `retry_join` and `discover`. */
+  /** The latest join outcome for each address from `start_join`, `retry_join` and `discover`. */
   readonly joinAddresses: readonly AddressOutcome[];
   /**
    * The members that the agent knew before it restarted, and that have neither returned nor left.
    */
   readonly missingMembers: readonly MissingMember[];
-  /** The names of the members that do not answer, but have not failed yet. */
+  /** The names of the members that are suspected but not yet declared failed. */
   readonly suspects: readonly string[];
 }
 
 /**
- * Whether the agent expects peers but has not reached any. The released field for this is `isInDoubt`.
+ * Whether the agent expects peers but has not reached any. The released field for this is
+ * `isInDoubt`.
  *
- * @param readiness - `undefined` for an agent that does not report readiness, such as HashiCorp Serf.
+ * @param readiness - `undefined` for an agent that does not report readiness, such as HashiCorp
+ * Serf.
  */
 export function hasReachedNoPeer(readiness: Pick<Readiness, "isInDoubt"> | undefined): boolean {
   return readiness?.isInDoubt === true;
 }
 
-/** What an agent's catalogue needs of that. */
+/** The part of an agent's readiness that its catalogue depends on. */
 export interface AgentKnowledge extends Pick<Readiness, "isReady" | "isInDoubt" | "reason"> {
-  /** It has exchanged its state with another member, or has none to look for. Default: it is ready, and in no doubt. */
+  /**
+   * Whether the agent has completed a push/pull, or expects no peers. Defaults to `isReady &&
+   * !isInDoubt`.
+   */
   readonly hasExchanged?: boolean | undefined;
 }
 
@@ -65,9 +70,9 @@ export interface AgentLink {
   readonly isReady: boolean;
   /** Why the agent is not ready; empty if it is. */
   readonly fault: string;
-  /** Whether the agent answers, ready or not. Absent: the same as `isReady`. */
+  /** Whether the agent is responding, even if it is not ready. Defaults to `isReady`. */
   readonly isAnswering?: boolean;
-  /** Why there may be a cluster that the agent cannot see, although it is ready. Absent: no such reason. */
+  /** Set if the agent is ready but may be partitioned from its cluster, and explains why. */
   readonly doubt?: string;
   /**
    * Explains why the service list is incomplete and how to fix that. Absent if the list is
@@ -76,7 +81,7 @@ export interface AgentLink {
   readonly incomplete?: string;
 }
 
-/** The link that our own readers give. */
+/** An `AgentLink` in which `isAnswering` is always set. */
 export interface ReaderLink extends AgentLink {
   readonly isAnswering: boolean;
 }

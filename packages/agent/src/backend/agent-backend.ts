@@ -1,7 +1,7 @@
 /**
- * Carries out RPC commands with the agent's member of the cluster.
+ * Executes RPC commands against the agent's local member.
  *
- * Source: RPC specification §5.1 (rules and texts), agent specification §4 (log lines).
+ * Source: RPC specification §5.1 (rules and messages), agent specification §4 (log lines).
  */
 import type { AgentEventHandler, LossEvent } from "../events/agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
@@ -27,8 +27,8 @@ import type { ServiceCalls } from "@x/services/internal";
 import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 
 /**
- * How many log lines of each level RPC clients may cause in ten seconds. Further ones are counted.
- * Every connection causes some, even without a token.
+ * The maximum number of RPC client log lines per level in ten seconds. Excess lines are only
+ * counted. The limit is needed because even unauthenticated connections are logged.
  */
 export const CLIENT_LINE_LIMIT = 500;
 const CLIENT_WINDOW_MS = 10_000;
@@ -37,14 +37,14 @@ const INTERNAL_PREFIX = "_serf_";
 const PING_QUERY = "_serf_ping";
 const decoder = new TextDecoder();
 
-/** The messages of its errors are sent to the client. */
+/** Executes RPC commands on an agent's member. Error messages are sent to the client. */
 export class AgentBackend {
   readonly keys: BackendKeys;
   readonly #parts: BackendParts;
   readonly #stats: AgentStats;
   readonly #clientLines = new LineLimit(CLIENT_LINE_LIMIT, CLIENT_WINDOW_MS);
 
-  /** Counters for commands that may come very often. */
+  /** These counters are looked up once, because they are on the hot path. */
   readonly #counters: Readonly<
     Record<"agent.ipc.accept" | "agent.ipc.command", (value: number) => void>
   >;
@@ -57,7 +57,7 @@ export class AgentBackend {
       "agent.ipc.command": parts.metrics.recorder("counter", ["agent", "ipc", "command"]),
     };
     const { serf } = parts;
-    /** The keys of the member, after a line in the log. */
+    /** Logs the key operation and returns the member's key manager. */
     const keysFor = (what: string): RunningSerf["keys"] => {
       this.#log("INFO", `Initiating ${what}`);
       return serf.keys;
@@ -221,9 +221,9 @@ export class AgentBackend {
   }
 
   /**
-   * Replaces all tags, first in the file.
+   * Replaces all tags, persisting them before they are broadcast.
    *
-   * @throws {AgentError} `refused`, with the reference's text.
+   * @throws {AgentError} `refused`, with HashiCorp Serf's message.
    */
   async setTags(tags: Tags): Promise<void> {
     await this.#changeTags(() => tags);
@@ -300,8 +300,8 @@ export class AgentBackend {
 }
 
 /**
- * A member closes the connection without a reason if it cannot decode a message. Only its own log
- * has the reason.
+ * Suggests a likely cause when a peer closes the connection during a join. A peer that cannot
+ * decode a message logs the reason but does not send it.
  */
 function adviceFor(failure: string): string {
   return failure.endsWith("the stream ended before a message began")
@@ -309,7 +309,7 @@ function adviceFor(failure: string): string {
     : "";
 }
 
-/** Joins the errors of all addresses in the reference's format for several errors. */
+/** Combines the join errors of all addresses in HashiCorp Serf's multi-error format. */
 export function joinFailure(error: unknown): AgentError {
   if (!(error instanceof SerfError)) {
     return new AgentError("join-failed", (error as Error).message, { cause: error });
@@ -324,7 +324,10 @@ export function joinFailure(error: unknown): AgentError {
   return new AgentError("join-failed", `${head}${lines}\n\n`, { cause: error });
 }
 
-/** Clients get the reference's words. The library's advice names options that an agent does not have. */
+/**
+ * Unwraps the error that has HashiCorp Serf's message. The library's wrapper adds advice about
+ * options that an agent does not have.
+ */
 function withoutAdvice(error: unknown): Error {
   const { cause } = error as Error;
   return cause instanceof SerfError ? cause : (error as Error);

@@ -1,5 +1,5 @@
 /**
- * Statistics about an agent, with the groups and names of the reference.
+ * Builds the response to the `stats` command, with the same groups and keys as HashiCorp Serf.
  *
  * Source: RPC specification §5.1, stats.
  */
@@ -10,11 +10,11 @@ import type { BackendStats } from "../rpc/server/requests/backend.ts";
 
 type Group = BackendStats[string];
 
-/** The reference's names for processor architectures. */
+/** Maps Node's CPU architecture names to Go's. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
 
 /**
- * Values that never change. They are read once, since reading them takes longer than all others.
+ * The `runtime` group is cached, because it never changes and is the slowest group to read.
  */
 let machine: Group | undefined;
 
@@ -29,7 +29,7 @@ function machineFacts(): Group {
   };
 }
 
-/** The statistics of one agent. Groups that rarely change are made again only after a change. */
+/** Collects an agent's statistics, caching the groups that rarely change. */
 export class AgentStats {
   readonly #serf: RunningSerf;
   #self: { readonly revision: number; readonly agent: Group; readonly tags: Group } | undefined;
@@ -40,8 +40,8 @@ export class AgentStats {
   }
 
   /**
-   * @param more - further keys of the group `agent`.
-   * @returns the groups `agent`, `runtime`, `serf`, `tags` and `event_handlers`. All values are texts.
+   * @param more - additional entries for the `agent` group.
+   * @returns the groups `agent`, `runtime`, `serf`, `tags` and `event_handlers`.
    */
   read(handlers: readonly HandlerSpec[], more?: Group): BackendStats {
     const revision = this.#serf.memberRevision;

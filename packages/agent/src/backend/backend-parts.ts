@@ -1,4 +1,4 @@
-/** The parts that the backend uses. All of them belong to the agent. */
+/** The dependencies of `AgentBackend`, all of which the agent owns. */
 import type { Tags } from "@x/serf";
 import type { JoinOptions, RunningSerf } from "@x/serf/node";
 import type { ServiceCalls } from "@x/services/internal";
@@ -20,21 +20,21 @@ export interface BackendParts {
   /**
    * Stores and sets the tags that clients can change.
    *
-   * @returns when the member has the tags. `told` resolves when the cluster has been told.
+   * @returns once the tags are applied locally. `told` resolves once they have been broadcast.
    */
   readonly changeTags: (
     next: (previous: Tags) => Tags,
   ) => Promise<{ readonly told: Promise<void> }>;
-  /** Further keys for the group `agent` of the statistics. */
+  /** Returns additional entries for the `agent` group of the statistics. */
   readonly agentStats: () => Tags | undefined;
   /** Called when a join has reached at least one member. */
   readonly onJoined: () => void;
-  /** Gets the outcome at each address of every join. */
+  /** Called after every join with the outcome for each address. */
   readonly onJoinOutcomes: NonNullable<JoinOptions["onOutcomes"]>;
   readonly onCatalogueReader: () => void;
   readonly leave: () => Promise<void>;
   readonly shutdown: () => void;
-  // The backend only hands these on.
+  // The backend exposes the following parts without using them itself.
   readonly readiness: () => Readiness | undefined;
   readonly catalogue?: LocalCatalogue | undefined;
   readonly runningAgent?: CallHost["runningAgent"] | undefined;

@@ -6,16 +6,16 @@ import type { InProcessDoctor, ExaminedAgent } from "../doctor/in-process-doctor
 import type { Diagnosis } from "../doctor/rules/finding.ts";
 import type { AgentParts } from "../start/agent-parts.ts";
 
-/** What an agent does for these commands. */
+/** The agent's implementation of `serf reload`, `serf config` and `serf doctor`. */
 export interface OperatorCommands {
-  /** Resolves also if the configuration has faults. */
+  /** Reloads the configuration. Configuration errors are returned in the outcome, not thrown. */
   reload(): Promise<ReloadOutcome>;
   config(): ShownConfig;
-  /** @param rpcAddress - where the client has reached the agent, for the commands in remedies. */
+  /** @param rpcAddress - the address that the client connected to, used in suggested commands. */
   diagnose(rpcAddress?: string): Promise<Diagnosis>;
 }
 
-/** @param agent - it is first read when a command comes. */
+/** @param agent - not read until a command runs, so it may still be under construction. */
 export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): OperatorCommands {
   let doctor: InProcessDoctor | undefined;
   return {
@@ -28,7 +28,7 @@ export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): Opera
     },
     config: () => shownConfig(agent.config),
     async diagnose(rpcAddress) {
-      // Most agents never need this code.
+      // Load the doctor lazily, because most agents never run it.
       const { InProcessDoctor } = await import("../doctor/in-process-doctor.ts");
       doctor ??= new InProcessDoctor(agent, parts.metrics);
       return doctor.diagnose(rpcAddress);

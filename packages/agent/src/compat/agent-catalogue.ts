@@ -1,4 +1,4 @@
-/** The released `AgentCatalogue`, made of a `CatalogueReader`. */
+/** Implements the released `AgentCatalogue` API on top of `CatalogueReader`. */
 import type { QueryEvent } from "@x/serf";
 import {
   type Catalogue,
@@ -21,7 +21,7 @@ import {
   toVerdict,
 } from "../services/reader/list-state-conversion.ts";
 
-/** What an agent says at one moment. @internal */
+/** A snapshot of the state that an agent reports. @internal */
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
   readonly members?: readonly Member[];
   /** `undefined` for an agent whose settings are unknown. Its `members` must be complete. */

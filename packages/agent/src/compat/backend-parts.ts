@@ -1,4 +1,4 @@
-/** Completes what a program of an earlier release gives to `new AgentBackend`. */
+/** The released `AgentBackend` constructor, which adapts its arguments to `BackendParts`. */
 import { SerfError, type Tags } from "@x/serf";
 import type { JoinOptions } from "@x/serf/node";
 import type { ServiceCalls } from "@x/services/internal";
@@ -10,7 +10,7 @@ import type { Readiness } from "../readiness.ts";
 type Optional = "changeTags" | "agentStats" | "onJoined" | "onCatalogueReader";
 type Changed = "onJoinOutcomes" | "readiness" | "operator" | "services";
 
-/** The parts that the backend uses. All of them belong to the agent. */
+/** The dependencies of `AgentBackend`, all of which the agent owns. */
 export interface AgentBackendParts
   extends Omit<BackendParts, Optional | Changed>, Partial<Pick<BackendParts, Optional>> {
   readonly onJoinOutcomes?: JoinOptions["onOutcomes"];
@@ -18,13 +18,13 @@ export interface AgentBackendParts
   readonly operator?: OperatorCommands;
   readonly services?: ServiceCalls;
   /**
-   * Saves the tags, so that they survive a restart. Throws an error with the reference's text.
-   * With `changeTags`, this and the next three have no effect.
+   * Persists the tags across restarts. Error messages must match HashiCorp Serf's. If `changeTags`
+   * is given, `persistTags`, `baseTags`, `completeTags` and `onTagsChanged` are ignored.
    */
   readonly persistTags: (tags: Tags) => void | Promise<void>;
-  /** The tags that clients can change. Default: all of the member's. */
+  /** Returns the tags that clients can change. Defaults to all of the member's tags. */
   readonly baseTags?: () => Tags;
-  /** Adds the tags that no client can change, at the moment when a change is announced. */
+  /** Adds the read-only tags just before a change is broadcast. */
   readonly completeTags?: (tags: Tags) => Tags;
   /** Called as soon as the member has new tags. */
   readonly onTagsChanged?: () => void;
@@ -70,7 +70,7 @@ function completeParts(parts: AgentBackendParts): BackendParts {
 function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
   const baseTags = (): Tags => parts.baseTags?.() ?? parts.serf.localMember.tags;
   let lastChange: Promise<unknown> = Promise.resolve();
-  /** Runs changes one after the other, so that each starts from the result of the one before. */
+  /** Serialises changes, so that each change sees the result of the previous change. */
   const inOrder = <Result>(change: () => Promise<Result>): Promise<Result> => {
     const changed = lastChange.then(change);
     lastChange = changed.catch(() => undefined);
@@ -78,7 +78,8 @@ function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
   };
   const takeBack = async (error: unknown): Promise<never> => {
     const isSet = error instanceof SerfError && error.code === "broadcast-timeout";
-    // Deviation: the reference leaves refused tags in the file, and then cannot start with it.
+    // Deviation: we roll the file back. HashiCorp Serf keeps the rejected tags, and then fails to
+    // restart.
     if (!isSet) await inOrder(async () => parts.persistTags(baseTags()));
     throw error;
   };
@@ -86,7 +87,7 @@ function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
     inOrder(async () => {
       const tags = next(baseTags());
       await parts.persistTags(tags);
-      // Not awaited here, so that the next change need not wait until the cluster knows this one.
+      // The broadcast is not awaited, so that it does not block the next change.
       const told = parts.serf.setTags(parts.completeTags?.(tags) ?? tags, { mayEndDrain: true });
       parts.onTagsChanged?.();
       return { told: told.catch(takeBack) };

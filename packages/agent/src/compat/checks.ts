@@ -1,8 +1,8 @@
 /**
- * `@x/agent/checks`: checks as they were released, for programs that were written against that. It
- * knows one instance of a name, with a port and one check. New programs use `agent.services`.
+ * `@x/agent/checks`: the legacy health check API, which supports one instance, port and check per
+ * service name. New code should use `agent.services`.
  *
- * It only translates to `@x/services` and `services/member`.
+ * This file is only an adapter for `@x/services` and `services/member`.
  *
  * @packageDocumentation
  */
@@ -40,7 +40,7 @@ export type {
 };
 
 /**
- * What one run of a check does.
+ * The probe that a health check runs.
  *
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
@@ -52,7 +52,7 @@ export type Probe =
   | { readonly kind: "script"; readonly script: string };
 
 /**
- * A check with all its values.
+ * A health check with its defaults applied.
  *
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
@@ -65,7 +65,7 @@ export interface DeclaredCheck {
 }
 
 /**
- * A valid entry.
+ * A validated service entry.
  *
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
@@ -76,18 +76,19 @@ export interface DeclaredService {
 }
 
 /**
- * Who hears of the checks.
+ * Callbacks for the running health checks.
  *
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export interface ChecksListener {
-  /** `tags` may have changed. It is not called for what `apply` changes. */
+  /** Called when `tags` may have changed, except for changes made by `apply`. */
   readonly onChange: () => void;
   readonly log: (level: LogLevel, text: string) => void;
 }
 
 /**
- * @throws {AggregateError} for each fault, also for an entry that `DeclaredService` cannot hold.
+ * @throws {AggregateError} listing every invalid entry, including any that `DeclaredService` cannot
+ * represent.
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function readServices(entries: readonly unknown[]): readonly DeclaredService[] {
@@ -117,13 +118,13 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
 
 /**
  * @param paths - files and directories, in the format of an agent. Other keys have no effect.
- * @throws {Error} with a line for each fault of a file.
+ * @throws {Error} with one line for each error in the files.
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function readServiceFiles(paths: readonly string[]): readonly ServiceEntry[] {
   const { configs, faults } = readConfigFiles(paths);
   if (faults.length > 0) throw new Error(faults.join("\n"));
-  // Its callers have never got `.hcl` files, whose entries `readServices` may refuse.
+  // Skip `.hcl` files: this API never loaded them, and `readServices` may reject their entries.
   const known = configs.filter(({ file }) => !/\.hcl$/i.test(file));
   return known.flatMap(({ config }) => config.services ?? []);
 }
@@ -176,7 +177,9 @@ export class ServiceChecks {
     return tagsWhere(tags, (tag) => !isStateTag(tag));
   }
 
-  /** Replaces the services. A check that has not changed keeps its state. Calls must not overlap. */
+  /**
+   * Replaces the services. A check that has not changed keeps its state. Calls must not overlap.
+   */
   async apply(services: readonly DeclaredService[], advertised: string): Promise<void> {
     await this.#driver.declare({
       kind: "reload",
@@ -186,7 +189,7 @@ export class ServiceChecks {
     this.#services = services;
   }
 
-  /** The answer to the query `serf.check`; `undefined` if it names none of these services. */
+  /** Builds the response to a `serf.check` query, or returns `undefined` for an unknown service. */
   answer(payload: Uint8Array, memberName: string): Uint8Array | undefined {
     return instanceQueryResponse(
       this.#driver.state,
@@ -203,7 +206,7 @@ export class ServiceChecks {
 }
 
 /**
- * Checks for the agent at an RPC address, as `serf check` runs them.
+ * Runs health checks on behalf of a remote agent, as `serf check` does.
  *
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
@@ -225,7 +228,7 @@ export class RemoteChecks {
   }
 }
 
-/** `ServiceChecks` has no document, so for its callers only port tags count. */
+/** `ServiceChecks` publishes no service document, so only port tags matter to its callers. */
 function announceCritical(services: readonly DeclaredService[], tags: Tags): Announcement {
   const { state } = applyOrThrow(newMember(), { kind: "start", services: entriesOf(services) });
   const announced = announcementOf(state, tags);

@@ -1,4 +1,4 @@
-/** Makes a `Backend` of an `RpcBackend` that a program has written. */
+/** Adapts an application's `RpcBackend` to the internal `Backend` interface. */
 import { forwardedCalls, type ServiceCalls } from "@x/services/internal";
 import type { OperatorCommands } from "../backend/operator-commands.ts";
 import type { LossEvent } from "../events/agent-event.ts";
@@ -7,12 +7,12 @@ import type { CallHost } from "../rpc/commands/calls.ts";
 import { UNSUPPORTED_COMMAND } from "../rpc/commands/command.ts";
 import type { Backend, Unsubscribe } from "../rpc/server/requests/backend.ts";
 
-/** What no release has required. */
+/** The `Backend` members that were optional or absent in every release. */
 type Later = keyof CallHost | "hasRoomForEvent" | "roomForEvent" | "subscribeLosses";
 
 /** The backend that executes an RPC server's commands. */
 export interface RpcBackend extends Omit<Backend, Later> {
-  /** Absent: clients are told that these commands are not supported. */
+  /** If absent, the `reload`, `config` and `doctor` commands are unsupported. */
   readonly operator?: OperatorCommands | undefined;
   /** If absent, clients are told that the service commands are not supported. */
   readonly services?: ServiceCalls | undefined;
@@ -25,17 +25,20 @@ export interface RpcBackend extends Omit<Backend, Later> {
   readonly hasRoomForEvent?: boolean;
   /** Resolves as soon as the outbound event queue has capacity. */
   roomForEvent?(): Promise<void>;
-  /** Whether the agent still waits for its cluster. Absent or `undefined`: not known. */
+  /** Returns the agent's readiness, or `undefined` if it is unknown. */
   readiness?(): Readiness | undefined;
   /** Like `subscribeEvents`, but reports user events that never reached the agent. */
   subscribeLosses?(handler: (event: LossEvent) => void): Unsubscribe;
-  /** For readers in other processes. @internal */
+  /** Serves the catalogue to consumers in other processes. @internal */
   readonly catalogue?: CallHost["catalogue"] | undefined;
   /** @internal */
   readonly runningAgent?: CallHost["runningAgent"] | undefined;
 }
 
-/** A call that needs what the backend lacks gets the answer to an unknown command. */
+/**
+ * Fills in the optional members. A call that needs a missing feature fails as an unsupported
+ * command.
+ */
 export function completeBackend(backend: RpcBackend): Backend {
   return {
     get runningAgent() {

@@ -14,7 +14,9 @@ import { parseTag, TagError } from "../formats/parse-tag.ts";
 /** Files and directories share one list, which keeps the order in which they were given. */
 const CONFIG_LIST = { sharedList: "config" } as const;
 
-/** Durations are text for the parser, since the reference reports them with the other faults. */
+/**
+ * Durations are parsed later, because HashiCorp Serf reports them with the configuration errors.
+ */
 const FLAG_KINDS: Readonly<Record<SettingKind, FlagKind>> = {
   text: "text",
   boolean: "boolean",
@@ -63,7 +65,7 @@ function flagOf(setting: Setting): FlagSpec | undefined {
   };
 }
 
-/** Removes links and backticks, and names each key by its flag. */
+/** Converts Markdown help to plain text, replacing setting names with their flags. */
 function usageText(markdown: string): string {
   return markdown
     .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
@@ -72,17 +74,17 @@ function usageText(markdown: string): string {
     });
 }
 
-/** The result of the command line: a part of the configuration, and the files to read before it. */
+/** The parsed command line: the settings given as flags, and the configuration paths to load. */
 export interface AgentFlags {
   readonly config: PartialAgentConfig;
   readonly configPaths: readonly string[];
-  /** All invalid tags and durations, in the reference's words. */
+  /** All invalid tags and durations with HashiCorp Serf's message. */
   readonly faults: readonly string[];
   /** Warnings about ignored arguments. */
   readonly notices: readonly string[];
 }
 
-/** @throws {FlagError} for words that do not belong to a flag. */
+/** @throws {FlagError} if a flag is unknown or malformed. */
 export function readAgentFlags(words: readonly string[]): AgentFlags {
   const { values, lists, positional } = parseFlags(words, agentFlags);
   const config: Record<string, unknown> = {};
@@ -138,7 +140,7 @@ function readTags(texts: readonly string[], faults: string[]): Readonly<Record<s
 }
 
 /**
- * Deviation: the flag's name is added to the reference's text, which does not contain it.
+ * Deviation: the flag's name is added to HashiCorp Serf's message, which does not contain it.
  *
  * @returns `undefined` if the text is invalid.
  */

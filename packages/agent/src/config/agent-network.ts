@@ -1,7 +1,7 @@
 /**
  * Resolves the configured addresses: where the agent binds, and which address it announces.
  *
- * Source: agent specification §1 (address forms, `-iface`), §2 (texts).
+ * Source: agent specification §1 (address forms, `-iface`), §2 (messages).
  */
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
@@ -23,9 +23,9 @@ export interface ResolvedAddress {
 /** The resolved addresses of an agent. */
 export interface AgentNetwork {
   readonly bind: ResolvedAddress;
-  /** Absent = derived from the bind address. */
+  /** If absent, the advertise address is derived from the bind address. */
   readonly advertise?: ResolvedAddress;
-  /** For the start output: the address that `-iface` has chosen. */
+  /** A startup message that reports the address selected by `-iface`. */
   readonly notice?: string;
 }
 
@@ -50,7 +50,7 @@ const NO_INTERFACE = "route ip+net: no such network interface";
 /**
  * Resolves the bind and advertise addresses of an agent configuration.
  *
- * @throws {NetworkError} in the reference's words.
+ * @throws {NetworkError} with HashiCorp Serf's message.
  */
 export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork> {
   checkArgument("config", config, argumentKinds.record);
@@ -106,7 +106,7 @@ function interfaceError(message: string): NetworkError {
   return new NetworkError(message, { field: "interfaceName" });
 }
 
-/** The addresses of an interface, also if it has no link yet. */
+/** Lists an interface's addresses, even if its link is down. */
 function interfaceAddresses(name: string): readonly string[] {
   const found =
     networkInterfaces()[name] ??

@@ -6,8 +6,7 @@ import { fieldKeys } from "./config-keys.ts";
 const FIELDS = Object.fromEntries(fieldKeys.map(({ field }) => [field, argumentKinds.unchecked]));
 
 /**
- * Gives each missing field its default. Fields that belong to no configuration are left out, with a
- * warning if one looks like a misspelt field.
+ * Fills in defaults and drops unknown fields, warning about any that look misspelt.
  *
  * @throws {TypeError} naming a field of the wrong type.
  */

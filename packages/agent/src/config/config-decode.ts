@@ -2,7 +2,7 @@
  * Converts the JSON of one configuration file to options, and reports all errors at once.
  *
  * Source: agent specification §2 (strict types, case-insensitive keys, unknown keys refused) and
- * its recorded error texts.
+ * its recorded error messages.
  */
 import { type ConfigKey, configKeys } from "./config-keys.ts";
 import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
@@ -15,9 +15,12 @@ import type { JsonValue } from "@x/serf/node/internal";
 /** The value is valid JSON but not a valid configuration. `faults` has every error. */
 export class ConfigDecodeError extends Error {
   override readonly name = "ConfigDecodeError";
-  /** In the reference's words. Each can follow `Error decoding 'a.json': `. */
+  /**
+   * The error messages, worded as in HashiCorp Serf, without the `Error decoding 'a.json': `
+   * prefix.
+   */
   readonly faults: readonly string[];
-  /** No key of the file belongs to a configuration, so the file probably has another purpose. */
+  /** True if the file has no known setting, so it is probably not an agent configuration. */
   readonly isForeign: boolean;
   /** The keys that could be decoded, so that their values can be checked too. */
   readonly decoded: PartialAgentConfig;
@@ -64,7 +67,7 @@ function isConfigKey(name: string): boolean {
   return configKeys.some(({ key }) => key.split(".")[0]?.toLowerCase() === name.toLowerCase());
 }
 
-/** Deviation: the key's name is added to the reference's text, which does not contain it. */
+/** Deviation: the key's name is added to HashiCorp Serf's message, which does not contain it. */
 function decodeDuration(key: string, text: string, faults: DecodeErrors): number | undefined {
   try {
     return parseDuration(text).ms;
@@ -112,7 +115,7 @@ function decodeGroup(
   if (unused.size > 0) {
     const group = prefix.replace(/\.$/, "");
     const names = [...unused].sort();
-    // Deviation: the reference does not say which key may have been meant.
+    // Deviation: we suggest similar keys, which HashiCorp Serf does not.
     const free = configKeys
       .filter(isMine)
       .map(({ key }) => key.slice(prefix.length))
@@ -125,12 +128,14 @@ function decodeGroup(
   }
 }
 
-/** @returns `undefined` for a duration that is not set, and for an invalid value, which is reported. */
+/**
+ * @returns `undefined` for a duration that is not set, and for an invalid value, which is reported.
+ */
 function decodeValue(entry: ConfigKey, value: JsonValue, faults: DecodeErrors): unknown {
   const { key, kind } = entry;
   const expected = (type: "boolean" | "number" | "string", goType: string): unknown => {
     if (typeof value === type) return value;
-    // Deviation: the reference prints the value of a key or token too.
+    // Deviation: we redact keys and tokens, whereas HashiCorp Serf prints them.
     faults.decoding.push(wrongType(key, goType, value, entry.isSecret ? REDACTED : undefined));
     return undefined;
   };
@@ -210,7 +215,7 @@ function wrongType(
   return `'${key}' expected type '${wanted}', got unconvertible type '${type ?? goKind(value)}', value: '${shown}'`;
 }
 
-/** The name of a JSON value's type in the reference's decoder. */
+/** The name of a JSON value's type in HashiCorp Serf's decoder. */
 function goKind(value: JsonValue): string {
   if (Array.isArray(value)) return "slice";
   if (value === null) return "invalid";

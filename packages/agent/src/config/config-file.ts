@@ -1,7 +1,7 @@
 /**
  * Reads configuration files and directories.
  *
- * Source: agent specification §2 and its table of error texts.
+ * Source: agent specification §2 and its table of error messages.
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -29,21 +29,25 @@ import {
 /** The content of all configuration files, in the order of merging, and their errors. */
 export interface ConfigFiles {
   readonly configs: readonly { readonly file: string; readonly config: PartialAgentConfig }[];
-  /** Each names its file and, if possible, the key. */
+  /** The error messages, each with the file name and, if known, the setting. */
   readonly faults: readonly string[];
-  /** Files that contain bytes that are not text, or a key twice; what is left out of `.hcl` files. */
+  /** Warnings about invalid encoding, duplicate keys and ignored parts of `.hcl` files. */
   readonly notices: readonly string[];
-  /** Files that stop no start, but without which a dead service may pass. All else must fail for them. */
+  /**
+   * Skipped files whose missing checks could make a dead service look healthy. Startup tolerates
+   * them, but validation and reload must fail.
+   */
   readonly brokenFiles: readonly BrokenFile[];
 }
 
 /**
- * Reads every file. For a directory, reads its `*.json` and `*.hcl` files (no subdirectories), in byte
- * order.
+ * Reads every file. For a directory, reads its `*.json` and `*.hcl` files (no subdirectories), in
+ * byte order.
  *
- * Deviation: the reference stops at the first bad file. Here all bad files are reported at once.
+ * Deviation: HashiCorp Serf stops at the first bad file. Here all bad files are reported at once.
  *
- * The second argument has what follows the files. An `.hcl` entry of a directory must fit beside it.
+ * The second argument holds the settings from flags. An `.hcl` entry found in a directory is
+ * skipped if it conflicts with them.
  */
 export function readConfigFiles(
   paths: readonly string[],
@@ -110,10 +114,12 @@ function without(
   });
 }
 
-/** How many repeated keys a warning names. */
+/** The maximum number of duplicate-key warnings per file. */
 const NAMED_KEY_LIMIT = 10;
 
-/** Deviation: the reference says nothing of a key that stands twice, though its first value is lost. */
+/**
+ * Deviation: we warn about duplicate keys, whereas HashiCorp Serf silently drops the first value.
+ */
 function readValue(file: string, text: string, notices: string[]): JsonValue {
   if (text.trim() === "") {
     // HashiCorp Serf prints only "EOF".

@@ -10,7 +10,7 @@ import { legacySetting, type Setting, type Settings } from "./settings/setting.t
 
 export { defaultRpcAddress } from "./settings/member.ts";
 
-/** By field, in the order of the usage text and the manual. */
+/** All settings, keyed by field, in the order used by the help text and the manual. */
 export const settings: Settings<AgentConfig> = {
   ...memberSettings,
   ...networkSettings,
@@ -23,7 +23,7 @@ export const settings: Settings<AgentConfig> = {
 /** A key in configuration files, and the field that it fills, if any. */
 export type ConfigKey = Setting & { readonly field?: keyof AgentConfig };
 
-/** The keys that fill a field. */
+/** The settings that map to an `AgentConfig` field. */
 export const fieldKeys: readonly (Setting & { readonly field: keyof AgentConfig })[] =
   Object.entries(settings).map(([field, each]) => ({ ...each, field: field as keyof AgentConfig }));
 

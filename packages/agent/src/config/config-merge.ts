@@ -12,7 +12,10 @@ export type PartialAgentConfig = {
   -readonly [Field in keyof CompleteAgentConfig]?: CompleteAgentConfig[Field];
 };
 
-/** Lists are joined, tags are merged by name, and any other value that is set replaces the earlier one. */
+/**
+ * Lists are joined, tags are merged by name, and any other value that is set replaces the earlier
+ * one.
+ */
 export function mergeConfig(
   earlier: CompleteAgentConfig,
   later: PartialAgentConfig,

@@ -1,4 +1,4 @@
-/** The configuration of a running agent: what a reload changes in it. */
+/** Determines which configuration changes a reload applies and which need a restart. */
 import { isDeepStrictEqual } from "node:util";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { completeConfig } from "./complete-config.ts";
@@ -20,7 +20,7 @@ export interface ReloadOutcome extends ConfigChanges {
   readonly faults: readonly string[];
 }
 
-/** @returns `running`, with those values of `next` that a reload applies. */
+/** @returns a copy of `running` with the reloadable settings taken from `next`. */
 export function reloadedConfig(
   running: CompleteAgentConfig,
   next: AgentConfig,
@@ -32,7 +32,7 @@ export function reloadedConfig(
   return { ...running, ...Object.fromEntries(taken) };
 }
 
-/** What to say of one of `restartKeys`. */
+/** Formats the warning for a changed setting that needs a restart. */
 export function restartWarning(key: string): string {
   return `'${key}' has changed, and is not applied until a restart`;
 }

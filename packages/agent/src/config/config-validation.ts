@@ -1,7 +1,7 @@
 /**
  * Finds invalid values in a configuration, as far as that is possible without the operating system.
  *
- * Source: agent specification §2 (order and texts).
+ * Source: agent specification §2 (order and messages).
  */
 import { Base64Error, decodeBase64 } from "@x/serf/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
@@ -33,7 +33,7 @@ export function logLevelError(level: string): string | undefined {
   return `Invalid log level: ${level.toUpperCase()}. Valid log levels are: [${logLevels.join(" ")}]`;
 }
 
-/** All errors, each with the flag, or the key and file, of the value. */
+/** Returns every error, each with the flag or file that set the invalid value. */
 export function findConfigErrors(
   config: CompleteAgentConfig,
   origins: ValueOrigins,
@@ -108,7 +108,7 @@ export function findConfigErrors(
   return faults;
 }
 
-/** @returns the message of the error that the parser throws for an invalid text. */
+/** @returns the message of the error that the parser throws for an invalid string. */
 function parserError(
   parse: () => unknown,
   expected: typeof AddressError | typeof Base64Error | typeof InvalidHandlerError,

@@ -1,7 +1,7 @@
-/** What the keys of Consul's files mean here. */
+/** Handles Consul's keys in configuration files. */
 import type { JsonValue } from "@x/serf/node/internal";
 
-/** The most common keys of a Consul agent's own file, each with what takes its place. */
+/** Common Consul agent settings, each with advice on what to use instead. */
 const AGENT_KEYS: Readonly<Record<string, string>> = {
   acl: "use 'rpc_auth', 'services_token' and 'http_read_token'",
   addresses: "use 'consul_addr' and 'dns_addr'",
@@ -26,7 +26,7 @@ const AGENT_KEYS: Readonly<Record<string, string>> = {
   ui_config: "use 'http_addr'",
 };
 
-/** A sentence after a space; `undefined` unless the key is one of a Consul agent's own file. */
+/** Returns advice (with a leading space) if the key is a Consul agent setting. */
 export function consulKeyAdvice(key: string): string | undefined {
   const name = key.toLowerCase();
   if (!Object.hasOwn(AGENT_KEYS, name)) return undefined;
@@ -34,7 +34,8 @@ export function consulKeyAdvice(key: string): string | undefined {
 }
 
 /**
- * Items for `services`. Each keeps a key around it, and so has Consul's defaults.
+ * Converts Consul definitions to `services` entries. Each entry stays wrapped in its `service` or
+ * `check` key, which selects Consul's defaults.
  *
  * @param value - one definition, or a list of them.
  */

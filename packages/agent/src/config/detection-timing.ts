@@ -11,7 +11,10 @@ import type { CompleteAgentConfig } from "./agent-config.ts";
 
 /** The maximum is that of `@x/swim`. */
 const INTERVAL_MS = { min: 200, max: 86_400_000 } as const;
-/** Below 3, a suspicion needs no confirmation from a second member. The maximum is that of `@x/swim`. */
+/**
+ * Below 3, a suspicion needs no confirmation from a second member. The maximum is that of
+ * `@x/swim`.
+ */
 const MULTIPLIER = { min: 3, max: 1_000 } as const;
 /** A member that is unresponsive for less than this must never time out. */
 const TOLERATED_PAUSE_MS = 1_000;
@@ -31,7 +34,7 @@ export function detectionErrors(config: CompleteAgentConfig): Map<keyof Detectio
   const { probeIntervalMs, suspicionMultiplier } = detectionTiming(config);
   const interval = exactDuration(probeIntervalMs);
   const errors = new Map<keyof DetectionTiming, string>();
-  // Only an explicit timeout is checked: that of the `wan` profile exceeds half its interval.
+  // Check only an explicit timeout, because the `wan` default exceeds half its probe interval.
   const timeoutMs = config.probeTimeoutMs;
   if (probeIntervalMs < INTERVAL_MS.min || probeIntervalMs > INTERVAL_MS.max) {
     errors.set(

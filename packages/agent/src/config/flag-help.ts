@@ -9,7 +9,7 @@ import type { FlagError, FlagSpec } from "./flag-syntax.ts";
 const FLAG_COLUMN = 30;
 const TEXT_WIDTH = 80;
 
-/** Wraps a text at spaces, so that its indented lines have at most 80 columns. */
+/** Wraps a string at spaces, so that its indented lines have at most 80 columns. */
 export function wrapText(text: string, indent: number): readonly string[] {
   const lines: string[] = [];
   let line = "";
@@ -42,7 +42,7 @@ export function flagHelp(flag: FlagSpec): string {
  * The line that follows the error of an unknown flag: `There is no flag "-bnd". Did you mean
  * "-bind"?`
  *
- * @returns an empty text if no flag is similar.
+ * @returns an empty string if no flag is similar.
  */
 export function flagAdvice(error: FlagError, flags: readonly FlagSpec[]): string {
   const unknown = error.unknownFlag;

@@ -1,9 +1,9 @@
 /**
  * The flag syntax of the whole command line: `-x`, `--x`, `-x=v`, `-x v`.
  *
- * Scripts written for HashiCorp's program depend on the details (a boolean never takes the next
- * word, parsing stops at the first word that is no flag), so all of them are kept. The parser, the
- * usage text and the shell completion use the same table of flags.
+ * The syntax follows Go's `flag` package exactly, because scripts written for HashiCorp Serf rely
+ * on it. For example, a boolean flag never consumes the next argument, and parsing stops at the
+ * first non-flag argument. The parser, help text and shell completion share one table of flags.
  *
  * Source: CLI specification §2.
  */
@@ -21,7 +21,7 @@ export interface FlagSpec {
   readonly placeholder?: string;
   /** One sentence for the usage text. */
   readonly help: string;
-  /** The default as shown in the usage text; absent = not shown. */
+  /** The default as shown in the usage text, if any. */
   readonly shownDefault?: string;
   /** Values that shell completion offers. */
   readonly choices?: readonly string[];
@@ -71,7 +71,7 @@ export class FlagError extends Error {
 /**
  * Parses a command line into flags and positional arguments.
  *
- * @throws {FlagError} with the reference's message.
+ * @throws {FlagError} with HashiCorp Serf's message.
  *
  * @example
  * parseFlags(["-coalesce=false", "deploy"], [{ name: "coalesce", kind: "boolean", help: "" }]).positional; // => ["deploy"]
@@ -132,7 +132,7 @@ function readValue(spec: FlagSpec, text: string): string | number {
   try {
     return spec.kind === "integer" ? parseIntegerText(text) : parseDuration(text).ms;
   } catch (error) {
-    // For an invalid value, the reference's parser gives the cause only if it is out of range.
+    // For an invalid value, HashiCorp Serf's parser gives the cause only if it is out of range.
     if (error instanceof SyntaxError || error instanceof DurationError) {
       throw new FlagError(`invalid value ${goQuote(text)} for flag -${spec.name}: parse error`);
     }

@@ -1,9 +1,9 @@
 /**
  * The services and checks of `.hcl` files.
  *
- * Earlier releases did not read such files in a folder, so nothing in them may stop a start. What the
- * agent would refuse there is left out with a warning. If an instance may lose a check that way, it
- * is an error, for which a validation and a reload fail.
+ * Earlier releases ignored `.hcl` files in a configuration directory, so these files must never
+ * prevent startup. An invalid entry is skipped with a warning. If skipping could leave an instance
+ * without its health check, validation and reload fail instead.
  */
 import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
 import {
@@ -20,39 +20,42 @@ import type { CompleteAgentConfig } from "./agent-config.ts";
 import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
 import { HclError, parseHcl } from "./hcl-parser.ts";
 
-/** More than a member can use. Each may be tried by itself, which takes time. */
+/** More entries than a member can use. The limit bounds the cost of validating them one by one. */
 const ENTRY_LIMIT = 512;
-/** How many other keys a warning names. */
+/** The maximum number of ignored keys listed in a warning. */
 const NAMED_KEY_LIMIT = 20;
 
-/** The brace may be what is missing. */
+/** Matches the start of a service or check block, even if its opening brace is missing. */
 const DEFINITION_START = /(?:^|[\s{},"])(?:service|check)s?"?\s{0,80}(?:[=:]\s{0,80})?(?:[{[]|$)/i;
 
-/** Who the entries are for. */
+/** Restrictions of the process that will use the entries. */
 export interface EntryUser {
-  /** As `serf check`, which gets no reports. */
+  /** Rejects TTL checks. Set by `serf check`, which cannot receive heartbeats. */
   readonly refusesTtl?: boolean | undefined;
 }
 
-/** An entry of an `.hcl` file in a folder. */
+/** An entry from an `.hcl` file in a configuration directory, which is skipped if invalid. */
 export interface OptionalEntry {
   readonly file: string;
   readonly entry: ServiceEntry;
 }
 
-/** An `.hcl` file in a folder whose services or checks are left out. */
+/** An `.hcl` file in a configuration directory whose services or checks were skipped. */
 export interface BrokenFile {
   readonly file: string;
-  /** It names the file. */
+  /** The error message, including the file name. */
   readonly fault: string;
 }
 
-/** For a start, which goes on. */
+/** Formats the startup warning for a skipped file. */
 export function brokenFileText({ fault }: BrokenFile): string {
   return `${fault}. The definition is skipped, so a service may be reported as passing without its health check`;
 }
 
-/** Whether a text that cannot be parsed seems to have a block `service` or `check`, outside of comments. */
+/**
+ * Whether a string that cannot be parsed seems to have a block `service` or `check`, outside of
+ * comments.
+ */
 export function hasDefinitions(text: string): boolean {
   return text
     .split("\n")
@@ -60,7 +63,7 @@ export function hasDefinitions(text: string): boolean {
 }
 
 /**
- * @param notices - gets a warning of the file's other keys.
+ * @param notices - receives a warning about keys other than services and checks.
  * @throws if the text cannot be read.
  */
 export function readHclEntries(
@@ -87,17 +90,17 @@ export function readHclEntries(
         `file.${named.map((key) => consulKeyAdvice(key) ?? "").join("")}`,
     );
   }
-  // The agent checks every entry.
+  // The cast is safe because the agent validates every entry later.
   return entries as readonly ServiceEntry[];
 }
 
 /**
- * An instance goes together with the checks that name it: without one of them it might pass although
- * it is dead.
+ * Finds the invalid entries. An instance and its checks are accepted or rejected together, because
+ * a dead instance could look healthy without one of its checks.
  *
- * @param config - all else that the agent has. If that is refused, only the entries are compared.
- * @param found - gets each fault: as a warning, unless a check is left out and its instance is not.
- * @returns the entries that a start would refuse.
+ * @param config - the rest of the configuration. If its services are invalid, they are ignored.
+ * @param found - collects errors: standalone checks in `brokenFiles`, and the rest in `notices`.
+ * @returns the entries that startup would reject.
  */
 export function rejectedEntries(
   optional: readonly OptionalEntry[],
@@ -145,7 +148,7 @@ export function rejectedEntries(
   return refused;
 }
 
-/** Each instance with its checks, and then each other check. */
+/** Groups each instance with its checks. Every remaining check forms its own group. */
 function groupByInstance(
   optional: readonly OptionalEntry[],
 ): readonly (readonly OptionalEntry[])[] {

@@ -1,8 +1,9 @@
 /**
- * Reads the part of HCL 1 that Consul's definitions use: keys with texts, numbers, `true`, `false`,
- * lists and blocks, and comments. Anything else is refused with its line.
+ * A recursive descent parser for the subset of HCL 1 used by Consul definitions: strings, numbers,
+ * booleans, lists, blocks and comments. Other syntax is rejected with a line number.
  *
- * The maintained parsers for JavaScript are Go programs in WebAssembly, of several megabytes.
+ * We avoid the maintained JavaScript parsers, which are multi-megabyte WebAssembly builds of Go
+ * code.
  *
  * Source: https://github.com/hashicorp/hcl/tree/v1.0.0#syntax
  */
@@ -13,7 +14,7 @@ export const HCL_LENGTH_LIMIT = 1_048_576;
 /** How deeply blocks and lists may be nested. */
 export const HCL_DEPTH_LIMIT = 16;
 
-/** The text is not HCL, or uses a part of it that is not read. It quotes no value. */
+/** Thrown for invalid or unsupported HCL. The message never includes a value from the file. */
 export class HclError extends Error {
   override readonly name = "HclError";
 }
@@ -22,11 +23,11 @@ type Block = Record<string, JsonValue>;
 
 const SPACE = /\s+|(?:#|\/\/).*|\/\*[^]*?\*\//y;
 const WORD = /[\p{L}_][\p{L}\p{N}_.-]*/uy;
-/** With a leading zero, a number would be octal. */
+/** Excludes leading zeros, which HCL would read as octal. */
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?(?![\w.])/iy;
 const BOOLEAN = /(?:true|false)(?![\w.-])/y;
 const PLAIN_TEXT = /[^"\\\n$]+|\$(?!\{)/y;
-/** Consul does not fill it in, and leaves it as it is, with any quotes in it. */
+/** Matches `${…}`, which Consul keeps verbatim, including any quotes inside it. */
 const PLACEHOLDER = /\$\{[^{}\n]*\}/y;
 const ESCAPE = /\\(?:[abfnrtv"\\]|u[\da-fA-F]{4}|U000[\da-fA-F]{5})/y;
 const ESCAPED: Readonly<Record<string, string>> = {
@@ -41,8 +42,8 @@ const ESCAPED: Readonly<Record<string, string>> = {
 const HEREDOC = /<<-?\w+[ \t]*\n/y;
 
 /**
- * The keys of a file as JSON would have them. Blocks with the same key become a list, and `a "b" {…}`
- * is `a { b {…} }`.
+ * Parses HCL into its JSON equivalent. Repeated blocks become an array, and `a "b" {…}` is read as
+ * `a { b {…} }`.
  *
  * @throws {HclError}
  */
@@ -113,7 +114,7 @@ class HclParser {
     return items;
   }
 
-  /** The rest of a text whose first quote has been read. */
+  /** Reads a string literal after its opening quote. */
   #quoted(): string {
     let text = "";
     while (this.#text[this.#offset] !== '"') {
@@ -138,7 +139,9 @@ class HclParser {
     return String.fromCodePoint(Number.parseInt(escape.slice(1), 16));
   }
 
-  /** With `<<-`, all lines lose the indentation of the last one, if all have it. */
+  /**
+   * Reads a heredoc. `<<-` strips the closing marker's indentation if every line starts with it.
+   */
   #heredoc(opening: string): string {
     const anchor = opening.replaceAll(/\W/g, "");
     const end = new RegExp(`(?<=\\n)([ \\t]*)${anchor}[ \\t]*(?=\\n|$)`, "g");
@@ -154,7 +157,7 @@ class HclParser {
     return lines.map((line) => `${line.slice(indent.length)}\n`).join("");
   }
 
-  /** The next character that is no space and no comment. */
+  /** Skips whitespace and comments, and peeks at the next character. */
   #next(): string | undefined {
     while (this.#match(SPACE) !== undefined);
     if (this.#text.startsWith("/*", this.#offset)) this.#fail("unterminated comment");
@@ -179,7 +182,7 @@ class HclParser {
   }
 }
 
-/** @returns whether the key is new, or has only blocks. */
+/** Adds a value, merging repeated blocks into an array. Returns false for any other duplicate. */
 function add(values: Map<string, JsonValue>, key: string, value: JsonValue): boolean {
   const earlier = values.get(key);
   if (earlier === undefined) return values.set(key, value).has(key);

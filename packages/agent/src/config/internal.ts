@@ -1,5 +1,6 @@
 /**
- * `@x/agent/flags/internal`: help and secrets of a command line, for our own packages. Any version may change it.
+ * `@x/agent/flags/internal`: help text and secret handling for our own packages. This API is
+ * unstable.
  *
  * @packageDocumentation
  */

@@ -2,7 +2,7 @@
  * Creates an agent's configuration from a command line, or a list of all errors in it.
  *
  * Host names are resolved and files opened later, since that may take time. This file checks only
- * what the configuration itself shows. Source: agent specification §2 (order of checks, texts).
+ * what the configuration itself shows. Source: agent specification §2 (order of checks, messages).
  */
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
@@ -41,20 +41,20 @@ export interface LoadedConfig {
   /** Warnings for the operator. They do not prevent the start. */
   readonly notices: readonly string[];
   /**
-   * Where a value was set, as an addition to an error about it: ` (flag -bind)`, ` (key 'bind' in
-   * 'a.json')`, or nothing for a default.
+   * Returns an error message suffix that says where a value was set, such as ` (flag -bind)` or `
+   * (key 'bind' in 'a.json')`. The suffix is empty for a default.
    */
   readonly origin: (field: keyof AgentConfig, item?: unknown) => string;
 }
 
-/** A configuration that may have faults. A value that could not be read has its default. */
+/** A configuration with its errors. Values that could not be parsed keep their defaults. */
 export interface ExaminedConfig extends LoadedConfig {
   readonly faults: readonly string[];
 }
 
-/** The same, with the files that are left out. */
+/** An `ExaminedConfig` with details about the loaded and skipped files. */
 export interface ExaminedFiles extends ExaminedConfig {
-  /** A start goes on without them. For a validation and a reload they are faults. */
+  /** Files that startup skips, but that make validation and reload fail. */
   readonly brokenFiles: readonly BrokenFile[];
   /** How many configuration files were loaded. */
   readonly fileCount: number;
@@ -67,8 +67,8 @@ const MIN_BROADCAST_TIMEOUT_MS = 1_000;
  * Reads a command line, and the configuration files that it names.
  *
  * @param hostName - returns the name of this machine. Only called if no node name is given.
- * @throws {FlagError} if the words are not valid flags. The caller shows the usage text.
- * @throws {ConfigError} with every fault found.
+ * @throws {FlagError} if the arguments are not valid flags. The caller shows the usage text.
+ * @throws {ConfigError} with every error found.
  */
 export function loadConfig(
   words: readonly string[],
@@ -85,9 +85,9 @@ export function loadConfig(
 }
 
 /**
- * Like `loadConfig`, but returns the faults, so that the caller can look for further ones.
+ * Like `loadConfig`, but returns the errors instead of throwing, so the caller can add to them.
  *
- * @throws {FlagError} if the words are not valid flags.
+ * @throws {FlagError} if the arguments are not valid flags.
  */
 export function examineConfig(
   words: readonly string[],

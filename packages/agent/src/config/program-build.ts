@@ -1,5 +1,5 @@
 /**
- * Tells builds of one version apart: the start of a hash of the program's code. The bundler replaces
- * this file, so an agent that runs from the packages has none.
+ * A short hash of the code, which distinguishes builds of the same version. The bundler sets it by
+ * replacing this file, so it is `undefined` in the unbundled packages.
  */
 export const programBuild: string | undefined = undefined;

@@ -1,4 +1,4 @@
 import manifest from "../../package.json" with { type: "json" };
 
-/** The version of this program. All packages have the same. */
+/** The release version, which all packages share. */
 export const programVersion: string = manifest.version;

@@ -1,16 +1,16 @@
 /**
- * The words of a command line exactly as typed, even if they are not valid UTF-8.
+ * Recovers command-line arguments that are not valid UTF-8.
  *
- * Node replaces every invalid byte by U+FFFD. On Linux the original words can still be read.
+ * Node replaces invalid bytes with U+FFFD, but Linux exposes the original bytes in `/proc`.
  */
 import { readFileSync } from "node:fs";
 import { decodeName } from "@x/swim/wire/internal";
 
 /**
  * @param words - the end of the command line, as Node gives it.
- * @param readCommandLine - returns all words, each followed by a byte 0. Default: of this process.
- * @returns the same words, with invalid UTF-8 bytes as lone surrogates (as `decodeName`). On systems
- *   that do not show the original words, it returns what Node gave.
+ * @param readCommandLine - returns the NUL-terminated arguments. Defaults to reading `/proc`.
+ * @returns the arguments with invalid bytes as lone surrogates (see `decodeName`), or `words`
+ * unchanged if the original bytes are unavailable.
  */
 export function exactWords(
   words: readonly string[],

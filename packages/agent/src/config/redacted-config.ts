@@ -8,16 +8,19 @@ import type { Setting } from "./settings/setting.ts";
 /** Configuration values, keyed by their names in configuration files. */
 export type ShownConfig = Readonly<Record<string, JsonValue>>;
 
-/** Stands for a secret that is set. */
+/** The placeholder for a non-empty secret. */
 export const REDACTED = "(hidden)";
-/** User and password in a URL, also if they have characters that should be escaped. Source: RFC 3986 §3.2.1. */
+/**
+ * User and password in a URL, also if they have characters that should be escaped. Source: RFC 3986
+ * §3.2.1.
+ */
 const USER_INFO = /(?<=:\/\/)(?:[^\s/"]*|[^\s/":]*:(?!\d*\/)[^\s"]*)(?=@)/g;
 /** The query of a URL or a path, after its last segment. */
 const QUERY = /(\/[^\s/?"']*\?)[^\s"']+/g;
-/** The keys of a service whose values may be credentials. Capitals make no difference. */
+/** Matches the service definition keys whose values may be credentials. */
 const SECRET_SERVICE_KEY = /^(?:header|body|token)$/i;
 
-/** Every key, also those that have their default, in alphabetical order. */
+/** Returns all settings, including defaults, in alphabetical order and with secrets redacted. */
 export function shownConfig(config: CompleteAgentConfig): ShownConfig {
   const shown: Record<string, JsonValue> = {};
   for (const entry of fieldKeys.toSorted((left, right) => (left.key < right.key ? -1 : 1))) {
@@ -28,7 +31,7 @@ export function shownConfig(config: CompleteAgentConfig): ShownConfig {
   return shown;
 }
 
-/** The default of a setting, for the usage text and the manual; empty if it is empty. */
+/** Formats a setting's default for the help text and the manual. */
 export function shownDefault({ kind, usual, shownDefault: words }: Setting): string {
   if (words !== undefined) return words;
   if (kind === "duration") return exactDuration(Number(usual));
@@ -58,10 +61,10 @@ function redactString(_key: string, item: unknown): unknown {
 }
 
 /**
- * Hides the user, the password and the query of each URL in a text.
+ * Hides the user, the password and the query of each URL in a string.
  *
  * @example
- * withoutUrlSecrets("curl http://me:pw@db/up?token=1"); // => "curl http://(hidden)@db/up?(hidden)"
+ * redactUrls("curl http://me:pw@db/up?token=1"); // => "curl http://(hidden)@db/up?(hidden)"
  */
 export function redactUrls(text: string): string {
   return text.replaceAll(USER_INFO, REDACTED).replaceAll(QUERY, `$1${REDACTED}`);

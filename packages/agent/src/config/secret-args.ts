@@ -1,8 +1,8 @@
 /**
  * Keys and tokens on a command line.
  *
- * Every user of a machine can read the command lines of all processes. So a key can be given as a
- * file (`@PATH`) or on standard input (`-`), and a typed key is hidden at once.
+ * Any local user can read a process's command line. A key can therefore be read from a file
+ * (`@PATH`) or standard input (`-`), and a literal key is masked at startup.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { isSecretSource, readSecret } from "../formats/input-file.ts";
@@ -11,7 +11,7 @@ const SECRET_FLAG = /^--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)
 const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)=)(.+)$/s;
 const MASK = "***";
 
-/** Replaces typed keys and tokens by stars. `@PATH` and `-` stay readable. */
+/** Masks literal keys and tokens. `@PATH` and `-` are left unchanged. */
 export function maskSecrets(words: readonly string[]): string[] {
   return words.map((word, index) => {
     const pair = SECRET_PAIR.exec(word);
@@ -21,8 +21,8 @@ export function maskSecrets(words: readonly string[]): string[] {
 }
 
 /**
- * Removes typed keys and tokens from process lists, if the system allows it (not on Windows). They
- * are visible for some milliseconds, until this is called.
+ * Masks keys and tokens in the process list, except on Windows. They remain visible for the few
+ * milliseconds before this call.
  */
 export function hideSecrets(): void {
   const given = process.argv.slice(2);
@@ -51,9 +51,9 @@ function readProcSelf(file: "cmdline" | "comm"): string | undefined {
 }
 
 /**
- * The words of `serf agent`, with `@PATH` or `-` replaced by the key itself.
+ * Replaces an `-encrypt` value of `@PATH` or `-` with the key read from that source.
  *
- * @throws as `readSecret`.
+ * @throws the same errors as `readSecret`.
  */
 export async function readEncryptWord(words: readonly string[]): Promise<readonly string[]> {
   const index = words.findLastIndex((word) => /^--?encrypt(?:=|$)/.test(word));

@@ -1,7 +1,7 @@
 /**
  * Remembers where each configuration value was set, for errors and warnings about it.
  *
- * Deviation: the reference names neither flag, key nor file.
+ * Deviation: HashiCorp Serf's errors do not say which flag or file set a value.
  */
 import type { AgentConfig } from "./agent-config.ts";
 import type { ConfigFiles } from "./config-file.ts";
@@ -26,47 +26,49 @@ export class ValueOrigins {
    */
   of(field: keyof AgentConfig, item?: unknown): string {
     const setting = settings[field];
-    const says = (config: PartialAgentConfig): boolean => {
+    const setsField = (config: PartialAgentConfig): boolean => {
       const value = config[field];
       if (Array.isArray(value)) return item === undefined ? value.length > 0 : value.includes(item);
       if (typeof value === "object") return Object.keys(value).length > 0;
       return isSet(setting, value);
     };
-    return this.#lastOf(field, says, item);
+    return this.#lastOf(field, setsField, item);
   }
 
   /**
-   * A warning for each 0, `false` or `""` that counts as not set, where its writer would expect
-   * another result: it follows a value that it cannot take back, or it is a number with another default.
+   * Warns about each 0, `false` or `""` that is unexpectedly treated as unset. That happens if the
+   * value fails to override an earlier value, or if it is 0 and the default is not.
    */
   ignoredValues(merged: PartialAgentConfig): readonly string[] {
     const sources = [...this.#files.map(({ config }) => config), this.#flags];
     return fieldKeys.flatMap((setting) => {
       const { field } = setting;
-      const says = (config: PartialAgentConfig): boolean => config[field] !== undefined;
-      const value = sources.findLast(says)?.[field];
+      const setsField = (config: PartialAgentConfig): boolean => config[field] !== undefined;
+      const value = sources.findLast(setsField)?.[field];
       if (value === undefined || isSet(setting, value) || value === merged[field]) return [];
       const earlier = this.of(field);
       if (earlier === "" && typeof value !== "number") return [];
       const kept = earlier === "" ? "the default" : `the earlier value${earlier}`;
-      return `Warning: ${JSON.stringify(value)}${this.#lastOf(field, says)} is treated as unset, so ${kept} applies`;
+      return `Warning: ${JSON.stringify(value)}${this.#lastOf(field, setsField)} is treated as unset, so ${kept} applies`;
     });
   }
 
   #lastOf(
     field: keyof AgentConfig,
-    says: (config: PartialAgentConfig) => boolean,
+    setsField: (config: PartialAgentConfig) => boolean,
     item?: unknown,
   ): string {
     const setting = settings[field];
     const flag = flagName(setting);
-    if (flag !== undefined && says(this.#flags)) return ` (flag -${flag})`;
-    const file = this.#files.findLast(({ config }) => says(config))?.file;
-    // Consul's keys `service` and `check` add an item to `services`, and stay around it.
-    const [around, other] =
+    if (flag !== undefined && setsField(this.#flags)) return ` (flag -${flag})`;
+    const file = this.#files.findLast(({ config }) => setsField(config))?.file;
+    // An entry from Consul's `service` or `check` key is still wrapped in that key, so report it.
+    const [wrapperKey, other] =
       field === "services" && typeof item === "object" ? Object.keys(item ?? {}) : [];
     const written =
-      other === undefined && (around === "service" || around === "check") ? around : setting.key;
+      other === undefined && (wrapperKey === "service" || wrapperKey === "check")
+        ? wrapperKey
+        : setting.key;
     return file === undefined ? "" : ` (key '${written}' in '${file}')`;
   }
 }

@@ -6,15 +6,17 @@ import { dirname } from "node:path";
 /** Why a file cannot be written. */
 export interface WriteAccessError {
   readonly kind: "no-folder" | "no-file" | "denied" | "read-only" | "full";
-  /** The file, or its folder if the file does not exist yet. */
+  /** The file's path, or its directory if the file does not exist yet. */
   readonly place: string;
-  /** In lower case, to follow a colon. */
+  /** A lower-case reason, suitable for appending to an error message. */
   readonly text: string;
 }
 
-/** Another process than this one, which may have other files and rights. */
+/**
+ * Another process, which may have different permissions and a different view of the file system.
+ */
 export interface WriterProcess {
-  /** @returns the path under which this process sees a path of the other one. */
+  /** Translates a path of the other process into a path that this process can open. */
   readonly locate: (path: string) => string;
   readonly mayWrite: (stats: Stats) => boolean;
 }
@@ -23,9 +25,9 @@ export interface WriterProcess {
 const WRITE_ACCESS = 2;
 
 /**
- * @param writer - absent = this process.
+ * @param writer - the process that will write the file. Defaults to this process.
  * @returns `undefined` if the file can be written or created.
- * @throws the system's error if that cannot be found out.
+ * @throws the system error if that cannot be found out.
  */
 export async function writeAccessError(
   path: string,
@@ -54,7 +56,7 @@ export async function writeAccessError(
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EROFS") return { kind: "read-only", place, text: "read-only file system" };
-    // The rights of this process say nothing about those of another one.
+    // A permission error here is conclusive only if this process is the writer.
     if ((code === "EACCES" || code === "EPERM") && writer === undefined) return denied(place);
     throw error;
   }

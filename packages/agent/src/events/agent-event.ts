@@ -1,6 +1,6 @@
 /**
- * The events that an agent passes to scripts and clients: those of its member, partitions,
- * suspicions and losses. Only filters that name the last three receive them (`event-filter.ts`).
+ * The events that an agent delivers to handlers and RPC clients. Partition, suspicion and loss
+ * events are opt-in: a filter must list them by name (see `event-filter.ts`).
  */
 import type { Member, SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
@@ -18,23 +18,28 @@ export interface SuspicionEvent {
   readonly members: readonly Member[];
 }
 
-/** User events have not reached this member. It has the form of a member event, as every added kind has. */
+/**
+ * Emitted when this member has missed user events. Like all our added events, it is shaped like a
+ * member event.
+ */
 export interface LossEvent {
   readonly kind: "user-events-lost";
   readonly members: readonly Member[];
-  /** `null` if their number is not known. */
+  /** The number of lost events, or `null` if unknown. */
   readonly lostCount: number | null;
 }
 
 /** An event as the agent delivers it: after coalescing, and without internal queries. */
 export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent;
 
-/** What scripts and streams may get. Listeners get a loss only if they ask, since `AgentEvent` is a closed list. */
+/**
+ * Any event for handlers and streams. Losses are separate because `AgentEvent` is a closed union.
+ */
 export type EventOrLoss = AgentEvent | LossEvent;
 
 /**
- * Receives the events of an agent. It is declared as a method, so that a function that takes only a
- * `SerfEvent` is accepted too. To that one, the other events are member events of further kinds.
+ * A listener for agent events. Method syntax makes the parameter bivariant, so a listener typed for
+ * `SerfEvent` is also accepted. Such a listener sees the added events as new member event kinds.
  */
 export type AgentEventHandler = { handle(event: AgentEvent): void }["handle"];
 

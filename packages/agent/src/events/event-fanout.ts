@@ -9,14 +9,14 @@ import { LineLimit } from "../log/line-limit.ts";
 import { nameForLog } from "../log/log-line.ts";
 
 /**
- * How many log lines about user events and queries may appear within `EVENT_WINDOW_MS`. Further ones
- * are counted.
+ * The maximum number of user events and queries logged per `EVENT_WINDOW_MS`. Excess lines are only
+ * counted.
  */
 export const EVENT_LINE_LIMIT = 500;
-/** The period of that limit, in milliseconds. */
+/** The window for `EVENT_LINE_LIMIT`, in milliseconds. */
 export const EVENT_WINDOW_MS = 10_000;
 
-/** `member-join`, `user-event: deploy`, `query: load`. */
+/** Formats an event for the log, such as `member-join`, `user-event: deploy` or `query: load`. */
 export function eventText(event: EventOrLoss): string {
   if (event.kind === "user") return `user-event: ${nameForLog(event.name)}`;
   return event.kind === "query" ? `query: ${nameForLog(event.name)}` : event.kind;
@@ -50,13 +50,16 @@ export class EventFanout {
     };
   }
 
-  /** As `subscribe`, for user events that have not reached this member. */
+  /** Subscribes to notifications about lost user events. */
   subscribeLosses(handler: (event: LossEvent) => void): () => void {
     this.#lossHandlers.add(handler);
     return () => void this.#lossHandlers.delete(handler);
   }
 
-  /** The agent stops. Only user events and their losses still pass, since nothing else would tell of them again. */
+  /**
+   * Begins shutdown. Only user events and losses are still delivered, because they would never be
+   * reported again.
+   */
   beginStop(): void {
     this.#isStopping = true;
   }
@@ -69,13 +72,13 @@ export class EventFanout {
 
   handle(event: EventOrLoss): void {
     if (this.#isClosed) return;
-    // A loss has a log line of its own.
+    // Losses are already logged elsewhere.
     if (event.kind === "user-events-lost") {
       for (const handler of this.#lossHandlers) handler(event);
       return;
     }
     if (this.#isStopping && event.kind !== "user") return;
-    // On a network that loses packets every member hears of many suspicions, and most are wrong.
+    // Log suspicions at DEBUG, because packet loss causes many false positives.
     const isSuspicion = event.kind === "member-suspected" || event.kind === "suspicion-refuted";
     const level = isSuspicion ? "DEBUG" : "INFO";
     if (this.#mayLog(event)) this.#log(level, () => `Received event: ${eventText(event)}`);

@@ -1,14 +1,14 @@
-/** The time in which clients accept a certificate. */
+/** Reads and checks the validity period of an X.509 certificate. */
 
-/** In milliseconds since 1970. */
+/** A certificate's validity period, in milliseconds since the Unix epoch. */
 export interface CertificateDates {
   readonly startMs: number;
   readonly endMs: number;
 }
 
 /**
- * @param pem - a chain, of which the first certificate counts. Clients may know other ways to a root
- *   than the rest of it.
+ * @param pem - a certificate chain. Only the leaf is read, because clients may build a different
+ * path to a root.
  * @throws OpenSSL's error if the text holds no certificate.
  */
 export function certificateDates(pem: string): CertificateDates {
@@ -20,8 +20,8 @@ export function certificateDates(pem: string): CertificateDates {
 
 /**
  * @param nowMs - milliseconds since 1970.
- * @returns why clients refuse it, to follow "the certificate"; `undefined` if it is valid now.
- * @throws as `certificateDates`.
+ * @returns a phrase such as "expired on …", or `undefined` if the certificate is currently valid.
+ * @throws the same errors as `certificateDates`.
  */
 export function certificateFault(pem: string, nowMs: number): string | undefined {
   const { startMs, endMs } = certificateDates(pem);

@@ -6,8 +6,8 @@
  */
 
 /**
- * Kinds that only filters with their name receive. `*` does not include them, since programs written
- * for the reference do not know them.
+ * Opt-in event kinds, which a filter must list by name. `*` excludes them, because clients written
+ * for HashiCorp Serf do not expect them.
  */
 export const namedKinds: ReadonlySet<string> = new Set([
   "member-partition",
@@ -18,8 +18,8 @@ export const namedKinds: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The queries that our own programs send. Only a filter with their name receives them: the token for
- * services may send some of them with any text, and that must run nobody's script.
+ * Internal queries, which match only a filter that lists them by name. The services token can send
+ * some of them with an arbitrary payload, which must not trigger catch-all handlers.
  */
 const INTERNAL_QUERIES: ReadonlySet<string> = new Set([
   "serf.check",
@@ -44,12 +44,12 @@ export const eventKinds: ReadonlySet<string> = new Set([
 /** One item of a filter: `*`, `member-join`, `user`, `user:deploy`, … */
 export interface EventFilter {
   readonly event: string;
-  /** Only for `user` and `query`. Empty = any name. */
+  /** The name of the user event or query. An empty string matches any name. */
   readonly name: string;
 }
 
 /**
- * @param text - items separated by commas; empty = `*`. Spaces are not removed.
+ * @param text - items separated by commas. An empty string means `*`. Spaces are not removed.
  * @returns the items, which may name unknown events; see `isValidFilter`.
  *
  * @example

@@ -1,4 +1,6 @@
-/** Reads and writes booleans, integers and quoted texts as the reference does. */
+/**
+ * Parses booleans and integers and quotes strings like Go's `strconv`, which HashiCorp Serf uses.
+ */
 
 const TRUE_STRINGS = new Set(["1", "t", "T", "true", "TRUE", "True"]);
 const FALSE_STRINGS = new Set(["0", "f", "F", "false", "FALSE", "False"]);
@@ -14,7 +16,7 @@ const INTEGER_PATTERN = /^[+-]?(?:0[xX][0-9a-fA-F_]+|0[oO]?[0-7_]+|0[bB][01_]+|[
 const LARGEST_INTEGER = 2n ** 63n - 1n;
 
 /**
- * Parses an integer like the reference: sign, `0x`, `0o`, `0b`, leading zero = octal, underscores
+ * Parses an integer like HashiCorp Serf: sign, `0x`, `0o`, `0b`, leading zero = octal, underscores
  * between digits.
  *
  * @throws {RangeError} beyond 64 bits, {SyntaxError} if the text is not an integer.
@@ -35,7 +37,7 @@ export function parseIntegerText(text: string): number {
 }
 
 /**
- * Quotes a text like the reference (`%q`).
+ * Quotes a string like Go's `%q`.
  *
  * @example
  * goQuote('a"b'); // => "\"a\\\"b\""

@@ -1,13 +1,13 @@
 /**
- * The reference's rules for `host:port`, with its error texts.
+ * Parses `host:port` with the rules and error messages of Go's `net.SplitHostPort`.
  *
- * Source: agent specification §1 (address forms) and §2 (error texts).
+ * Source: agent specification §1 (address forms) and §2 (error messages).
  */
 import { isIPv6 } from "node:net";
 import { isMalformedIpv4, splitAddress } from "@x/swim/address/internal";
 import { servicePort } from "./named-ports.ts";
 
-/** The text is not an address. `message` is the reference's. */
+/** Thrown for an invalid address. `message` matches HashiCorp Serf. */
 export class AddressError extends Error {
   override readonly name = "AddressError";
 }
@@ -16,7 +16,7 @@ export class AddressError extends Error {
 export interface HostPort {
   /** Without brackets. It may be empty, and may contain an IPv6 zone after `%`. */
   readonly host: string;
-  /** Not checked yet: a number or the name of a service. */
+  /** A port number or service name, not yet validated. */
   readonly port: string;
 }
 
@@ -27,7 +27,8 @@ const MISSING_PORT = "missing port in address";
 
 /**
  * @throws {AddressError} `address X: missing port in address`, `too many colons in address`,
- *   `missing ']' in address`; `lookup X: no such host` for text that only looks like an IPv4 address.
+ *   `missing ']' in address`; `lookup X: no such host` for text that only looks like an IPv4
+ * address.
  *
  * @example
  * splitHostPort("[::1]:7946"); // => { host: "::1", port: "7946" }
@@ -53,7 +54,7 @@ export function splitHostOptionalPort(text: string): HostPort {
   return splitHostPort(syntaxError(text) === MISSING_PORT ? `${text}:${DEFAULT_BIND_PORT}` : text);
 }
 
-/** Why the text is neither `host:port` nor `[host]:port`. The order of the checks is the reference's. */
+/** Returns the syntax error in an address, if any. The checks run in the same order as in Go. */
 function syntaxError(text: string): string | undefined {
   if (!text.includes(":")) return MISSING_PORT;
   const isBracketed = text.startsWith("[");
@@ -77,7 +78,8 @@ function bracketAdvice(text: string): string {
 }
 
 /**
- * @param port - decimal digits or the name of a service; empty = 0, chosen by the system.
+ * @param port - decimal digits or the name of a service. An empty string means 0, chosen by the
+ * system.
  * @throws {AddressError} `address 99999: invalid port`, `lookup tcp/foo: unknown port`.
  */
 export function parsePort(port: string): number {

@@ -1,9 +1,9 @@
 /**
- * `@x/agent/formats`: reads and writes values as the users and scripts of `serf` know them. The agent, the
- * gateway and the commands share it, so a duration or an address means the same everywhere.
+ * `@x/agent/formats`: parsers and formatters shared by the agent, gateway and CLI, so that
+ * durations and addresses have the same syntax everywhere.
  *
- * Every command loads this folder. So it needs nothing else of the agent, and loads large modules of Node
- * only when they are used.
+ * Every CLI command loads this directory. To keep startup fast, it imports no other agent code and
+ * loads large Node modules lazily.
  *
  * @packageDocumentation
  */

@@ -1,11 +1,11 @@
 /** Reads the file that a flag names, or standard input, up to a size limit. */
 
-/** Longer than any key in base64. */
+/** The size limit for a secret file, which is ample for any base64 key. */
 const SECRET_LIMIT_BYTES = 4096;
 
 /**
  * @param path - `-` means standard input, which is read to its end.
- * @throws the system's error, or one that names the limit.
+ * @throws if the read fails or the input exceeds `limitBytes`.
  */
 export async function readInputFile(path: string, limitBytes: number): Promise<Uint8Array> {
   // Loaded only when needed, since it would slow down the start of every command.

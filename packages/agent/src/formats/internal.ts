@@ -1,5 +1,5 @@
 /**
- * `@x/agent/formats/internal`: values and texts as the reference writes them, for our own packages. Any version may change it.
+ * `@x/agent/formats/internal`: parsers and formatters for our own packages. This API is unstable.
  *
  * @packageDocumentation
  */

@@ -1,15 +1,15 @@
 /**
- * Writes JSON as the reference does, since scripts depend on it.
+ * Writes JSON as HashiCorp Serf does, since scripts depend on it.
  *
  * Source: CLI specification §4.
  */
 
-/** `"\ud83d"` as an escape is half of a character; any other escape is kept. */
+/** Matches any JSON escape, and captures it if it is a lone surrogate such as `\ud83d`. */
 const ESCAPES = /\\(?:(ud[89a-f][0-9a-f]{2})|.)/g;
 
 /**
- * Like `JSON.stringify`, but with U+FFFD for everything that is not Unicode. Bytes in names and tags
- * that are not UTF-8 are lone surrogates in the program, and some readers refuse their escapes.
+ * Like `JSON.stringify`, but replaces lone surrogates with U+FFFD, because some parsers reject
+ * them. We use lone surrogates to represent invalid UTF-8 bytes in names and tags.
  */
 export function unicodeJson(value: unknown, indent?: number): string {
   return JSON.stringify(value, null, indent).replaceAll(ESCAPES, (escape, half?: string) =>
@@ -27,12 +27,12 @@ export function jsonText(value: unknown): string {
   });
 }
 
-/** A copy with sorted keys, as the reference writes maps. */
+/** A copy with sorted keys, as HashiCorp Serf writes maps. */
 export function sortedKeys<Value>(map: Readonly<Record<string, Value>>): Record<string, Value> {
   return Object.fromEntries(Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1)));
 }
 
-/** The fields of a JSON text from another member; none if it is no JSON. */
+/** Parses a JSON object from another member. Returns an empty object for invalid JSON. */
 export function parsedObject(line: string): Readonly<Record<string, unknown>> {
   try {
     return Object(JSON.parse(line)) as Readonly<Record<string, unknown>>;
@@ -41,7 +41,9 @@ export function parsedObject(line: string): Readonly<Record<string, unknown>> {
   }
 }
 
-/** The JSON of a value that has members in it. */
+/**
+ * Serialises a value as JSON, writing byte arrays such as member addresses as arrays of numbers.
+ */
 export function membersJson(value: object): string {
   return JSON.stringify(value, (_, each: unknown) =>
     each instanceof Uint8Array ? Array.from(each) : each,

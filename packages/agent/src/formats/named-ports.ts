@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Names that also work on systems without such a list, for example small containers. */
+/** Fallbacks for systems without `/etc/services`, such as minimal containers. */
 const WELL_KNOWN_PORTS: ReadonlyMap<string, number> = new Map([
   ["domain", 53],
   ["http", 80],

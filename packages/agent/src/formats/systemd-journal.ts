@@ -20,7 +20,9 @@ export function journalPriorities(): WithPriority {
     connected[stream] ? text.replaceAll(/[^\n]+/g, `<${PRIORITIES[level]}>$&`) : text;
 }
 
-/** Child processes inherit the variable even if their output is redirected, so compare the inode. */
+/**
+ * Child processes inherit the variable even if their output is redirected, so compare the inode.
+ */
 function isJournal(descriptor: number): boolean {
   const journal = process.env["JOURNAL_STREAM"];
   if (journal === undefined) return false;

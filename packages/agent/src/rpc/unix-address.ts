@@ -16,7 +16,7 @@ export interface UnixAddress {
   readonly mode: number;
 }
 
-/** Only the user of the agent, since everybody who can connect controls the cluster. */
+/** Owner-only access, because anyone who can connect controls the cluster. */
 export const DEFAULT_SOCKET_MODE = 0o600;
 
 const PREFIX = "unix:";
@@ -25,8 +25,8 @@ const PREFIX = "unix:";
 const PIPE = /^[\\/]{2}[.?][\\/]pipe[\\/]./i;
 
 /**
- * The longest path in bytes. Node cuts a longer one, and so uses another file. Source: `sun_path`
- * in unix(7) of Linux and unix(4) of the BSDs, without the final NUL.
+ * The maximum path length in bytes. Node would truncate a longer path and use the wrong file.
+ * Source: `sun_path` in Linux's unix(7) and the BSDs' unix(4), excluding the final NUL.
  */
 const PATH_BYTES_LIMIT = process.platform === "linux" ? 107 : 103;
 

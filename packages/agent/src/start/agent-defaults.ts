@@ -1,4 +1,4 @@
-/** Makes the parts of an agent that its program has not given. */
+/** Supplies defaults for the options omitted from `Agent.start`. */
 import { hostname } from "node:os";
 import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { resolveNetwork } from "../config/agent-network.ts";
@@ -16,6 +16,7 @@ import { checkMisplacedSettings } from "./misplaced-settings.ts";
  * agent.
  */
 export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "log">> {
+  /** The destination of the agent's log. Default: standard error. */
   readonly log?: AgentLog | Logger;
   /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;

@@ -1,4 +1,4 @@
-/** What a program passes to an agent. */
+/** The dependencies that an application passes to an agent. */
 import type { AgentNetwork } from "../config/agent-network.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
 import type { ReloadOutcome } from "../config/config-reload.ts";
@@ -25,7 +25,7 @@ export interface AgentParts {
   readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
 }
 
-/** The same, after the missing fields of the configuration have got their defaults. */
+/** `AgentParts` with defaults applied to the configuration. */
 export interface CompleteAgentParts extends AgentParts {
   readonly config: CompleteAgentConfig;
 }

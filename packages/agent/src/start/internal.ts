@@ -1,5 +1,5 @@
 /**
- * What a full node needs before it starts its agent. Not for programs: it may change in any release.
+ * Setup functions that a full node calls before it starts its agent. This API is unstable.
  *
  * @packageDocumentation
  */

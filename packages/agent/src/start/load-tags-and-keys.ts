@@ -1,7 +1,7 @@
 /**
- * What an agent reads from its files before it starts: tags and keys.
+ * Loads an agent's tags file and keyring file at startup.
  *
- * Source: agent specification §2 (texts), §8.
+ * Source: agent specification §2 (messages), §8.
  */
 import type { Tags } from "@x/serf";
 import { Base64Error, decodeBase64, encodeBase64 } from "@x/serf/internal";
@@ -15,28 +15,28 @@ import type { LogLevel } from "../log/log-level.ts";
 import { readTagsFile, type TagsFile } from "../state/tags-file.ts";
 import type { KeyKeeping } from "../telemetry/version-query.ts";
 
-/** The content of these files. */
+/** The tags and encryption keys that an agent starts with. */
 export interface AgentSetup {
   readonly tags: Tags;
-  /** From the keyring file, or with the one key of `encrypt_key`. The member changes it. */
+  /** Built from the keyring file or `encrypt_key`. Key commands modify this keyring in place. */
   readonly keyring: Keyring | undefined;
   readonly keyKeeping: () => KeyKeeping | undefined;
 }
 
-/** Where the files of a running agent and the agent itself differ. */
+/** Tracks drift between a running agent and its files on disk. */
 export interface AgentFiles {
-  /** The paths of the `BrokenFile`s of its start, for the doctor. Its program sets them. */
+  /** The broken definition files skipped at startup. The application sets this for the doctor. */
   broken: readonly string[];
   /** When the last reload failed (RFC 3339). The program clears it after a successful reload. */
   reloadFailedAt?: string | undefined;
-  /** Whether a restart would find other keys in the keyring file than the member has, or none. */
+  /** Whether the keyring file is unusable or differs from the keys in use. */
   hasOtherKeys(): Promise<boolean>;
 }
 
 type Log = (level: LogLevel, text: string) => void;
 
 /**
- * @throws {AgentError} `setup-failed`, in the reference's words.
+ * @throws {AgentError} `setup-failed` with HashiCorp Serf's message.
  */
 export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSetup> {
   const tags = await readTags(config, log);
@@ -50,9 +50,9 @@ export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSe
   return { tags, keyring, keyKeeping };
 }
 
-/** @param keyring - that of `setUpAgent`. */
+/** @param keyring - the keyring returned by `setUpAgent`. */
 export function agentFiles({ keyringFile }: AgentConfig, keyring: Keyring | undefined): AgentFiles {
-  // Only the first key has a place of its own.
+  // The first key is the primary key. The order of the remaining keys does not matter.
   const textOf = (keys: readonly Uint8Array[] = []): string =>
     [keys.slice(0, 1).map(encodeBase64), ...new Set(keys.map(encodeBase64).sort())].join();
   return {
@@ -74,7 +74,7 @@ function singleKeyKeyring(encryptKey: string): Keyring | undefined {
   try {
     return Keyring.create([], decodeBase64(encryptKey));
   } catch (error) {
-    // The start of the member refuses such a key, with the reference's text.
+    // Leave an invalid key for member startup to reject, which uses HashiCorp Serf's message.
     if (error instanceof Base64Error || error instanceof KeyringError) return undefined;
     throw error;
   }
@@ -104,7 +104,7 @@ export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log):
 /** @throws {AgentError} `setup-failed`. */
 export async function readKeyring(config: AgentConfig, log: Log): Promise<Keyring | undefined> {
   const { encryptKey, keyringFile: path } = config;
-  // The size of a single key is checked at the start of the member, which has the reference's text.
+  // The size of `encrypt_key` is checked later, by member startup, with HashiCorp Serf's message.
   if (path === "") return undefined;
   if (encryptKey !== "") throw setupError("Encryption key not allowed while using a keyring");
   try {

@@ -1,4 +1,4 @@
-/** Makes the log of an agent that runs in a program, for standard error or for the program's logger. */
+/** Creates an embedded agent's log, which writes to standard error or the application's logger. */
 import { type ArgumentKind, shownValue } from "@x/swim/core/internal";
 import { guardedWriter, isLogger } from "@x/swim/internal";
 import type { Logger } from "@x/swim/node";
@@ -20,7 +20,7 @@ const METHODS: Readonly<Record<LogLevel, keyof Logger>> = {
 const has = (value: unknown, method: string): boolean =>
   typeof Object(value)[method] === "function";
 
-/** The option `log`. */
+/** Validates the `log` option. */
 export const logKind: ArgumentKind = {
   expected: "an AgentLog or a console-like logger with debug, info, warn and error methods",
   accepts: (value) => isLogger(value) || (has(value, "log") && has(value, "addSink")),
@@ -35,7 +35,11 @@ export function levelOf({ logLevel }: Pick<AgentConfig, "logLevel">): LogLevel {
   );
 }
 
-/** @returns an `AgentLog` as it is. @throws {TypeError} for a level that does not exist. */
+/**
+ * Wraps a logger in an `AgentLog`. An existing `AgentLog` is returned unchanged.
+ *
+ * @throws {TypeError} if the log level is unknown.
+ */
 export function toAgentLog(config: AgentConfig, given: AgentLog | Logger | undefined): AgentLog {
   if (given !== undefined && !isLogger(given)) return given;
   const log = new AgentLog({

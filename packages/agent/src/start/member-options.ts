@@ -13,12 +13,12 @@ import { ReportLog } from "../log/report-log.ts";
 import { CoreMetrics } from "../telemetry/core-metrics.ts";
 
 /**
- * Events are gathered for at most 3 s, or until none has come for 1 s. Source: agent specification
- * §5.
+ * Events are coalesced for up to 3 s, or until 1 s passes without a new event.
+ * Source: agent specification §5.
  */
 const COALESCE = { coalescePeriodMs: 3_000, quiescentPeriodMs: 1_000 } as const;
 
-/** The options of the member, except the listener for events. */
+/** Builds all `startSerf` options except `onEvent`. */
 export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): StartSerfOptions {
   const { config, network, log, metrics } = parts;
   const reports = new ReportLog((level, component, text) => log.log(level, component, text));

@@ -1,11 +1,11 @@
-/** Finds settings that a program has given where they have no effect. */
+/** Detects settings that would be ignored because they are misnamed or outside `config`. */
 import { warnOfExposure, warnOfMisplacing } from "@x/swim/options/internal";
 import type { AgentConfig } from "../config/agent-config.ts";
 import { fieldKeys } from "../config/config-keys.ts";
 
 const FIELDS = new Set<string>(fieldKeys.map(({ field }) => field));
 
-/** The field of each setting, by the names that it has in files and in `startSerf`. */
+/** Maps configuration file keys and `startSerf` option names to `AgentConfig` fields. */
 const ALIASES = new Map<string, keyof AgentConfig>([
   ...fieldKeys.filter(({ key }) => !FIELDS.has(key)).map(({ key, field }) => [key, field] as const),
   ["name", "nodeName"],
@@ -14,7 +14,7 @@ const ALIASES = new Map<string, keyof AgentConfig>([
   ["keyringPath", "keyringFile"],
 ]);
 
-/** Where each name belongs that a program may give beside `config`. */
+/** Maps each misplaced top-level option to its correct location. */
 const PLACES = new Map(
   [...[...FIELDS].map((field) => [field, field] as const), ...ALIASES].map(([name, field]) => [
     name,
@@ -27,9 +27,9 @@ PLACES.set("logger", "log");
 const KEY_PLACES = ["config.encryptKey", "config.keyringFile"];
 
 /**
- * Warns of each setting that stands beside `config`, or in there under another name, and of an empty key.
+ * Warns about settings outside `config`, misnamed settings inside it, and an empty encryption key.
  *
- * @throws {TypeError} if the only key is a misplaced one.
+ * @throws {TypeError} if a misplaced key would leave the member unencrypted.
  */
 export function checkMisplacedSettings(
   call: string,
@@ -46,7 +46,8 @@ export function checkMisplacedSettings(
     );
   }
   warnOfMisplacing(call, beside, PLACES);
-  // A complete configuration has both fields. A program that names only this one has meant a key.
+  // A caller that passes `encryptKey` without `keyringFile` intends to encrypt, even if the key is
+  // empty. A copy of the default configuration would contain both fields.
   const meansKey =
     key !== undefined || ("encryptKey" in config && config.keyringFile === undefined);
   const protections = {

@@ -1,4 +1,4 @@
-/** Gives an agent its catalogue, and keeps that in a file if the agent has a snapshot. */
+/** Creates an agent's service catalogue, and persists it if the agent has a snapshot path. */
 import type { SerfReport } from "@x/serf";
 import type { LocalSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
@@ -14,10 +14,10 @@ import {
 } from "../services/reader/catalogue-file.ts";
 import { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 
-/** What a member tells its agent. */
+/** A diagnostic report from the Serf or SWIM layer. */
 export type MemberReport = SerfReport | SwimReport;
 
-/** The file of an agent, and what it held at the start. */
+/** The catalogue file's path and its contents at startup. */
 export interface LoadedCatalogue {
   readonly path: string;
   readonly saved: SavedCatalogue | undefined;
@@ -33,7 +33,7 @@ export async function loadSavedCatalogue(
   return { path, saved: await readCatalogueFile(path, { nodeName, log }) };
 }
 
-/** The parts of a running agent that its catalogue follows. */
+/** The agent components that the catalogue depends on. */
 export interface PersistentCatalogueParts {
   readonly serf: LocalSerf;
   readonly config: CompleteAgentConfig;
@@ -66,7 +66,7 @@ export class PersistentCatalogue {
       log,
     });
     this.#file = file;
-    // An agent that has left its cluster, and has no way back, begins a new one.
+    // An agent without seeds starts a new cluster, so it ignores the saved catalogue.
     catalogue.startTracking(readiness.readiness.isToldWhereToJoin ? found.saved : undefined, () =>
       file.noteChange(),
     );

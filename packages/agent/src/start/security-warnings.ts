@@ -1,5 +1,5 @@
 /**
- * Warnings about who can reach an agent. They are logged once, at its start.
+ * Startup warnings about unauthenticated RPC and unencrypted gossip.
  *
  * Source: agent specification §4; RFC 6890 for public addresses.
  */
@@ -8,7 +8,7 @@ import type { AgentLog } from "../log/agent-log.ts";
 import { NetworkList } from "@x/swim/core/internal";
 import { addressBytes } from "@x/swim/wire/internal";
 
-/** The addresses where an agent can be reached. */
+/** The RPC server's address and the protections that are enabled. */
 export interface Exposure {
   /** The IP address the RPC port is bound to. */
   readonly rpcHost: string;
@@ -17,7 +17,7 @@ export interface Exposure {
   readonly isEncrypted: boolean;
 }
 
-/** Networks for special purposes. Routers on the internet do not forward packets to them. */
+/** Special-purpose address ranges, which are not routed on the internet. */
 const SPECIAL_NETWORKS = `
   0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24
   192.0.2.0/24 192.88.99.0/24 192.168.0.0/16 198.18.0.0/15 198.51.100.0/24 203.0.113.0/24 240.0.0.0/4
@@ -45,7 +45,10 @@ export function isPublicAddress(address: string): boolean {
   return !contains(SPECIAL_NETWORKS, address);
 }
 
-/** An IPv4 address that is written as IPv6 counts as IPv4. Node's `BlockList` would delay each start. */
+/**
+ * Whether any of the networks contains the address. IPv4-mapped addresses count as IPv4. Node's
+ * `BlockList` is avoided because it would slow down startup.
+ */
 function contains(networks: string, address: string): boolean {
   const bytes = addressBytes(address);
   return networks
@@ -54,7 +57,7 @@ function contains(networks: string, address: string): boolean {
     .some((network) => new NetworkList([network]).allows(bytes));
 }
 
-/** Tells the operator if messages that are not encrypted may come from anywhere. */
+/** Warns if gossip is unencrypted on a public address, or if encryption is not enforced. */
 export function warnOfUnencryptedGossip(
   serf: RunningSerf,
   config: { readonly encryptVerifyIncoming: boolean },

@@ -1,5 +1,5 @@
 /**
- * Converts the error of a failed start to the reference's text.
+ * Translates startup errors into HashiCorp Serf's messages.
  *
  * Source: agent specification §2 (after `Starting Serf agent...`).
  */
@@ -9,7 +9,7 @@ import { joinHostPort } from "@x/swim/address/internal";
 import type { ResolvedAddress } from "../config/agent-network.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 
-/** The text, and the configuration value that caused the error, if there is one. */
+/** An error message and, if known, the setting that caused the error. */
 export interface StartupFailure {
   readonly text: string;
   readonly field?: keyof AgentConfig;
@@ -17,7 +17,7 @@ export interface StartupFailure {
 
 const MEMBERLIST = "Failed to create memberlist: ";
 
-/** The configuration field for the code of a `SerfError`, or for the option that a `RangeError` is about. */
+/** Maps a `SerfError` code, or the option named by a `RangeError`, to the setting at fault. */
 const BLAMED_FIELDS: Readonly<Record<string, keyof AgentConfig>> = {
   "tags-too-large": "tags",
   "invalid-name": "nodeName",

@@ -1,10 +1,10 @@
-/** Tells a program of the settings that `Agent.start` has accepted, but that nothing uses. */
+/** Warns about settings that were passed to `Agent.start` but never take effect. */
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { AgentStartOptions } from "./agent-defaults.ts";
 
 type Field = keyof CompleteAgentConfig;
 
-/** The settings that wait for a further call. */
+/** Settings that take effect only when the application calls the given method. */
 const CALLS = {
   discover: "startDiscovery()",
   startJoin: "startJoin()",
@@ -21,7 +21,7 @@ const TOKENS = {
   servicesToken: ["servicesToken", "servicesTokenFile"],
 } as const;
 
-/** How long a program has to make those calls. */
+/** How long the application has to make the calls in `CALLS` before a warning is emitted. */
 const CALL_WAIT_MS = 1_000;
 
 /** The unused settings of one agent. */
@@ -30,7 +30,7 @@ export class UnusedSettings {
   #isSet: (field: Field) => boolean = () => false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** Warns at once of what no call can start, and later of the calls that have not come. */
+  /** Warns immediately about unsupported settings, and after a delay about missing start calls. */
   watch(config: CompleteAgentConfig, { log, metrics }: AgentStartOptions): void {
     const isSet = (field: Field): boolean => {
       const value = config[field];
@@ -47,7 +47,10 @@ export class UnusedSettings {
     this.#wait();
   }
 
-  /** @param work - the program may wait for this before its next call. */
+  /**
+   * @param work - pauses the warning timer, since the application may await it before its next
+   * call.
+   */
   noteUsed(field: LaterField, work?: Promise<unknown>): void {
     this.#waiting.delete(field);
     if (work === undefined) return;
@@ -56,7 +59,7 @@ export class UnusedSettings {
     work.then(wait, wait);
   }
 
-  /** A token of the configuration protects nothing unless the RPC server gets it. */
+  /** Warns about tokens that are configured but were not passed to `startRpc`. */
   noteRpc(tokens: { readonly authKey: string; readonly servicesToken?: string }): void {
     const unused = [
       ...(tokens.authKey ? [] : TOKENS.authKey),

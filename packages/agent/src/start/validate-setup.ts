@@ -1,8 +1,8 @@
 /**
- * Finds what `Agent.start` and `startRpc` would refuse, without starting anything.
+ * Dry run of `Agent.start` and `startRpc`: finds their errors without starting anything.
  *
- * A start stops at its first fault. Here each setting is tried by itself, with the code of a start,
- * so that all faults are found at once.
+ * A real startup stops at the first error. This file runs the same validation code on each setting
+ * separately, so that it can report all errors together.
  */
 import { resolveSerfOptions, type SerfOptionsInput } from "@x/serf";
 import { Base64Error, decodeBase64 } from "@x/serf/internal";
@@ -21,21 +21,21 @@ type Check = (config: CompleteAgentConfig) => unknown;
 
 const quiet = (): void => {};
 
-/** Each is skipped if its setting is an empty text. */
+/** The check for each setting. A setting whose value is an empty string is not checked. */
 const CHECKS: readonly (readonly [keyof AgentConfig, Check])[] = [
   [
     "nodeName",
     (config) => member({ name: config.nodeName, validateNames: config.validateNodeNames }),
   ],
   ["protocol", ({ protocol }) => member({ protocolVersion: protocol })],
-  // A negative limit is a fault of the configuration itself.
+  // Configuration validation already reports a negative limit.
   [
     "userEventSizeLimit",
     (config) => member({ userEventSizeLimit: Math.max(0, config.userEventSizeLimit) }),
   ],
   ["label", ({ label }) => member({}, label)],
   ["tags", ({ tags }) => member({ tags })],
-  // A start shortens drains that do not fit.
+  // Drain tags are excluded, because startup shortens them if they exceed the size limit.
   [
     "tagsFile",
     async (config) =>
@@ -51,9 +51,9 @@ const CHECKS: readonly (readonly [keyof AgentConfig, Check])[] = [
 ];
 
 /**
- * Reads the agent's files, and changes none.
+ * Validates the agent's settings and files without modifying anything.
  *
- * @throws {AggregateError} with an `AgentError` for each fault.
+ * @throws {AggregateError} with an `AgentError` for each problem.
  */
 export async function checkSetup(given: AgentConfig): Promise<void> {
   const config = completeConfig(given);
@@ -70,7 +70,7 @@ export async function checkSetup(given: AgentConfig): Promise<void> {
   if (faults.length > 0) throw new AggregateError(faults, "the agent would not start");
 }
 
-/** Checks some options of a member, beside others that are valid. */
+/** Validates the given member options, using valid placeholders for the other options. */
 function member(options: Partial<Omit<SerfOptionsInput, "swim">>, label = ""): void {
   const advertiseEndpoint = { address: "127.0.0.1", port: 7946 };
   resolveSerfOptions({ name: "valid", ...options, swim: { advertiseEndpoint, label } });
@@ -80,7 +80,7 @@ function checkKey(text: string): void {
   try {
     Keyring.create([], decodeBase64(text));
   } catch (error) {
-    // That is a fault of the configuration itself.
+    // Configuration validation already reports invalid base64.
     if (error instanceof Base64Error) return;
     const message = "key size must be 16, 24 or 32 bytes. 'serf keygen' generates a valid key";
     throw new Error(`Invalid encryption key: ${message}`, { cause: error });
@@ -95,6 +95,6 @@ async function checkWritable(path: string): Promise<void> {
 async function checkRpcAddress(address: string): Promise<void> {
   const unix = parseUnixAddress(address);
   if (unix === undefined) parsePort(splitHostPort(address).port);
-  // On Windows it is a named pipe, which needs no folder.
+  // Windows uses a named pipe, which needs no writable directory.
   else if (process.platform !== "win32") await checkWritable(unix.path);
 }

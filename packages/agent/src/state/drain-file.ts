@@ -1,8 +1,9 @@
 /**
- * The file `SNAPSHOT.drain`: the drains that are tags, in the format of a tags file.
+ * The `SNAPSHOT.drain` file, which persists drain tags in the format of a tags file.
  *
- * A tags file has them too, but an agent may get or lose its tags file at any restart. So one further
- * key names the last tags file, and says which of the two is right. Earlier releases skip that key.
+ * Drains are also stored in the tags file, but the operator may add or remove that file between
+ * restarts. An extra key (`copy_of` or `newer_than`) therefore records the last tags file's path
+ * and which file takes precedence. Earlier releases ignore the extra key.
  */
 import type { Tags } from "@x/serf";
 import { isDrainTag, tagsWhere } from "@x/services/internal";
@@ -13,14 +14,16 @@ export interface DrainFile {
   readonly drains: Tags;
   /** The path of the last tags file, if there was one. */
   readonly tagsPath?: string | undefined;
-  /** That file had the same drains. If they differ now, it was changed later. */
+  /**
+   * Whether the tags file had the same drains. If so, any difference means the tags file is newer.
+   */
   readonly isCopy: boolean;
 }
 
-/** What a missing file holds. */
+/** The value used when the file does not exist. */
 export const NO_DRAIN_FILE: DrainFile = { drains: {}, isCopy: false };
 
-/** @throws as `parseTags`. */
+/** @throws the same errors as `parseTags`. */
 export function parseDrainFile(text: string): DrainFile {
   const { copy_of: copyOf, newer_than: newerThan, ...tags } = parseTags(text);
   const drains = tagsWhere(tags, isDrainTag);
@@ -29,13 +32,13 @@ export function parseDrainFile(text: string): DrainFile {
 
 /** @returns `undefined` if there should be no file. */
 export function formatDrainFile({ drains, tagsPath, isCopy }: DrainFile): string | undefined {
-  // Also without a drain, since the tags file may still have one that has ended.
+  // Write the file even if there are no drains, to override a stale drain in the tags file.
   if (tagsPath !== undefined && !isCopy) return formatTagsFile({ ...drains, newer_than: tagsPath });
   if (Object.keys(drains).length === 0) return undefined;
   return formatTagsFile(tagsPath === undefined ? drains : { ...drains, copy_of: tagsPath });
 }
 
-/** The tags of the tags file at this path, with the drains that last. */
+/** Merges the saved drains into `tags`, which were read from the tags file at `path`. */
 export function withSavedDrains(tags: Tags, path: string, file: DrainFile): Tags {
   if (file.tagsPath !== path) return { ...tags, ...file.drains };
   return file.isCopy ? tags : { ...tagsWhere(tags, (tag) => !isDrainTag(tag)), ...file.drains };

@@ -1,21 +1,23 @@
-/** A small file that should always hold the newest version of something. */
+/** Keeps a small state file up to date, coalescing writes and retrying failures. */
 import { errnoText, removeFile, replaceFile } from "@x/serf/node/internal";
 
-/** Only the agent's account may read it, since it may hold secrets. */
+/** State files may contain secrets, so only their owner can read them. */
 const NEW_FILE_MODE = 0o600;
-/** A write that has failed is repeated after this time. */
+/** The delay before a failed write is retried. */
 const RETRY_MS = 2_000;
 
 /** The file, and where its content comes from. */
 export interface StateFileWriterOptions {
   readonly path: string;
-  /** The text that it should hold now; `undefined` = there should be no file. */
+  /** Returns the desired contents, or `undefined` if the file should be removed. */
   readonly content: () => string | undefined;
-  /** A text that means the same as no file, for a file that cannot be removed. */
+  /** The contents to write instead if the file cannot be removed. */
   readonly empty: string;
-  /** What it holds at first. */
+  /** The file's initial contents. */
   readonly written: string | undefined;
-  /** Gets the system's words when writes begin to fail, and `undefined` when one has succeeded again. */
+  /**
+   * Called with the system error message when writes start failing, and `undefined` on recovery.
+   */
   readonly onFault: (fault: string | undefined) => void;
 }
 
@@ -36,12 +38,15 @@ export class StateFileWriter {
     this.#written = options.written;
   }
 
-  /** Why the file does not hold the present content; `undefined` if no write has failed. */
+  /** The error message if the last save failed, otherwise `undefined`. */
   get fault(): string | undefined {
     return this.#fault;
   }
 
-  /** Changes during a write share the next one. Never rejects: see `fault`. */
+  /**
+   * Saves the current contents. Calls made during a write are coalesced into the next write. Errors
+   * are reported through `fault` instead of being thrown.
+   */
   save(): Promise<void> {
     return (this.#next ??= this.#enqueue(async () => {
       this.#next = undefined;
@@ -54,19 +59,23 @@ export class StateFileWriter {
     }));
   }
 
-  /** Writes a text before it becomes the content. Call `save` afterwards. @throws the system's error. */
+  /**
+   * Persists a change before it is applied in memory. Call `save` afterwards.
+   *
+   * @throws the system error if the write fails.
+   */
   writeAhead(text: string | undefined): Promise<void> {
     return this.#enqueue(() => this.#write(text));
   }
 
-  /** Tries one last time. */
+  /** Makes a final attempt to save, and stops retrying. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.save();
   }
 
   async #write(text: string | undefined): Promise<void> {
-    // A write that has failed may have left anything.
+    // Skip unchanged contents, unless a failed write has left the file in an unknown state.
     if (text === this.#written && this.#fault === undefined) return;
     if (text === undefined) await removeFile(this.path, this.#options.empty);
     else await replaceFile(this.path, text, NEW_FILE_MODE);

@@ -1,5 +1,5 @@
 /**
- * The file in which the tags of an agent survive a restart.
+ * Reads and formats the tags file, which persists an agent's tags across restarts.
  *
  * Source: agent specification §8.
  */
@@ -26,7 +26,7 @@ export interface TagsFile {
 export async function readTagsFile(path: string): Promise<TagsFile | undefined> {
   let file: DecodedText;
   try {
-    // A pipe would block the start, and could not keep the tags.
+    // Reject special files: a FIFO would block startup and cannot store tags.
     await refuseSpecialFile(path);
     file = readTextFile(path);
   } catch (error) {
@@ -46,11 +46,11 @@ export async function readTagsFile(path: string): Promise<TagsFile | undefined> 
 }
 
 /**
- * Parses the text of a tags file. As in the reference, `null` means no tags, and an empty text if
- * it is the value of a tag.
+ * Parses a tags file. As in HashiCorp Serf, a top-level `null` means no tags, and a `null` tag
+ * value means an empty string.
  *
  * @throws {JsonError} if the text is not JSON.
- * @throws {TagsFileError} if it is not an object with texts as values.
+ * @throws {TagsFileError} if the JSON is not an object with string values.
  */
 export function parseTags(text: string): Record<string, string> {
   const value = readJson(text);

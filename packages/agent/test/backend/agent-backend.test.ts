@@ -48,7 +48,7 @@ const query = {
 };
 
 describe("AgentBackend (agent specification §4)", () => {
-  it("logs a join, and lists all failures in the reference's form", async () => {
+  it("logs a join, and lists all failures in HashiCorp Serf's format", async () => {
     const { backend, serf, lines } = start();
     await backend.join(["a", "b"], { ignoreOldEvents: true });
     serf.failure = new SerfError("join-failed", "no seed answered", {
@@ -67,7 +67,7 @@ describe("AgentBackend (agent specification §4)", () => {
     ]);
   });
 
-  it("joins nobody without asking the cluster", async () => {
+  it("treats a join without addresses as a no-op", async () => {
     const { backend, serf } = start();
 
     expect(await backend.join([], { ignoreOldEvents: true })).toBe(0);
@@ -86,7 +86,7 @@ describe("AgentBackend (agent specification §4)", () => {
     expect(lines()).toEqual(["[INFO] agent.ipc: Graceful leave triggered"]);
   });
 
-  it("counts clients that come in a flood, and still shows what is worse", () => {
+  it("rate-limits client log lines without hiding more severe levels", () => {
     const { backend, log } = start();
     const lines: string[] = [];
     log.ring.subscribe(({ line }) => lines.push(line.slice(20)));
@@ -143,7 +143,7 @@ describe("AgentBackend (agent specification §4)", () => {
     ]);
   });
 
-  it("keeps the names of internal queries for the cluster, except the ping without payload", () => {
+  it("rejects reserved query names, except a ping without a payload", () => {
     const { backend, serf } = start();
 
     expect(() => backend.query({ ...query, name: "_serf_x" })).toThrow(
@@ -157,14 +157,14 @@ describe("AgentBackend (agent specification §4)", () => {
     expect(serf.asked).toEqual([["query", "_serf_ping"]]);
   });
 
-  it("says that an old cluster knows no queries", () => {
+  it("reports that an old cluster does not support queries", () => {
     const { backend, serf } = start();
     serf.failure = new SerfError("query-unsupported", "x");
 
     expect(() => backend.query({ ...query, name: "x" })).toThrow("Feature not supported");
   });
 
-  it("names key operations in the log", async () => {
+  it("logs key operations", async () => {
     const { backend, lines } = start();
 
     await backend.keys.install("k");

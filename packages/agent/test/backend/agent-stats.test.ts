@@ -4,7 +4,7 @@ import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
 import { FakeSerf } from "../support/fake-serf.ts";
 
 describe("AgentStats (CLI specification §5.10)", () => {
-  it("has the groups and keys operators read, all values texts", () => {
+  it("returns the expected groups and keys, with string values", () => {
     const stats = new AgentStats(new FakeSerf()).read([
       ...parseHandlerSpec("user:d=echo one"),
       ...parseHandlerSpec("echo all"),
@@ -28,7 +28,7 @@ describe("AgentStats (CLI specification §5.10)", () => {
     }
   });
 
-  it("follows new tags and new handlers", async () => {
+  it("reflects changed tags and handlers", async () => {
     const serf = new FakeSerf();
     const stats = new AgentStats(serf);
     stats.read([]);

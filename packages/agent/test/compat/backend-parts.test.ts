@@ -51,7 +51,7 @@ it("treats an agent's backend as an instance of AgentBackend, but not of a subcl
 });
 
 describe("the tags of an AgentBackend without changeTags", () => {
-  it("deletes, then sets, and writes the file before it tells the cluster", async () => {
+  it("applies deletions before additions, and writes the file before broadcasting", async () => {
     const { backend, serf, files } = start();
 
     await backend.updateTags({ set: { b: "2", c: "3" }, deleted: ["a", "c"] });
@@ -72,7 +72,7 @@ describe("the tags of an AgentBackend without changeTags", () => {
     expect(lines()).toEqual(["[ERR] agent: Failed to write tags file: disk full"]);
   });
 
-  it("puts the old tags back into the file when the cluster refuses the new ones", async () => {
+  it("rolls the file back when the new tags are rejected", async () => {
     const { backend, serf, files } = start();
     serf.failure = new SerfError(
       "tags-too-large",
@@ -86,7 +86,7 @@ describe("the tags of an AgentBackend without changeTags", () => {
     expect(files).toEqual([{ a: "1", b: "2" }, { a: "1" }]);
   });
 
-  it("loses neither of two changes that come at once", async () => {
+  it("applies both of two concurrent changes", async () => {
     const { backend, serf, files } = start();
 
     await Promise.all([

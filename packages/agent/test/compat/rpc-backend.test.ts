@@ -6,7 +6,7 @@ import type { RpcClient } from "../../src/rpc/client/rpc-client.ts";
 import { startRpcServer } from "../../src/compat/rpc-server.ts";
 import { member, ScriptedBackend } from "../support/scripted-backend.ts";
 
-/** What the first release did not ask of a backend. */
+/** The backend members that the first release did not require. */
 const LATER = [
   "runningAgent",
   "operator",
@@ -33,7 +33,7 @@ async function serve(more: Partial<RpcBackend> = {}): Promise<[RpcClient, Script
 }
 
 describe("a backend of the first release", () => {
-  it("answers the reference's commands, with the members that it has now", async () => {
+  it("serves HashiCorp Serf's commands with the current member list", async () => {
     const [client, backend] = await serve();
     expect(await client.members()).toEqual([]);
     backend.memberList = [member("web-1")];
@@ -44,7 +44,7 @@ describe("a backend of the first release", () => {
     expect(backend.calls).toEqual([["userEvent", "deploy", [], { coalesce: false }]]);
   });
 
-  it("does not have our own commands", async () => {
+  it("reports our extension commands as unsupported", async () => {
     const [client] = await serve();
 
     const answers = [
@@ -61,7 +61,7 @@ describe("a backend of the first release", () => {
 });
 
 describe("a backend whose services cannot remove a check", () => {
-  it("refuses that, and makes the other calls", async () => {
+  it("rejects check removal, and still serves the other calls", async () => {
     const { deregisterCheck: _, ...services } = forwardedCalls(() => Promise.resolve() as never);
     const [client] = await serve({ services });
 

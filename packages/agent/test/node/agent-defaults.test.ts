@@ -5,7 +5,7 @@ import { connectRpc } from "../../src/rpc/client/index.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
-it("starts with a part of a configuration, logs to standard error, and stops when a client asks", async () => {
+it("starts with a partial configuration, logs to standard error, and stops on request", async () => {
   const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   const agent = await Agent.start({ config: { bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0" } });
   await agent.startRpc("");
@@ -19,7 +19,7 @@ it("starts with a part of a configuration, logs to standard error, and stops whe
   expect(written.mock.calls.join()).toContain("[INFO] agent: Serf agent starting");
 });
 
-it("names a log level that does not exist", async () => {
+it("rejects an unknown log level", async () => {
   const start = Agent.start({ config: { bind: "127.0.0.1:0", logLevel: "loud" } });
 
   await expect(start).rejects.toThrow(
@@ -27,7 +27,7 @@ it("names a log level that does not exist", async () => {
   );
 });
 
-it("warns of the settings that nothing uses, and not of those that a later call has started", async () => {
+it("warns about unused settings, except those applied by a later call", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   const config = {
     bind: "127.0.0.1:0",

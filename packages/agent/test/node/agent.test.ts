@@ -101,7 +101,7 @@ describe("Agent", () => {
     expect(output("deploy")).toBe(`v1\ndeploy 127.0.0.1 ${port}\n`);
   });
 
-  it("warns at its start who can use it without a token, and read what it sends", async () => {
+  it("logs security warnings at startup", async () => {
     const encryptKey = "YWFhYWFhYWFhYWFhYWFhYQ==";
     const warned = async (change: Partial<AgentConfig>, token: string): Promise<string[]> => {
       const { agent, lines } = await start(change);
@@ -116,7 +116,7 @@ describe("Agent", () => {
     expect(await warned({ encryptKey }, "secret")).toEqual([]);
   });
 
-  it("completes a configuration, and names a field of the wrong type", async () => {
+  it("applies configuration defaults, and reports a field of the wrong type", async () => {
     const { agent } = await start({ label: undefined, httpPort: 80 } as object);
 
     expect(agent.config.label).toBe("");
@@ -143,7 +143,7 @@ describe("Agent", () => {
     expect(lines()).toContain("[INFO] agent: requesting graceful leave from Serf");
   });
 
-  it("leaves SERF_RPC_ADDR to the operator, as the reference does", async () => {
+  it("does not override SERF_RPC_ADDR, like HashiCorp Serf", async () => {
     const { agent } = await start({
       eventHandlers: [`user:deploy=echo "$SERF_RPC_ADDR" >${join(folder, "address")}`],
     });
@@ -178,7 +178,7 @@ describe("Agent", () => {
     },
   );
 
-  it("leaves once, however often it is asked, and closes once", async () => {
+  it("makes leave and close idempotent", async () => {
     const { agent, lines } = await start();
 
     await Promise.all([agent.leave(), agent.leave()]);
@@ -201,7 +201,7 @@ describe("Agent", () => {
     expect(second.lines()).toContain(`[INFO] agent: Restored 1 tag(s) from ${tagsFile}`);
   });
 
-  it("starts from a keyring file: the first key is the one it writes with", async () => {
+  it("uses the first key of the keyring file as the primary key", async () => {
     const path = join(folder, "ring.json");
     const keys = ["YWFhYWFhYWFhYWFhYWFhYQ==", "YmJiYmJiYmJiYmJiYmJiYg=="];
     writeFileSync(path, JSON.stringify(keys));
@@ -216,7 +216,7 @@ describe("Agent", () => {
     expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(keys.toReversed());
   });
 
-  it("takes handlers and tags from a reload, but not what needs a restart", async () => {
+  it("reloads handlers and tags, but not settings that need a restart", async () => {
     const { agent } = await start({ tags: { a: "1" } });
     const config = {
       ...agent.config,
@@ -237,7 +237,7 @@ describe("Agent", () => {
     });
   });
 
-  it("keeps the tags of the file over a reload", async () => {
+  it("keeps the tags from the tags file across a reload", async () => {
     const tagsFile = join(folder, "tags.json");
     writeFileSync(tagsFile, '{"kept": "yes"}');
     const { agent } = await start({ tagsFile });
@@ -248,7 +248,7 @@ describe("Agent", () => {
     expect(JSON.parse(readFileSync(tagsFile, "utf8"))).toEqual({ kept: "yes" });
   });
 
-  it("names the RPC port if it is in use, and opens none if RPC is disabled", async () => {
+  it("reports an RPC port that is in use, and does not listen if RPC is disabled", async () => {
     const blocker = createServer();
     await new Promise<void>((resolve) => blocker.listen(0, "127.0.0.1", resolve));
     const { port } = blocker.address() as { port: number };
@@ -288,7 +288,7 @@ describe("Agent", () => {
       { snapshotPath: "/nonexistent/snap" },
       "Failed to setup snapshot: failed to open snapshot: open /nonexistent/snap: no such file or directory",
     ],
-  ])("refuses %j in the reference's words", async (change, text) => {
+  ])("rejects %j with HashiCorp Serf's message", async (change, text) => {
     await expect(start(change)).rejects.toThrow(
       expect.objectContaining({ name: "AgentError", message: text }) as Error,
     );

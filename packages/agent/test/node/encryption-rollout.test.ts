@@ -38,7 +38,7 @@ function aliveCount(agent: Agent): number {
 }
 
 describe("docs/encryption.md", () => {
-  it("turns encryption on in a running cluster: each agent finds the others at every step", async () => {
+  it("keeps a running cluster connected at every step of enabling encryption", async () => {
     const encryptKey = "YWFhYWFhYWFhYWFhYWFhYQ==";
     const steps: readonly Partial<AgentConfig>[] = [
       { encryptKey, encryptVerifyIncoming: false, encryptVerifyOutgoing: false },
@@ -74,7 +74,7 @@ describe("docs/encryption.md", () => {
     );
   });
 
-  it("keeps clusters with other labels apart, and says what may be wrong", async () => {
+  it("isolates clusters with different labels, and suggests the cause", async () => {
     const blue = await start("blue", { label: "blue" });
     const red = await start("red", { label: "red" });
     const sky = await start("sky", { label: "blue" });

@@ -1,7 +1,7 @@
 /**
- * Our client against the reference's agent, if there is one on this machine.
+ * Tests our RPC client against a real HashiCorp Serf agent.
  *
- * Without a `serf` in the path this is skipped, loudly; in CI that is a failure.
+ * If `serf` is not on the PATH, these tests are skipped with a warning, which fails CI.
  */
 import { spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
@@ -51,7 +51,7 @@ async function startAgent(): Promise<void> {
   throw new Error("the reference's agent did not start within ten seconds");
 }
 
-describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
+describe.skipIf(!hasSerf)("RpcClient against HashiCorp Serf's agent", () => {
   beforeAll(startAgent);
   afterAll(async () => {
     if (agent.exitCode === null && agent.signalCode === null) {
@@ -62,19 +62,19 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     await client.close();
   });
 
-  it("does not know the agent's readiness, and keeps its connection", async () => {
+  it("returns no readiness, and keeps its connection", async () => {
     expect(await client.readiness()).toBeUndefined();
     expect(await client.members()).toHaveLength(1);
   });
 
-  it("is refused without the key and with a wrong one", async () => {
+  it("is rejected if the token is missing or wrong", async () => {
     await using none = await connectRpc({ address });
 
     await expect(none.members()).rejects.toMatchObject({
       code: "remote",
       message: "Authentication required",
     });
-    // With a body the reference refuses twice; the second refusal belongs to nobody.
+    // HashiCorp Serf rejects a request with a body twice, and the second rejection matches no call.
     await expect(none.coordinate("real")).rejects.toThrow("Authentication required");
     await expect(none.stats()).rejects.toThrow("Authentication required");
     await expect(connectRpc({ address, authKey: "nope" })).rejects.toThrow(
@@ -114,7 +114,7 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     expect((await client.members())[0]?.tags).toEqual({ dc: "east" });
   });
 
-  it("sends a user event and hears it", async () => {
+  it("sends and receives a user event", async () => {
     const payload = Uint8Array.from({ length: 256 }, (_, index) => index);
     const events = client.events("user:bin");
     await events.ready;
@@ -135,7 +135,7 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     );
   });
 
-  it("asks a query, hears it, answers it, and gets the answer", async () => {
+  it("sends a query, responds to it, and receives the response", async () => {
     const asked = client.events("query");
     await asked.ready;
     const query = client.query({ name: "load", ack: true, timeoutMs: 1000 });
@@ -164,7 +164,7 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     );
   });
 
-  it("reads the log from its backlog on", async () => {
+  it("streams the log, starting with the backlog", async () => {
     for await (const line of client.monitor("debug")) {
       expect(line).toMatch(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d \[\w+\] /);
       break;
@@ -201,7 +201,7 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     expect(await client.coordinate("nobody")).toBeUndefined();
   });
 
-  it("is told why a join failed", async () => {
+  it("reports why a join failed", async () => {
     const port = await freePort();
 
     await expect(client.join([`127.0.0.1:${port}`])).rejects.toMatchObject({
@@ -214,7 +214,7 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     await client.forceLeave("nobody");
   });
 
-  it("loses its connection when the reference dislikes an expression, and says so", async () => {
+  it("reports the disconnect when HashiCorp Serf rejects a regular expression", async () => {
     await using own = await connectRpc({ address, authKey: AUTH_KEY });
 
     await expect(own.membersFiltered({ name: "(" })).rejects.toMatchObject({

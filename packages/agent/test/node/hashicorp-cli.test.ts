@@ -1,9 +1,9 @@
 /**
- * The reference's command line against our server: the recorded invocations, over a scripted agent
- * that says what the recorded one said. Exit code and output must be those recorded, but for the
- * order within maps, which the reference prints as it comes.
+ * Runs HashiCorp Serf's CLI against our RPC server, with a scripted backend that reproduces a
+ * recorded agent. The exit code and output must match the recording, except for map order, which
+ * HashiCorp Serf does not fix.
  *
- * Without a `serf` in the path this is skipped, loudly; in CI that is a failure.
+ * If `serf` is not on the PATH, these tests are skipped with a warning, which fails CI.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -28,12 +28,12 @@ const invocations = conversations.filter(
   ({ source, name }) => source === "cli" && !endless.has(name),
 );
 
-/** What was printed, whatever order a map was printed in. */
+/** Normalises output so that map order does not affect comparisons. */
 function withoutOrder(printed: string): string[] {
   return printed.split(/[\s,]+/).toSorted();
 }
 
-describe.skipIf(!hasSerf)("the reference's command line against our server", () => {
+describe.skipIf(!hasSerf)("HashiCorp Serf's command line against our server", () => {
   it.each(invocations.map((conversation) => [conversation.name, conversation] as const))(
     "prints for %s what was recorded",
     async (name, conversation) => {

@@ -24,7 +24,7 @@ function count({ log }: RunningAgent, text: string): number {
 }
 
 describe("retry_join", () => {
-  it("goes on after reaching only the agent itself, which is no failed attempt", async () => {
+  it("keeps retrying after reaching only itself, without counting a failed attempt", async () => {
     const [port, later] = [await freePort(), await freePort()];
     const retryJoin = [`127.0.0.1:${port}`, `127.0.0.1:${later}`];
     const first = await agents.start("first", { retryJoin, retryMaxAttempts: 1 }, port);
@@ -88,7 +88,7 @@ describe("retry_join", () => {
     ]);
   });
 
-  it("takes a new list at once after a reload, and only its new addresses after a join", async () => {
+  it("tries a reloaded seed list immediately, and only the new seeds if already joined", async () => {
     const [right, added] = await Promise.all([agents.start("right"), agents.start("added")]);
     const retryJoin = [`127.0.0.1:${await freePort()}`];
     const member = await agents.start("member", { retryJoin, retryIntervalMs: HOUR_MS });
@@ -107,12 +107,12 @@ describe("retry_join", () => {
     expect(tried).toEqual([...retryJoin, right.address, added.address]);
   });
 
-  it("keeps waiting for an interval of a month, instead of trying without a pause", async () => {
+  it("honours a one-month interval instead of overflowing the timer", async () => {
     const retryJoin = [`127.0.0.1:${await freePort()}`];
     const member = await agents.start("member", { retryJoin, retryIntervalMs: 30 * 24 * HOUR_MS });
     await until("the first attempt", () => count(member, "Join failed") > 0);
 
-    // Node's own timer would fire in the next turn.
+    // An overflowed `setTimeout` would fire almost immediately.
     for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate);
 
     expect(count(member, "Joining cluster")).toBe(1);

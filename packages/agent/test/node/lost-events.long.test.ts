@@ -1,4 +1,4 @@
-/** An event that the agent drops for somebody who is too slow is in the log, and in `serf.lost_events`. */
+/** Events dropped for a slow consumer must be logged and counted in `serf.lost_events`. */
 import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { Agent } from "../../src/agent.ts";
@@ -38,7 +38,7 @@ async function start(eventHandlers: readonly string[]) {
 it("counts the events that a slow script does not get", async () => {
   const { log, lostCount, send } = await start(["user=sleep 5"]);
 
-  // One runs, and the queue is full.
+  // One handler is running, and the queue behind it is full.
   send(1 + HANDLER_QUEUE_LIMIT + 7, 0);
 
   await until("all were delivered", () => lostCount() >= 7);

@@ -23,8 +23,8 @@ function snapshotWith(file: string, members: Readonly<Record<string, string>>): 
   return join(folder, file);
 }
 
-describe("the readiness of an agent", () => {
-  it("is given at once if the agent was told nothing", async () => {
+describe("agent readiness", () => {
+  it("is ready immediately without seeds", async () => {
     const { agent } = await agents.start("alone");
 
     expect(agent.readiness).toEqual({
@@ -39,7 +39,7 @@ describe("the readiness of an agent", () => {
     });
   });
 
-  it("begins when the agent has met another member, and is the same over RPC", async () => {
+  it("is ready after finding a peer, and reports the same over RPC", async () => {
     const address = `127.0.0.1:${await freePort()}`;
     const { agent, address: own } = await agents.start("balancer", { retryJoin: [address] });
     const changes: boolean[] = [];
@@ -62,7 +62,7 @@ describe("the readiness of an agent", () => {
     expect(changes).toEqual([true]);
   });
 
-  it("is that of its member: at once if it is its only seed, and not before a join otherwise", async () => {
+  it("is ready immediately if it is its own only seed, and otherwise waits for a join", async () => {
     const port = await freePort();
     const own = `127.0.0.1:${port}`;
     const lone = await agents.start("lone", { retryJoin: [own] }, port);
@@ -76,7 +76,7 @@ describe("the readiness of an agent", () => {
     expect([waiting.agent.readiness.isReady, waiting.agent.serf.isReady]).toEqual([false, false]);
   });
 
-  it("forgets a failure at a second address of a seed when a join by hand succeeds there", async () => {
+  it("clears the failure at a seed's second address after a successful manual join", async () => {
     const port = await freePort();
     const address = `127.0.0.1:${port}`;
     const { agent } = await agents.start(WEB, { retryJoin: [address], retryIntervalMs: 3_600_000 });
@@ -98,7 +98,7 @@ describe("the readiness of an agent", () => {
   it("is unknown to a client of an older agent, and the client keeps its connection", async () => {
     const { agent } = await agents.start("older");
     await agent.startRpc("");
-    // It misspells the command, so that the agent closes the connection as an older one does.
+    // Misspell the command, so that the agent disconnects as an older release would.
     const proxy = createServer((socket) => {
       const onward = connect(agent.rpcPort ?? 0, "127.0.0.1");
       socket.on("data", (bytes) =>
@@ -116,7 +116,7 @@ describe("the readiness of an agent", () => {
     expect(await client.members()).toHaveLength(1);
   });
 
-  it("says for each address why it cannot be joined", async () => {
+  it("reports for each address why it cannot be joined", async () => {
     const port = await freePort();
     const [keyed, plain, labelled] = await Promise.all([
       agents.start("keyed", { encryptKey: OTHER_KEY }),
@@ -143,7 +143,7 @@ describe("the readiness of an agent", () => {
     ]);
   });
 
-  it("comes with a warning after ready_timeout, and stays in doubt only if an address is silent", async () => {
+  it("is ready with a warning after ready_timeout, and sets isInDoubt only if a seed is unresponsive", async () => {
     const port = await freePort();
     const silent = [`127.0.0.1:${await freePort()}`];
     const first = await agents.start(
@@ -160,7 +160,7 @@ describe("the readiness of an agent", () => {
     expect(cutOff.log()).toContain("[WARN] agent: Ready without a cluster after 30ms");
   });
 
-  it("names the members of the snapshot until they return or are forced to leave, also after a restart", async () => {
+  it("lists snapshot members as missing until they rejoin or are forced to leave, across restarts", async () => {
     const seed = await agents.start("seed");
     const gone = `127.0.0.1:${await freePort()}`;
     const known = { seed: seed.address, [WEB]: gone, db: gone, cache: gone };
@@ -184,7 +184,7 @@ describe("the readiness of an agent", () => {
     expect(second.agent.readiness.isReady).toBe(false);
   });
 
-  it("gives up a missing member after reconnect_timeout, but not before it has met its cluster", async () => {
+  it("expires a missing member after reconnect_timeout, but only after reaching the cluster", async () => {
     const seed = await agents.start("seed");
     const snapshotPath = snapshotWith("timeout", { [WEB]: `127.0.0.1:${await freePort()}` });
     const settings = { snapshotPath, reconnectTimeoutMs: 1, readyTimeoutMs: 100 };
@@ -200,7 +200,7 @@ describe("the readiness of an agent", () => {
     expect(next.agent.readiness.missingMembers.map(({ name }) => name)).toEqual(["seed"]);
   });
 
-  it("misses a member that only its catalogue file has, and so does the doctor", async () => {
+  it("reports a member known only from the catalogue file as missing, as does the doctor", async () => {
     const [seed, web] = [await agents.start("seed"), await agents.start(WEB)];
     const snapshotPath = snapshotWith("lost", {});
     const first = await agents.start("balancer", { snapshotPath, startJoin: [web.address] });
@@ -215,7 +215,7 @@ describe("the readiness of an agent", () => {
     );
   });
 
-  it("misses nobody of the image that it has started from, and takes them out of its files", async () => {
+  it("discards members inherited from a machine image instead of reporting them missing", async () => {
     const [seed, web] = [await agents.start("seed"), await agents.start(WEB)];
     const snapshotPath = snapshotWith("image", { "only-here": `[::1]:${await freePort()}` });
     const builder = await agents.start("builder", { snapshotPath, startJoin: [web.address] });

@@ -16,7 +16,7 @@ it("the README's program is plain JavaScript, and follows an agent", async () =>
     /#region first-program\n([\s\S]*?)\/\/ #endregion/.exec(readFileSync(program, "utf8")) ?? [];
   const [, shown] = /```js\n([\s\S]*?)```/.exec(readFileSync(path("README.md"), "utf8")) ?? [];
   expect(shown).toBe(region);
-  // This Node.js reads it without a compiler.
+  // Node must be able to run the example without a compiler.
   execFileSync(process.execPath, ["--check", program]);
 
   const agent = await Agent.start({
@@ -40,7 +40,7 @@ it("the README's program is plain JavaScript, and follows an agent", async () =>
     let output = "";
     child.stdout.on("data", (chunk: Buffer) => void (output += chunk.toString()));
     child.stderr.on("data", (chunk: Buffer) => void (output += chunk.toString()));
-    // Until it listens, it hears nothing.
+    // The example misses any event sent before it has subscribed.
     await until("the program ends", () => {
       agent.backend.userEvent("enough", new TextEncoder().encode("thanks"), { coalesce: false });
       return child.exitCode !== null;

@@ -44,7 +44,7 @@ describe("RpcClient commands", () => {
     expect(await client.membersFiltered({ tags: { role: "w.b" } })).toHaveLength(1);
   });
 
-  it("gets the reason for a bad expression and may go on (RPC specification §15)", async () => {
+  it("reports an invalid expression and stays connected (RPC specification §15)", async () => {
     await expect(client.membersFiltered({ name: "(" })).rejects.toMatchObject({
       code: "remote",
       message: "Failed to compile regex: error parsing regexp: missing closing ): `^($`",
@@ -52,7 +52,7 @@ describe("RpcClient commands", () => {
     expect(await client.members()).toEqual([]);
   });
 
-  it("brings every command to the agent", async () => {
+  it("delivers every command to the agent", async () => {
     expect(await client.join(["a:1", "[::1]:2"], { replay: true })).toBe(2);
     await client.forceLeave("gone", { prune: true });
     await client.userEvent("deploy", Uint8Array.of(1), { coalesce: true });
@@ -74,7 +74,7 @@ describe("RpcClient commands", () => {
     ]);
   });
 
-  it("tells keys, and failures of members without failing itself", async () => {
+  it("returns keys and per-member failures without throwing", async () => {
     backend.script.keys = () =>
       Promise.resolve(
         keyOutcome({
@@ -95,7 +95,7 @@ describe("RpcClient commands", () => {
     });
   });
 
-  it("fails with the agent's text, verbatim, and only that call", async () => {
+  it("fails only the rejected call, with the agent's message verbatim", async () => {
     backend.script.userEvent = () => {
       throw new Error("user event exceeds configured limit of 512 bytes before encoding");
     };
@@ -120,7 +120,7 @@ describe("RpcClient commands", () => {
     expect(await client.coordinate("b")).toBeUndefined();
   });
 
-  it("does not wait for a long command to answer a short one (RPC specification §15)", async () => {
+  it("does not block a fast command behind a slow command (RPC specification §15)", async () => {
     let finish: (contacted: number) => void = () => {};
     backend.script.join = () => new Promise((resolve) => (finish = resolve));
     const joining = client.join(["dead-host"]);
@@ -186,14 +186,14 @@ describe("RpcClient streams", () => {
     expect(collected).toEqual([]);
   });
 
-  it("fails both ready and iteration when the agent refuses", async () => {
+  it("fails both ready and iteration when the agent rejects", async () => {
     const events = client.events("nonsense");
 
     await expect(events.ready).rejects.toThrow("Invalid event filter");
     await expect(events[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: "remote" });
   });
 
-  it("drops and counts what a slow reader leaves, to a stated limit", async () => {
+  it("drops and counts items beyond a slow consumer's buffer limit", async () => {
     const events = client.events("*", { bufferLimit: 2 });
     await events.ready;
     for (let index = 0; index < 5; index += 1) backend.emit(userEvent(`${index}`));
@@ -254,7 +254,7 @@ describe("RpcClient streams", () => {
 });
 
 describe("RpcClient and a connection that ends", () => {
-  it("fails waiting calls and streams when the agent goes", async () => {
+  it("fails pending calls and streams when the agent disconnects", async () => {
     backend.script.join = () => new Promise(() => {});
     const joining = client.join(["a"]);
     const events = client.events();
@@ -276,7 +276,7 @@ describe("RpcClient and a connection that ends", () => {
     });
   });
 
-  it("ends its streams without a failure when it closes itself", async () => {
+  it("ends its streams without an error when closed locally", async () => {
     const events = client.events();
     await events.ready;
     const waiting = events[Symbol.asyncIterator]().next();
@@ -312,11 +312,11 @@ describe("connectRpc", () => {
     ],
     ["127.0.0.1:nope", "dial tcp: lookup tcp/nope: unknown port"],
     ["127.0.0.1:70000", "dial tcp: address 70000: invalid port"],
-  ])("refuses the address %j in the reference's words", async (address, message) => {
+  ])("rejects the address %j with HashiCorp Serf's message", async (address, message) => {
     await expect(connectRpc({ address })).rejects.toMatchObject({ code: "dial-failed", message });
   });
 
-  it("tells a refused connection in the reference's words", async () => {
+  it("reports a refused connection with HashiCorp Serf's message", async () => {
     const address = await listen(() => {});
     await new Promise((resolve) => listener?.close(resolve));
 
@@ -354,7 +354,7 @@ describe("connectRpc", () => {
     let count = 0;
     const address = await listen((write) => {
       count += 1;
-      // Members that are a number.
+      // The response has a number in place of the member list.
       write(
         count === 1
           ? "82a54572726f72a0a353657101"

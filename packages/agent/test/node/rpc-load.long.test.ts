@@ -1,10 +1,9 @@
 /**
- * 200 clients with an event stream each, half of which never read, while 10,000 events flow; and
- * one more client that asks all the while.
+ * Publishes 10,000 events to 200 streaming clients, half of which never read, while another client
+ * keeps sending requests.
  *
- * The bound: a client that does not read costs its socket's buffer, 64 KiB of frames and one frame
- * more, and 512 references to events it shares with all others: 100 of them about 7 MiB. 16 MiB
- * over the server at rest is the stated bound for the whole.
+ * A stalled client costs its socket buffer, 64 KiB of frames plus one frame, and 512 references to
+ * shared events. That is about 7 MiB for 100 clients. The test allows 16 MiB above the idle server.
  */
 import { fork } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
@@ -25,7 +24,7 @@ const MEMORY_BOUND_BYTES = 16 * 1024 * 1024;
 /** Response headers without an error, for sequence numbers below 128. */
 const HEADER_BYTES = 13;
 
-/** Clients in a process of their own, so that their memory is not the server's. */
+/** Runs the clients in a child process, so that their memory is not counted as the server's. */
 const clientProgram = new URL("../support/rpc-load-clients.mjs", import.meta.url);
 
 interface ClientReport {
@@ -39,7 +38,7 @@ async function ask(child: ChildProcess, message: string): Promise<ClientReport> 
   return answer;
 }
 
-/** Waits until the clients have come so far. */
+/** Waits until the clients have made the given progress. */
 async function clientsReach(
   child: ChildProcess,
   isReached: (report: ClientReport) => boolean,
@@ -56,7 +55,7 @@ async function clientsReach(
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-/** Heap and buffers that are in use; what the system keeps for sockets is not the server's. */
+/** Measures the heap and buffers in use, excluding the kernel's socket buffers. */
 async function retainedBytes(): Promise<number> {
   // The memory of buffers is given back some time after they were collected.
   for (let round = 0; round < 3; round += 1) {
@@ -67,7 +66,7 @@ async function retainedBytes(): Promise<number> {
   return heapUsed + external;
 }
 
-it("keeps its memory bound and answers the others while half of its clients never read", async () => {
+it("bounds its memory and stays responsive while half of its clients never read", async () => {
   const backend = new ScriptedBackend();
   backend.memberList = [member("a")];
   await using server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
@@ -92,7 +91,7 @@ it("keeps its memory bound and answers the others while half of its clients neve
         peakBytes = Math.max(peakBytes, (await retainedBytes()) - restBytes);
         peakResidentBytes = Math.max(peakResidentBytes, process.memoryUsage.rss());
       }
-      // As fast as the readers read: what is lost then is lost to those that do not.
+      // Publish at the pace of the active readers, so that only stalled clients lose events.
       const readerBytes = 2 * HEADER_BYTES + sentCount * (HEADER_BYTES + body.length);
       await clientsReach(child, ({ readBytes }) => readBytes === READER_COUNT * readerBytes);
     }

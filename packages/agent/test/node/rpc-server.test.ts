@@ -66,7 +66,7 @@ describe("RpcServer", () => {
     await until("the server has forgotten it", () => server.connectionCount === 1);
   });
 
-  it("closes a client that says nothing", async () => {
+  it("disconnects a client that sends nothing", async () => {
     await start({ limits: { openTimeoutMs: 50 } });
     const silent = await connect();
 
@@ -88,7 +88,7 @@ describe("RpcServer", () => {
     expect(client.records.map((record) => record.header["Seq"])).toEqual([0, 1, 2, 3]);
   });
 
-  it("answers a client that has ended its side, then closes", async () => {
+  it("responds to a client that has half-closed, then closes", async () => {
     await start();
     let finish = (): void => {};
     backend.script.forceLeave = () => new Promise((resolve) => (finish = resolve));
@@ -103,7 +103,7 @@ describe("RpcServer", () => {
     expect(client.values.at(-1)).toEqual({ Error: "", Seq: 1 });
   });
 
-  it("leaves once for all that ask, answers each before it shuts down", async () => {
+  it("leaves once for concurrent requests, and responds to each before shutting down", async () => {
     await start();
     let finish = (): void => {};
     backend.script.leave = () => new Promise((resolve) => (finish = resolve));
@@ -138,7 +138,7 @@ describe("RpcServer", () => {
     await until("the agent was told to stop", () => backend.shutdownCount === 1);
   });
 
-  it("refuses clients beyond its limit, says so once, and takes new ones when others go", async () => {
+  it("rejects clients above the limit, logs once, and accepts again when a slot is free", async () => {
     await start({ connectionLimit: 2 });
     const [first] = [await open(), await open()];
 
@@ -168,7 +168,7 @@ describe("RpcServer", () => {
     expect(server.connectionCount).toBe(3);
   });
 
-  it("accepts an operator if clients with the token for services use all connections", async () => {
+  it("accepts an operator if clients with the services token use all connections", async () => {
     await start({ connectionLimit: 3, authKey: "s3cret", servicesToken: "for services" });
     const clients: Awaited<ReturnType<typeof open>>[] = [];
 
@@ -199,7 +199,7 @@ describe("RpcServer", () => {
     expect(backend.logged.at(-1)).toMatch(/Closing client: .*: the client is not reading$/);
   });
 
-  it("keeps a client that reads slowly but does", async () => {
+  it("keeps a slow client that is still reading", async () => {
     const writeTimeoutMs = 2_000;
     await start({ writeTimeoutMs });
     backend.memberList = Array.from({ length: 5000 }, (_, index) => member(`member-${index}`));
@@ -220,7 +220,7 @@ describe("RpcServer", () => {
     expect(server.connectionCount).toBe(1);
   });
 
-  it("waits for a client to take the answers to its query, and drops none", async () => {
+  it("applies backpressure to query responses instead of dropping them", async () => {
     await start();
     const answerCount = 20_000;
     backend.script.query = () =>
@@ -239,7 +239,7 @@ describe("RpcServer", () => {
     expect(client.records).toHaveLength(1 + 1 + answerCount + 1);
   });
 
-  it("says done only a while after the last answer, for readers that stop at the end", async () => {
+  it("delays done after the last response, for clients that exit on done", async () => {
     await start();
     backend.script.query = () => runningQuery([{ kind: "ack", from: "a" }]);
     const client = await open();
@@ -273,7 +273,7 @@ describe("RpcServer", () => {
     finish();
   });
 
-  it("tells dropped records in its stats once there are any (RPC specification §15)", async () => {
+  it("reports dropped records in stats only if there are any (RPC specification §15)", async () => {
     await start({ limits: { recordLimit: 1 } });
     backend.statsGroups = { agent: { name: "a" } };
     const [slow, good] = [await open(), await open()];
@@ -293,7 +293,7 @@ describe("RpcServer", () => {
     expect(Number(stats["rpc_dropped_records"])).toBe(server.counters.droppedRecordCount);
   });
 
-  it("survives a monitor of its own warnings", async () => {
+  it("handles a monitor that receives warnings about itself", async () => {
     await start({ limits: { recordLimit: 1 } });
     backend.log = (level, text) => backend.writeLog(`t [${level}] ${text}`);
     const watcher = await open();
@@ -320,7 +320,7 @@ describe("RpcServer", () => {
     await expect(RawRpcClient.connect(server.address.port)).rejects.toThrow("ECONNREFUSED");
   });
 
-  it("logs a connection reset in the reference's words", async () => {
+  it("logs a connection reset with HashiCorp Serf's message", async () => {
     await start();
     const client = await open();
     const { localPort } = client.socket;
@@ -335,7 +335,7 @@ describe("RpcServer", () => {
     );
   });
 
-  it("says that an address is in use", async () => {
+  it("reports that an address is in use", async () => {
     await start();
 
     await expect(

@@ -1,12 +1,10 @@
 /**
- * Every recorded conversation, with our server in the place of the reference's agent: it gets the
- * recorded client's bytes, turn by turn, over a scripted agent that says what the recorded one
- * said, and must send records equal to the recorded ones.
+ * Replays conversations recorded with HashiCorp Serf against our server. A scripted backend
+ * reproduces the recorded agent, and our responses must equal the recorded responses.
  *
- * What is compared: per sequence number, the order, headers and bodies of all records, read by a
- * codec that is not ours; and the number of bytes, which is the same though maps may have another
- * order. Not compared: the order between different sequence numbers, which the protocol leaves
- * open. `improvements` lists the conversations where we do better, and how.
+ * An independent codec decodes the records. For each sequence number, the test compares their
+ * order, headers and bodies. It also compares the byte count, which map order does not affect. The
+ * protocol does not order different sequence numbers. `improvements` lists deliberate differences.
  */
 import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
@@ -31,7 +29,7 @@ afterEach(() => server?.close());
 
 /** What we send instead of what was recorded. Source: RPC specification §8, §11 and §15. */
 const improvements: Record<string, (recorded: WireRecord[]) => WireRecord[]> = {
-  // An empty list with the reason, where the reference hangs up.
+  // We return an error and an empty list, whereas HashiCorp Serf disconnects.
   "members-filtered-bad-regexp": (recorded) => [
     ...recorded,
     {
@@ -42,12 +40,12 @@ const improvements: Record<string, (recorded: WireRecord[]) => WireRecord[]> = {
       body: { Members: [] },
     },
   ],
-  // One refusal, where the reference takes the body for another request.
+  // We reject once, whereas HashiCorp Serf misreads the body as a second request.
   "auth-missing-with-body": (recorded) => recorded.slice(0, 2),
   "cli-members-auth-missing": (recorded) => recorded.slice(0, 2),
 };
 
-/** The reference sends nameless records when a query ends; we do not. */
+/** HashiCorp Serf sends nameless records when a query ends; we do not. */
 function isNamed({ body }: WireRecord): boolean {
   return body?.["From"] !== "" || body["Type"] === "done";
 }
@@ -62,7 +60,7 @@ function authKeyOf({ name }: Conversation): string {
 
 describe("RPC server", () => {
   it.each(conversations.map((conversation) => [conversation.name, conversation] as const))(
-    "answers the recorded conversation %s as the reference does",
+    "answers the recorded conversation %s as HashiCorp Serf does",
     async (name, conversation) => {
       const backend = new ScriptedBackend();
       scriptAgent(backend, conversation);

@@ -31,7 +31,7 @@ describe("RPC on a socket file", () => {
   it.each([
     ["", 0o600],
     [",mode=0660", 0o660],
-  ])("serves clients, with the file's mode as %j says", async (suffix, mode) => {
+  ])("serves clients and sets the file mode for %j", async (suffix, mode) => {
     const address = `unix:${folder}/serf.sock${suffix}`;
 
     server = await start(address);
@@ -51,7 +51,7 @@ describe("RPC on a socket file", () => {
     expect(statSync(`${folder}/serf.sock`, { throwIfNoEntry: false })).toBeUndefined();
   });
 
-  it("replaces the file of a killed agent, but not one with an agent behind it", async () => {
+  it("replaces a stale socket file, but not a socket in use", async () => {
     const dead = createServer();
     await new Promise<void>((resolve) => dead.listen(`${folder}/dead`, resolve));
     linkSync(`${folder}/dead`, `${folder}/serf.sock`);
@@ -62,7 +62,7 @@ describe("RPC on a socket file", () => {
     await expect(start(`unix:${folder}/serf.sock`)).rejects.toMatchObject({ code: "EADDRINUSE" });
   });
 
-  it("replaces no file of another kind", async () => {
+  it("does not replace a file that is not a socket", async () => {
     writeFileSync(`${folder}/notes`, "keep me");
 
     await expect(start(`unix:${folder}/notes`)).rejects.toMatchObject({ code: "EADDRINUSE" });
@@ -73,7 +73,7 @@ describe("RPC on a socket file", () => {
     ["notes", "notes exists and is not a socket"],
     ["notes/serf.sock", "bind: not a directory"],
     ["x".repeat(110), "path too long"],
-  ])("names the cause why it cannot listen at %s", async (path, cause) => {
+  ])("reports why it cannot listen at %s", async (path, cause) => {
     writeFileSync(`${folder}/notes`, "keep me");
     const address = `unix:${folder}/${path}`;
 
@@ -84,20 +84,20 @@ describe("RPC on a socket file", () => {
     expect(readdirSync(folder)).toEqual(["notes"]);
   });
 
-  it("does not let a client connect to a path that the system would cut", async () => {
+  it("rejects a socket path that the system would truncate", async () => {
     await expect(connectRpc({ address: `unix:${folder}/${"x".repeat(110)}` })).rejects.toThrow(
       /^dial unix: .*path too long/,
     );
   });
 
-  it("says in the reference's words why a client cannot connect", async () => {
+  it("reports a failed connection with HashiCorp Serf's message", async () => {
     await expect(connectRpc({ address: `unix:${folder}/none` })).rejects.toThrow(
       `dial unix ${folder}/none: connect: no such file or directory`,
     );
   });
 
   it.each(["unix:", "unix:,mode=0600", "unix:/x,mode=rw", "unix:/x,mode=99"])(
-    "refuses the address %s",
+    "rejects the address %s",
     (address) => {
       expect(() => parseUnixAddress(address)).toThrow(`address ${address}: `);
     },

@@ -1,4 +1,4 @@
-/** The registry's `serf-rpc`, a client that no one here wrote, against our server. */
+/** Tests our server with `serf-rpc`, a third-party client from npm. */
 import type { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { until } from "@x/test-support";
@@ -17,7 +17,7 @@ import {
 type Reply = Readonly<Record<string, unknown>>;
 type Callback = (error: boolean | Error | undefined, reply: Reply) => void;
 
-/** As much of the package as is used here; it has no types. */
+/** The package has no types, so this declares the subset that the tests use. */
 interface SerfRpc {
   readonly events: EventEmitter;
   connect(options: { rpc_host: string; rpc_port: number }, done: (error?: Error) => void): void;
@@ -25,7 +25,7 @@ interface SerfRpc {
   log(level: string, listener: (data: Reply, stop: () => void) => void): void;
 }
 
-// A process has one connection in this package: it keeps its socket in a module variable.
+// The package stores its socket in a module variable, so it allows one connection per process.
 const SerfRpcPackage = createRequire(import.meta.url)("serf-rpc") as new () => SerfRpc;
 const serf = new SerfRpcPackage();
 const backend = new ScriptedBackend();
@@ -62,7 +62,7 @@ describe("the serf-rpc package against our server", () => {
     ]);
   });
 
-  it("lists members though it sends a body nobody expects (RPC specification §11 item 3)", async () => {
+  it("lists members despite sending a stray body (RPC specification §11 item 3)", async () => {
     expect(((await call("members", {}))["Members"] as unknown[]).length).toBe(2);
     expect(((await call("members", {}))["Members"] as unknown[]).length).toBe(2);
   });
@@ -96,7 +96,7 @@ describe("the serf-rpc package against our server", () => {
     expect(await call("install-key", { Key: "a2V5" })).toMatchObject({ Keys: null, NumErr: 0 });
   });
 
-  it("is told an error", async () => {
+  it("receives an error", async () => {
     await expect(call("monitor", { LogLevel: "loud" })).rejects.toThrow("Unknown log level: LOUD");
     backend.script.userEvent = () => {
       throw new Error("too long");
@@ -107,7 +107,7 @@ describe("the serf-rpc package against our server", () => {
   it("listens to events, answers a query, and stops", async () => {
     const heard: Reply[] = [];
     backend.script.respond = () => {};
-    // Not `listen`, whose way to stop gives no callback, which throws when the answer comes.
+    // Avoid `listen`: its stop method passes no callback, so the package throws on the response.
     const { Seq } = await call("stream", { Type: "user,query" });
     serf.events.on(String(Seq), (data: Reply) => heard.push(data));
 
@@ -127,7 +127,7 @@ describe("the serf-rpc package against our server", () => {
     expect(backend.calls.at(-1)).toEqual(["respond", "load", [112, 111, 110, 103]]);
   });
 
-  it("listens to events in its own way", async () => {
+  it("receives events through the package's listener API", async () => {
     const heard: Reply[] = [];
     serf.listen("member-join", (data) => heard.push(data));
     await call("stats");

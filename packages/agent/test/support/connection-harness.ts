@@ -6,7 +6,7 @@ import { RpcConnection } from "../../src/rpc/server/session/rpc-connection.ts";
 import type { ConnectionDirective } from "../../src/rpc/server/session/connection-directive.ts";
 import type { WireValue } from "./raw-rpc-client.ts";
 
-/** An `RpcConnection` with its time in the test's hand. */
+/** Drives an `RpcConnection` with a virtual clock. */
 export class ConnectionHarness {
   readonly connection: RpcConnection;
   nowMs = 0;
@@ -24,7 +24,7 @@ export class ConnectionHarness {
     });
   }
 
-  /** Sends values of another codec, as one segment. */
+  /** Encodes the values with an independent codec, and sends them as one segment. */
   send(...values: unknown[]): void {
     this.sendBytes(Buffer.concat(values.map((value) => encode(value, { useBigInt64: true }))));
   }
@@ -40,7 +40,7 @@ export class ConnectionHarness {
     return this;
   }
 
-  /** All that waits to be sent, decoded. */
+  /** Takes and decodes all pending output. */
   takeValues(): WireValue[] {
     const values: WireValue[] = [];
     for (;;) {
@@ -58,7 +58,7 @@ export class ConnectionHarness {
     return this.connection.takeDirectives();
   }
 
-  /** Without the metrics, which every command adds. */
+  /** Takes the directives, omitting the metrics directive that every command produces. */
   takeActions(): ConnectionDirective[] {
     return this.takeDirectives().filter(({ kind }) => kind !== "count-command");
   }

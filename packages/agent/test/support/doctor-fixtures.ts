@@ -28,7 +28,7 @@ export function path(to: ObservedMember, change: Partial<Path> = {}): Path {
 export const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, change));
 export const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
 
-/** What member `a` finds in a healthy cluster of four, with changes. */
+/** The facts that member `a` observes in a healthy four-member cluster, with overrides. */
 export function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
   const { paths = all({}) } = change;
   const examination: Examination = {
@@ -63,7 +63,7 @@ export function find(change?: Partial<Examination>, rpcAddress?: string): readon
   return diagnosis(change, rpcAddress).findings;
 }
 
-/** Kind, member, and the command of the remedy. */
+/** Summarises findings as their kind, member and suggested command. */
 export function brief(change: Partial<Examination>, rpcAddress?: string): string[] {
   return find(change, rpcAddress).map(
     ({ kind, member: who, fix }) => `${kind} ${who}: ${fix.split("    # ")[0]}`,

@@ -3,7 +3,7 @@ import type { KeyOutcome, RunningQuery, RunningSerf } from "@x/serf/node";
 import { member } from "./members.ts";
 import { keyOutcome, runningQuery } from "./scripted-backend.ts";
 
-/** A member without a cluster: it fails as told, and remembers what it was asked. */
+/** A fake member that records its calls and can be made to fail. */
 export class FakeSerf implements RunningSerf {
   localMember: Member = member({ name: "foo", tags: { a: "1" } });
   readonly members: readonly Member[] = [this.localMember];
@@ -12,7 +12,7 @@ export class FakeSerf implements RunningSerf {
   readonly isEncrypted = false;
   readonly closed: Promise<void> = new Promise(() => {});
   readonly asked: (readonly unknown[])[] = [];
-  /** What the next calls fail with. */
+  /** The error that subsequent calls throw. */
   failure: Error | undefined;
   readonly keys: RunningSerf["keys"] = {
     install: (key) => this.#key("install", key),

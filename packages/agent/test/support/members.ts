@@ -1,6 +1,6 @@
 import type { Member, QueryEvent, SerfEvent, UserEvent } from "@x/serf";
 
-/** A member with the given fields, everything else plain. */
+/** Builds a member, with defaults for the omitted fields. */
 export function member(fields: Partial<Member> & { readonly name: string }): Member {
   return {
     endpoint: { address: "127.0.0.1", port: 7946 },

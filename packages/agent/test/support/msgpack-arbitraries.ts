@@ -1,7 +1,7 @@
 import { encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 
-/** Any value MessagePack knows, nested a little, encoded by a codec that is not ours. */
+/** Generates shallowly nested MessagePack values, encoded with an independent codec. */
 export const encodedValue: fc.Arbitrary<Uint8Array> = fc
   .anything({
     maxDepth: 4,
@@ -31,7 +31,7 @@ function hasUndefined(value: unknown): boolean {
   return Object.keys(value).includes("__proto__") || Object.values(value).some(hasUndefined);
 }
 
-/** Cuts of a byte string into segments, empty ones included. */
+/** Generates ways to split bytes into segments, including empty segments. */
 export function inSegments(bytes: Uint8Array): fc.Arbitrary<Uint8Array[]> {
   return fc.array(fc.nat({ max: bytes.length }), { maxLength: 8 }).map((cuts) => {
     const borders = [0, ...cuts.toSorted((left, right) => left - right), bytes.length];

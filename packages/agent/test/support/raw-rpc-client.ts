@@ -3,10 +3,10 @@ import type { Socket } from "node:net";
 import { Decoder, encode } from "@msgpack/msgpack";
 import { until } from "@x/test-support";
 
-/** Text → value; integers of 64 bits are bigints. */
+/** A decoded map, in which 64-bit integers are bigints. */
 export type WireValue = Readonly<Record<string, unknown>>;
 
-/** A header with the body that followed it, if one did. */
+/** A response header and its body, if any. */
 export interface WireRecord {
   readonly header: WireValue;
   readonly body?: WireValue;
@@ -28,8 +28,8 @@ export function toRecords(values: readonly WireValue[]): WireRecord[] {
 }
 
 /**
- * A client that sends any bytes and reads with a codec that is not ours, so that server and test
- * cannot share a mistake.
+ * A client that sends raw bytes and decodes with an independent codec, so that the server and the
+ * test cannot share a codec bug.
  */
 export class RawRpcClient {
   readonly socket: Socket;
@@ -60,7 +60,7 @@ export class RawRpcClient {
     return new RawRpcClient(socket);
   }
 
-  /** Connects and shakes hands. */
+  /** Connects and performs the handshake. */
   static async open(port: number): Promise<RawRpcClient> {
     const client = await RawRpcClient.connect(port);
     client.send({ Command: "handshake", Seq: 0 }, { Version: 1 });
@@ -80,7 +80,7 @@ export class RawRpcClient {
     this.socket.write(bytes);
   }
 
-  /** Waits for so many values since the beginning. */
+  /** Waits until the given total number of values has been received. */
   async receive(valueCount: number): Promise<readonly WireValue[]> {
     await until(`${valueCount} values came`, () => this.values.length >= valueCount);
     return this.values;
@@ -101,14 +101,14 @@ export class RawRpcClient {
         this.values.push(value as WireValue);
       }
     } catch {
-      // The stream was destroyed, or ended within a value: `isClosed` and `values` tell.
+      // The stream was destroyed or truncated. Tests observe this through `isClosed` and `values`.
     }
   }
 }
 
 /**
- * Without the Buffer class, which no expected value has; and by events, so that a test may pause
- * the socket.
+ * Yields plain `Uint8Array`s, because a `Buffer` would not equal the expected values. It reads
+ * through events, so that a test can pause the socket.
  */
 async function* plainBytes(socket: Socket): AsyncGenerator<Uint8Array> {
   const segments: Uint8Array[] = [];

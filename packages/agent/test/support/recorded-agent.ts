@@ -8,7 +8,7 @@ import type { Conversation, RecordedRequest } from "./recorded-conversations.ts"
 import { keyOutcome, member, queryEvent, runningQuery } from "./scripted-backend.ts";
 import type { BackendCall, ScriptedBackend } from "./scripted-backend.ts";
 
-/** Makes the agent say what the recorded one said. */
+/** Scripts the backend to give the recorded agent's responses. */
 export function scriptAgent(backend: ScriptedBackend, conversation: Conversation): void {
   const requests = requestsOf(conversation);
   const pending = grouped(requests, ({ command }) => command);
@@ -53,7 +53,7 @@ export function scriptAgent(backend: ScriptedBackend, conversation: Conversation
   };
 }
 
-/** Lets the agent's events happen that the request's records tell of. */
+/** Emits the events that were recorded for this request. */
 export function publishRecorded(backend: ScriptedBackend, request: RecordedRequest): void {
   if (request.command !== "stream") return;
   for (const { body } of request.records) {
@@ -61,7 +61,7 @@ export function publishRecorded(backend: ScriptedBackend, request: RecordedReque
   }
 }
 
-/** What must have reached the agent, from the recorded requests that were granted. */
+/** The backend calls expected from the recorded requests that succeeded. */
 export function expectedCalls(conversation: Conversation): BackendCall[] {
   return requestsOf(conversation).flatMap((request) => {
     const error = (request.records[0]?.header["Error"] ?? "") as string;
@@ -189,7 +189,7 @@ function toAgentEvent(body: WireValue): AgentEvent {
   }
   if (body["Event"] === "query") {
     const lamportTime = BigInt(Number(body["LTime"]));
-    // The one named `quick` was recorded to be answered too late.
+    // In the recording, the response to the query named `quick` came after its deadline.
     const timeoutMs = name === "quick" ? 0 : 60_000;
     return queryEvent(name, { payload, lamportTime, timeoutMs });
   }

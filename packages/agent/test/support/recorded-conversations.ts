@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import type { WireRecord, WireValue } from "./raw-rpc-client.ts";
 import { toRecords } from "./raw-rpc-client.ts";
 
-/** A conversation with the reference's agent, as recorded. */
+/** A conversation with HashiCorp Serf's agent, as recorded. */
 export interface Conversation {
   readonly name: string;
   readonly source: "cli" | "client" | "raw";
   readonly input: { readonly args?: readonly string[] };
-  /** Only of the command line. */
+  /** Present only in CLI recordings. */
   readonly exitCode?: number;
   readonly stdout?: string;
   readonly stderr?: string;
@@ -16,12 +16,12 @@ export interface Conversation {
   readonly decoded: { readonly client: readonly unknown[]; readonly server: readonly unknown[] };
 }
 
-/** A request of a conversation, with everything the agent said to its number. */
+/** A recorded request, with every message that the agent sent for its sequence number. */
 export interface RecordedRequest {
   readonly command: string;
   readonly seq: number | bigint;
   readonly body: WireValue | undefined;
-  /** The first is the response. */
+  /** The first record is the response. */
   readonly records: readonly WireRecord[];
 }
 
@@ -29,7 +29,7 @@ const file = new URL("../vectors/rpc.json", import.meta.url);
 
 export const conversations: readonly Conversation[] = JSON.parse(readFileSync(file, "utf8"));
 
-/** The notation of the vectors as values: `{bin}`, `{int}`, and integers of 64 bits as bigints. */
+/** Decodes the test vectors' `{bin}` and `{int}` notation. 64-bit integers become bigints. */
 export function fromNotation(value: unknown): unknown {
   if (typeof value === "number") {
     return Number.isInteger(value) && value > 0xffff_ffff ? BigInt(value) : value;
@@ -66,7 +66,9 @@ export function requestsOf(conversation: Conversation): RecordedRequest[] {
   return requests.map((request) => withoutOthersRecords(request, requests));
 }
 
-/** A number that is used twice is answered twice: each request gets its own response. */
+/**
+ * Pairs requests with responses. Requests that reuse a sequence number each get their own response.
+ */
 function withoutOthersRecords(
   request: RecordedRequest,
   requests: readonly RecordedRequest[],
@@ -93,7 +95,7 @@ export function turnsOf(
   });
 }
 
-/** Items with the same key, in their order. */
+/** Groups items by key, preserving their order. */
 export function grouped<Key, Item>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,

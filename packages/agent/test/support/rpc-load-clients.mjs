@@ -1,6 +1,6 @@
 /**
- * Many RPC clients in one process, every second of which never reads again once its stream is
- * granted. They count bytes, since to decode millions of records would measure the decoder.
+ * Runs many RPC clients in one process. Half of them stop reading once their stream is open.
+ * The clients only count bytes, because decoding millions of records would measure the decoder.
  *
  * Arguments: port, number of clients. Answers every message with `{ granted, readBytes }`;
  * `"stop"` also makes those that read stop their stream.

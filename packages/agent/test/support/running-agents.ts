@@ -16,7 +16,7 @@ export interface RunningAgent {
   readonly isExhausted: () => boolean;
 }
 
-/** Starts agents as the program does, and closes them all. */
+/** Starts agents the way `serf agent` does, and closes them all afterwards. */
 export class RunningAgents {
   readonly #agents: Agent[] = [];
 

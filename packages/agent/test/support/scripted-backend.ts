@@ -14,7 +14,7 @@ import type {
   Unsubscribe,
 } from "../../src/rpc/server/requests/backend.ts";
 
-/** What a test says an agent does when a command reaches it. */
+/** The scripted behaviour of the backend for each command. */
 export interface BackendScript {
   join?: (addresses: readonly string[]) => Promise<number>;
   leave?: () => Promise<void>;
@@ -37,8 +37,8 @@ function unsupported(): never {
 }
 
 /**
- * An agent without a cluster: it does as scripted, and remembers what it was asked. As HashiCorp's, it
- * refuses the calls of `calls.ts`.
+ * A fake backend that follows a script and records its calls. Like HashiCorp Serf, it rejects the
+ * commands in `calls.ts`.
  */
 export class ScriptedBackend implements Backend {
   script: BackendScript = {};
@@ -98,7 +98,7 @@ export class ScriptedBackend implements Backend {
     return this.#eventHandlers.size + this.#logHandlers.size;
   }
 
-  /** Tests replace the list as they like. */
+  /** Tests may replace the member list at any time. */
   get memberRevision(): number {
     this.#memberRevision += 1;
     return this.#memberRevision;
@@ -189,7 +189,7 @@ export class ScriptedBackend implements Backend {
   }
 }
 
-/** @param answers - come at once; the query is over after the last. */
+/** @param answers - delivered immediately. The query ends after the last answer. */
 export function runningQuery(
   answers: Iterable<QueryAnswer> | AsyncIterable<QueryAnswer>,
 ): RunningQuery & { isClosed: boolean } {

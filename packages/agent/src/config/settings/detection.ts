@@ -1,17 +1,22 @@
-/** Settings: the timing of failure detection. The names are those of Consul's `gossip_lan` block. */
+/**
+ * Settings: the timing of failure detection. The names are those of Consul's `gossip_lan` block.
+ */
 import { setting, type Settings } from "./setting.ts";
 
-/** A part of `AgentConfig`. */
+/** The failure detection settings of `AgentConfig`. */
 export interface DetectionConfig {
-  /** Time between probes; 0 uses the profile's value. */
+  /** The time between probes in milliseconds. The default, 0, uses the profile's value. */
   readonly probeIntervalMs?: number;
-  /** Timeout of a direct ping; 0 uses half of `probeIntervalMs` if that is set, or else the profile's value. */
+  /**
+   * The direct ping timeout in milliseconds. The default, 0, uses half of `probeIntervalMs` if that
+   * is set, and otherwise the profile's value.
+   */
   readonly probeTimeoutMs?: number;
   /** Minimum suspicion timeout, in probe intervals; 0 uses the profile's value. */
   readonly suspicionMultiplier?: number;
 }
 
-/** The entry of each field. */
+/** The key, flag, default and help text of each setting. */
 export const detectionSettings: Settings<DetectionConfig> = {
   probeIntervalMs: setting("probe_interval", "duration", 0, {
     help: "Time between failure detection probes, at least 200ms. A shorter interval detects failures faster but tolerates only shorter pauses. See [tuning](tuning.md).",

@@ -1,35 +1,37 @@
-/** Settings: the gateway's servers for HTTP, DNS, and tools that read Consul. */
+/** Settings for the gateway's HTTP, DNS and Consul-compatible servers. */
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
-/** A part of `AgentConfig`. */
+/** The gateway settings of `AgentConfig`. */
 export interface GatewayConfig {
-  /** Address of the gateway's HTTP server: `host:port`; empty = off. */
+  /** Address of the gateway's HTTP server: `host:port`. An empty string disables it. */
   readonly httpAddress?: string;
   /** Host names besides `localhost` under which browsers may open the HTTP gateway. */
   readonly httpNames?: readonly string[];
-  /** A second token for the HTTP gateway, which only reads; empty = none. */
+  /** A read-only token for the HTTP gateway. An empty string disables it. */
   readonly httpReadToken?: string;
-  /** A file with that token. */
+  /** The path of a file that contains the read-only token. */
   readonly httpReadTokenFile?: string;
-  /** The certificate chain of the HTTP gateway, as PEM; empty = no HTTPS. */
+  /** The certificate chain of the HTTP gateway, as PEM. An empty string means no HTTPS. */
   readonly httpCertFile?: string;
-  /** The private key of that certificate, as PEM. */
+  /** The PEM private key for the HTTP gateway's certificate. */
   readonly httpKeyFile?: string;
-  /** Address of the gateway's DNS server, UDP and TCP: `host:port`; empty = off. */
+  /** Address of the gateway's DNS server, UDP and TCP: `host:port`. An empty string disables it. */
   readonly dnsAddress?: string;
   /** The domain of the members' DNS names. */
   readonly dnsDomain?: string;
-  /** The key of a tag: DNS prefers instances whose member has this agent's value of it. */
+  /**
+   * A tag name, such as `zone`. DNS prefers instances that share this tag's value with the agent.
+   */
   readonly dnsPreferredTag?: string;
-  /** How long resolvers may cache a DNS answer; whole seconds. */
+  /** The TTL of DNS responses, in whole seconds. */
   readonly dnsTtlSeconds?: number;
-  /** Address at which the gateway answers tools that read Consul: `host:port`; empty = off. */
+  /** The `host:port` of the Consul-compatible API. An empty string disables it. */
   readonly consulAddress?: string;
-  /** The name of the datacenter in those answers, and in DNS names. */
+  /** The datacenter name used in the Consul-compatible API and in DNS names. */
   readonly consulDatacenter?: string;
 }
 
-/** The entry of each field. */
+/** The key, flag, default and help text of each setting. */
 export const gatewaySettings: Settings<GatewayConfig> = {
   httpAddress: legacySetting("http_addr", "text", "", {
     flag: "-http-addr=<addr>",

@@ -1,21 +1,25 @@
-/** Settings: finding the cluster, leaving it, and forgetting members. */
+/** Settings for joining and leaving a cluster, and for reaping members. */
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
-/** A part of `AgentConfig`. */
+/** The join and leave settings of `AgentConfig`. */
 export interface JoiningConfig {
   readonly startJoin: readonly string[];
   readonly retryJoin: readonly string[];
   readonly retryIntervalMs: number;
-  /** 0 = no limit. */
+  /** The maximum number of join attempts, or 0 for no limit. */
   readonly retryMaxAttempts: number;
-  /** Stop reading `retryJoin` after the first join, as the reference does. */
+  /**
+   * Stops polling the `retryJoin` seeds after the first successful join, as HashiCorp Serf does.
+   */
   readonly retryJoinOnce?: boolean;
   readonly replayOnJoin: boolean;
-  /** How long an agent that was told where to join is not ready while it has met nobody. */
+  /**
+   * How long an agent with seeds waits for a peer before it reports ready anyway, in milliseconds.
+   */
   readonly readyTimeoutMs?: number;
-  /** Cluster name for mDNS discovery; empty = off. */
+  /** Cluster name for mDNS discovery. An empty string disables it. */
   readonly discover: string;
   readonly mdnsInterface: string;
   readonly mdnsDisableIpv4: boolean;
@@ -30,7 +34,7 @@ export interface JoiningConfig {
   readonly tombstoneTimeoutMs: number;
 }
 
-/** The entry of each field. */
+/** The key, flag, default and help text of each setting. */
 export const joiningSettings: Settings<JoiningConfig> = {
   startJoin: setting("start_join", "list", [], {
     flag: "-join=<addr>",

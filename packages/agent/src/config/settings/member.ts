@@ -1,13 +1,13 @@
-/** Settings: who this member is, what it offers, and how it is controlled. */
+/** Settings for the member's identity, services, event handlers and RPC server. */
 import type { ServiceEntry } from "@x/services/internal";
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /** The default address of the RPC server. */
 export const defaultRpcAddress = "127.0.0.1:7373";
 
-/** A part of `AgentConfig`. */
+/** The identity, service, handler and RPC settings of `AgentConfig`. */
 export interface MemberConfig {
-  /** Unique name in the cluster; empty = the host name. */
+  /** Unique name in the cluster. An empty string means the host name. */
   readonly nodeName: string;
   readonly validateNodeNames: boolean;
   readonly disableNameResolution: boolean;
@@ -18,7 +18,7 @@ export interface MemberConfig {
   /** The services of this member, with their checks. */
   readonly services?: readonly ServiceEntry[];
   readonly eventHandlers: readonly string[];
-  /** How long a handler may run; 0 = no limit. */
+  /** The event handler timeout in milliseconds, or 0 for no timeout. */
   readonly handlerTimeoutMs: number;
   readonly rpcAddress: string;
   readonly rpcAuth: string;
@@ -27,15 +27,15 @@ export interface MemberConfig {
    * lists.
    */
   readonly rpcAuthFile: string;
-  /** A token for programs that register, report and drain on this agent; empty = none. */
+  /** A restricted token for registration, heartbeats and drains. An empty string disables it. */
   readonly servicesToken?: string;
-  /** A file with that token. */
+  /** The path of a file that contains the services token. */
   readonly servicesTokenFile?: string;
   /** Do not start the RPC server. */
   readonly disableRpc: boolean;
 }
 
-/** The entry of each field. */
+/** The key, flag, default and help text of each setting. */
 export const memberSettings: Settings<MemberConfig> = {
   nodeName: legacySetting("node_name", "text", "", {
     flag: "-node=<name>",

@@ -2,20 +2,20 @@
 import { logLevels } from "../../log/log-level.ts";
 import { legacySetting, type Settings } from "./setting.ts";
 
-/** A part of `AgentConfig`. */
+/** The logging and metrics settings of `AgentConfig`. */
 export interface MonitoringConfig {
   readonly logLevel: string;
   /** `text` or `json`. */
   readonly logFormat: string;
   readonly enableSyslog: boolean;
   readonly syslogFacility: string;
-  /** `host:port`; empty = off. */
+  /** The metrics collector's `host:port`. An empty string disables this sink. */
   readonly statsiteAddress: string;
-  /** `host:port`; empty = off. */
+  /** The metrics collector's `host:port`. An empty string disables this sink. */
   readonly statsdAddress: string;
 }
 
-/** The entry of each field. */
+/** The key, flag, default and help text of each setting. */
 export const monitoringSettings: Settings<MonitoringConfig> = {
   logLevel: legacySetting("log_level", "text", "INFO", {
     flag: "-log-level=<level>",

@@ -2,54 +2,53 @@
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /**
- * The range of `packet_size`. The lower end has room for news about a member with 512 bytes of tags
- * and a name of 128 bytes, encrypted. The upper end is the limit of UDP over IPv4.
+ * The valid range of `packet_size`. The minimum fits an encrypted update about a member with 512
+ * bytes of tags and a 128-byte name. The maximum is the UDP payload limit over IPv4.
  */
 export const PACKET_BYTES = { min: 800, max: 65_507 } as const;
 
-/** A part of `AgentConfig`. */
+/** The gossip network settings of `AgentConfig`. */
 export interface NetworkConfig {
-  /** `host`, `host:port`, `[v6]`, `[v6]:port`. */
+  /** The gossip listen address: `host`, `host:port`, `[v6]` or `[v6]:port`. */
   readonly bind: string;
-  /** Network interface to bind to; empty = none. */
+  /** Network interface to bind to, or an empty string for none. */
   readonly interfaceName: string;
-  /** The address that others connect to; empty = the bind address. */
+  /** The address that others connect to. An empty string means the bind address. */
   readonly advertise: string;
-  /** Base64 of 16, 24 or 32 bytes; empty = no encryption. */
+  /** Base64 of 16, 24 or 32 bytes. An empty string means no encryption. */
   readonly encryptKey: string;
   readonly keyringFile: string;
   /**
-   * Refuse unencrypted messages. It is off while encryption is being introduced in a running
-   * cluster.
+   * Rejects unencrypted messages. Disable this while rolling out encryption to a running cluster.
    */
   readonly encryptVerifyIncoming?: boolean;
   /**
-   * Encrypt all sent messages. It is off while encryption is being introduced in a running cluster.
+   * Encrypts outgoing messages. Disable this while rolling out encryption to a running cluster.
    */
   readonly encryptVerifyOutgoing?: boolean;
-  /** Only members with the same label can talk to each other; empty = none. */
+  /** Only members with the same label can talk to each other, or an empty string for none. */
   readonly label?: string;
   /** `lan`, `wan` or `local`. */
   readonly profile: string;
   /** Version of Serf's protocol, 2 to 5. */
   readonly protocol: number;
   readonly enableCompression: boolean;
-  /** The most bytes of a UDP packet that carries several messages, without IP and UDP headers. */
+  /** The maximum size in bytes of a compound UDP packet, excluding IP and UDP headers. */
   readonly packetSizeBytes?: number;
-  /** At most 9216. */
+  /** The maximum size of a user event in bytes, up to 9216. */
   readonly userEventSizeLimit: number;
   readonly querySizeLimit: number;
   readonly queryResponseSizeLimit: number;
   readonly disableCoordinates: boolean;
-  /** Show every failure and return of a flapping member, as the reference does. */
+  /** Reports every failure and recovery of a flapping member, as HashiCorp Serf does. */
   readonly disableFlapDamping: boolean;
-  /** Send news only in gossip rounds and on pings. Members then do not compare their events either. */
+  /** Uses only standard gossip rounds and piggybacking. This also disables event anti-entropy. */
   readonly disableEagerGossip?: boolean;
-  /** A refused connection does not make a member fail sooner. */
+  /** Do not treat a refused connection as evidence of failure. */
   readonly ignoreRefusals?: boolean;
 }
 
-/** The entry of each field. */
+/** The key, flag, default and help text of each setting. */
 export const networkSettings: Settings<NetworkConfig> = {
   bind: legacySetting("bind", "text", "0.0.0.0", {
     flag: "-bind=<addr>",
@@ -94,7 +93,7 @@ export const networkSettings: Settings<NetworkConfig> = {
   protocol: setting("protocol", "count", 5, {
     flag: "-protocol=<n>",
     help: "Serf protocol version to use, 2 to 5.",
-    // The reference also writes "not set" as -1.
+    // HashiCorp Serf also treats -1 as unset.
     ignores: (version) => Number(version) <= 0,
   }),
   enableCompression: setting("enable_compression", "boolean", true, {

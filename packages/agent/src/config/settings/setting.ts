@@ -1,8 +1,9 @@
 /**
- * What one entry says about a setting of the agent. The other files of this folder have the entries.
+ * The schema for declaring an agent setting. The other files in this directory declare the
+ * settings.
  *
- * The readers of files and flags, merging, the reload, `serf config`, the usage text, completion and
- * the pages of the manual all follow from these entries, so they cannot disagree.
+ * File and flag parsing, merging, reload, `serf config`, help, completion and the manual are all
+ * derived from these declarations, so they stay consistent.
  *
  * Source: agent specification §1, §2.
  */
@@ -10,19 +11,19 @@
 /** How a value is written. */
 export type SettingKind =
   | "text"
-  /** Its flag means the opposite of the default. */
+  /** A boolean. Passing its flag inverts the default. */
   | "boolean"
   /** A whole number. */
   | "count"
   /** Milliseconds, written as in `1m30s`. */
   | "duration"
-  /** The same in seconds, also written as a number. */
+  /** Seconds, written as a duration or as a number. */
   | "seconds"
-  /** Texts. */
+  /** An array of strings. */
   | "list"
-  /** Texts or objects. The part of the agent that uses them checks them. */
+  /** An array of strings or objects, validated by the component that uses them. */
   | "items"
-  /** Texts by name. */
+  /** A map of strings. */
   | "tags";
 
 /** One setting. */
@@ -32,25 +33,24 @@ export interface Setting<Value = unknown> {
   readonly kind: SettingKind;
   /** The default. */
   readonly usual: Value;
-  /** What it does, in Markdown. The usage text shows it as text, with flags in place of `keys`. */
+  /** A Markdown description. The help text shows it as plain text, with setting names as flags. */
   readonly help: string;
-  /** As the usage text shows it: `-syslog`, `-bind=<addr>`. Absent = only files can set it. */
+  /** The flag as shown in help, such as `-bind=<addr>`. Omit it for a file-only setting. */
   readonly flag?: `-${string}`;
-  /** Only for a flag that `help` does not describe. */
+  /** Overrides `help` for the flag. */
   readonly flagHelp?: string;
-  /** The values that help and completion offer. `config-validation.ts` refuses invalid values. */
+  /** The values that help and completion offer. `config-validation.ts` rejects invalid values. */
   readonly choices?: readonly string[];
-  /** The default in words, if `usual` does not tell it. */
+  /** Describes the default if printing `usual` would be misleading. */
   readonly shownDefault?: string;
-  /** A reload applies it. For all others, a reload says that the change needs a restart. */
+  /** Whether a reload applies the setting. Otherwise a reload warns that a restart is needed. */
   readonly isReloaded?: true;
   /** The value is never shown. */
   readonly isSecret?: true;
   /**
-   * Values that count as not set. A new setting has none: only absence means "not set", and 0,
-   * `false` and `""` replace an earlier value like any other. But HashiCorp's program ignores these
-   * three, and so have our released versions. Their files must keep their meaning, so the keys that
-   * they knew are an {@link legacySetting}.
+   * Identifies values that are treated as unset. Omit this for new settings, so that 0, `false` and
+   * `""` override earlier values. HashiCorp Serf and our earlier releases ignore those three
+   * values, so their settings use {@link legacySetting} to keep existing files working.
    */
   readonly ignores?: (value: unknown) => boolean;
 }
@@ -84,11 +84,14 @@ export function setting<Kind extends SettingKind>(
   return { key, kind, usual, ...details };
 }
 
-/** Makes an entry that ignores 0, `false` and `""`. Not for new settings: see {@link Setting.ignores}. */
+/**
+ * Makes an entry that ignores 0, `false` and `""`. Not for new settings: see {@link
+ * Setting.ignores}.
+ */
 export const legacySetting: typeof setting = (key, kind, usual, details) =>
   setting(key, kind, usual, { ignores: (value) => !value, ...details });
 
-/** Whether a file or flag that gives this value sets anything. */
+/** Whether a value from a file or flag counts as set. */
 export function isSet({ ignores }: Setting, value: unknown): boolean {
   return value !== undefined && ignores?.(value) !== true;
 }

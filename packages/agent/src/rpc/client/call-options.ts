@@ -11,7 +11,7 @@ export interface SubscribeOptions extends Cancellable {
   readonly bufferLimit?: number;
 }
 
-/** Which members `membersFiltered` lists. */
+/** The filter for `membersFiltered`. */
 export interface MembersFilter {
   /** Tag → RE2 expression for its value. A missing tag counts as empty. */
   readonly tags?: RpcTags;
@@ -27,9 +27,9 @@ export interface RpcQuery {
   readonly filterTags?: RpcTags;
   /** Ask every member for an ack. */
   readonly ack?: boolean;
-  /** How many extra copies of each answer are relayed, 0 to 255. */
+  /** The number of members that relay a copy of each response, from 0 to 255. Default 0. */
   readonly relayFactor?: number;
-  /** 0 or absent: the agent's default. */
+  /** The query timeout in milliseconds. If it is 0 or omitted, the agent chooses the timeout. */
   readonly timeoutMs?: number;
 }
 

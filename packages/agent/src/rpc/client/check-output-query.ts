@@ -1,10 +1,10 @@
 /**
- * The query that fetches the last output of a check from all members that have a service's port tag.
- * Every release answers it. `instance-details-query.ts` asks one member for more.
+ * Queries the latest health check output from the members that have a service's port tag. Every
+ * release supports this query. See `instance-details-query.ts` for per-member details.
  *
- * Its payload is the name of a service, and an answer is `STATE: OUTPUT`. Its name does not start
- * with `_serf_`, since HashiCorp's agent would then hide it from `serf check`. It selects members by
- * their tag and not by their names, which together may not fit into a query.
+ * The payload is a service name, and each response is `STATE: OUTPUT`. The query name avoids the
+ * `_serf_` prefix, because HashiCorp Serf would not deliver it to `serf check`. Members are
+ * selected by tag, because a list of names might exceed the query size limit.
  */
 import type { CheckState, ServiceInstance } from "@x/serf/services";
 import { serviceTagName } from "@x/services/internal";
@@ -13,11 +13,13 @@ import type { RpcAnswer } from "./client-records.ts";
 
 /** How long the members have to answer. */
 const RESPONSE_TIMEOUT_MS = 2_000;
-/** Each service takes one query, and other members decide how many services there are. */
+/**
+ * Caps the number of queries (one per service), since peers can announce any number of services.
+ */
 const QUERIED_SERVICE_LIMIT = 32;
-/** How long the own member has to answer. */
+/** The timeout for a query to the local member. */
 const LOCAL_TIMEOUT_MS = 1_000;
-/** How the answer of a check begins. */
+/** The prefix of a valid response. */
 const RESPONSE_PATTERN = /^(?:passing|warning|critical): /;
 
 /** A query to send. */
@@ -26,12 +28,12 @@ export interface CheckQuery {
   readonly payload: Uint8Array;
   /** Tag → RE2 expression. */
   readonly filterTags: Readonly<Record<string, string>>;
-  /** Names of members; absent = all. */
+  /** Names of members. Defaults to all members. */
   readonly filterNodes?: readonly string[];
   readonly timeoutMs: number;
 }
 
-/** Answers until the query's deadline, or until `close`. */
+/** Yields responses until the query's deadline or until `close` is called. */
 export interface CheckAnswers extends AsyncIterable<RpcAnswer> {
   close(): unknown;
 }
@@ -60,7 +62,7 @@ export async function askMember(
   }
 }
 
-/** Whether a program on the asking agent's own member checks this service. */
+/** Whether a process on the local member runs a health check for this service. */
 export async function isChecked(
   member: string,
   service: string,
@@ -99,7 +101,7 @@ export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
         const instance = waiting.get(answer.from);
         if (answer.kind !== "response" || instance === undefined) continue;
         const text = Buffer.from(answer.payload).toString();
-        // A handler for all queries may have answered with something else.
+        // Ignore malformed responses, which may come from a catch-all query handler.
         if (RESPONSE_PATTERN.test(text)) outputs.set(instance, text.replace(RESPONSE_PATTERN, ""));
         waiting.delete(answer.from);
         if (waiting.size === 0) break;
@@ -113,7 +115,7 @@ export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
   return outputs;
 }
 
-/** The answer to the query, cut to whole characters within `byteLimit`. */
+/** Encodes a response, truncated to `byteLimit` at a character boundary. */
 export function encodeCheckResponse(
   state: CheckState,
   output: string,

@@ -1,4 +1,4 @@
-/** The data that the client returns, and how it is decoded from the records of the protocol. */
+/** The RPC client's result types, and their conversion from wire records. */
 import { addressText as addressOf } from "@x/swim/wire/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { joinHostPort } from "@x/swim/address/internal";
@@ -188,7 +188,7 @@ export function decodeEvent(body: Uint8Array): RpcEvent | undefined {
   return { kind, members: decodeValue(recordCodecs.memberEvent, body).Members.map(toRpcMember) };
 }
 
-/** @returns `undefined` for a record without a name, which the reference sometimes sends. */
+/** @returns `undefined` for a record without a name, which HashiCorp Serf sometimes sends. */
 export function toAnswer(record: AnswerRecord): RpcAnswer | undefined {
   const { Type: kind, From: from, Payload: payload } = record;
   if (from === "") return undefined;

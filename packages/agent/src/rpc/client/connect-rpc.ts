@@ -29,14 +29,14 @@ export interface ConnectRpcOptions {
 }
 
 const DEFAULT_TIMEOUT_MS = 10_000;
-/** The longest time of a timer. Node runs a timer with a longer one immediately. */
+/** The maximum `setTimeout` delay. Node fires a timer immediately if its delay is longer. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Connects to an agent, performs the handshake, and authenticates if a token is given.
  *
- * @throws {RpcError} `dial-failed` and `timed-out` with the reference's texts; `remote` if the
- *   agent refuses, for example with `Invalid authentication token`; `client-closed` if the agent
+ * @throws {RpcError} `dial-failed` and `timed-out` with HashiCorp Serf's messages; `remote` if the
+ *   agent rejects, for example with `Invalid authentication token`; `client-closed` if the agent
  *   closes the connection.
  *
  * @example
@@ -60,16 +60,16 @@ async function openSession(
 ): Promise<RpcSession> {
   const socket = await dial(address, { timeoutMs, signal });
   const session = new RpcSession(socket, { writeTimeoutMs: timeoutMs });
-  const patience = new AbortController();
+  const handshake = new AbortController();
   const timer = setTimeout(() => {
-    patience.abort(new RpcError("timed-out", `handshake with ${address}: i/o timeout`));
+    handshake.abort(new RpcError("timed-out", `handshake with ${address}: i/o timeout`));
   }, timeoutMs);
-  // On Node 20, each `AbortSignal.any` would leave an entry in the caller's signal for ever.
-  const abort = (): void => patience.abort(signal?.reason);
+  // Avoid `AbortSignal.any`, which leaks an entry in the caller's signal on Node 20.
+  const abort = (): void => handshake.abort(signal?.reason);
   signal?.addEventListener("abort", abort);
   try {
     signal?.throwIfAborted();
-    await session.open(authKey, { signal: patience.signal });
+    await session.open(authKey, { signal: handshake.signal });
     return session;
   } catch (error) {
     await session.close();

@@ -1,8 +1,8 @@
 /**
- * Decodes a body that is usually the same as the last one.
+ * Memoises the most recently decoded response body.
  *
- * Programs that ask for the members regularly get the same bytes again and again. Comparing them
- * takes a hundredth of the time for decoding them.
+ * Clients that poll the member list usually receive identical bytes, and comparing the bytes is
+ * about 100 times faster than decoding them.
  */
 import type { Format } from "@x/swim/wire/internal";
 import { decodeValue } from "../codec/rpc-values.ts";

@@ -1,6 +1,6 @@
 /**
- * Opens the connection. Errors have the reference's text, which scripts and people know: `dial tcp
- * 127.0.0.1:7373: connect: connection refused`.
+ * Opens the socket to an agent. Error messages match HashiCorp Serf's, which scripts rely on, such
+ * as `dial tcp 127.0.0.1:7373: connect: connection refused`.
  *
  * Source: command line specification §3.
  */
@@ -12,7 +12,7 @@ import { parseUnixAddress } from "../unix-address.ts";
 import { RpcError } from "./rpc-error.ts";
 
 export interface DialOptions {
-  /** Time limit for the connection, in milliseconds. */
+  /** The timeout for the connection, in milliseconds. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -78,7 +78,7 @@ function parseTarget(address: string): DialTarget {
   }
 }
 
-/** The system's errors in the reference's words. */
+/** Go's messages for system error codes. */
 const CONNECT_ERRORS: ReadonlyMap<string, string> = new Map([
   ["EACCES", "permission denied"],
   ["EADDRNOTAVAIL", "cannot assign requested address"],
@@ -99,7 +99,7 @@ interface SystemError extends Error {
   readonly port?: number;
 }
 
-/** @returns an error with the reference's text. Its cause is the system's error. */
+/** @returns an error with HashiCorp Serf's message. Its cause is the system error. */
 export function toDialError(error: Error, target: DialTarget): RpcError {
   const fault = firstError(error);
   if ("path" in target) {
@@ -119,13 +119,13 @@ export function toDialError(error: Error, target: DialTarget): RpcError {
 
 /** If a name has several addresses, the error of the first one is reported. */
 function firstError(error: Error): SystemError {
-  // Not by `instanceof`, which fails for Node's own errors under Jest.
+  // Avoid `instanceof AggregateError`, which fails for Node's built-in errors under Jest.
   return (error as Partial<AggregateError>).errors?.[0] ?? error;
 }
 
 function lookupError(fault: SystemError): string {
   if (fault.code !== "ENOTFOUND") return ": Temporary failure in name resolution";
-  // Loaded only here, since it would take a tenth of the time of a whole command.
+  // Load `node:dns` lazily, because loading it takes a tenth of a CLI command's run time.
   const [server] = process.getBuiltinModule("node:dns").getServers();
   if (server === undefined) return ": no such host";
   // Node adds the port of a name server only if it is not 53.

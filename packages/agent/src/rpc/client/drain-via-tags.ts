@@ -1,4 +1,4 @@
-/** Drains through an agent that knows only tags: HashiCorp's, or an earlier release of ours. */
+/** Drains by editing tags: the fallback for HashiCorp Serf and releases without a drain command. */
 import type { Tags } from "@x/serf";
 import { instancesOf, startDrain } from "@x/serf/services";
 import {
@@ -15,14 +15,14 @@ import {
 } from "@x/services/internal";
 import { type AskCluster, isChecked } from "./check-output-query.ts";
 
-/** What this needs of the agent. An RPC client has it. */
+/** The subset of the RPC client that draining by tags needs. */
 export interface TagAgent {
   stats(): Promise<Readonly<Record<string, Tags>>>;
   updateTags(change: { readonly set?: Tags; readonly deleted?: readonly string[] }): Promise<void>;
   readonly query?: AskCluster;
 }
 
-/** The two calls that work with every agent. */
+/** Implements `drain` and `endDrain` with commands that every agent supports. */
 export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDrain"> {
   return {
     async drain(request = {}) {
@@ -42,7 +42,7 @@ export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDra
   };
 }
 
-/** In the statistics of our agents: whether a restart keeps the present drains. */
+/** The statistics key that reports whether the current drains would survive a restart. */
 export const SURVIVES_KEY = "drain_survives_restart";
 
 /** @param survives - the value of {@link SURVIVES_KEY}. */
@@ -56,7 +56,7 @@ export function restartWarnings(survives: string | undefined): readonly string[]
   ];
 }
 
-/** The error for a call that needs our agent. */
+/** Creates the error for a feature that the connected agent does not support. */
 export function unsupported(what: string): ServiceError {
   const text = `${what} is not supported by this agent, which is HashiCorp Serf or an older release`;
   return new ServiceError("unsupported", text);
@@ -75,9 +75,10 @@ async function readMember(
 }
 
 /**
- * The instances that the own member's port tags show.
+ * Lists the instances announced in the local member's port tags.
  *
- * @param wanted - a service that is added if `serf check` has it only in its document.
+ * @param wanted - a service to include even without a port tag, if `serf check` announces it in a
+ * service document.
  */
 export async function instancesInTags(
   { name, tags }: { readonly name: string; readonly tags: Tags },

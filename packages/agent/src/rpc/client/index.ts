@@ -1,5 +1,5 @@
 /**
- * A client for the RPC port of a Serf agent, this project's or HashiCorp's.
+ * A client for the RPC port of a Serf agent, this project's or HashiCorp Serf's.
  *
  * Start with `connectRpc`, which returns all other objects. The client does not reconnect by
  * itself: after the end of its connection, every call fails with `client-closed`.

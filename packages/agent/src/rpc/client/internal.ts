@@ -1,5 +1,5 @@
 /**
- * `@x/agent/rpc-client/internal`: parts of the RPC client, for our own packages. Any version may change it.
+ * `@x/agent/rpc-client/internal`: RPC client internals for our own packages. This API is unstable.
  *
  * @packageDocumentation
  */

@@ -1,9 +1,9 @@
-/** Calls the commands that not every agent has. */
+/** Feature detection for RPC commands that HashiCorp Serf and older releases lack. */
 import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { refusalOf, RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 
-/** Remembers which of them the agent of one connection has. */
+/** Calls optional commands, and caches which commands the connected agent supports. */
 export class OptionalCommands {
   readonly #session: RpcSession;
   readonly #openConnection: ((options: Cancellable) => Promise<RpcSession>) | undefined;
@@ -15,7 +15,8 @@ export class OptionalCommands {
   }
 
   /**
-   * An agent closes the connection after an unknown command, so the first call takes a second connection.
+   * Sends a command. Its first use goes over a separate connection, because an agent disconnects a
+   * client that sends an unknown command.
    *
    * @returns `undefined` if the agent does not have the command.
    */
@@ -27,7 +28,7 @@ export class OptionalCommands {
     if (!this.#isSupported.has(command)) {
       const { error, body } = await this.#session.call("stats", null, options);
       if (error !== "") throw new RpcError("remote", error);
-      // HashiCorp's agent would log an error each time.
+      // Do not probe HashiCorp Serf, because it logs an error for every unknown command.
       if (body?.["runtime"]?.["version"]?.startsWith("go") === true)
         this.#isSupported.set(command, false);
     }

@@ -1,4 +1,4 @@
-/** Makes an agent's `Readiness` of its answer to the command `readiness`. */
+/** Converts the response to the `readiness` command into a `Readiness`. */
 import type { AddressOutcomeKind } from "@x/swim/node";
 import type { Readiness } from "../../readiness.ts";
 import type { ResponseBody } from "../commands/command.ts";
@@ -13,7 +13,7 @@ const OUTCOME_KINDS: readonly AddressOutcomeKind[] = [
   "other-label",
 ];
 
-/** An outcome that it does not know becomes `failed`. */
+/** Unknown join outcomes are mapped to `failed`. */
 export function toReadiness(body: ResponseBody<"readiness">): Readiness {
   return {
     isReady: body.Ready,

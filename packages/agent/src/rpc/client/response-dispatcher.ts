@@ -1,10 +1,9 @@
 /**
- * Assigns each message of an agent to the call or stream that it belongs to.
+ * Demultiplexes an agent's messages to calls and streams by sequence number, without doing I/O.
  *
- * Bytes in, callbacks out; no socket, no clock. Messages have no length field, so only the call
- * with the header's number shows whether a body follows. If no call has this number, there may be a
- * body too. So a value that is not a header is skipped; the reference's own client loses its
- * position in this case.
+ * A header does not say whether a body follows, so the dispatcher looks up the pending call. A
+ * header with an unknown sequence number may also have a body, so stray values that are not headers
+ * are skipped. HashiCorp Serf's client loses synchronisation in that case.
  *
  * Source: RPC specification §3, §4, §5 (which responses have a body) and §12.
  */
@@ -22,7 +21,9 @@ const BODILESS_ERRORS: ReadonlySet<string> = new Set([
 /** A command that waits for its response. */
 export interface PendingCall {
   readonly hasBody: boolean;
-  /** @param body - absent if the command has none, or if it was refused completely. */
+  /**
+   * @param body - absent if the command has no response body or the error is in `BODILESS_ERRORS`.
+   */
   onReply(error: string, body: Uint8Array | undefined): void;
   onLost(error: RpcError): void;
 }
@@ -30,7 +31,7 @@ export interface PendingCall {
 /** Receives the records of an accepted stream, monitor or query. */
 export interface RecordSink {
   onRecord(body: Uint8Array): void;
-  /** `undefined`: this side has closed the connection. */
+  /** Called when the connection ends. `error` is `undefined` if it was closed locally. */
   onLost(error: RpcError | undefined): void;
 }
 
@@ -52,7 +53,7 @@ export class ResponseDispatcher {
     return this.#calls.size;
   }
 
-  /** Numbers start at 1 and are never used again. */
+  /** Allocates a sequence number. Numbers start at 1 and are never reused. */
   nextSeq(): bigint {
     this.#lastSeq += 1n;
     return this.#lastSeq;
@@ -86,7 +87,7 @@ export class ResponseDispatcher {
    * Called when the connection has ended.
    *
    * @param fault - the error for waiting calls.
-   * @param wasWanted - whether this side has closed it. Then streams end without an error.
+   * @param wasWanted - true if the connection was closed locally, so streams end without an error.
    */
   close(fault: RpcError, { wasWanted }: { readonly wasWanted: boolean }): void {
     const calls = [...this.#calls.values()];

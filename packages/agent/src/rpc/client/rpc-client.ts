@@ -1,5 +1,6 @@
 /**
- * Sends commands to an agent, ours or the reference's, over one connection.
+ * The RPC client, which works with both our agent and HashiCorp Serf's. Its counterpart in
+ * HashiCorp Serf is `client/rpc_client.go`.
  *
  * Source: RPC specification §5 and §12. Read next: `rpc-session.ts` (sending and waiting),
  * `response-dispatcher.ts` (assigns messages to calls), `subscription.ts` (streams).
@@ -65,7 +66,7 @@ const QUERY_NAMES: readonly (keyof RpcQuery)[] = [
 ];
 
 const DEFAULT_BUFFER_LIMIT = 1024;
-/** All members answer at about the same time: enough for two records from each of 4096 members. */
+/** Responses arrive in a burst, so the buffer holds an ack and a response from 4096 members. */
 const DEFAULT_ANSWER_LIMIT = 8192;
 
 /** One connection to an agent. `connectRpc` creates it. */
@@ -111,7 +112,7 @@ export class RpcClient implements AsyncDisposable {
     return this.#lastMembers.members;
   }
 
-  /** The members whose values match the RE2 expressions completely. */
+  /** Lists the members that match the filter's anchored RE2 expressions. */
   async membersFiltered(
     filter: MembersFilter,
     options: Cancellable = {},
@@ -127,7 +128,9 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * @param addresses - `host`, `host:port`, `[v6]:port`, each optionally after `name/`.
+   * Joins a cluster through the given addresses.
+   *
+   * @param addresses - `host`, `host:port` or `[v6]:port`, optionally prefixed with `name/`.
    * @returns the number of addresses contacted.
    */
   async join(
@@ -142,7 +145,7 @@ export class RpcClient implements AsyncDisposable {
     return (await this.#fetch("join", body, options)).Num;
   }
 
-  /** The agent leaves the cluster, answers, and then shuts down. */
+  /** Makes the agent leave the cluster gracefully and shut down. */
   async leave(options: Cancellable = {}): Promise<void> {
     checkOptions("leave", options);
     await this.#session.command("leave", null, options);
@@ -176,7 +179,7 @@ export class RpcClient implements AsyncDisposable {
     );
   }
 
-  /** Sets and deletes tags of the agent's own member. A tag that is in both lists is set. */
+  /** Sets and deletes tags of the agent's local member. A tag that is in both lists is set. */
   async updateTags(change: TagChange, options: Cancellable = {}): Promise<void> {
     checkOptions("updateTags", options);
     checkNames("change", change, ["set", "deleted"]);
@@ -187,7 +190,11 @@ export class RpcClient implements AsyncDisposable {
     await this.#session.command("tags", body, options);
   }
 
-  /** @param id - the ID of a query event from this connection. */
+  /**
+   * Responds to a query.
+   *
+   * @param id - the ID of a query event received on this connection.
+   */
   async respond(id: bigint, payload: RpcPayload, options: Cancellable = {}): Promise<void> {
     checkOptions("respond", options);
     const Payload = payloadOf("payload", payload) ?? new Uint8Array();
@@ -197,8 +204,8 @@ export class RpcClient implements AsyncDisposable {
   /**
    * Installs an additional key on every member.
    *
-   * The four key commands also resolve if members failed. `error` and `messages` then have the
-   * reasons.
+   * All four key commands resolve even if some members report a failure. Check `error` and
+   * `messages` in the result.
    *
    * @param key - base64 of 16, 24 or 32 bytes.
    */
@@ -228,10 +235,10 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Whether the agent still waits for its cluster, and why. Ask before `members`: an
-   * agent may become ready between the two calls.
+   * Reports whether the agent is still waiting for its cluster, and why. Call this before
+   * `members`, because the agent may become ready between the two calls.
    *
-   * @returns `undefined` if the agent cannot say: HashiCorp's, or an older one of this project.
+   * @returns `undefined` for HashiCorp Serf and older releases, which do not report readiness.
    */
   async readiness(options: Cancellable = {}): Promise<Readiness | undefined> {
     checkOptions("readiness", options);
@@ -240,25 +247,25 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Makes the agent read its configuration again, as the signal HUP does.
+   * Reloads the agent's configuration, like SIGHUP.
    *
-   * @returns `undefined` if the agent has no such command, as HashiCorp's.
+   * @returns `undefined` if the agent does not support the command. HashiCorp Serf does not.
    */
   async reload(options: Cancellable = {}): Promise<ReloadOutcome | undefined> {
     checkOptions("reload", options);
     return this.call("reload", null, options);
   }
 
-  /** The running configuration, without secrets. `undefined` as for `reload`. */
+  /** Returns the running configuration with secrets redacted, or `undefined` if unsupported. */
   async config(options: Cancellable = {}): Promise<ShownConfig | undefined> {
     checkOptions("config", options);
     return this.call("config", null, options);
   }
 
   /**
-   * Makes any call of `calls.ts` that answers with JSON.
+   * Invokes a command from `calls.ts` that has a JSON response.
    *
-   * @returns `undefined` as for `reload`.
+   * @returns `undefined` if the agent does not support the command.
    * @internal
    */
   async call<Name extends CallWith<"json">>(
@@ -270,12 +277,14 @@ export class RpcClient implements AsyncDisposable {
     return body && (JSON.parse(body.Json) as CallResult<Name>);
   }
 
-  /** @internal For `diagnose` of `@x/agent/doctor`, which works with every agent. */
+  /**
+   * @internal Used by `diagnose` in `@x/agent/doctor`. Prefer `diagnose`, which supports any agent.
+   */
   async selfDiagnosis(RpcAddr: string, options: Cancellable): Promise<unknown> {
     return this.call("doctor", { RpcAddr }, options);
   }
 
-  /** @internal For `followServices`, which works with every agent. */
+  /** @internal Used by `followServices`. Prefer `followServices`, which supports any agent. */
   async catalogue(request: RequestBody<"catalogue">, options: Cancellable): Promise<unknown> {
     return this.call("catalogue", request, options);
   }
@@ -326,8 +335,8 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Sends a query to the cluster. Iterate the result to get the answers, until the query's
-   * deadline. Default limit 8192.
+   * Sends a query to the cluster. The result yields acks and responses until the query's deadline.
+   * `bufferLimit` defaults to 8192.
    */
   query(query: RpcQuery, options: SubscribeOptions = {}): Subscription<RpcAnswer> {
     checkOptions("query", options, ["bufferLimit"]);
@@ -350,7 +359,7 @@ export class RpcClient implements AsyncDisposable {
     });
   }
 
-  /** Opens another connection to the same agent, also after this one has ended. @internal */
+  /** Opens a new connection to the same agent, even if this client is closed. @internal */
   async connectAgain(options: Cancellable): Promise<RpcClient> {
     const connect = this.#openConnection;
     if (connect === undefined)

@@ -24,7 +24,7 @@ export type RpcRefusal =
   /** The agent does not support the command. */
   | "unsupported-command";
 
-/** The protocol carries only the text of a refusal. This is the one place that reads it. */
+/** Classifies a rejection by its message, because the protocol has no error codes. */
 export function refusalOf(text: string): RpcRefusal | undefined {
   if (text === UNSUPPORTED_COMMAND) return "unsupported-command";
   return text.startsWith(NO_ROOM) ? "no-room" : undefined;
@@ -40,7 +40,7 @@ export class RpcError extends Error {
     this.code = code;
   }
 
-  /** For the code `remote`: why the agent refused, if this client knows the reason. */
+  /** The reason for a `remote` error, if this client recognises the agent's message. */
   get refusal(): RpcRefusal | undefined {
     return this.code === "remote" ? refusalOf(this.message) : undefined;
   }

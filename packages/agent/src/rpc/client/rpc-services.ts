@@ -1,4 +1,4 @@
-/** The calls for an agent's own instances, over RPC. Most commands never load this. */
+/** Implements `ServiceCalls` over RPC. Loaded lazily, because most CLI commands do not need it. */
 import {
   type DrainTarget,
   type ServiceCalls,
@@ -17,7 +17,7 @@ export type ServiceSender = <C extends ServiceCommand>(
 
 type Result<Call extends "drain" | "endDrain"> = Awaited<ReturnType<ServiceCalls[Call]>>;
 
-/** @param agent - for drains through an agent that does not have these commands. */
+/** @param agent - used to drain by tags if the agent lacks the drain commands. */
 export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls {
   const need = async <Value>(what: string, sent: ReturnType<ServiceSender>): Promise<Value> => {
     const response = await sent;
@@ -82,7 +82,7 @@ function forwardWarnings(
   for (const text of warnings) options?.onWarning?.(text);
 }
 
-/** On the wire an empty text means absent, so an empty variable would name the whole member. */
+/** Rejects empty strings, which mean "omitted" on the wire and would select the whole member. */
 function targetBody({ service, id }: DrainTarget): RequestBody<"end-drain"> {
   if (service === "" || id === "") {
     throw new ServiceError("refused", `the ${id === "" ? "id" : "service"} must not be empty`);

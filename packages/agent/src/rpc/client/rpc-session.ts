@@ -23,7 +23,7 @@ export interface Cancellable {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How many calls may wait for their answers at the same time, including aborted ones. */
+/** The maximum number of calls awaiting a response, including aborted calls. */
 export const CALL_LIMIT = 4096;
 
 /** How long `close` waits for the agent to close its side. */
@@ -64,7 +64,7 @@ export class RpcSession {
   close(): Promise<void> {
     this.#isCloseRequested = true;
     this.#settle(new RpcError("client-closed", "client closed"));
-    // A socket that closes with unread answers resets the connection, and agents log that as an error.
+    // Half-close first. Closing with unread data sends a TCP reset, which agents log as an error.
     this.#socket.end();
     const timer = setTimeout(() => this.#socket.destroy(), CLOSE_TIMEOUT_MS);
     return this.closed.then(() => clearTimeout(timer));
@@ -76,7 +76,7 @@ export class RpcSession {
     if (authKey !== "") await this.command("auth", { AuthKey: authKey }, options);
   }
 
-  /** Runs a command whose response has no body. @throws {RpcError} `remote` if refused. */
+  /** Runs a command whose response has no body. @throws {RpcError} `remote` if rejected. */
   async command<C extends CommandName>(
     command: C,
     body: RequestBody<C>,
@@ -87,7 +87,8 @@ export class RpcSession {
   }
 
   /**
-   * Also resolves if the agent answers with an error. Rejects if no answer comes.
+   * Sends a command. Resolves with the response, even an error response, and rejects if none
+   * arrives.
    *
    * @param read - decodes the body. Its bytes are only valid during this call.
    */
@@ -199,8 +200,8 @@ export class RpcSession {
   }
 
   /**
-   * Calls from one turn of the event loop are written together, since a write costs more than a
-   * call. A single call is written at once.
+   * Batches the requests from one event loop turn into one write, because socket writes dominate
+   * the cost of a call. A lone request is written immediately.
    */
   #write(bytes: Uint8Array): void {
     if (this.#socket.writableCorked === 0 && this.#dispatcher.pendingCallCount > 1) {
@@ -217,7 +218,7 @@ export class RpcSession {
     this.#socket.write(bytes, () => this.#noteWritten());
   }
 
-  /** After each completed write, the next one has the full time limit again. */
+  /** Restarts the write timeout after each completed write. */
   #noteWritten(): void {
     this.#unwrittenCount -= 1;
     if (this.#unwrittenCount > 0) {

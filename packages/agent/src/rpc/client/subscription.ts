@@ -23,7 +23,7 @@ export interface SubscriptionOptions {
  * A stream of items that an RPC client has subscribed to.
  *
  * Iterate it to get the items; leaving the loop closes it. The iteration ends when the query is
- * over or either side closes the subscription. It throws if the agent refuses or the connection is
+ * over or either side closes the subscription. It throws if the agent rejects or the connection is
  * lost.
  */
 export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable {
@@ -56,7 +56,7 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
     return this.#queue.waiting.droppedCount;
   }
 
-  /** Ends the subscription and drops the waiting items. It may be called again. */
+  /** Ends the subscription and discards buffered items. Safe to call more than once. */
   close(): void {
     this.#queue.waiting.clear();
     if (this.isEnded) return;
@@ -79,22 +79,22 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
     };
   }
 
-  /** Whether no more items will be added. Waiting ones can still be read. */
+  /** Whether the subscription has ended. Buffered items can still be read. */
   get isEnded(): boolean {
     return this.#queue.isEnded;
   }
 
-  /** For the client: the agent has accepted the subscription. */
+  /** Called by the RPC client when the agent accepts the subscription. */
   grant(): void {
     this.#resolveReady();
   }
 
-  /** For the client: adds an item. */
+  /** Called by the RPC client to add an item. */
   push(item: Item): void {
     if (!this.isEnded) this.#queue.offer(item);
   }
 
-  /** For the client: no more items will come. Waiting ones can still be read. */
+  /** Called by the RPC client after the last item. Buffered items can still be read. */
   end(): void {
     if (this.isEnded) return;
     this.#queue.end();
@@ -102,7 +102,7 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
     this.#resolveReady();
   }
 
-  /** For the client: the subscription has failed. Waiting items can still be read. */
+  /** Called by the RPC client on failure. Buffered items can still be read. */
   fail(reason: unknown): void {
     if (this.isEnded) return;
     this.#rejectReady(reason);
@@ -110,7 +110,7 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
     this.#onEnd();
   }
 
-  /** For the client: the caller's signal was aborted. */
+  /** Called by the RPC client when the caller's signal aborts. */
   abort(reason: unknown): void {
     this.#queue.waiting.clear();
     if (this.isEnded) return;

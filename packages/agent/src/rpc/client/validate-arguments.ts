@@ -2,7 +2,7 @@
  * Checks the arguments of the client's callers, who may use plain JavaScript. An invalid argument
  * throws a `TypeError` that names it and its value.
  *
- * This does not use the checks of `@x/swim`, since the client does not load the protocol.
+ * The validators in `@x/swim` are not reused, so that the client does not load the gossip protocol.
  */
 import { types } from "node:util";
 import { warnOfMisspelling } from "@x/swim/options/internal";
@@ -25,7 +25,7 @@ export function secretOf(name: string, value: unknown): string {
   throw new TypeError(`${name} must be a string, got a value of type ${typeof value}`);
 }
 
-/** A single text counts as a list with one item. */
+/** Accepts an array of strings, or wraps a single string in an array. */
 export function stringsOf(name: string, value: unknown): readonly string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value) && value.every((item) => typeof item === "string")) return value;
@@ -58,7 +58,7 @@ export function booleanOf(name: string, value: unknown, fallback = false): boole
 }
 
 /**
- * A number from 0 up.
+ * Validates a non-negative number.
  *
  * @param value - `undefined` gives the fallback.
  */
@@ -68,14 +68,16 @@ export function numberOf(name: string, value: unknown, fallback: number): number
   throw argumentError(name, value, "a number >= 0");
 }
 
-/** Milliseconds as the RPC port wants them; absent = 0, the agent's default. */
+/**
+ * Converts milliseconds to nanoseconds. `undefined` becomes 0, which selects the agent's default.
+ */
 export function nanosecondsOf(name: string, value: unknown): bigint {
   const ms = numberOf(name, value, 0);
   if (ms * 1e6 < 2 ** 63) return BigInt(Math.round(ms * 1e6));
   throw argumentError(name, value, "less than 2^63 nanoseconds");
 }
 
-/** Absent = 0. */
+/** Validates a relay factor, which defaults to 0. */
 export function relayFactorOf(name: string, value: unknown): number {
   const factor = numberOf(name, value, 0);
   if (Number.isInteger(factor) && factor <= 255) return factor;

@@ -1,4 +1,4 @@
-/** The words in which the bodies of the protocol are described, and the codec of such a description. */
+/** A small schema language for RPC message bodies, from which types and codecs are derived. */
 import {
   flag,
   float,
@@ -11,7 +11,7 @@ import {
 } from "@x/swim/wire/internal";
 import { bin, nullable, str, textMap } from "./rpc-values.ts";
 
-/** The types that a description can name, and their values in a program. */
+/** Maps each schema type name to its TypeScript type. */
 interface Types {
   readonly text: string;
   readonly texts: readonly string[];
@@ -23,7 +23,7 @@ interface Types {
   readonly uint8: number;
   readonly uint16: number;
   readonly int32: number;
-  /** An integer of the reference, as far as a JavaScript number can represent it exactly. */
+  /** A Go integer, restricted to JavaScript's safe integer range. */
   readonly int53: number;
   readonly uint64: bigint;
   readonly int64: bigint;
@@ -39,13 +39,13 @@ interface Types {
   readonly missingMembers: readonly ValueOf<typeof missingMemberFields>[];
 }
 
-/** The fields of a record, in the reference's order. */
+/** The fields of a record, in HashiCorp Serf's order. */
 type Fields = Readonly<Record<string, keyof Types>>;
 
 /** A type, a record, or null for no body. */
 export type BodySchema = keyof Types | Fields | null;
 
-/** The value of a type or of a record. */
+/** The TypeScript type that a schema describes. */
 export type ValueOf<Body extends BodySchema> = Body extends keyof Types
   ? Types[Body]
   : Body extends Fields
@@ -87,7 +87,7 @@ export type KeysResponse = ValueOf<typeof keysFields>;
 
 const jsonFields = { Json: "text" } as const;
 
-/** `Json` is the result, unless `Code` names a refusal and `Message` explains it. */
+/** On success, `Json` holds the result. On failure, `Code` and `Message` describe the error. */
 const serviceResultFields = { Json: "text", Code: "text", Message: "text" } as const;
 
 const joinAddressFields = { Text: "text", Addr: "text", Outcome: "text", Message: "text" } as const;
@@ -112,7 +112,7 @@ const primitiveCodecs = {
   counts: nullable(textMap(signed(0, Number.MAX_SAFE_INTEGER))),
 };
 
-/** Contains records, so it is created after the codecs of their fields. */
+/** All codecs: the primitives, plus the records built from them. */
 const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
   ...primitiveCodecs,
   members: listOf(recordOf(memberFields, primitiveCodecs)),
@@ -124,12 +124,12 @@ const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
   missingMembers: listOf(recordOf(missingMemberFields, primitiveCodecs)),
 };
 
-/** Only the limit for the bytes of a value bounds a list (`frame-codec.ts`). */
+/** Lists need no item limit, because `frame-codec.ts` limits the size of the whole value. */
 function listOf<Item>(item: Format<Item>): Format<readonly Item[]> {
   return list(item, Infinity, "items");
 }
 
-/** A record whose properties have the names of its fields. */
+/** Builds a record codec that uses the wire field names as property names. */
 function recordOf<Named extends Fields>(
   fields: Named,
   types: Partial<typeof codecs>,
@@ -138,7 +138,7 @@ function recordOf<Named extends Fields>(
   return record<ValueOf<Named>>(Object.fromEntries(entries));
 }
 
-/** Its values are the `ValueOf` the description. */
+/** Builds the codec for a schema, or returns `null` if there is no body. */
 export function codecOf(body: BodySchema): Format<unknown> | null {
   if (typeof body === "string") return codecs[body];
   return body === null ? null : recordOf(body, codecs);

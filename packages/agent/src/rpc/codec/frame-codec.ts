@@ -15,12 +15,11 @@ export interface FrameLimits {
   readonly valueBytesLimit: number;
 }
 
-/** The limit of a server for its clients: 1 MiB. Source: RPC specification §15. */
+/** The size limit for a request: 1 MiB. Source: RPC specification §15. */
 export const requestLimits: FrameLimits = { valueBytesLimit: 1 << 20 };
 
 /**
- * The limit of a client for its server: 64 MiB, since the list of all members of a large cluster is
- * one value.
+ * The size limit for a response: 64 MiB, because a large cluster's member list is a single value.
  */
 export const responseLimits: FrameLimits = { valueBytesLimit: 64 << 20 };
 

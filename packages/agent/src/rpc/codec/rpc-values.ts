@@ -1,9 +1,9 @@
 /**
  * Encodes and decodes the values of the RPC port.
  *
- * Records, lists and numbers have the same formats as between members (`@x/swim/wire`). This file has
- * the formats that differ: the RPC port uses the newer types of MessagePack, `str` with a length of
- * one byte and `bin`, and its values are plain data, with `null` for nil and objects for maps.
+ * Records, lists and numbers reuse the gossip formats in `@x/swim/wire`. This file defines the
+ * formats that differ. RPC uses MessagePack's newer `str 8` and `bin` types, and decodes nil to
+ * `null` and maps to plain objects.
  *
  * Source: RPC specification §2.
  */
@@ -16,7 +16,7 @@ import {
 } from "@x/swim/wire/internal";
 import { joinFrames } from "./frame-codec.ts";
 
-/** Up to this size the writer needs no new memory. It would copy longer values twice. */
+/** Larger values bypass the shared writer, which would have to grow and would copy them twice. */
 const APPENDED_BYTES_LIMIT = 1_024;
 const sharedWriter = new MsgpackWriter();
 
@@ -27,7 +27,7 @@ export function decodeValue<T>(format: Format<T>, encoded: Uint8Array): T {
 
 /** @param next - an encoded value to append. */
 export function encodeValue<T>(format: Format<T>, value: T, next?: Uint8Array): Uint8Array {
-  // After an error, a part of the last value may be left.
+  // Discard any partial output left by a failed call.
   sharedWriter.reset();
   format.write(sharedWriter, value);
   if (next === undefined) return sharedWriter.finish();
@@ -36,7 +36,7 @@ export function encodeValue<T>(format: Format<T>, value: T, next?: Uint8Array): 
   return sharedWriter.finish();
 }
 
-/** A text, written as `str`. */
+/** A string, encoded as `str`. */
 export const str: Format<string> = {
   read: (reader) => reader.readString(),
   write(writer, value) {
@@ -69,7 +69,7 @@ export function nullable<T>(format: Format<T>): Format<T | null> {
   };
 }
 
-/** A map with texts as keys. They are written in order, so that equal maps have equal bytes. */
+/** A map with string keys. Keys are sorted so that the encoding is deterministic. */
 export function textMap<T>(item: Format<T>): Format<Readonly<Record<string, T>>> {
   return {
     read(reader) {

@@ -1,8 +1,9 @@
 /**
- * The commands that the reference does not have. Each is declared here, and nowhere else.
+ * The single declaration of each RPC command that we add to HashiCorp Serf's protocol.
  *
- * The RPC server, `RpcClient.call` and the gateway's `ClusterAgent.call` all read this table. Clients
- * load it too, so a handler takes what it needs from its host, and imports nothing large.
+ * The RPC server, `RpcClient.call` and the gateway's `ClusterAgent.call` all read this table.
+ * Because clients load it, handlers get their dependencies from `CallHost` instead of importing
+ * large modules.
  */
 import type { CheckState } from "@x/serf/services";
 import type { LocalSerf } from "@x/serf/node";
@@ -15,15 +16,15 @@ import type { AgentKnowledge, Readiness } from "../../readiness.ts";
 import type { BodySchema, ValueOf } from "../codec/body-schema.ts";
 
 /**
- * What a token must allow, over RPC and over HTTP. Every token may `read`, so nothing with a secret
- * may need only that. `services` is to register, report and drain on the agent itself, and `logs` is to
- * see its log, its commands and its settings.
+ * A permission required by an RPC command or HTTP route. Every token has `read`, so `read` must
+ * never expose a secret. `services` covers local registration, heartbeats and drains. `logs` covers
+ * the agent's log, shell commands and settings.
  */
 export type Permission = "read" | "services" | "change" | "keys" | "logs";
 
-/** What handlers work with. */
+/** The agent functionality available to call handlers. */
 export interface CallHost {
-  /** The `Agent` itself. Add to this type what a new handler needs of it. */
+  /** The `Agent` itself. Extend this type if a new handler needs more of its properties. */
   readonly runningAgent: { readonly serf: LocalSerf; readonly config: CompleteAgentConfig };
   readonly operator: {
     reload(): Promise<ReloadOutcome>;
@@ -43,14 +44,14 @@ export interface CallHost {
   readiness(): Readiness;
 }
 
-/** A `CataloguePage`, as far as it is read here. */
+/** The subset of `CataloguePage` that this file uses. */
 interface Page {
   readonly knowledge?: AgentKnowledge;
 }
 
-/** What the RPC server adds for the calls about instances. */
+/** Extra context that the RPC server passes to the service commands. */
 export interface ServiceCaller {
-  /** It has the token for services. */
+  /** Whether the caller authenticated with the restricted services token. */
   readonly isLimited: boolean;
   /** @throws {ServiceError} if the text is not JSON. */
   readonly readEntries: (json: string) => readonly ServiceInput[];
@@ -59,7 +60,7 @@ export interface ServiceCaller {
 /**
  * The request of a call, with the types of its fields.
  *
- * Do not take it apart in the list of parameters: the compiler would need the table while it reads it.
+ * Do not destructure it in a parameter list, because that makes the type of `calls` circular.
  */
 interface Sent<Name> {
   readonly fields: Name extends CallName ? CallFields<Name> : never;
@@ -68,19 +69,22 @@ interface Sent<Name> {
 /** An entry of the table. */
 interface Call<Given, Caller> {
   readonly needs: Permission;
-  /** An empty text or a 0 means absent. */
+  /** The request schema. An empty string or 0 means that a field is omitted. */
   readonly request: BodySchema;
   /** `json` takes any object that `run` returns. `serviceResult` also carries a `ServiceError`. */
   readonly response: BodySchema;
-  /** The client gets the message of an error. */
+  /** Executes the call. If it throws, the client receives the error's message. */
   readonly run: (host: CallHost, sent: Given, caller: Caller) => object | Promise<object>;
-  /** The result without secrets, for the read token and the token for services. */
+  /** Redacts secrets from the result for clients with the read token or services token. */
   hide?(result: object): object;
 }
 
-/** To add one, see CONTRIBUTING.md. An entry that lacks something is reported in `callOf`. */
+/**
+ * The call table. See CONTRIBUTING.md to add a call. An incomplete entry causes a compile error in
+ * `callOf`.
+ */
 export const calls = {
-  /** What has changed in the agent's catalogue; with `Wait`, only the moment of a change. */
+  /** Returns the catalogue changes after `Cursor`. With `Wait`, long-polls and returns no data. */
   catalogue: {
     needs: "read",
     request: { Cursor: "text", Wait: "boolean" },
@@ -165,7 +169,7 @@ export const calls = {
     run: ({ operator }: CallHost, sent: Sent<"doctor">): Promise<object> =>
       operator.diagnose(sent.fields.RpcAddr || undefined),
   },
-  // The agent checks every value of the next calls, so they are passed on as they have come.
+  // The following calls pass their fields through unchecked, because the agent validates them.
   register: {
     needs: "services",
     request: { Json: "text", ReplaceChecks: "boolean", Limited: "boolean" },
@@ -247,10 +251,10 @@ export type CallWith<Response> = {
 export type CallFields<Name extends CallName> = ValueOf<Calls[Name]["request"]>;
 export type CallResult<Name extends CallName> = Awaited<ReturnType<Calls[Name]["run"]>>;
 
-/** The gateway makes calls with JSON for any of its clients, so these learn nothing of their caller. */
+/** JSON calls get no caller context, because the gateway makes them on behalf of any client. */
 type CallerOf<Name> = Name extends CallWith<"json"> ? undefined : ServiceCaller;
 
-/** An entry without the types of its fields. Here the compiler checks that every entry is complete. */
+/** Looks up a call, erasing its field types. The assignment below type-checks every entry. */
 export function callOf<Name extends CallName>(
   name: Name,
 ): Call<{ readonly fields: unknown }, CallerOf<Name>> {
@@ -258,7 +262,7 @@ export function callOf<Name extends CallName>(
   return checked[name] as never;
 }
 
-/** The result of a call that has none of its own. Earlier clients skip it. */
+/** Runs a void operation and returns its warnings as the result, which older clients ignore. */
 async function warned(
   run: (options: { readonly onWarning: (text: string) => void }) => Promise<void>,
 ): Promise<object> {

@@ -1,5 +1,5 @@
 /**
- * Describes every message of the reference's protocol. Our own commands are in `calls.ts`.
+ * Describes every message of HashiCorp Serf's protocol. Our own commands are in `calls.ts`.
  *
  * The names and the order of the fields are those on the wire, and all existing clients depend on
  * them. `server/` and `client/` convert them to the types that programs use.
@@ -20,7 +20,7 @@ export const AUTHENTICATION_REQUIRED = "Authentication required";
 /** After this error, the agent closes the connection. Source: RPC specification §4. */
 export const UNSUPPORTED_COMMAND = "Unsupported command";
 
-/** The start of the error for an event that the member refuses with the code `event-limit`. @internal */
+/** The prefix of the error message for an event rejected with `event-limit`. @internal */
 export const NO_ROOM = "no room for the event";
 
 /** Headers, and the records of streams. */
@@ -40,7 +40,7 @@ const recordFields = {
   },
   /** `ID` is counted per connection. `respond` refers to it. */
   queryEvent: { Event: "text", ID: "uint64", LTime: "uint64", Name: "text", Payload: "payload" },
-  /** The field that shows which of the three kinds an event is. */
+  /** Decodes only the discriminator of a member, user or query event. */
   eventKind: { Event: "text" },
   /** Source: RPC specification §7. */
   log: { Log: "text" },
@@ -48,7 +48,7 @@ const recordFields = {
   answer: { Type: "text", From: "text", Payload: "payload" },
 } as const;
 
-/** The right that each command of the reference needs, and its bodies. `request-runner.ts` runs them. */
+/** The permission and schemas of each HashiCorp Serf command. `request-runner.ts` executes them. */
 const hashicorpCommands = {
   handshake: { needs: "read", request: { Version: "int32" }, response: null },
   auth: { needs: "read", request: { AuthKey: "text" }, response: null },
@@ -125,13 +125,13 @@ interface Command {
   readonly response: BodySchema;
 }
 
-/** Every command: those of the reference, and our own. */
+/** All commands: HashiCorp Serf's and our extensions. */
 export const commands: Readonly<Record<CommandName, Command>> = { ...hashicorpCommands, ...calls };
 
 export type CommandName = keyof Bodies;
 export type RequestBody<C extends CommandName> = ValueOf<Bodies[C]["request"]>;
 export type ResponseBody<C extends CommandName> = ValueOf<Bodies[C]["response"]>;
-/** The commands for the agent's own instances. */
+/** The commands for the agent's local instances. */
 export type ServiceCommand = CallWith<"serviceResult">;
 export type QueryRequest = RequestBody<"query">;
 export type MembersResponse = ResponseBody<"members">;
@@ -158,7 +158,7 @@ export function isCommandName(name: string): name is CommandName {
   return Object.hasOwn(commandCodecs, name);
 }
 
-/** A command's name for the log: shortened and on one line, since any client can choose it. */
+/** Truncates and sanitises a client-supplied command name for the log. */
 export function commandNameForLog(name: string): string {
   return name.slice(0, 64).replaceAll(/\p{Cc}/gu, "?");
 }
@@ -174,12 +174,13 @@ const requestHeaderFields = new MsgpackFields(Object.keys(recordFields.requestHe
 const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.responseHeader));
 
 /**
- * Decodes a request header. Fields that have not changed may be missing: as in the reference, they
+ * Decodes a request header. Fields that have not changed may be missing: as in HashiCorp Serf, they
  * keep their previous value.
  *
  * Source: RPC specification §2, last rule.
  *
- * @returns `namesNothing` for a map without these keys: an unexpected body (§11 item 3).
+ * @returns the header. `namesNothing` marks a stray body, which has neither `Command` nor `Seq`
+ * (§11 item 3).
  * @throws {WireError} if the value is not a header.
  */
 export function decodeRequestHeader(
@@ -198,7 +199,7 @@ export function decodeRequestHeader(
   return { Command, Seq, namesNothing };
 }
 
-/** @returns `undefined` for a value without these keys: an unexpected body. */
+/** @returns `undefined` for a stray body, which has neither `Seq` nor `Error`. */
 export function decodeResponseHeader(value: Uint8Array): ResponseHeader | undefined {
   const reader = new MsgpackReader(value);
   let Seq = 0n;

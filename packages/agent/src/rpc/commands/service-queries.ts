@@ -1,13 +1,15 @@
-/** The names of the queries about services. The token for services may send these, and no others. */
+/**
+ * The names of the service queries, which are the only queries that the services token may send.
+ */
 import { DOCUMENT_QUERY } from "@x/services/internal";
 
 /** The name of the query for the last output of a check. */
 export const CHECK_QUERY = "serf.check";
 
-/** The name of the query for what is not gossiped about an instance. */
+/** The query that fetches the instance details that are not gossiped. */
 export const INSTANCE_QUERY = "serf.instance";
 
-/** The name of the query that asks a reader whether it shows a drain. */
+/** The query that asks a catalogue consumer whether it has seen a drain. */
 export const CONFIRM_QUERY = "serf.confirm";
 
 /** The names of all queries about services. @internal */

@@ -5,8 +5,8 @@ import { CACHED_BODY_LIMIT, DecodeCache } from "../../../src/rpc/client/decode-c
 
 const names = list(str, Infinity, "names");
 
-describe("RepeatedBody", () => {
-  it("gives the same value for the same bytes, and another for others", () => {
+describe("DecodeCache", () => {
+  it("reuses the decoded value only for identical bytes", () => {
     const body = new DecodeCache(names);
     const bytes = encodeValue(names, ["a", "b"]);
 
@@ -31,7 +31,7 @@ describe("RepeatedBody", () => {
     expect(body.decode(bytes)).toEqual(["b"]);
   });
 
-  it("keeps a body of the limit, and none longer", () => {
+  it("caches bodies up to the size limit", () => {
     const headBytes = 5;
     const atLimit = encodeValue(names, ["x".repeat(CACHED_BODY_LIMIT - headBytes - 1)]);
     const beyond = encodeValue(names, ["x".repeat(CACHED_BODY_LIMIT - headBytes)]);

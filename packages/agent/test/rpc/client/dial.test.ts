@@ -21,7 +21,7 @@ describe("toDialError (command line specification §3)", () => {
     ["ECONNRESET", "connection reset by peer"],
     ["EADDRNOTAVAIL", "cannot assign requested address"],
     ["EWHATEVER", "as the system says it"],
-  ])("tells %s as the reference does", (code, why) => {
+  ])("formats %s like HashiCorp Serf", (code, why) => {
     const error = systemError({ code, syscall: "connect", address: "10.0.0.1", port: 7373 });
 
     expect(textOf(error)).toBe(`dial tcp 10.0.0.1:7373: connect: ${why}`);

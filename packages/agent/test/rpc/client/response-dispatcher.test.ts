@@ -23,8 +23,8 @@ function feed(...values: unknown[]): void {
   table.handleBytes(Buffer.concat(values.map((value) => encode(value))));
 }
 
-describe("CallTable (RPC specification §12)", () => {
-  it("pairs by number, whatever the order", () => {
+describe("ResponseDispatcher (RPC specification §12)", () => {
+  it("matches out-of-order responses by sequence number", () => {
     call(1n, true);
     call(2n, false);
 
@@ -36,7 +36,7 @@ describe("CallTable (RPC specification §12)", () => {
     ]);
   });
 
-  it("reads a body with an error too, except after the three refusals", () => {
+  it("reads a body after an error, except for the three bodiless errors", () => {
     for (const seq of [1n, 2n, 3n, 4n]) call(seq, true);
 
     feed({ Error: "2/2 nodes reported failure", Seq: 1 }, { NumErr: 2 });
@@ -74,7 +74,7 @@ describe("CallTable (RPC specification §12)", () => {
     expect(told).toEqual([{ Log: "a" }]);
   });
 
-  it("fails all waiting calls, also one with an incomplete response", () => {
+  it("fails all pending calls, including a call with a partial response", () => {
     call(1n, true);
     call(2n, false);
     table.subscribe(3n, { onRecord: () => {}, onLost: (error) => told.push([3n, error?.code]) });

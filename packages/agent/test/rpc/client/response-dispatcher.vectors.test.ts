@@ -1,11 +1,9 @@
 /**
- * Every recorded conversation, with our client in the place of the recorded one: each request is
- * awaited under its recorded number, and the recorded agent's bytes are fed, cut into segments of
- * every length from 1 to 16.
+ * Replays recorded conversations against our client. Each call uses its recorded sequence number,
+ * and the agent's bytes are delivered in segments of every length from 1 to 16.
  *
- * What is compared: the error of every response, and every body and record as this client reads
- * it, with the decoded form in the recording. Requests that the agent did not answer, because it
- * closed the connection, hear nothing.
+ * Every decoded error, body and record must match the recording. A request must get no response if
+ * the recorded agent disconnected instead of responding.
  */
 import type { Format } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
@@ -25,12 +23,12 @@ function decodeRecord(command: string, body: Uint8Array): unknown {
   return decodeValue(recordCodecs.memberEvent, body);
 }
 
-/** What the client makes of the agent's bytes: command and number → errors and bodies. */
+/** The decoded errors and bodies, keyed by command and sequence number. */
 function understand(conversation: Conversation, segmentBytes: number): Map<string, unknown[]> {
   const table = new ResponseDispatcher();
   const heard = new Map<string, unknown[]>();
   const waiting = [...requestsOf(conversation).entries()];
-  /** One request under a number at a time: the next is made when the former is answered. */
+  /** Requests that reuse a sequence number are registered one at a time, after each response. */
   const makeNext = (seq: number | bigint): void => {
     const at = waiting.findIndex(([, request]) => request.seq === seq);
     const [next] = at < 0 ? [] : waiting.splice(at, 1);
@@ -77,7 +75,7 @@ function itemsOf({ header, body }: WireRecord, at: number): unknown[] {
   return at === 0 ? [header["Error"], ...bodies] : bodies;
 }
 
-/** Numbers of 64 bits are bigints whatever their size. */
+/** 64-bit fields are always decoded as bigints, even if their values are small. */
 function normalise(body: object): object {
   return Object.fromEntries(
     Object.entries(body).map(([key, value]) => [
@@ -87,7 +85,7 @@ function normalise(body: object): object {
   );
 }
 
-describe("CallTable", () => {
+describe("ResponseDispatcher", () => {
   it.each(conversations.map((conversation) => [conversation.name, conversation] as const))(
     "understands the recorded conversation %s",
     (_, conversation) => {

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { RpcSession } from "../../../src/rpc/client/rpc-session.ts";
 
-/** A connection that takes everything and counts how often it is given something to write. */
+/** A fake socket that accepts all data and counts the writes. */
 class CountingSocket extends Socket {
   writeCount = 0;
 
@@ -21,7 +21,7 @@ class CountingSocket extends Socket {
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe("RpcSession", () => {
-  it("writes a call that is alone at once, and the others of a turn together", async () => {
+  it("writes a lone call immediately, and batches further calls in the same tick", async () => {
     const socket = new CountingSocket();
     const session = new RpcSession(socket, { writeTimeoutMs: 1_000 });
     const calls = [session.call("stats", null, {})];

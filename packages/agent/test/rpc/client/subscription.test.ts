@@ -32,7 +32,7 @@ describe("Subscription", () => {
     expect(told).toEqual(["end"]);
   });
 
-  it("drops what does not fit, and counts it", async () => {
+  it("drops and counts items beyond the buffer limit", async () => {
     const { subscription } = subscribe(3);
     for (const item of "abcde") subscription.push(item);
     subscription.end();
@@ -41,7 +41,7 @@ describe("Subscription", () => {
     expect(await collect(subscription)).toEqual(["a", "b", "c"]);
   });
 
-  it("tells the other side when the reader leaves the loop", async () => {
+  it("notifies the agent when the consumer exits the loop", async () => {
     const { subscription, told } = subscribe();
     subscription.push("a");
     subscription.push("b");
@@ -57,7 +57,7 @@ describe("Subscription", () => {
     expect(told).toHaveLength(2);
   });
 
-  it("throws a failure once, after what came before it", async () => {
+  it("throws an error once, after the buffered items", async () => {
     const { subscription, told } = subscribe();
     subscription.push("a");
     subscription.fail(new Error("lost"));
@@ -70,7 +70,7 @@ describe("Subscription", () => {
     expect(told).toEqual(["end"]);
   });
 
-  it("rejects a reader that waits, and forgets what waits, when aborted", async () => {
+  it("rejects a pending read and discards buffered items when aborted", async () => {
     const { subscription, told } = subscribe();
     const waiting = subscription[Symbol.asyncIterator]().next();
     subscription.abort(new Error("enough"));

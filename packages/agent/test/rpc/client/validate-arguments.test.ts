@@ -6,11 +6,11 @@ import { connectRpc, type RpcClient } from "../../../src/rpc/client/index.ts";
 import { startRpcServer } from "../../../src/compat/rpc-server.ts";
 import { ScriptedBackend } from "../../support/scripted-backend.ts";
 
-/** As plain JavaScript calls it: nothing checks types before it runs. */
+/** Bypasses type checking, to simulate a caller in plain JavaScript. */
 type Untyped = Readonly<Record<keyof RpcClient, (...words: unknown[]) => Promise<unknown>>>;
 
 describe("an agent's parts called from plain JavaScript", () => {
-  it("name the argument they cannot use", async () => {
+  it("report which argument is invalid", async () => {
     const start = startRpcServer as (options: object) => Promise<unknown>;
     const resolve = resolveNetwork as (config: object) => Promise<unknown>;
     const load = loadConfig as (...words: unknown[]) => unknown;
@@ -33,7 +33,7 @@ describe("an agent's parts called from plain JavaScript", () => {
 });
 
 describe("a client called from plain JavaScript", () => {
-  it("takes one address, text as payload, and tags in a Map", async () => {
+  it("accepts a single address, a string payload, and tags in a Map", async () => {
     const backend = new ScriptedBackend();
     await using server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
     await using client = await connectRpc({ address: `127.0.0.1:${server.address.port}` });
@@ -49,7 +49,7 @@ describe("a client called from plain JavaScript", () => {
     ]);
   });
 
-  it("names the argument and the value it cannot use, and sends nothing", async () => {
+  it("reports an invalid argument with its value, and sends nothing", async () => {
     const backend = new ScriptedBackend();
     await using server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
     const address = `127.0.0.1:${server.address.port}`;
@@ -68,7 +68,7 @@ describe("a client called from plain JavaScript", () => {
     expect(backend.calls).toEqual([]);
   });
 
-  it("refuses numbers, flags and options of another kind", async () => {
+  it("rejects numbers, flags and options of the wrong type", async () => {
     const backend = new ScriptedBackend();
     await using server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
     const address = `127.0.0.1:${server.address.port}`;
@@ -104,7 +104,7 @@ describe("a client called from plain JavaScript", () => {
     expect(backend.calls).toEqual([]);
   });
 
-  it("waits however long it is told to", async () => {
+  it("accepts an arbitrarily long timeout", async () => {
     const backend = new ScriptedBackend();
     await using server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
     const address = `127.0.0.1:${server.address.port}`;

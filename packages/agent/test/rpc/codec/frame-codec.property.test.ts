@@ -16,7 +16,7 @@ function splitAll(segments: readonly Uint8Array[]): Uint8Array[] {
   return values;
 }
 
-/** What bytes come to: their values, or the code of the fault. */
+/** Splits the bytes, and returns the values or the error code. */
 function outcomeOf(segments: readonly Uint8Array[]): unknown {
   try {
     return splitAll(segments);
@@ -27,7 +27,7 @@ function outcomeOf(segments: readonly Uint8Array[]): unknown {
 }
 
 describe("FrameSplitter laws", () => {
-  it("hands out exactly the values that went in, however they are cut", () => {
+  it("returns the original values for any segmentation", () => {
     const stream = fc.array(encodedValue, { maxLength: 6 }).chain((values) => {
       const bytes = new Uint8Array(Buffer.concat(values));
       return fc.record({ values: fc.constant(values), segments: inSegments(bytes) });
@@ -39,7 +39,7 @@ describe("FrameSplitter laws", () => {
     );
   });
 
-  it("either splits any bytes or throws WireError, the same for every cut", () => {
+  it("splits arbitrary bytes or throws WireError, regardless of segmentation", () => {
     const garbage = fc
       .uint8Array({ maxLength: 200 })
       .chain((bytes) => fc.record({ bytes: fc.constant(bytes), segments: inSegments(bytes) }));

@@ -16,7 +16,7 @@ function split(bytes: Uint8Array, limits = requestLimits): string[] {
 }
 
 describe("FrameSplitter", () => {
-  it("takes pipelined values apart", () => {
+  it("splits pipelined values", () => {
     expect(split(hex("81a756657273696f6e01 c0 a161 93010203"))).toEqual([
       "81a756657273696f6e01",
       "c0",
@@ -36,11 +36,11 @@ describe("FrameSplitter", () => {
     ["wide maps", ["df000000010102", "81a1619280c0"]],
     ["extensions", ["d401aa", "d501aaaa", "d601aaaaaaaa", `d701${"aa".repeat(8)}`]],
     ["wide extensions", [`d801${"aa".repeat(16)}`, "c70101aa", "c8000101aa", "c90000000101aa"]],
-  ])("knows where %s end", (_, values) => {
+  ])("finds the end of %s", (_, values) => {
     expect(split(hex(values.join("")))).toEqual(values);
   });
 
-  it("waits within a value, wherever the segment ends", () => {
+  it("waits for the rest of a value that is split at any position", () => {
     const bytes = hex("82a7436f6d6d616e64a76d656d62657273a35365710a");
     for (let cut = 1; cut < bytes.length; cut += 1) {
       const splitter = new FrameSplitter(requestLimits);
@@ -53,19 +53,19 @@ describe("FrameSplitter", () => {
     }
   });
 
-  it("refuses 0xc1, which begins no value", () => {
+  it("rejects the reserved type byte 0xc1", () => {
     expect(() => split(hex("c1c1"))).toThrow(expect.objectContaining({ code: "malformed" }));
     expect(() => split(hex("9201c1"))).toThrow(expect.objectContaining({ code: "malformed" }));
   });
 
   it.each(["db40000000", "c6ffffffff", "ddffffffff", "dfffffffff", "c900100001", "dd00100000"])(
-    "refuses the claim %s before anything of it has come",
+    "rejects the claim %s before anything of it has come",
     (claim) => {
       expect(() => split(hex(claim))).toThrow(expect.objectContaining({ code: "too-large" }));
     },
   );
 
-  it("takes a value of exactly the limit and refuses one byte more", () => {
+  it("accepts a value of exactly the limit and rejects one byte more", () => {
     const limits = { valueBytesLimit: 100 };
     expect(split(hex(`c462${"aa".repeat(98)}`), limits)).toHaveLength(1);
     expect(() => split(hex("c463"), limits)).toThrow(
@@ -79,7 +79,7 @@ describe("FrameSplitter", () => {
     expect(() => split(hex(many), limits)).toThrow(expect.objectContaining({ code: "too-large" }));
   });
 
-  it("takes lists to the depth limit and refuses one deeper", () => {
+  it("accepts lists to the depth limit and rejects one deeper", () => {
     expect(split(hex(`${"91".repeat(32)}c0`))).toHaveLength(1);
     expect(() => split(hex(`${"91".repeat(33)}c0`))).toThrow(
       expect.objectContaining({ code: "too-deep" }),

@@ -22,7 +22,7 @@ const queryCodec = commandCodecs.query.request;
 const eventCodec = commandCodecs.event.request;
 
 describe("values (RPC specification §2 and §13)", () => {
-  it("writes the recorded query to the byte", () => {
+  it("encodes the recorded query byte for byte", () => {
     const bytes = encodeValue(queryCodec, {
       FilterNodes: ["n1"],
       FilterTags: { role: "x.*" },
@@ -40,7 +40,7 @@ describe("values (RPC specification §2 and §13)", () => {
     );
   });
 
-  it("writes the recorded headers to the byte", () => {
+  it("encodes the recorded headers byte for byte", () => {
     expect(toHex(encodeValue(recordCodecs.requestHeader, { Command: "handshake", Seq: 1n }))).toBe(
       "82a7436f6d6d616e64a968616e647368616b65a353657101",
     );
@@ -74,12 +74,12 @@ describe("values (RPC specification §2 and §13)", () => {
     expect(decodeValue(signed64, hex(bytes))).toBe(value);
   });
 
-  it("takes signed forms of a positive number, as newer agents send them", () => {
+  it("accepts signed forms of a positive number, as newer agents send them", () => {
     expect(decodeValue(signed(-100, 200), hex("d10080"))).toBe(128);
     expect(decodeValue(unsigned64, hex("d30000000000000007"))).toBe(7n);
   });
 
-  it("takes bin for a text and str for bytes", () => {
+  it("accepts bin for a string and str for bytes", () => {
     const record = hex("82 c4044e616d65 c40378797a a75061796c6f6164 a3706179");
 
     expect(decodeValue(eventCodec, record)).toEqual({
@@ -89,7 +89,7 @@ describe("values (RPC specification §2 and §13)", () => {
     });
   });
 
-  it("takes a list of small numbers for bytes, and nil for everything", () => {
+  it("accepts a list of small numbers for bytes, and nil for everything", () => {
     expect(decodeValue(bin, hex("9301ccff00"))).toEqual(Uint8Array.of(1, 255, 0));
     expect(decodeValue(eventCodec, hex("c0"))).toEqual({
       Name: "",
@@ -99,13 +99,13 @@ describe("values (RPC specification §2 and §13)", () => {
     expect(decodeValue(queryCodec, hex("81a754696d656f7574c0")).Timeout).toBe(0n);
   });
 
-  it("takes 0 and 1 for a boolean, and integers for a float", () => {
+  it("accepts 0 and 1 for a boolean, and integers for a float", () => {
     expect(decodeValue(flag, hex("01"))).toBe(true);
     expect(decodeValue(float, hex("05"))).toBe(5);
     expect(decodeValue(float, hex("ca3f800000"))).toBe(1);
   });
 
-  it("takes a record as a list in declaration order, longer or shorter", () => {
+  it("accepts a record as a list in declaration order, longer or shorter", () => {
     const longer = encode(["deploy", new Uint8Array([1]), true, "unknown"]);
 
     expect(decodeValue(eventCodec, longer)).toEqual({
@@ -131,7 +131,7 @@ describe("values (RPC specification §2 and §13)", () => {
     ["a map for a list", list(str, Infinity, "texts"), "80", "malformed"],
     ["a value that ends early", str, "a361", "truncated"],
     ["a list longer than its bytes", list(str, Infinity, "texts"), "ddffffffff", "truncated"],
-  ])("refuses %s", (_, each, bytes, code) => {
+  ])("rejects %s", (_, each, bytes, code) => {
     expect(() => decodeValue<unknown>(each, hex(bytes))).toThrow(expect.objectContaining({ code }));
   });
 
@@ -147,13 +147,13 @@ describe("values (RPC specification §2 and §13)", () => {
     expect(Object.keys(decode(bytes) as object)).toEqual(["Z", "a", "ab", "b", "é"]);
   });
 
-  it("keeps a key named __proto__ a key", () => {
+  it("treats __proto__ as an ordinary key", () => {
     const map = decodeValue(textMap(str), hex("81a95f5f70726f746f5f5fa178"));
 
     expect(Object.entries(map)).toEqual([["__proto__", "x"]]);
   });
 
-  it("refuses to write a number that has lost its digits", () => {
+  it("rejects a number that has lost precision", () => {
     expect(() => encodeValue(signed(0, 2 ** 53), 2 ** 60)).toThrow(RangeError);
     expect(() => encodeValue(unsigned64, 1n << 64n)).toThrow(RangeError);
   });
@@ -185,7 +185,7 @@ describe("values (RPC specification §2 and §13)", () => {
     },
   );
 
-  it("either reads any bytes as any record or throws WireError", () => {
+  it("decodes arbitrary bytes or throws WireError, for every record type", () => {
     const codecs = Object.values(commandCodecs).flatMap(({ request, response }) =>
       [request, response].filter((each) => each !== null),
     );
@@ -224,7 +224,7 @@ describe("decodeRequestHeader", () => {
     expect(header).toEqual({ Command: "members", Seq: 7n, namesNothing: true });
   });
 
-  it("takes the positional form", () => {
+  it("accepts the positional form", () => {
     expect(decodeRequestHeader(encode(["stats", 3]), previous)).toMatchObject({
       Command: "stats",
       Seq: 3n,
@@ -233,7 +233,7 @@ describe("decodeRequestHeader", () => {
 });
 
 describe("decodeResponseHeader", () => {
-  it("tells a header from the bodies that may follow one", () => {
+  it("distinguishes a header from a body", () => {
     expect(decodeResponseHeader(encode({ Error: "no", Seq: 1 }))).toEqual({ Seq: 1n, Error: "no" });
     expect(decodeResponseHeader(encode({ Members: [] }))).toBeUndefined();
     expect(decodeResponseHeader(encode({ agent: { name: "Seq" } }))).toBeUndefined();

@@ -1,9 +1,8 @@
 /**
  * The functions that the RPC server needs from its agent.
  *
- * The server handles the protocol, and the backend carries out the commands. If a method throws or
- * rejects, the client gets exactly the `message` of the error. So the implementation must use the
- * reference's texts in RPC specification §5.1.
+ * The server handles the protocol, and the backend executes the commands. An error's `message` is
+ * sent to the client verbatim, so it must match HashiCorp Serf's (RPC specification §5.1).
  */
 import type { Member, QueryEvent, Tags } from "@x/serf";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
@@ -15,14 +14,16 @@ import type { CallHost } from "../../commands/calls.ts";
 /** A query to the cluster. */
 export interface BackendQuery {
   readonly name: string;
-  /** Absent differs from empty: `_serf_ping` is only allowed without a payload. */
+  /**
+   * `undefined` is distinct from an empty payload, because `_serf_ping` accepts only `undefined`.
+   */
   readonly payload: Uint8Array | undefined;
   readonly filterNodes: readonly string[];
   readonly filterTags: Tags;
   readonly ack: boolean;
-  /** 0 to 255. */
+  /** The number of members that relay each response, from 0 to 255. */
   readonly relayFactor: number;
-  /** Milliseconds; 0 = the default, which depends on the size of the cluster. */
+  /** Milliseconds. 0 selects the default, which depends on the size of the cluster. */
   readonly timeoutMs: number;
   /** End the query before its deadline if all expected members have answered. */
   readonly endEarly: boolean;
@@ -36,7 +37,7 @@ export interface BackendKeys {
   list(): Promise<KeyOutcome>;
 }
 
-/** Statistics in groups. All values are texts. Source: RPC specification §5.1, stats. */
+/** Grouped statistics with string values. Source: RPC specification §5.1, stats. */
 export type BackendStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /** Ends a subscription. It may be called again. */
@@ -61,7 +62,7 @@ export interface Backend extends CallHost {
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
   /** Returns as soon as the event is queued. */
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void;
-  /** Whether few events wait for their turn. */
+  /** Whether the outbound event queue has capacity. */
   readonly hasRoomForEvent: boolean;
   /** Resolves as soon as the outbound event queue has capacity. */
   roomForEvent(): Promise<void>;
@@ -74,7 +75,7 @@ export interface Backend extends CallHost {
   coordinate(name: string): Coordinate | undefined;
   /** Calls the handler synchronously, in the order of the events. The handler must not throw. */
   subscribeEvents(handler: AgentEventHandler): Unsubscribe;
-  /** The same for user events that have not reached the agent. */
+  /** Like `subscribeEvents`, but reports user events that never reached the agent. */
   subscribeLosses(handler: (event: LossEvent) => void): Unsubscribe;
   /**
    * Calls the handler for log lines of all levels, without the newline at the end. A line is
@@ -87,7 +88,7 @@ export interface Backend extends CallHost {
   /** Adds one to a counter of the agent's metrics. */
   count(metric: "agent.ipc.accept" | "agent.ipc.command"): void;
   /**
-   * Called after a client's `leave` was answered and the answer was sent. The agent must stop now.
+   * Stops the agent. Called after the response to `leave` has been sent.
    */
   shutdown(): void;
 }

@@ -5,7 +5,7 @@ import { membersJson } from "../../../formats/json.ts";
 import { type CallHost, type CallName, callOf } from "../../commands/calls.ts";
 import type { Access } from "./services-token-access.ts";
 
-/** @returns the body of the response; at once if the handler has its result at once. */
+/** @returns the response body, synchronously if the handler is synchronous. */
 export function runCall(
   host: CallHost,
   { command, body }: { readonly command: CallName; readonly body: unknown },
@@ -18,7 +18,7 @@ export function runCall(
     if (typeof call.response !== "string") return result;
     return { Json: membersJson(result), Code: "", Message: "" };
   };
-  // A refusal is in the body, since the header of a response has no place for its code.
+  // A `ServiceError` is sent in the body, because the response header has no error code field.
   const toRefusal = (error: unknown): object => {
     if (call.response !== "serviceResult" || !(error instanceof ServiceError)) throw error;
     return { Json: "", Code: error.code, Message: error.message };

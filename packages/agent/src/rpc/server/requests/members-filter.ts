@@ -9,8 +9,8 @@ import type { TaggedMember } from "@x/services/internal";
 import type { RequestBody } from "../../commands/command.ts";
 
 /**
- * Longest expression, in bytes. RE2 matches in linear time, but compiling an expression of one MiB
- * would delay all other clients before it could be refused.
+ * The maximum expression length in bytes. RE2 matches in linear time, but compiling a 1 MiB
+ * expression would block all other clients.
  */
 export const EXPRESSION_BYTES_LIMIT = 4096;
 
@@ -18,9 +18,9 @@ export const EXPRESSION_BYTES_LIMIT = 4096;
 const ANCHOR_BYTES = 2;
 
 /**
- * The filter of one request. It throws when matching has taken too long (`RequestFilters`).
+ * Compiles a request's filter into a predicate, which throws if matching takes too long.
  *
- * @throws {Error} `Failed to compile regex: …` with the text of the reference's compiler.
+ * @throws {Error} `Failed to compile regex: …` with the text of HashiCorp Serf's compiler.
  */
 export function compileMembersFilter(
   request: RequestBody<"members-filtered">,
@@ -42,7 +42,7 @@ function tagOf(member: TaggedMember, tag: string): string {
   return Object.hasOwn(member.tags, tag) ? (member.tags[tag] ?? "") : "";
 }
 
-/** The anchors are added without a group, as in the reference, so `a|b` means `^a` or `b$`. */
+/** The anchors are added without a group, as in HashiCorp Serf, so `a|b` means `^a` or `b$`. */
 function compileAnchored(filters: RequestFilters, expression: string): (text: string) => boolean {
   try {
     return filters.compile(`^${expression}$`, {

@@ -1,14 +1,13 @@
 /**
- * The encoded answer to `members`. It is stored until the members change.
+ * Caches the encoded `members` response until the membership changes.
  *
- * With 40 members, creating and encoding it takes most of the time of a call.
+ * With 40 members, building and encoding the response dominates the cost of the call.
  */
 import { commandCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { Backend } from "./backend.ts";
 import { toWireMember } from "./wire-records.ts";
 
-/** What it needs from the agent. */
 export type MembersSource = Pick<Backend, "memberRevision" | "members">;
 
 /** Stores one encoded body. Callers must not modify it. */

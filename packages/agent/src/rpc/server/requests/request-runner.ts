@@ -41,7 +41,7 @@ export interface RequestPorts {
   readonly backend: Backend;
   readonly membersBody: MembersResponseCache;
   readonly statsBody: StatsResponseCache;
-  /** Runs the graceful leave. All clients that ask for it share one. */
+  /** Leaves the cluster gracefully. Concurrent requests share a single leave. */
   readonly leave: () => Promise<void>;
   /** How many records were dropped so far for slow readers. */
   readonly droppedRecordCount: () => number;
@@ -72,7 +72,7 @@ export function runRequest(
   }
 }
 
-/** @returns the response if the token for services does not allow the request. */
+/** @returns an error response if the services token does not permit the request. */
 export function checkServicesToken(request: Request): RequestOutcome | undefined {
   if (isAllowedForServices(request)) return undefined;
   const text = `The services token does not allow '${request.command}'. Use the agent's RPC token`;
@@ -107,7 +107,7 @@ function execute(
     case "event": {
       const { Name, Payload, Coalesce } = request.body;
       backend.userEvent(Name, Payload ?? new Uint8Array(), { coalesce: Coalesce });
-      // The event is queued first and only the answer waits, so that events keep their order.
+      // Backpressure delays only the response. The event is already queued, which preserves order.
       return backend.hasRoomForEvent ? {} : backend.roomForEvent().then(() => ({}));
     }
     case "tags": {
@@ -146,8 +146,8 @@ function toKeyListResult(outcome: KeyOutcome): CommandResult {
 }
 
 /**
- * The number of dropped records is shown only if there are any. Otherwise the result is the
- * reference's.
+ * Adds `rpc_dropped_records` only if it is non-zero, so the statistics normally match HashiCorp
+ * Serf's.
  */
 function withDropCount(
   stats: ReturnType<Backend["stats"]>,
@@ -166,7 +166,9 @@ function toOutcome(command: CommandName, answer: CommandResult): RequestOutcome 
   return codec === null ? { error } : { error, body: encodeValue(codec, answer.body) };
 }
 
-/** If a command has a body, it is sent with an error too, since clients always read it. */
+/**
+ * Builds an error response. It includes a zero-valued body, because clients always read the body.
+ */
 function toFailure(command: CommandName, error: unknown): RequestOutcome {
   const codec = commandCodecs[command].response as Format<unknown> | null;
   const text = toErrorText(error);
@@ -181,7 +183,7 @@ export function toErrorText(error: unknown): string {
   return text === "" ? "unknown error" : text;
 }
 
-/** Longest query, in milliseconds: the limit of a timer, 24 days. */
+/** The maximum query timeout in milliseconds, which is the `setTimeout` limit of about 24 days. */
 const QUERY_TIMEOUT_LIMIT_MS = 0x7fff_ffff;
 
 /** @throws {Error} with the text for the client. Source: RPC specification §5.1, query. */
@@ -195,12 +197,12 @@ export function startQuery(backend: Backend, request: QueryRequest): RunningQuer
     ack: request.RequestAck,
     relayFactor: request.RelayFactor,
     timeoutMs: toQueryTimeoutMs(request.Timeout),
-    // Deviation: the reference always waits for the deadline.
+    // Deviation: HashiCorp Serf always waits for the deadline.
     endEarly: true,
   });
 }
 
-/** As in the reference, a negative timeout has expired already and does not mean the default. */
+/** As in HashiCorp Serf, a negative timeout has expired already and does not mean the default. */
 function toQueryTimeoutMs(timeoutNs: bigint): number {
   if (timeoutNs === 0n) return 0;
   const wholeMs = Number(timeoutNs / 1_000_000n);

@@ -1,7 +1,7 @@
 /**
- * The encoded answer to `stats`. Monitoring asks for it again and again, and it rarely changes.
+ * Caches the encoded `stats` response, which monitoring tools poll but which rarely changes.
  *
- * Measured: this saves 48 % of an agent's processor time in 20,000 pipelined calls.
+ * Measured: this saves 48 % of an agent's CPU time in 20,000 pipelined calls.
  */
 import { commandCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
@@ -11,7 +11,7 @@ const END_OF_GROUP = null;
 
 /** Stores one encoded body. Callers must not modify it. */
 export class StatsResponseCache {
-  /** What was encoded: for each group its name, its keys and values, and its end. */
+  /** The cache key: each group's name, keys and values, followed by `END_OF_GROUP`. */
   #flattenedStats: readonly (string | typeof END_OF_GROUP)[] = [];
   #encoded: Uint8Array | undefined;
 

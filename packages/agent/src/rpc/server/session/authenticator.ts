@@ -1,17 +1,17 @@
 /**
- * Checks the key of a client. The comparison always takes the same time, and the answer to a wrong
- * key is delayed, so that guessing is slow.
+ * Verifies RPC tokens with a constant-time comparison. Failures are delayed with exponential
+ * backoff to slow down brute-force attacks.
  *
- * Source: RPC specification §4 (auth) and §15 (weaknesses of the reference).
+ * Source: RPC specification §4 (auth) and §15 (weaknesses of HashiCorp Serf).
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { Access } from "../requests/services-token-access.ts";
 
-/** The delay after the first wrong key. It doubles with each further one. */
+/** The delay after the first failed attempt. It doubles with each further failure. */
 export const FIRST_DELAY_MS = 50;
 /** The longest delay. */
 export const DELAY_LIMIT_MS = 2_000;
-/** After this time without a wrong key, the delay starts from the beginning. */
+/** The backoff resets after this long without a failed attempt. */
 export const BACKOFF_RESET_MS = 10_000;
 
 export class Authenticator {
@@ -22,7 +22,7 @@ export class Authenticator {
   #failureCount = 0;
   #lastFailureMs = -Infinity;
 
-  /** @param servicesToken - a second key, which allows less; empty = none. */
+  /** @param servicesToken - an additional, restricted token. An empty string disables it. */
   constructor(authKey: string, servicesToken = "") {
     this.#servicesToken = servicesToken;
     this.isRequired = authKey !== "";

@@ -6,7 +6,7 @@ import type { AgentRequest } from "../requests/request-runner.ts";
 import type { Access } from "../requests/services-token-access.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
 
-/** A task for the driver. Each of the first three must be answered once with `reply`. */
+/** An action for the driver. `run`, `respond` and `query` each require exactly one `reply` call. */
 export type ConnectionDirective =
   | {
       readonly kind: "run";
@@ -24,10 +24,10 @@ export type ConnectionDirective =
       readonly kind: "query";
       readonly seq: bigint;
       readonly request: QueryRequest;
-      /** Receives the answers after the query has started and the command was answered. */
+      /** Receives the query's acks and responses once the command has been acknowledged. */
       readonly stream: QueryStream;
     }
-  /** `flushed`: after all frames were taken. */
+  /** Closes the socket. With `flushed`, pending frames are sent first. */
   | { readonly kind: "close"; readonly when: "flushed" | "now" }
   | { readonly kind: "log"; readonly level: LogLevel; readonly text: string }
   | { readonly kind: "count-command" };

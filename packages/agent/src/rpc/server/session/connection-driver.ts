@@ -1,8 +1,8 @@
 /**
- * Connects one `RpcConnection` to a socket: passes on bytes, frames and commands.
+ * The I/O driver that connects a sans-I/O `RpcConnection` to its socket and the backend.
  *
- * Frames are taken only while the socket has room. So a client that does not read costs only the
- * socket's buffer and its limited queues, and is disconnected after `writeTimeoutMs`.
+ * Frames are written only while the socket buffer has capacity. A client that stops reading
+ * therefore uses bounded memory, and is disconnected after `writeTimeoutMs`.
  */
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
@@ -21,19 +21,19 @@ import { RpcConnection } from "./rpc-connection.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 
 /**
- * Time between the last answer to a query and `done`. If both arrive together, the command line of
- * the reference may stop before it has printed all answers.
+ * The delay between a query's last response and `done`. If both arrive together, HashiCorp Serf's
+ * CLI may exit before it has printed every response.
  */
 const DONE_GAP_MS = 200;
-/** After this many published records, they are written to the socket without waiting for more. */
+/** The number of batched stream records that triggers an immediate write. */
 const RECORDS_PER_WRITE = 64;
 /**
- * After this many commands, their answers are written although more commands wait, so that the
- * client can go on. Measured with 500 events in flight, medians of three: one write per answer takes
- * 1.3 times the processor time at two thirds of the rate; above 32 the differences are only noise.
+ * The maximum number of responses batched into one write. With 500 events in flight (median of
+ * three runs), one write per response took 1.3 times the CPU time at two thirds of the throughput.
+ * Batches above 32 brought no measurable gain.
  */
 const COMMANDS_PER_WRITE = 32;
-/** After commands have taken this long, pings and other clients come first. */
+/** After running commands for this long, the driver yields so that probes and other clients run. */
 const TIME_SLICE_MS = 50;
 
 export interface ConnectionDriverOptions {
@@ -45,7 +45,7 @@ export interface ConnectionDriverOptions {
   readonly writeTimeoutMs: number;
   readonly ports: RequestPorts;
   readonly now: () => number;
-  readonly onClosed: (link: ConnectionDriver) => void;
+  readonly onClosed: (driver: ConnectionDriver) => void;
 }
 
 export class ConnectionDriver {
@@ -65,10 +65,10 @@ export class ConnectionDriver {
   #lastProgressMs: number;
   #isPumping = false;
   #isPumpDue = false;
-  /** The turn is over, and the next one begins when the event loop has served the sockets. */
+  /** True from the end of a time slice until the event loop has processed pending I/O. */
   #isYielding = false;
   #publishedCount = 0;
-  /** The client has closed its side, but commands from before may still wait to be read. */
+  /** True once the client has half-closed. Its earlier commands may still be buffered. */
   #isEndDue = false;
   #isEnding = false;
   #isClosed = false;
@@ -100,7 +100,7 @@ export class ConnectionDriver {
       this.#isEndDue = true;
       this.#pump();
     });
-    // After a reset, a socket does not know its local address any more.
+    // Capture the local address now, because it is unavailable after a connection reset.
     const local = joinHostPort(socket.localAddress ?? "", socket.localPort ?? 0);
     socket.on("error", (error: NodeJS.ErrnoException) => {
       const { syscall = "read" } = error;
@@ -126,7 +126,7 @@ export class ConnectionDriver {
     return this.#connection.isOpen;
   }
 
-  /** Whether the client has sent the token for services. */
+  /** Whether the client has sent the services token. */
   get hasServicesToken(): boolean {
     return this.#connection.access === "services";
   }
@@ -167,7 +167,7 @@ export class ConnectionDriver {
     });
   }
 
-  /** Closes the connection after sending what was written; at once if the client does not read. */
+  /** Closes the connection gracefully, after sending the data already written. */
   close(): void {
     if (this.#isClosed) return;
     this.#connection.abandon();
@@ -180,8 +180,8 @@ export class ConnectionDriver {
   }
 
   /**
-   * Records from one turn of the event loop are sent in one write. But a large burst must not fill
-   * the queues of a client while its socket has room.
+   * Batches the records from one event loop turn into one write. A large burst is flushed early, so
+   * that it does not overflow the client's queues while the socket has capacity.
    */
   #schedulePump(): void {
     this.#publishedCount += 1;
@@ -198,18 +198,19 @@ export class ConnectionDriver {
 
   /** Processes new input, replies, and free room in the socket. */
   #pump(): void {
-    // A directive may write a log line, and a monitor of this client then calls this method again.
+    // Guard against re-entry: a directive may log a line that is published to this client's
+    // monitor.
     if (this.#isPumping || this.#isClosed) return;
     this.#isPumping = true;
     this.#publishedCount = 0;
-    const turnEndMs = this.#now() + TIME_SLICE_MS;
+    const sliceEndMs = this.#now() + TIME_SLICE_MS;
     for (let isBusy = true; isBusy;) {
       const nowMs = this.#now();
-      this.#performBatch(nowMs, turnEndMs);
-      // The time limit for a slow reader begins when bytes begin to wait.
+      this.#performBatch(nowMs, sliceEndMs);
+      // The write timeout runs only while the socket has unsent data.
       if (this.#socket.writableLength === 0 && !this.#socket.writableEnded)
         this.#lastProgressMs = nowMs;
-      // Many answers share one write, since a write costs more than most commands.
+      // Batch the responses, because a socket write costs more than most commands.
       const hasSent = this.#writer.pump(nowMs);
       this.#connection.advance(nowMs);
       if (this.#isEndDue && this.#connection.wantsInput && !this.#connection.hasDirectives) {
@@ -225,13 +226,13 @@ export class ConnectionDriver {
   }
 
   /** Reads and answers commands until a limit is reached or the answers should be written. */
-  #performBatch(nowMs: number, turnEndMs: number): void {
+  #performBatch(nowMs: number, sliceEndMs: number): void {
     for (let count = 0; count < COMMANDS_PER_WRITE && !this.#isYielding; count += 1) {
       const directives = this.#connection.takeDirectives();
       if (directives.length === 0) return;
       for (const directive of directives) this.#perform(directive);
       this.#connection.advance(nowMs);
-      if (this.#now() >= turnEndMs) this.#yieldToEventLoop();
+      if (this.#now() >= sliceEndMs) this.#yieldToEventLoop();
     }
   }
 
@@ -267,7 +268,7 @@ export class ConnectionDriver {
     }
   }
 
-  /** Sends an available result at once, so that such commands are answered in order. */
+  /** Replies immediately to synchronous commands, so that their responses stay in order. */
   #answer(seq: bigint, outcome: RequestOutcome | Promise<RequestOutcome>): void {
     if (!(outcome instanceof Promise)) {
       this.#connection.reply(seq, outcome.error, outcome.body);
@@ -352,15 +353,15 @@ export class ConnectionDriver {
     this.#armTimer();
   }
 
-  /** One timer for the deadlines of the connection and of the writer, set to the earlier one. */
+  /** Arms a single timer for the earlier of the connection deadline and the write deadline. */
   #armTimer(): void {
     if (this.#isClosed) return;
     const dueMs = Math.min(this.#connection.nextDeadlineMs(), this.#writeDeadlineMs());
     if (dueMs >= this.#timerDueMs) return;
     clearTimeout(this.#timer);
     this.#timerDueMs = dueMs;
-    // After the whole process was blocked, input and output from that time are handled first:
-    // timers run before them, `setImmediate` after them.
+    // `setImmediate` lets pending I/O run first, so a stalled process does not cause false
+    // timeouts.
     this.#timer = setTimeout(
       () => setImmediate(() => this.#handleTimer()),
       Math.max(0, Math.ceil(dueMs - this.#now())),

@@ -5,7 +5,7 @@ import type { RpcConnection } from "./rpc-connection.ts";
 
 /** If this many bytes wait in the socket, no more frames are written. */
 const SOCKET_BYTES_LIMIT = 64 * 1024;
-/** Longer frames are written in pieces, so that progress within a frame is noticed. */
+/** Larger frames are split into chunks, so that a partly sent frame counts as progress. */
 const CHUNK_BYTES = 64 * 1024;
 const NO_BYTES = new Uint8Array(0);
 
@@ -16,7 +16,7 @@ export class FrameWriter {
   readonly #source: FrameSource;
   readonly #onProgress: () => void;
 
-  /** @param onProgress - called when the system has taken a piece that had to wait. */
+  /** @param onProgress - called when a buffered chunk has been flushed to the kernel. */
   constructor(socket: Socket, source: FrameSource, onProgress: () => void) {
     this.#socket = socket;
     this.#source = source;
@@ -51,7 +51,8 @@ export class FrameWriter {
     const fitsOneChunk = bytes.length <= CHUNK_BYTES;
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#socket.write(fitsOneChunk ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
-      // Only a piece that has to wait gets a callback, since Node needs an extra turn for it.
+      // Request a callback only if the chunk was buffered, because each callback costs an extra
+      // tick.
       if (this.#socket.writableLength > 0) this.#socket.write(NO_BYTES, this.#onProgress);
     }
   }

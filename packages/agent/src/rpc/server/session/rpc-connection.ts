@@ -1,5 +1,6 @@
 /**
- * One client's session as a state machine: bytes and time in, frames and directives out.
+ * A sans-I/O state machine for one RPC session. It consumes bytes and time, and produces frames and
+ * directives.
  *
  * It contains the protocol: framing, the order of handshake and authentication, the commands, the
  * start and end of streams, and which queries may be answered. It opens no socket and reads no
@@ -7,7 +8,8 @@
  * `query` directives, and their results come back through `reply`. No more input is read until the
  * driver has taken the directive, so commands that are answered at once are answered in order.
  *
- * Source: RPC specification §3 to §11. Read next: `connection-driver.ts`, which connects it to a socket.
+ * Source: RPC specification §3 to §11. Read next: `connection-driver.ts`, which connects it to a
+ * socket.
  */
 import { WireError } from "@x/swim/wire";
 import type { LogLevel } from "../../../log/log-level.ts";
@@ -52,7 +54,7 @@ export class RpcConnection {
   readonly #handshake: SessionHandshake;
   #directives: ConnectionDirective[] = [];
   #header: RequestHeader = { Command: "", Seq: 0n };
-  /** The command whose body comes next. `refused`: the next body is skipped. */
+  /** The command whose body is expected next, or `refused` if that body must be skipped. */
   #bodyOf: CommandName | "refused" | undefined;
   #isAwaitingDriver = false;
   #isClosing = false;
@@ -115,13 +117,13 @@ export class RpcConnection {
     if (this.#isClosing) return;
     this.#splitter.push(segment);
     this.advance(nowMs);
-    // After a wrong key, further input from the same segment waits here until the refusal is sent.
+    // Bound the input that accumulates while the response to a wrong token is being delayed.
     const isTooMuch = this.#splitter.bufferedBytes > preAuthLimits.valueBytesLimit;
     if (isTooMuch && !this.isOpen) this.#close("now");
   }
 
   /**
-   * The client has closed its side. Earlier commands are still answered. As in the reference, an
+   * The client has closed its side. Earlier commands are still answered. As in HashiCorp Serf, an
    * incomplete header is not logged, but a request without its body is.
    */
   handleEnd(): void {
@@ -130,7 +132,7 @@ export class RpcConnection {
     this.#finish();
   }
 
-  /** The connection has failed. @param why - in the words of the reference. */
+  /** Handles a socket error. @param why - the error, worded as in HashiCorp Serf. */
   handleFailure(why: string): void {
     if (this.#isClosing) return;
     if (!this.#hasInputEnded) this.#logRefusal(why);
@@ -205,7 +207,7 @@ export class RpcConnection {
     this.#streams.openQuery(stream);
   }
 
-  /** The query was refused, so there are no answers. */
+  /** The query was rejected, so there are no answers. */
   forgetQuery(stream: QueryStream): void {
     this.#streams.forgetQuery(stream);
   }
@@ -250,8 +252,8 @@ export class RpcConnection {
 
   #handleHeader(value: Uint8Array, nowMs: number): void {
     const header = decodeRequestHeader(value, this.#header);
-    // An unexpected body, which some clients send after `members`. The reference runs the previous
-    // command again. Ignoring the body is the compatible improvement of §11 item 3.
+    // Ignore the stray body that some clients send after `members`. HashiCorp Serf would run the
+    // previous command again (RPC specification §11 item 3).
     if (header.namesNothing && this.#handshake.isHandshakeDone) return;
     this.#header = { Command: header.Command, Seq: header.Seq };
     const { Command: name, Seq: seq } = header;
@@ -314,7 +316,7 @@ export class RpcConnection {
     }
   }
 
-  /** Logs the first refused command, and closes the connection after a few more. */
+  /** Logs the first rejected command, and closes the connection after a few more. */
   #refuse(seq: bigint): void {
     const { isFirst, isLast } = this.#handshake.refuseCommand();
     this.#outbox.addReply(seq, AUTHENTICATION_REQUIRED);
@@ -367,7 +369,7 @@ export class RpcConnection {
     this.#log("ERR", `${what}: ${why}`);
   }
 
-  /** An incomplete message has a time limit. A client without one may stay connected. */
+  /** Applies the message timeout only during a partial message, so idle clients stay connected. */
   #updateMessageDeadline(nowMs: number): void {
     const isMidMessage = this.#splitter.isMidValue || this.#bodyOf !== undefined;
     if (!isMidMessage || !this.wantsInput) this.#messageDeadlineMs = Infinity;

@@ -8,9 +8,12 @@ import { withoutZone } from "@x/swim/address/internal";
 import { splitHostPort } from "../../../formats/host-port.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 
-/** @param host - IP address or host name; empty = all interfaces. @throws the system's error. */
+/**
+ * @param host - IP address or host name. An empty string means all interfaces. @throws the system
+ * error.
+ */
 export async function listenOnPort(listener: Server, host: string, port: number): Promise<void> {
-  // If a name has IPv4 and IPv6 addresses, the IPv4 address is used, since clients try that one.
+  // Prefer a host name's IPv4 address, because clients connect to that address.
   const [address = ""] = needsLookup(host) ? await lookupHost(host) : [host];
   await listening(listener, () =>
     listener.listen(address === "" ? { port } : { port, host: address }),
@@ -18,9 +21,9 @@ export async function listenOnPort(listener: Server, host: string, port: number)
 }
 
 /**
- * Replaces a socket file that a killed agent has left, but not one that a running agent uses.
+ * Listens on a Unix socket, replacing a stale socket file unless another process is using it.
  *
- * @throws the system's error.
+ * @throws the system error.
  */
 export async function listenOnFile(listener: Server, address: UnixAddress): Promise<void> {
   const { mode, path } = address;
@@ -31,7 +34,7 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
     await open();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Node says EACCES for a missing folder too.
+    // Node also reports EACCES if the directory does not exist.
     if (code === "EACCES" && statSync(dirname(path), { throwIfNoEntry: false }) === undefined) {
       throw Object.assign(new Error(`directory ${dirname(path)} does not exist`), {
         code: "ENOENT",
@@ -48,7 +51,7 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
   chmodSync(path, mode);
 }
 
-/** `listen tcp 127.0.0.1:7373: bind: address already in use`. @param address - as configured. */
+/** Formats a listen error like Go: `listen tcp 127.0.0.1:7373: bind: address already in use`. */
 export function listenError(address: string, error: unknown): string {
   const { code, message, syscall } = error as NodeJS.ErrnoException;
   if (address.startsWith("unix:")) {
@@ -96,7 +99,7 @@ function listening(listener: Server, listen: () => void): Promise<void> {
   });
 }
 
-/** Whether a program accepts connections there. */
+/** Whether a process is listening on the socket file. */
 function isSocketInUse(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path });

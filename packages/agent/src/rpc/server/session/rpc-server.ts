@@ -1,5 +1,6 @@
 /**
- * The RPC server. The command line and other programs use it to control this agent.
+ * The MessagePack RPC server, through which the CLI and other clients control the agent. Its
+ * counterpart in HashiCorp Serf is `cmd/serf/command/agent/ipc.go`.
  *
  * Source: RPC specification. Read next: `rpc-connection.ts` (the session), `request-runner.ts`
  * (runs the commands), `backend.ts` (what the agent must provide).
@@ -21,7 +22,7 @@ import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { Backend, Unsubscribe } from "../requests/backend.ts";
 
-/** The public `RpcServerOptions`, which documents each field, with a complete backend. */
+/** Like the public `RpcServerOptions` (see there for the fields), but requires a full `Backend`. */
 export interface RpcServerOptions {
   readonly host: string;
   readonly port: number;
@@ -43,19 +44,19 @@ export interface RpcServerCounters {
 }
 
 const DEFAULT_CONNECTION_LIMIT = 1024;
-/** The part of the connections that clients with the token for services keep when all are taken. */
+/** The fraction of the connection limit that services-token clients can hold without eviction. */
 const SERVICES_SHARE = 7 / 8;
 const DEFAULT_WRITE_TIMEOUT_MS = 30_000;
-/** Time limit for sending the answer to `leave`. After that the agent stops in any case. */
+/** The timeout for sending the `leave` response, after which the agent stops anyway. */
 const LEAVE_FLUSH_TIMEOUT_MS = 1_000;
 /** How long clients may read the remaining data when the server closes. */
 const CLOSE_TIMEOUT_MS = 500;
 const KEEP_ALIVE_MS = 30_000;
 
 /**
- * Starts an RPC server that carries out its commands through a backend.
+ * Starts an RPC server that executes its commands through a backend.
  *
- * @throws the system's error, such as `EADDRINUSE`.
+ * @throws the system error, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
   checkServerOptions(options);
@@ -80,7 +81,7 @@ export function checkServerOptions(options: Record<"host" | "port" | "backend", 
     limits: record,
     onDrop: callback,
   });
-  // Without a host it would listen on every network.
+  // Require a host, so that omitting it does not expose the server on every interface.
   checkArgument("host", options.host, text);
   checkArgument("port", options.port, number);
   checkArgument("backend", options.backend, record);
@@ -88,7 +89,7 @@ export function checkServerOptions(options: Record<"host" | "port" | "backend", 
 
 /** A running RPC server. `startRpcServer` creates it. */
 export class RpcServer implements AsyncDisposable {
-  /** The real address and port. For a socket file, its path and port 0. */
+  /** The bound address. For a Unix socket, `host` is the path and `port` is 0. */
   readonly address: { readonly host: string; readonly port: number };
   readonly #listener: Server;
   readonly #backend: Backend;
@@ -125,14 +126,14 @@ export class RpcServer implements AsyncDisposable {
     const publish = (event: EventOrLoss): void => {
       const published = new PublishedEvent(event, performance.now());
       let droppedCount = 0;
-      for (const link of this.#drivers) droppedCount += link.publishEvent(published);
+      for (const driver of this.#drivers) droppedCount += driver.publishEvent(published);
       if (droppedCount > 0) options.onDrop?.(droppedCount);
     };
     this.#unsubscribes = [
       this.#backend.subscribeEvents(publish),
       this.#backend.subscribeLosses(publish),
       this.#backend.subscribeLog((entry) => {
-        for (const link of this.#drivers) link.publishLog(entry);
+        for (const driver of this.#drivers) driver.publishLog(entry);
       }),
     ];
   }
@@ -143,7 +144,7 @@ export class RpcServer implements AsyncDisposable {
 
   get counters(): RpcServerCounters {
     let droppedRecordCount = this.#droppedRecordCount;
-    for (const link of this.#drivers) droppedRecordCount += link.droppedRecordCount;
+    for (const driver of this.#drivers) droppedRecordCount += driver.droppedRecordCount;
     return {
       acceptedCount: this.#acceptedCount,
       refusedCount: this.#refusedCount,
@@ -176,10 +177,10 @@ export class RpcServer implements AsyncDisposable {
       backend: this.#backend,
       statsBody: new StatsResponseCache(),
       membersBody: this.#membersCache,
-      leave: () => this.#leave(link),
+      leave: () => this.#leave(driver),
       droppedRecordCount: () => this.counters.droppedRecordCount,
     };
-    const link = new ConnectionDriver({
+    const driver = new ConnectionDriver({
       socket,
       client,
       auth: this.#auth,
@@ -192,25 +193,26 @@ export class RpcServer implements AsyncDisposable {
         this.#droppedRecordCount += closed.droppedRecordCount;
       },
     });
-    this.#drivers.add(link);
+    this.#drivers.add(driver);
   }
 
   /**
-   * Unauthenticated clients must not use up all connections, so the oldest of them is closed. Nor
-   * may those with the token for services lock the operator out: above their share, the newest goes.
+   * Evicts one client so that the operator cannot be locked out. The oldest unauthenticated client
+   * goes first. Otherwise, the newest services-token client is evicted if such clients exceed
+   * `SERVICES_SHARE`.
    */
   #makeRoom(): boolean {
-    const links = [...this.#drivers];
+    const drivers = [...this.#drivers];
     const share = Math.floor(this.#connectionLimit * SERVICES_SHARE);
-    const link =
-      links.find(({ isOpen }) => !isOpen) ??
-      links
-        .filter(({ hasServicesToken: isForServices }) => isForServices)
+    const driver =
+      drivers.find(({ isOpen }) => !isOpen) ??
+      drivers
+        .filter(({ hasServicesToken }) => hasServicesToken)
         .slice(share)
         .at(-1);
-    if (link === undefined) return false;
-    this.#drivers.delete(link);
-    link.destroy();
+    if (driver === undefined) return false;
+    this.#drivers.delete(driver);
+    driver.destroy();
     return true;
   }
 
@@ -231,8 +233,8 @@ export class RpcServer implements AsyncDisposable {
    * Several clients may ask for the leave. The agent leaves once, answers all of them, and then
    * stops.
    */
-  #leave(link: ConnectionDriver): Promise<void> {
-    this.#leaveRequesters.add(link);
+  #leave(driver: ConnectionDriver): Promise<void> {
+    this.#leaveRequesters.add(driver);
     if (this.#leaving === undefined) {
       this.#leaving = this.#backend.leave();
       void this.#shutdownAfter(this.#leaving);
@@ -247,20 +249,22 @@ export class RpcServer implements AsyncDisposable {
       // Each client gets the reason. The agent stops nevertheless. Source: RPC specification §5.1,
       // leave.
     }
-    // Wait until the same promise has also queued the answers.
+    // Let the other callbacks on `leaving` queue their responses first.
     await new Promise((resolve) => setImmediate(resolve));
-    await Promise.all([...this.#leaveRequesters].map((link) => link.flush(LEAVE_FLUSH_TIMEOUT_MS)));
+    await Promise.all(
+      [...this.#leaveRequesters].map((driver) => driver.flush(LEAVE_FLUSH_TIMEOUT_MS)),
+    );
     this.#backend.shutdown();
   }
 
   async #closeAll(): Promise<void> {
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     const closed = new Promise<void>((resolve) => this.#listener.close(() => resolve()));
-    for (const link of this.#drivers) link.close();
+    for (const driver of this.#drivers) driver.close();
     const timer = setTimeout(() => {
-      for (const link of this.#drivers) link.destroy();
+      for (const driver of this.#drivers) driver.destroy();
     }, CLOSE_TIMEOUT_MS);
-    await Promise.all([closed, ...[...this.#drivers].map((link) => link.closed)]);
+    await Promise.all([closed, ...[...this.#drivers].map((driver) => driver.closed)]);
     clearTimeout(timer);
   }
 }

@@ -1,8 +1,8 @@
 /**
  * The start of a session: the handshake, then the authentication if the agent has a key.
  *
- * Until then the client is not trusted. So its messages must be small, it may send only a few
- * refused commands, which cause one log line, and it has limited time.
+ * An unauthenticated client is limited in message size, in time and in the number of rejected
+ * commands. Only its first rejected command is logged.
  *
  * Source: RPC specification §4 and §15.
  */
@@ -17,7 +17,7 @@ export const preAuthLimits: FrameLimits = { ...requestLimits, valueBytesLimit: 4
 /** After this many commands without authentication, the connection is closed. */
 export const REFUSAL_LIMIT = 8;
 
-/** Which steps a client has completed. */
+/** Tracks a client's progress through the handshake and authentication. */
 export class SessionHandshake {
   readonly #auth: Authenticator;
   readonly #deadlineMs: number;
@@ -25,7 +25,7 @@ export class SessionHandshake {
   #access: Access | undefined;
   #refusedCount = 0;
 
-  /** @param deadlineMs - the time by which the client must have completed them. */
+  /** @param deadlineMs - the deadline for completing the handshake and authentication. */
   constructor(auth: Authenticator, deadlineMs: number) {
     this.#auth = auth;
     this.#deadlineMs = deadlineMs;
@@ -51,7 +51,7 @@ export class SessionHandshake {
     return this.isOpen ? Infinity : this.#deadlineMs;
   }
 
-  /** @returns the error for the answer; empty = success. */
+  /** @returns the error for the answer. An empty string means success. */
   handleHandshake(version: number): string {
     if (version !== IPC_VERSION) return "Unsupported IPC version";
     if (this.#isHandshakeDone) return "Handshake already performed";

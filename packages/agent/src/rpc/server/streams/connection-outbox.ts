@@ -1,6 +1,5 @@
 /**
- * The waiting messages of one connection. Responses are sent first, then one record of each stream
- * in turn.
+ * A connection's send queue. Responses have priority, and streams are served round-robin.
  *
  * Records are encoded only when they are taken. So a slow reader needs memory only for references
  * to events.
@@ -12,7 +11,7 @@ import type { RecordSource } from "./record-source.ts";
 
 interface OpenStream {
   readonly source: RecordSource;
-  /** The header for each of its records. It is always the same. */
+  /** The encoded header, which is the same for every record of the stream. */
   readonly header: Uint8Array;
 }
 
@@ -43,7 +42,7 @@ export class ConnectionOutbox {
   }
 
   removeSource(source: RecordSource): void {
-    this.#streams = this.#streams.filter((speaker) => speaker.source !== source);
+    this.#streams = this.#streams.filter((stream) => stream.source !== source);
   }
 
   removeAllSources(): void {
@@ -59,11 +58,11 @@ export class ConnectionOutbox {
     }
     for (let tries = this.#streams.length; tries > 0; tries -= 1) {
       this.#turn = (this.#turn + 1) % this.#streams.length;
-      const speaker = this.#streams[this.#turn];
-      const record = speaker?.source.takeRecord(nowMs);
-      if (speaker === undefined || record === undefined) continue;
-      if (speaker.source.hasEnded) this.removeSource(speaker.source);
-      return joinFrames([speaker.header, record]);
+      const stream = this.#streams[this.#turn];
+      const record = stream?.source.takeRecord(nowMs);
+      if (stream === undefined || record === undefined) continue;
+      if (stream.source.hasEnded) this.removeSource(stream.source);
+      return joinFrames([stream.header, record]);
     }
     return undefined;
   }

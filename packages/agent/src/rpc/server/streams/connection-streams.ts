@@ -85,7 +85,9 @@ export class ConnectionStreams {
     }
   }
 
-  /** Ends the stream and the monitor with this number. It also replies if there are none. */
+  /**
+   * Stops any stream or monitor with sequence number `stoppedSeq`, and always replies with success.
+   */
   stop(seq: bigint, stoppedSeq: bigint): void {
     const stream = this.#streams.get(stoppedSeq);
     if (stream !== undefined) {
@@ -100,8 +102,8 @@ export class ConnectionStreams {
   }
 
   /**
-   * @returns the stream for the answers of a new query. At the limit it replies and returns
-   * `undefined`.
+   * @returns the response stream for a new query. At the query limit, sends an error to the client
+   * and returns `undefined`.
    */
   prepareQuery(seq: bigint): QueryStream | undefined {
     const { queryLimit, recordLimit } = this.#limits;
@@ -168,8 +170,8 @@ export class ConnectionStreams {
   #noteDrops(outcome: OfferOutcome, what: "event" | "logs"): void {
     if (outcome === "queued") return;
     this.#droppedRecordCount += 1;
-    // Logged once per burst. The reference writes a line for each record, which a monitor then
-    // drops too.
+    // Log once per burst. HashiCorp Serf logs every dropped record, which overflows monitors
+    // further.
     if (outcome === "first-dropped") this.#onDropping(what);
   }
 }

@@ -15,13 +15,13 @@ import type { PendingQueries } from "./pending-queries.ts";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
 
-/** The most bytes of events that wait in one stream. It matters for queries, which may have 64 KiB each. */
+/** The byte limit for one stream's queue, needed because a single query can be 64 KiB. */
 export const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
 
 /** An event that is sent to any number of streams. */
 export class PublishedEvent {
   readonly event: EventOrLoss;
-  /** When the agent delivered the event. The time limit for answering a query starts here. */
+  /** When the agent delivered the event. The timeout for answering a query starts here. */
   readonly publishedAtMs: number;
   #sharedBody: Uint8Array | undefined;
 
@@ -31,7 +31,7 @@ export class PublishedEvent {
   }
 
   /**
-   * The body of the record. Only those of queries differ between streams, by the ID for the answer.
+   * Encodes the record body. Streams share the result, except for queries, which each need an ID.
    */
   encode(pendingQueries: PendingQueries, nowMs: number): Uint8Array {
     const { event } = this;

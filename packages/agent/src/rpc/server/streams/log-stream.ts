@@ -23,7 +23,7 @@ export class LogStream implements RecordSource {
   readonly seq: bigint;
   readonly hasEnded = false;
   readonly #level: LogLevel;
-  /** A separate queue, so that the stored lines do not replace new ones. */
+  /** Recent lines are queued separately, so that they cannot crowd out new lines. */
   readonly #backlog: BoundedQueue<string>;
   readonly #queue: BoundedQueue<string>;
 

@@ -1,12 +1,12 @@
 /**
- * The received queries that a client may still answer, by the ID in its records.
+ * Tracks, by ID, the received queries that a client can still respond to.
  *
  * Source: RPC specification §5.1 (respond) and §6 (ID).
  */
 import type { QueryEvent } from "@x/serf";
 import { eventBytes } from "@x/serf/internal";
 
-/** A longer query is kept without its names and payload. An answer needs none of them. */
+/** Larger queries are stored without their names and payload, which responding does not need. */
 const RETAINED_BYTES_LIMIT = 512;
 const NO_CONTENT = { name: "", sourceNode: "", payload: new Uint8Array(0) };
 

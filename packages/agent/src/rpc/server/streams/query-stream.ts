@@ -30,7 +30,10 @@ export class QueryStream implements RecordSource {
     return this.#hasSentDone;
   }
 
-  /** An answer without a name is not sent, since clients of the reference take it for the end. */
+  /**
+   * Skips responses with an empty sender, which HashiCorp Serf clients treat as the end of the
+   * stream.
+   */
   offer(answer: QueryAnswer): void {
     if (answer.from !== "") this.#queue.offer(answer);
   }

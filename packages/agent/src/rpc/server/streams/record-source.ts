@@ -1,6 +1,6 @@
 /** The common interface of a connection's streams, monitor and queries. */
 export interface RecordSource {
-  /** The number of the command that opened it. Every record contains it. */
+  /** The sequence number of the command that opened the stream, repeated in every record. */
   readonly seq: bigint;
   /** The body of the next record to send, or `undefined` if none waits. */
   takeRecord(nowMs: number): Uint8Array | undefined;

@@ -38,14 +38,14 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
     ["(", "missing closing ): `^($`"],
     ["(?=a)", "invalid or unsupported Perl syntax: `(?=`"],
     ["x{1001}", "invalid repeat count: `{1001}`"],
-  ])("refuses %s in the reference's words", (Name, why) => {
+  ])("rejects %s with HashiCorp Serf's message", (Name, why) => {
     expect(() => matches({ Name })).toThrow(
       `Failed to compile regex: error parsing regexp: ${why}`,
     );
   });
 
   it.each(["((((a{1000}){100}){100}){100})", `(?:${"\\pL".repeat(1_000)})`])(
-    "refuses %s, which would hold up the other clients, without compiling it",
+    "rejects %s, which would hold up the other clients, without compiling it",
     (Name) => {
       expect(() => matches({ Name })).toThrow("error parsing regexp: expression too large");
     },
@@ -59,13 +59,13 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
     );
   });
 
-  it("takes bytes that are not UTF-8 for U+FFFD, as Go does", () => {
+  it("treats invalid UTF-8 as U+FFFD, as Go does", () => {
     const filter = compileMembersFilter({ Tags: { raw: "\\x{FFFD}" }, Status: "", Name: "" });
 
     expect(filter(member("foo", { tags: { raw: "\udc80" } }))).toBe(true);
   });
 
-  it("takes an expression of exactly the limit and refuses one longer", () => {
+  it("accepts an expression of exactly the limit and rejects one longer", () => {
     const longest = "x".repeat(EXPRESSION_BYTES_LIMIT);
 
     expect(matches({ Name: longest })).toBe(false);

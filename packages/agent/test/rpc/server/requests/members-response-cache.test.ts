@@ -9,8 +9,8 @@ function names(body: Uint8Array): string[] {
   return decodeValue(commandCodecs.members.response, body).Members.map(({ Name }) => Name);
 }
 
-describe("MembersBody", () => {
-  it("is encoded anew only after a change", () => {
+describe("MembersResponseCache", () => {
+  it("re-encodes only after a membership change", () => {
     let asked = 0;
     let memberList: readonly Member[] = [member({ name: "a" })];
     const source = {

@@ -4,7 +4,7 @@ import { runCall } from "../../../../src/rpc/server/requests/call-runner.ts";
 import { isAllowedForServices } from "../../../../src/rpc/server/requests/services-token-access.ts";
 import { ScriptedBackend } from "../../../support/scripted-backend.ts";
 
-describe("the token for services", () => {
+describe("the services token", () => {
   it("may use these commands, and no others", () => {
     const allowed = (Object.keys(commands) as CommandName[]).filter((command) =>
       isAllowedForServices({ command, body: { Name: "deploy" } } as Request),

@@ -4,14 +4,14 @@ import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { encodeValue } from "../../../../src/rpc/codec/rpc-values.ts";
 import { StatsResponseCache } from "../../../../src/rpc/server/requests/stats-response-cache.ts";
 
-describe("StatsBody", () => {
+describe("StatsResponseCache", () => {
   it("encodes equal statistics once", () => {
     const body = new StatsResponseCache();
 
     expect(body.encoded({ serf: { members: "2" } })).toBe(body.encoded({ serf: { members: "2" } }));
   });
 
-  it("follows every change", () => {
+  it("re-encodes after any change", () => {
     const tags = fc.dictionary(fc.constantFrom("a", "b", "constructor"), fc.constantFrom("", "1"));
     const body = new StatsResponseCache();
 

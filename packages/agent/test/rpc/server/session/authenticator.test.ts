@@ -5,8 +5,8 @@ import {
   BACKOFF_RESET_MS,
 } from "../../../../src/rpc/server/session/authenticator.ts";
 
-describe("AuthGate", () => {
-  it("tells the token for services from the key, and takes no empty one for it", () => {
+describe("Authenticator", () => {
+  it("distinguishes the services token from the RPC token, and rejects an empty token", () => {
     const gate = new Authenticator("s3cret", "for services");
 
     expect(["s3cret", "for services", ""].map((key) => gate.accessOf(key))).toEqual([
@@ -27,7 +27,7 @@ describe("AuthGate", () => {
     expect(tried).toEqual([true, false, false, false, false]);
   });
 
-  it("doubles the wait with each wrong key, up to a limit, and forgets in the end", () => {
+  it("doubles the delay after each failure, up to a limit, and eventually resets it", () => {
     const gate = new Authenticator("s3cret");
 
     const delays = Array.from({ length: 8 }, () => gate.failureDelayMs(0));

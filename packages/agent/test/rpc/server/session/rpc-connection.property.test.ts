@@ -26,7 +26,7 @@ const plausibleBody = fc.record(
   { requiredKeys: [] },
 );
 
-/** What a client may send: requests, near requests, other values, noise. */
+/** Generates client input: valid requests, malformed requests, other values and random bytes. */
 const segment = fc.oneof(
   { weight: 6, arbitrary: fc.tuple(commandName, fc.nat({ max: 5 }), plausibleBody).map(toRequest) },
   { weight: 1, arbitrary: encodedValue },

@@ -11,7 +11,7 @@ function publish(bench: ConnectionHarness, event: PublishedEvent["event"]): void
 }
 
 describe("RpcConnection before the handshake (RPC specification §4)", () => {
-  it("refuses every other command without a body, and closes", () => {
+  it("rejects any other command with a bodiless error, and closes", () => {
     const bench = new ConnectionHarness();
 
     bench.send({ Command: "members", Seq: 5 });
@@ -27,7 +27,7 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
     ]);
   });
 
-  it("takes keys in lower case for unknown ones", () => {
+  it("treats lower-case header keys as unknown", () => {
     const bench = new ConnectionHarness();
 
     bench.send({ command: "handshake", seq: 3 }, { Version: 1 });
@@ -35,7 +35,7 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
     expect(bench.takeValues()).toEqual([{ Error: "Handshake required", Seq: 0 }]);
   });
 
-  it("refuses other versions and stays usable", () => {
+  it("rejects other versions and stays usable", () => {
     const bench = new ConnectionHarness();
 
     bench.send({ Command: "handshake", Seq: 1 }, { Version: 2 });
@@ -69,7 +69,7 @@ describe("RpcConnection before the handshake (RPC specification §4)", () => {
 });
 
 describe("RpcConnection with an authentication key", () => {
-  it("refuses commands once, without a body, and consumes the body of the refused one (§11 item 1)", () => {
+  it("rejects an unauthenticated command once, and skips its body (§11 item 1)", () => {
     const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "get-coordinate", Seq: 1 }, { Node: "x" });
@@ -91,7 +91,7 @@ describe("RpcConnection with an authentication key", () => {
     ]);
   });
 
-  it("closes after a few refused commands, with two lines in the log and not one for each", () => {
+  it("closes after several rejected commands, logging only two lines", () => {
     const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     for (let Seq = 1; Seq <= REFUSAL_LIMIT + 3; Seq += 1) bench.send({ Command: "members", Seq });
@@ -110,7 +110,7 @@ describe("RpcConnection with an authentication key", () => {
     ]);
   });
 
-  it("takes 4 KiB at most from a client that has not shown the key, and more afterwards", () => {
+  it("limits messages to 4 KiB until the client authenticates", () => {
     const large = { Command: "event", Seq: 9 };
     const body = { Name: "x", Payload: new Uint8Array(5_000), Coalesce: false };
     const stranger = new ConnectionHarness({ authKey: "s3cret" }).shake();
@@ -124,7 +124,7 @@ describe("RpcConnection with an authentication key", () => {
     expect(operator.takeActions()).toMatchObject([{ kind: "run", seq: 9n }]);
   });
 
-  it("holds no more than that while a wrong key waits for its refusal", () => {
+  it("bounds buffered input while an authentication failure is delayed", () => {
     const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "auth", Seq: 1 }, { AuthKey: "nope" }, new Uint8Array(5_000));
@@ -132,7 +132,7 @@ describe("RpcConnection with an authentication key", () => {
     expect(bench.takeDirectives()).toContainEqual({ kind: "close", when: "now" });
   });
 
-  it("answers a wrong key only after a while, and a right one at once", () => {
+  it("delays the response only for a wrong token", () => {
     const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "auth", Seq: 1 }, { AuthKey: "nope" });
@@ -147,7 +147,7 @@ describe("RpcConnection with an authentication key", () => {
     ]);
   });
 
-  it("is not closed to a client by a later wrong key", () => {
+  it("keeps a client authenticated after a later wrong token", () => {
     const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
     bench.send({ Command: "auth", Seq: 1 }, { AuthKey: "s3cret" });
@@ -167,7 +167,7 @@ describe("RpcConnection with an authentication key", () => {
     expect(bench.takeDirectives()).toContainEqual({ kind: "close", when: "now" });
   });
 
-  it("takes only the empty key when none is configured, and does not wait", () => {
+  it("accepts only the empty key when none is configured, and does not wait", () => {
     const bench = new ConnectionHarness().shake();
 
     const wrong = [{ Command: "auth", Seq: 1 }, { AuthKey: "x" }];
@@ -206,7 +206,7 @@ describe("RpcConnection reading requests", () => {
     expect(bench.takeErrors()).toEqual(["Unsupported command"]);
   });
 
-  it("hands commands over one by one, in order", () => {
+  it("dispatches commands one at a time, in order", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "members", Seq: 1 }, { Command: "stats", Seq: 2 });
@@ -222,7 +222,7 @@ describe("RpcConnection reading requests", () => {
     expect(bench.takeValues()).toEqual([{ Error: "", Seq: 1 }, {}]);
   });
 
-  it("answers by number whatever is done first", () => {
+  it("responds in completion order, with the matching sequence number", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "leave", Seq: 1 });
@@ -236,7 +236,7 @@ describe("RpcConnection reading requests", () => {
     ]);
   });
 
-  it("runs the former command again, or keeps its number, when the header says nothing new", () => {
+  it("reuses the previous command or sequence number if the header omits it", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "stop", Seq: 4 }, { Stop: 1 }, { Seq: 5 }, { Stop: 1 });
@@ -249,7 +249,7 @@ describe("RpcConnection reading requests", () => {
     ]);
   });
 
-  it("ignores a body nobody expected (§11 item 3)", () => {
+  it("ignores a stray body (§11 item 3)", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "members", Seq: 1 }, {});
@@ -285,7 +285,7 @@ describe("RpcConnection reading requests", () => {
     expect(bench.connection.wantsInput).toBe(false);
   });
 
-  it("closes after a message that does not come to its end", () => {
+  it("closes when a partial message times out", () => {
     const bench = new ConnectionHarness({ limits: { messageTimeoutMs: 1000 } }).shake();
 
     bench.send({ Command: "stop", Seq: 1 });
@@ -297,7 +297,7 @@ describe("RpcConnection reading requests", () => {
     expect(bench.takeDirectives()).toContainEqual({ kind: "close", when: "now" });
   });
 
-  it("says nothing in the log when the client ends between requests or in a header, and the reference's word in a body", () => {
+  it("logs EOF within a body, but not between requests or within a header", () => {
     const clean = new ConnectionHarness().shake();
     const torn = new ConnectionHarness().shake();
     const bodiless = new ConnectionHarness().shake();
@@ -320,7 +320,7 @@ describe("RpcConnection reading requests", () => {
     ]);
   });
 
-  it("tells why a connection broke, and closes, once", () => {
+  it("logs a connection failure and closes only once", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.connection.handleFailure("read tcp a->b: read: connection reset by peer");
@@ -336,7 +336,7 @@ describe("RpcConnection reading requests", () => {
     ]);
   });
 
-  it("still answers what a client asked before it ended its side", () => {
+  it("responds to commands sent before a half-close", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "list-keys", Seq: 1 });
@@ -349,7 +349,7 @@ describe("RpcConnection reading requests", () => {
     expect(bench.takeActions()).toEqual([close]);
   });
 
-  it("reads no further than so many commands in flight", () => {
+  it("stops reading at the limit of in-flight commands", () => {
     const bench = new ConnectionHarness({ limits: { inFlightLimit: 2 } }).shake();
 
     bench.send(...[1, 2, 3].map((Seq) => ({ Command: "list-keys", Seq })));
@@ -365,7 +365,7 @@ describe("RpcConnection reading requests", () => {
     expect(bench.takeActions()).toMatchObject([{ kind: "run", seq: 3n }]);
   });
 
-  it("reads no further while so many bytes of responses wait to be taken", () => {
+  it("stops reading at the limit of unsent response bytes", () => {
     const bench = new ConnectionHarness({ limits: { unsentBytesLimit: 100 } }).shake();
     const stops = Array.from({ length: 50 }, () => [{ Command: "stop", Seq: 1 }, { Stop: 1 }]);
 
@@ -401,7 +401,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     ]);
   });
 
-  it("refuses bad filters and a number in use, and lets other streams be", () => {
+  it("rejects invalid filters and duplicate sequence numbers without affecting other streams", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "stream", Seq: 1 }, { Type: "member-join," });
@@ -419,7 +419,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     ]);
   });
 
-  it("gives each stream its turn, and each query record its own ID", () => {
+  it("serves streams round-robin, and gives each query record its own ID", () => {
     const bench = new ConnectionHarness().shake();
     bench.send({ Command: "stream", Seq: 1 }, { Type: "query" });
     bench.send({ Command: "stream", Seq: 2 }, { Type: "*" });
@@ -462,7 +462,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     ]);
   });
 
-  it("queues 512 records, drops further ones, and says so once per burst", () => {
+  it("queues 512 records, drops the excess, and logs once per burst", () => {
     const bench = new ConnectionHarness().shake();
     bench.send({ Command: "stream", Seq: 1 }, { Type: "*" });
     bench.takeValues();
@@ -486,7 +486,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     expect(bench.takeActions()).toEqual([warning]);
   });
 
-  it("refuses a stream beyond the limit", () => {
+  it("rejects a stream beyond the limit", () => {
     const bench = new ConnectionHarness({ limits: { streamLimit: 2 } }).shake();
 
     for (const Seq of [1, 2, 3]) bench.send({ Command: "stream", Seq }, { Type: "*" });
@@ -603,7 +603,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
     expect(bench.takeValues().at(-1)).toEqual({ From: "", Payload: null, Type: "done" });
   });
 
-  it("refuses a query beyond the limit until one ends", () => {
+  it("rejects a query beyond the limit until one ends", () => {
     const bench = new ConnectionHarness({ limits: { queryLimit: 1 } }).shake();
     const stream = startQuery(bench);
 

@@ -27,20 +27,20 @@ describe("parseEventFilter (RPC specification §6)", () => {
   });
 
   it.each(["member-join,", ",", "USER", "member-join, user", "member:x", "users", "*:", ":"])(
-    "refuses %j",
+    "rejects %j",
     (text) => {
       expect(parseEventFilter(text)).toBeUndefined();
     },
   );
 
-  it("takes as many items as the limit says, and not one more", () => {
+  it("accepts filters up to the item limit", () => {
     const most = Array.from({ length: FILTER_ITEM_LIMIT }, (_, index) => `user:${index}`).join();
 
     expect(parseEventFilter(most)?.(userEvent("7"))).toBe(true);
     expect(parseEventFilter(`${most},user`)).toBeUndefined();
   });
 
-  it("takes a colon for a part of the name", () => {
+  it("allows a colon within a name", () => {
     expect(parseEventFilter("user:a:b")?.(userEvent("a:b"))).toBe(true);
   });
 });

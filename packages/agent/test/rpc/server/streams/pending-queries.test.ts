@@ -17,7 +17,7 @@ describe("PendingQueries", () => {
     expect(pending.find(3n, 0)).toBeUndefined();
   });
 
-  it("keeps only what an answer needs of a long query", () => {
+  it("strips a large query down to the fields needed to respond", () => {
     const pending = new PendingQueries(10);
     const event = { ...queryEvent("n".repeat(30_000)), payload: new Uint8Array(30_000) };
 
