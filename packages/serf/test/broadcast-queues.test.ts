@@ -30,7 +30,7 @@ function queuesOf(
   return { queues, reports, members };
 }
 
-/** A message of one kind, 400 bytes long: three of them fill a packet. */
+/** Creates a 400-byte intent, query or event. Three such messages fill a packet. */
 function message(kind: "i" | "q" | "e", number: number): Uint8Array {
   const bytes = new Uint8Array(400).fill(kind.charCodeAt(0));
   bytes[1] = number & 0xff;
@@ -90,15 +90,15 @@ describe("BroadcastQueues, sharing packets", () => {
   });
 });
 
-describe("BroadcastQueues, hearing its own news from others", () => {
-  /** At ten members everything is told eight times. */
+describe("BroadcastQueues, duplicate suppression", () => {
+  /** Counts packets until the queues are empty. With ten members, a broadcast is sent 8 times. */
   function packetsUntilSilent(queues: BroadcastQueues): number {
     let count = 0;
     while (queues.take(3, 1_395).length > 0) count += 1;
     return count;
   }
 
-  it("counts every returning copy of an event or query as sent, except the first", () => {
+  it("counts each duplicate of an event or query as a transmission, except the first", () => {
     const { queues } = queuesOf();
     queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);
@@ -114,7 +114,7 @@ describe("BroadcastQueues, hearing its own news from others", () => {
     expect(packetsUntilSilent(queues)).toBe(8 - 1 - 1);
   });
 
-  it("does not shorten news that it has not sent yet, or that has not come back", () => {
+  it("ignores duplicates received before the first transmission, and those of other messages", () => {
     const { queues } = queuesOf();
     queues.queueLocal("event", message("e", 1), "e1");
     for (let copy = 0; copy < 9; copy += 1) queues.noteDuplicate("event", "e1");
@@ -124,7 +124,7 @@ describe("BroadcastQueues, hearing its own news from others", () => {
     expect(packetsUntilSilent(queues)).toBe(8);
   });
 
-  it("ignores returned copies without eager gossip", () => {
+  it("ignores duplicates without eager gossip", () => {
     const { queues } = queuesOf({ isOverhearing: false });
     queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);
@@ -157,7 +157,7 @@ describe("BroadcastQueues, limits", () => {
     expect(reports).toEqual([{ kind: "queue-deep", queue: "query", depth: 128 }]);
   });
 
-  it("replaces an older intent about the same member, but not one with prune", () => {
+  it("replaces an older intent for the same member, unless that intent is a prune", () => {
     const { queues } = queuesOf();
     queues.queueIntent({ node: "a" }, message("i", 1));
     queues.queueIntent({ node: "a", prune: true }, message("i", 2));
@@ -168,7 +168,7 @@ describe("BroadcastQueues, limits", () => {
     expect(numbers).toEqual([3, 2]);
   });
 
-  it("drops and reports news that fits into no packet", () => {
+  it("drops and reports a broadcast that does not fit in a packet", () => {
     const { queues, reports } = queuesOf({ bytes: 399 });
 
     queues.queueLocal("event", message("e", 1), "e1");
@@ -189,7 +189,7 @@ describe("BroadcastQueues, limits", () => {
     expect(queues.takeLocalBroadcastCount()).toBe(0);
   });
 
-  it("empties the queues when all others have gone, and informs waiting callers", () => {
+  it("clears the queues and notifies waiting callers when no peers remain", () => {
     const { queues, members } = queuesOf();
     let isFinished = false;
     queues.queueUrgent({ node: "self" }, message("i", 1), () => (isFinished = true));
@@ -216,7 +216,7 @@ describe("BroadcastQueues, limits", () => {
     expect(queues.takeNewJoin()).toBe(false);
   });
 
-  it("reports new news only once", () => {
+  it("counts each new local broadcast only once", () => {
     const { queues } = queuesOf();
     queues.queueLocal("event", message("e", 1), "e1");
 
@@ -226,7 +226,7 @@ describe("BroadcastQueues, limits", () => {
 });
 
 describe("BroadcastQueues, in a stream of events", () => {
-  it("hands out new events and queries without older ones and without intents", () => {
+  it("takeFresh returns only unsent events and queries", () => {
     const { queues } = queuesOf();
     queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);

@@ -16,7 +16,7 @@ function exchange(setup: SerfPartsSetup = {}): {
 }
 
 describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
-  it("starts at the origin, whose payload is the reference's", () => {
+  it("starts at the origin, and encodes it like HashiCorp Serf", () => {
     const { coordinates } = exchange();
 
     expect(Buffer.from(coordinates.ackPayload()).toString("hex")).toBe(
@@ -27,7 +27,7 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
     expect(coordinates.rttMs("self", "self")).toBeCloseTo(0.02);
   });
 
-  it("moves by what it measures, and remembers the other's coordinate", () => {
+  it("updates its coordinate from a measured RTT, and stores the peer's coordinate", () => {
     const { coordinates } = exchange();
     const before = coordinates.ackPayload();
 
@@ -48,7 +48,7 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
     ["what is not finite", encodePingPayload({ ...ORIGIN, error: Number.NaN }), 10],
     ["bytes that are none", Uint8Array.from([1, 0xc1]), 10],
     ["a round trip of eleven seconds", encodePingPayload(ORIGIN), 11_000],
-  ])("refuses %s, says so, and goes on telling its own", (_what, payload, rttMs) => {
+  ])("rejects and reports %s, and keeps sending its own coordinate", (_what, payload, rttMs) => {
     const { parts, coordinates } = exchange();
 
     coordinates.handlePing(BAR, rttMs, payload, 0);
@@ -59,13 +59,13 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
     expect(coordinates.ackPayload().length).toBeGreaterThan(0);
   });
 
-  it("ignores an empty payload in silence", () => {
+  it("silently ignores an empty payload", () => {
     const { parts, coordinates } = exchange();
     coordinates.handlePing(BAR, 10, new Uint8Array(0), 0);
     expect(parts.settle().reported("coordinate-rejected")).toEqual([]);
   });
 
-  it("remembers only members of the table, and forgets erased ones", () => {
+  it("stores coordinates only for known members, and forgets erased members", () => {
     const { coordinates } = exchange();
     coordinates.handlePing(swimMember("ghost"), 10, encodePingPayload(ORIGIN), 0);
     coordinates.handlePing(BAR, 10, encodePingPayload(ORIGIN), 0);

@@ -1,5 +1,6 @@
 /**
- * Nothing a stranger sends can throw out of the core, stall it, or bloat it.
+ * Fuzz and flood tests: untrusted input must not make the core throw, stall or use unbounded
+ * memory.
  *
  * Source: Serf specification §20, numbers 19 to 24.
  */
@@ -20,7 +21,7 @@ const vectors: readonly Uint8Array[] = (
   ) as readonly Vector[]
 ).flatMap(({ bytes }) => (bytes === null ? [] : [Uint8Array.from(Buffer.from(bytes, "hex"))]));
 
-/** A valid message with some bytes changed, cut or glued. */
+/** Generates a recorded message with some bytes changed, truncated or appended. */
 const mutated = fc
   .tuple(
     fc.nat(vectors.length - 1),
@@ -36,7 +37,7 @@ const mutated = fc
   });
 
 describe("hostile input", () => {
-  it("law: no bytes throw out of the intake, the push/pull or the acks", () => {
+  it("arbitrary bytes never make message dispatch, push/pull or query replies throw", () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(mutated, fc.uint8Array({ maxLength: 64 })), { maxLength: 20 }),
@@ -46,7 +47,7 @@ describe("hostile input", () => {
             parts.dispatcher.handle(bytes, parts.nowMs);
             parts.pushPull.merge(bytes, false, parts.nowMs);
             for (const event of parts.settle().events.splice(0)) {
-              // Its deadline may lie in the past: then the answer is refused to the user, who knows.
+              // Skip expired queries, for which `respond` is expected to throw.
               if (event.kind === "query" && event.timeoutMs > 0) event.respond(new Uint8Array([1]));
             }
           }
@@ -60,11 +61,11 @@ describe("hostile input", () => {
 
   it.each([
     ["_serf_conflict", [0x62, 0x61, 0x72], 0],
-    // A list of keys has a limit of its own.
+    // A key list still gets a response, because it has a separate size limit.
     ["_serf_list-keys", [7, 0x81, 0xa3, 0x4b, 0x65, 0x79, 0xa0], 1],
     ["_serf_install-key", [], 0],
   ])(
-    "survives %s with a deadline in the past, and with no room for the answer",
+    "survives %s with an expired deadline or a tiny response size limit",
     (name, payload, answerCount) => {
       const keyring = Keyring.create([], new Uint8Array(16));
       const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
@@ -93,7 +94,7 @@ describe("hostile input", () => {
     },
   );
 
-  it("refuses messages longer than a packet, except answers", () => {
+  it("rejects oversized messages, except query responses", () => {
     const parts = new SerfParts().joined("bar");
     const event = (bytes: number): Uint8Array =>
       encodeSerfMessage({
@@ -148,7 +149,7 @@ describe("hostile input", () => {
     ]);
   });
 
-  it("holds every limit under a flood of fresh names, times and numbers", () => {
+  it("stays within every limit under a flood of unique names, Lamport times and IDs", () => {
     const limits = {
       intentNameLimit: 100,
       maxQueueDepth: 50,
@@ -189,7 +190,7 @@ describe("hostile input", () => {
     for (const queue of ["intent", "event", "query"] as const) {
       expect(parts.context.queues.depth(queue)).toBeLessThanOrEqual(50);
     }
-    // Events need one each for their gaps, their order, and to forget them.
+    // Events use at most three timers: for gap recovery, FIFO delivery and eviction.
     expect(parts.context.timers.size).toBeLessThanOrEqual(3);
   });
 

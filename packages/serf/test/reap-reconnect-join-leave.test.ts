@@ -65,20 +65,20 @@ describe("Reaper (Serf specification §15)", () => {
   });
 });
 
-/** Lets the search for failed members run for some rounds. */
+/** Runs the reconnect loop for failed members for `roundCount` intervals. */
 function reconnect(parts: SerfParts, roundCount = 1): void {
   startReconnectLoop(parts.context, failedMemberSource(parts.context, parts.membership));
   parts.advance(roundCount * parts.context.options.reconnectIntervalMs);
 }
 
-describe("the search for failed members (Serf specification §15)", () => {
+describe("reconnecting to failed members (Serf specification §15)", () => {
   it("does nothing while nobody has failed", () => {
     const parts = new SerfParts().joined("bar");
     reconnect(parts);
     expect(parts.swim.joins).toEqual([]);
   });
 
-  it("joins a failed member by name and address, and announces itself when it answers", () => {
+  it("joins a failed member by name and address, and broadcasts a join intent on success", () => {
     const parts = new SerfParts().joined("baz").joined("bar").departed("bar");
     parts.context.queues.clear();
     reconnect(parts, 50);
@@ -92,8 +92,8 @@ describe("the search for failed members (Serf specification §15)", () => {
   });
 });
 
-describe("the search for failed members, one draw", () => {
-  /** Two of twelve have failed; chance says what it is told. */
+describe("a single reconnect round", () => {
+  /** Sets up twelve members, two of them failed, with `draws` as the scripted random numbers. */
   function drawing(...draws: number[]): {
     parts: SerfParts;
     attempt: () => (string | undefined)[];
@@ -108,7 +108,7 @@ describe("the search for failed members, one draw", () => {
     return { parts, attempt };
   }
 
-  it("tries each about once per interval in the whole cluster, and all equally often", () => {
+  it("picks a failed member uniformly, so that the cluster tries each about once per interval", () => {
     expect(drawing(0.201, 0).attempt()).toEqual([]);
     expect(drawing(0.2, 0).attempt()).toEqual(["bar"]);
     expect(drawing(0.2, 0.49).attempt()).toEqual(["bar"]);
@@ -128,7 +128,7 @@ describe("the search for failed members, one draw", () => {
     ]);
   });
 
-  it("stops after a leave, and announces itself only after an answer", () => {
+  it("is skipped after a leave, and broadcasts a join intent only on success", () => {
     const left = drawing(0, 0);
     left.parts.context.state = "left";
     const silent = drawing(0, 0);
@@ -149,7 +149,7 @@ describe("the search for failed members, one draw", () => {
   });
 });
 
-describe("SnapshotMembers (Serf specification §6.4)", () => {
+describe("SnapshotRejoin (Serf specification §6.4)", () => {
   const recovered: RecoveredState = {
     ...NOTHING_RECOVERED,
     alive: new Map([
@@ -163,7 +163,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
   const names = (parts: SerfParts): (string | undefined)[] =>
     parts.swim.joins.map(({ targets }) => targets[0]?.name);
 
-  it("tries other members one by one, failed ones last, until one answers", () => {
+  it("tries peers one at a time, failed peers last, until a join succeeds", () => {
     const parts = new SerfParts();
     new SnapshotRejoin(parts.context, parts.membership).rejoin(recovered, 0);
     expect(parts.swim.joins).toHaveLength(1);
@@ -179,7 +179,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
     expect(parts.reported("rejoined")).toMatchObject([{ name: "c" }]);
   });
 
-  it("tries them in random order", () => {
+  it("tries peers in random order", () => {
     const order = (...draws: number[]): (string | undefined)[] => {
       const parts = new SerfParts({ environment: { random: () => draws.shift() ?? 0 } });
       const alive = new Map(["a", "b", "c"].map((name) => [name, "10.0.0.2:7946"]));
@@ -217,7 +217,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
     ]);
   });
 
-  it("stops when the member leaves, even if an answer comes later", () => {
+  it("stops when the member leaves, even if a pending join succeeds", () => {
     const stopped = (joinedCount: number): SerfParts => {
       const parts = new SerfParts();
       new SnapshotRejoin(parts.context, parts.membership).rejoin(recovered, 0);
@@ -234,7 +234,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
     }
   });
 
-  it("waits between two rounds, from the last failure on", () => {
+  it("measures the delay between rounds from the last failure", () => {
     const parts = new SerfParts({ environment: { random: () => 0 } });
     const one = { ...NOTHING_RECOVERED, alive: new Map([["a", "10.0.0.2:7946"]]) };
     new SnapshotRejoin(parts.context, parts.membership).rejoin(one, 0);
@@ -247,7 +247,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
     expect(parts.swim.joins).toHaveLength(2);
   });
 
-  it("repeats the rounds with growing waits, until another member joins this one", () => {
+  it("retries with exponential backoff until a peer joins the local member", () => {
     const parts = new SerfParts();
     const one = { ...NOTHING_RECOVERED, alive: new Map([["a", "10.0.0.2:7946"]]) };
     new SnapshotRejoin(parts.context, parts.membership).rejoin(one, 0);
@@ -267,7 +267,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
     expect(parts.swim.joins).toHaveLength(13);
   });
 
-  it("goes on with members that are still missing, until they would be reaped", () => {
+  it("keeps trying missing members until the reconnect timeout", () => {
     const parts = new SerfParts({ options: { reconnectTimeoutMs: 3_600_000 } });
     new SnapshotRejoin(parts.context, parts.membership).rejoin(recovered, 0);
     const [first = ""] = names(parts) as string[];
@@ -317,10 +317,10 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
   });
 });
 
-describe("Joins (Serf specification §6.2)", () => {
+describe("JoinQueue (Serf specification §6.2)", () => {
   const target = { endpoint: { address: "10.0.0.2", port: 7_946 }, text: "10.0.0.2" };
 
-  it("announces itself only after an answer", () => {
+  it("broadcasts a join intent only after a successful join", () => {
     const parts = new SerfParts().joined("bar");
     const joins = new JoinQueue(parts.context, parts.membership, parts.userEvents.localSession);
     const counts: number[] = [];
@@ -351,7 +351,7 @@ describe("Joins (Serf specification §6.2)", () => {
     expect(joins.takeOldEvents([])).toBe("replay");
   });
 
-  it.each(["leaving", "left", "shutdown"] as const)("refuses when %s", (state) => {
+  it.each(["leaving", "left", "shutdown"] as const)("rejects a join in state %s", (state) => {
     const parts = new SerfParts();
     parts.context.state = state;
     const joins = new JoinQueue(parts.context, parts.membership, parts.userEvents.localSession);
@@ -361,7 +361,7 @@ describe("Joins (Serf specification §6.2)", () => {
   });
 });
 
-/** A disk that takes as long to write the leave as a test wants. */
+/** A fake snapshot whose leave write completes only when the test calls `settled`. */
 class LeaveDisk {
   settled: () => void = () => undefined;
 
@@ -370,7 +370,7 @@ class LeaveDisk {
   };
 }
 
-describe("Departure (Serf specification §5.4, §6.3)", () => {
+describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
   function leaving(parts: SerfParts): { departure: LeaveCoordinator; isDone: () => boolean } {
     const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);
     let done = false;
@@ -378,7 +378,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     return { departure, isDone: () => done };
   }
 
-  it("sends its intent, then leaves SWIM, waits briefly, and has left", () => {
+  it("sends its intent, leaves SWIM, and completes after a short delay", () => {
     const parts = new SerfParts().joined("bar");
     const { isDone } = leaving(parts);
     expect(parts.context.state).toBe("leaving");
@@ -410,7 +410,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(parts.reported("leave-timed-out")).toEqual([]);
   });
 
-  it("replaces its own join intent, if that still waits", () => {
+  it("replaces its own queued join intent", () => {
     const parts = new SerfParts().joined("bar");
     parts.membership.announce(1n, parts.nowMs);
 
@@ -422,7 +422,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
   it.each([
     [0, []],
     [2, [2]],
-  ])("tells of own events that nobody has, if there are any: %i", (eventCount, expected) => {
+  ])("reports unsent local events only if there are any: %i", (eventCount, expected) => {
     const parts = new SerfParts().joined("bar").departed("bar");
     const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);
     for (let count = 0; count < eventCount; count += 1) {
@@ -440,7 +440,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(unsent).toEqual(expected);
   });
 
-  it("is in progress while it hands over its events, and goes on without them", () => {
+  it("counts as in progress during the event handoff, and completes even if the handoff fails", () => {
     const parts = new SerfParts().joined("bar").departed("bar");
     parts.userEvents.send("deploy", new Uint8Array(0), false, parts.nowMs);
     const { departure, isDone } = leaving(parts);
@@ -474,7 +474,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     ).not.toThrow();
   });
 
-  it("does not wait after its intent if all members pass news on at once", () => {
+  it("does not wait after its intent if all members are eager peers", () => {
     const parts = new SerfParts().joined("bar");
     parts.swim.isEveryonePrompt = true;
     const { isDone } = leaving(parts);
@@ -485,7 +485,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(isDone()).toBe(true);
   });
 
-  it("without eager gossip waits for the transmissions of its intent, as the reference", () => {
+  it("waits for its intent to be transmitted without eager gossip, like HashiCorp Serf", () => {
     const swim = { advertiseEndpoint: { address: "10.0.0.1", port: 7_946 }, eagerGossip: false };
     const parts = new SerfParts({ options: { swim } }).joined("bar");
     const { isDone } = leaving(parts);
@@ -510,7 +510,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(parts.story().at(-1)).toBe("member-leave self");
   });
 
-  it("leaves and reports a timeout if its news cannot be sent in time", () => {
+  it("completes and reports a timeout if its broadcasts cannot be sent in time", () => {
     const swim = { advertiseEndpoint: { address: "10.0.0.1", port: 7_946 }, eagerGossip: false };
     const parts = new SerfParts({ options: { swim } }).joined("bar");
     const { isDone } = leaving(parts);
@@ -583,7 +583,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(parts.packet()).toEqual([]);
   });
 
-  it("leaves once: twice is an error while leaving, and a success afterwards", () => {
+  it("rejects a second leave while leaving, and treats it as a success afterwards", () => {
     const parts = new SerfParts();
     const { departure } = leaving(parts);
     const again = (): void => departure.leave(0, () => undefined);
@@ -601,7 +601,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(again).toThrow(expect.objectContaining({ code: "not-alive" }));
   });
 
-  it("changes a failed member to left, and announces that", () => {
+  it("force-leave marks a failed member as left, and broadcasts the intent", () => {
     const parts = new SerfParts().joined("bar").joined("baz").departed("bar");
     const outcomes: boolean[] = [];
     new LeaveCoordinator(parts.context, parts.membership, parts.userEvents).forceLeave(
@@ -618,7 +618,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(parts.story().at(-1)).toBe("member-leave bar");
   });
 
-  it("keeps force-leaves of different members and kinds apart", () => {
+  it("queues force-leaves separately per member and prune flag", () => {
     const parts = new SerfParts().joined("bar").joined("baz");
     const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);
     const order = (name: string, prune: boolean): void =>
@@ -638,7 +638,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     ]);
   });
 
-  it("refuses a force-leave after shutdown", () => {
+  it("rejects a force-leave after shutdown", () => {
     const parts = new SerfParts().joined("bar");
     parts.context.state = "shutdown";
     const force = (): void =>
@@ -654,7 +654,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     );
   });
 
-  it("succeeds for an unknown name, and times out if the news cannot be sent", () => {
+  it("accepts a force-leave for an unknown name, and times out if it cannot be broadcast", () => {
     const parts = new SerfParts().joined("bar");
     const outcomes: boolean[] = [];
     new LeaveCoordinator(parts.context, parts.membership, parts.userEvents).forceLeave(

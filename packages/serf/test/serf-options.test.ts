@@ -11,7 +11,7 @@ function resolve(overrides: Partial<SerfOptionsInput> = {}): ReturnType<typeof r
 }
 
 describe("resolveSerfOptions (Serf specification §17)", () => {
-  it("lingers as long as the reference after a leave when gossip is not eager", () => {
+  it("uses HashiCorp Serf's leave propagation delay without eager gossip", () => {
     const swim = { advertiseEndpoint: { address: "127.0.0.1", port: 7946 }, eagerGossip: false };
 
     expect(resolveSerfOptions({ name: "a", swim }).leavePropagateDelayMs).toBe(1_000);
@@ -20,7 +20,7 @@ describe("resolveSerfOptions (Serf specification §17)", () => {
     ).toBe(7);
   });
 
-  it("has the reference's defaults", () => {
+  it("has HashiCorp Serf's defaults", () => {
     expect(resolve()).toMatchObject({
       protocolVersion: 4,
       broadcastTimeoutMs: 5_000,
@@ -38,7 +38,7 @@ describe("resolveSerfOptions (Serf specification §17)", () => {
   });
 
   it.each([2, 3, 4, 5])(
-    "takes version %d, and tells it SWIM as the one spoken",
+    "passes protocol version %d to SWIM as the delegate version",
     (protocolVersion) => {
       const { swim } = resolve({ protocolVersion });
       expect(swim).toMatchObject({
@@ -53,11 +53,11 @@ describe("resolveSerfOptions (Serf specification §17)", () => {
   it.each([
     [1, "Protocol version '1' too low. Must be in range: [2, 5]"],
     [6, "Protocol version '6' too high. Must be in range: [2, 5]"],
-  ])("refuses version %d in the reference's words", (protocolVersion, text) => {
+  ])("rejects version %d with HashiCorp Serf's message", (protocolVersion, text) => {
     expect(() => resolve({ protocolVersion })).toThrow(text);
   });
 
-  it("refuses tags beyond 512 bytes, and a user event limit beyond 9216", () => {
+  it("rejects tags above 512 bytes, and a user event limit above 9216", () => {
     expect(() => resolve({ tags: { role: "x".repeat(510) } })).toThrow(
       "Encoded length of tags exceeds limit of 512 bytes",
     );
@@ -66,7 +66,7 @@ describe("resolveSerfOptions (Serf specification §17)", () => {
     );
   });
 
-  it("announces the bare role at version 2, and a map from 3 on", () => {
+  it("encodes only the role at version 2, and a tag map from version 3", () => {
     const tags = { role: "web" };
     expect(resolve({ protocolVersion: 2, tags }).swim.meta).toEqual(
       new Uint8Array([0x77, 0x65, 0x62]),
@@ -81,27 +81,30 @@ describe("resolveSerfOptions (Serf specification §17)", () => {
     { reapIntervalMs: Number.NaN },
     { reaskAt: [1] },
     { relaysPerSecond: -1 },
-  ])("refuses %o", (overrides) => {
+  ])("rejects %o", (overrides) => {
     expect(() => resolve(overrides)).toThrow(RangeError);
   });
 
-  it("takes undefined for not set", () => {
+  it("treats undefined as unset", () => {
     const given = { maxQueueDepth: undefined } as unknown as Partial<SerfOptionsInput>;
     expect(resolve(given).maxQueueDepth).toBe(4_096);
   });
 });
 
 describe("validateMemberName (Serf specification §16)", () => {
-  it.each(["web-1.eu", "A", "x".repeat(128)])("takes %s", (name) => {
+  it.each(["web-1.eu", "A", "x".repeat(128)])("accepts %s", (name) => {
     expect(validateMemberName(name, true)).toBeUndefined();
   });
 
-  it.each(["foo bar", "foo/bar", "ä", "x".repeat(129)])("refuses %s only if strict", (name) => {
-    expect(validateMemberName(name, true)).toBeDefined();
-    expect(validateMemberName(name, false)).toBeUndefined();
-  });
+  it.each(["foo bar", "foo/bar", "ä", "x".repeat(129)])(
+    "rejects %s only in strict mode",
+    (name) => {
+      expect(validateMemberName(name, true)).toBeDefined();
+      expect(validateMemberName(name, false)).toBeUndefined();
+    },
+  );
 
-  it("refuses the empty name always, and takes odd ones as the reference does", () => {
+  it("always rejects an empty name, but allows unusual names unless strict, like HashiCorp Serf", () => {
     expect(validateMemberName("", false)).toBeDefined();
     expect(validateMemberName("a\nalive: b", false)).toBeUndefined();
     expect(validateMemberName("\u0000", true)).toBeDefined();

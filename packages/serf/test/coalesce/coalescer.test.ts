@@ -8,7 +8,7 @@ import { SerfParts } from "../support/serf-parts.ts";
 
 const periods = { coalescePeriodMs: 3000, quiescentPeriodMs: 1000 };
 
-/** Keeps every user event in order, so that the timers alone decide. */
+/** A policy that keeps every user event in order, so that only the timing is under test. */
 function gatheringAll(limit = Infinity): CoalescePolicy {
   let gathered: SerfEvent[] = [];
   return {
@@ -26,7 +26,7 @@ function gatheringAll(limit = Infinity): CoalescePolicy {
 }
 
 describe("Coalescer", () => {
-  it("refuses a period that is no number", () => {
+  it("rejects a non-numeric period", () => {
     const wrong = { ...periods, coalescePeriodMs: "3000" as never };
 
     expect(() => new Coalescer(gatheringAll(), wrong)).toThrow(TypeError);
@@ -53,7 +53,7 @@ describe("Coalescer", () => {
     expect(coalescer.takeDue(3000)).toHaveLength(6);
   });
 
-  it("delivers other events at once", () => {
+  it("immediately delivers events that its policy does not accept", () => {
     const coalescer = new Coalescer(gatheringAll(), periods);
     const joined = memberEvent("member-join", member("a"));
     coalescer.handle(userEvent("a", 1n), 0);
@@ -92,7 +92,7 @@ describe("Coalescer", () => {
   });
 });
 
-describe("Coalescer, at any times", () => {
+describe("Coalescer, with arbitrary arrival times", () => {
   const gaps = fc.array(fc.integer({ min: 0, max: 4000 }), { maxLength: 30 });
 
   it("loses nothing, keeps the order, and holds nothing longer than the coalesce period", () => {
@@ -131,9 +131,9 @@ describe("Coalescer, at any times", () => {
 });
 
 describe("UserEventCoalescer", () => {
-  it("is full at 8 MiB, of which a replaced event has none", () => {
+  it("is full at 8 MiB, not counting superseded events", () => {
     const coalescer = new UserEventCoalescer();
-    // With its name and overhead it has 4 MiB.
+    // Sized so that an event takes 4 MiB including its name and overhead.
     const payload = new Uint8Array(4 * 1_048_576 - 193);
 
     coalescer.add(userEvent("a", 1n, { payload }));
@@ -144,7 +144,7 @@ describe("UserEventCoalescer", () => {
     expect(coalescer.isFull).toBe(true);
   });
 
-  it("keeps all events of the greatest time of each name, in order (§19)", () => {
+  it("keeps the events with the highest Lamport time for each name, in order (§19)", () => {
     const coalescer = new UserEventCoalescer();
     const events = [
       userEvent("foo", 1n, { payload: new Uint8Array([1]) }),
@@ -159,7 +159,7 @@ describe("UserEventCoalescer", () => {
     expect(coalescer.take()).toEqual([]);
   });
 
-  it("does not gather events without the flag, nor anything else", () => {
+  it("accepts only user events with the coalesce flag", () => {
     const coalescer = new UserEventCoalescer();
 
     expect(coalescer.accepts(userEvent("a", 1n, { coalesce: true }))).toBe(true);
@@ -167,7 +167,7 @@ describe("UserEventCoalescer", () => {
     expect(coalescer.accepts(memberEvent("member-join", member("a")))).toBe(false);
   });
 
-  it("adds nothing but user events, and 8,192 of them unless told otherwise", () => {
+  it("ignores member events, and holds 8,192 user events by default", () => {
     const coalescer = new UserEventCoalescer();
     coalescer.add(memberEvent("member-join", member("a")));
     expect(coalescer.take()).toEqual([]);
@@ -215,11 +215,11 @@ describe("UserEventCoalescer", () => {
   });
 });
 
-describe("EventChain", () => {
+describe("DeliveryPipeline", () => {
   const joined = memberEvent("member-join", member("m"));
   const settled = (parts: SerfParts): readonly SerfEvent[] => parts.settle().events.splice(0);
 
-  it("gathers each kind by itself, and wakes for the earlier one", () => {
+  it("coalesces member and user events separately, and wakes at the earlier deadline", () => {
     const memberCoalesce = { coalescePeriodMs: 500, quiescentPeriodMs: 200 };
     const parts = new SerfParts({ options: { memberCoalesce, userCoalesce: periods } });
     parts.pipeline.flush();
@@ -236,7 +236,7 @@ describe("EventChain", () => {
     expect(settled(parts)).toEqual([userEvent("u", 1n)]);
   });
 
-  it("delivers all events of a late window before the next one", () => {
+  it("flushes an overdue window before delivering the next event", () => {
     const parts = new SerfParts({ options: { memberCoalesce: periods, userCoalesce: periods } });
     parts.pipeline.flush();
     settled(parts);
@@ -248,7 +248,7 @@ describe("EventChain", () => {
     expect(settled(parts)).toEqual([...events, late]);
   });
 
-  it("delivers all events at once if no kind is gathered", () => {
+  it("delivers events immediately if coalescing is disabled", () => {
     const parts = new SerfParts();
     parts.pipeline.raise(joined, 0);
 
@@ -256,7 +256,7 @@ describe("EventChain", () => {
     expect(parts.pipeline.nextDeadlineMs()).toBe(Infinity);
   });
 
-  it("records events and internal queries, but no time that the clock has not reached", () => {
+  it("records events and internal queries, except events ahead of the Lamport clock", () => {
     const recorded: object[] = [];
     const record = (event: object) => void recorded.push(event);
     const snapshot = { record };

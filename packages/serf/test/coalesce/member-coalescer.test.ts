@@ -127,38 +127,44 @@ describe("MemberCoalescer", () => {
   it.each([
     ["address", member("a", { address: "127.0.0.2", tags: { role: "web" } })],
     ["port", member("a", { port: 7_947, tags: { role: "web" } })],
-  ])("tells the failure and the join of a member that came back at another %s", (_what, back) => {
-    const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", newA));
+  ])(
+    "delivers both the failure and the join of a member that returns at another %s",
+    (_what, back) => {
+      const coalescer = new MemberCoalescer();
+      told(coalescer, memberEvent("member-join", newA));
 
-    const events = told(
-      coalescer,
-      memberEvent("member-failed", newA),
-      memberEvent("member-join", back),
-    );
+      const events = told(
+        coalescer,
+        memberEvent("member-failed", newA),
+        memberEvent("member-join", back),
+      );
 
-    expect(events).toEqual(["member-failed a", "member-join a"]);
-  });
+      expect(events).toEqual(["member-failed a", "member-join a"]);
+    },
+  );
 
   it.each([
     ["with another value of a tag", member("a", { tags: { role: "db" } }), true],
     ["with another tag of that value", member("a", { tags: { rank: "web" } }), true],
     ["with one tag more", member("a", { tags: { role: "web", dc: "east" } }), true],
     ["as it was", member("a", { tags: { role: "web" } }), false],
-  ] as const)("tells an update of a member that came back %s: %s", (_how, back, isNews) => {
-    const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", newA));
+  ] as const)(
+    "delivers an update only if the tags changed, for a member that returns %s: %s",
+    (_how, back, isNews) => {
+      const coalescer = new MemberCoalescer();
+      told(coalescer, memberEvent("member-join", newA));
 
-    const events = told(
-      coalescer,
-      memberEvent("member-failed", newA),
-      memberEvent("member-join", back),
-    );
+      const events = told(
+        coalescer,
+        memberEvent("member-failed", newA),
+        memberEvent("member-join", back),
+      );
 
-    expect(events).toEqual(isNews ? ["member-update a"] : []);
-  });
+      expect(events).toEqual(isNews ? ["member-update a"] : []);
+    },
+  );
 
-  it("keeps an invisible update from before a short failure within the window", () => {
+  it("keeps an update with unchanged tags that precedes a short failure in the same window", () => {
     const coalescer = new MemberCoalescer();
     told(coalescer, memberEvent("member-join", a));
 
@@ -180,7 +186,7 @@ describe("MemberCoalescer", () => {
     expect(told(coalescer, memberEvent("member-update", newA))).toEqual([]);
   });
 
-  it("forgets a reaped member, so that its return is news and memory does not grow", () => {
+  it("forgets a reaped member, and delivers its next join", () => {
     const coalescer = new MemberCoalescer();
     told(coalescer, memberEvent("member-join", a));
     told(coalescer, memberEvent("member-failed", a));
@@ -236,7 +242,7 @@ describe("MemberCoalescer", () => {
     expect(told(coalescer, memberEvent("member-join", a))).toEqual(["member-join a"]);
   });
 
-  it("gathers every member event and nothing else", () => {
+  it("accepts only member events", () => {
     const coalescer = new MemberCoalescer();
     const query: QueryEvent = {
       kind: "query",
@@ -258,7 +264,7 @@ describe("MemberCoalescer", () => {
   });
 });
 
-describe("MemberCoalescer, whatever happens", () => {
+describe("MemberCoalescer, with arbitrary events", () => {
   const kinds: readonly MemberEventKind[] = [
     "member-join",
     "member-leave",
@@ -273,7 +279,7 @@ describe("MemberCoalescer, whatever happens", () => {
   });
   const windows = fc.array(fc.array(change, { maxLength: 6 }), { maxLength: 8 });
 
-  /** What a user who hears everything knows in the end. */
+  /** Computes the final member table that an application would derive from these events. */
   function known(events: readonly MemberEvent[]): Map<string, string> {
     const table = new Map<string, string>();
     const presence = new Map<string, string>();
@@ -286,14 +292,14 @@ describe("MemberCoalescer, whatever happens", () => {
         }
         if (kind !== "member-update") presence.set(name, kind);
         const status = presence.get(name) ?? "unknown";
-        // Tags of a member that has gone are history.
+        // Ignore the tags of members that have failed or left.
         table.set(name, status === "member-join" ? `${status} ${tags["role"]}` : status);
       }
     }
     return table;
   }
 
-  it("leads to the same final state as all single events", () => {
+  it("yields the same final state as the uncoalesced events", () => {
     fc.assert(
       fc.property(windows, (changes) => {
         const coalescer = new MemberCoalescer();
@@ -302,7 +308,7 @@ describe("MemberCoalescer, whatever happens", () => {
         const present = new Set<string>();
         for (const window of changes) {
           for (const { kind, name, role } of window) {
-            // The core never tells anything but a join of a member it does not know.
+            // Skip impossible sequences: the first event for an unknown member is always a join.
             if (kind === "member-join") present.add(name);
             if (!present.has(name)) continue;
             if (kind === "member-reap") present.delete(name);
@@ -319,7 +325,7 @@ describe("MemberCoalescer, whatever happens", () => {
     );
   });
 
-  it("tells each member at most one change, one update and one reap per window, and nothing when nothing came", () => {
+  it("delivers at most one status change, update and reap per changed member and window", () => {
     fc.assert(
       fc.property(windows, (changes) => {
         const coalescer = new MemberCoalescer();

@@ -2,7 +2,7 @@ import type { SnapshotPort } from "@x/serf";
 import { expect, it } from "vitest";
 import { Cluster } from "../support/cluster.ts";
 
-/** All that the first release asked of a port. */
+/** Implements only the `SnapshotPort` methods that the first release required. */
 class FirstPort implements SnapshotPort {
   readonly #kinds = new Set<string>();
 

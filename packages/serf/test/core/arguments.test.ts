@@ -12,14 +12,14 @@ import {
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 
 describe("payloadBytes", () => {
-  it("takes text as UTF-8, and bytes as they are", () => {
+  it("encodes strings as UTF-8, and passes bytes through", () => {
     expect(payloadBytes("v1.2.3 ✓")).toEqual(bytes("v1.2.3 ✓"));
     expect(payloadBytes(Buffer.from("v1"))).toEqual(Buffer.from("v1"));
     expect(payloadBytes(undefined)).toBeUndefined();
     expect(payloadBytes(null)).toBeUndefined();
   });
 
-  it("takes bytes of another realm, as test runners have them", () => {
+  it("accepts a Uint8Array from another realm, such as a test runner's sandbox", () => {
     const foreign = runInNewContext("new Uint8Array([1, 2])") as Uint8Array;
 
     expect(payloadBytes(foreign)).toBe(foreign);
@@ -29,12 +29,12 @@ describe("payloadBytes", () => {
     [5, "payload must be a string or a Uint8Array, got 5"],
     [{ version: 1 }, "payload must be a string or a Uint8Array, got a value of type Object"],
     [["v1", 2, null, 4, 5], 'payload must be a string or a Uint8Array, got ["v1", 2, null, 4, …]'],
-  ])("refuses %j and says so", (payload, message) => {
+  ])("rejects %j with a descriptive error", (payload, message) => {
     expect(() => payloadBytes(payload as unknown as Payload)).toThrow(new TypeError(message));
   });
 });
 
-describe("plainTags", () => {
+describe("normaliseTags", () => {
   it("takes an object or a Map", () => {
     expect(normaliseTags("tags", { role: "web" })).toEqual({ role: "web" });
     expect(normaliseTags("tags", new Map([["role", "web"]]))).toEqual({ role: "web" });
@@ -47,7 +47,7 @@ describe("plainTags", () => {
     [["role=web"], 'tags must be an object or a Map, got ["role=web"]'],
     ["role=web", 'tags must be an object or a Map, got "role=web"'],
     [null, "tags must be an object or a Map, got null"],
-  ])("refuses %j and says so", (tags, message) => {
+  ])("rejects %j with a descriptive error", (tags, message) => {
     expect(() => normaliseTags("tags", tags as unknown as TagsInput)).toThrow(
       new TypeError(message),
     );
@@ -57,7 +57,7 @@ describe("plainTags", () => {
 describe("checkOptions", () => {
   const kinds = { profile: argumentKinds.text, coalesce: argumentKinds.flag };
 
-  it("accepts what is known, and `undefined` for what is not given", () => {
+  it("accepts valid options, and treats `undefined` as unset", () => {
     expect(() => checkOptions("x", { profile: "wan", coalesce: undefined }, kinds)).not.toThrow();
   });
 
@@ -66,11 +66,11 @@ describe("checkOptions", () => {
     ["wan", 'argument "options" of x must be an object, got "wan"'],
     [null, 'argument "options" of x must be an object, got null'],
     [{ profile: 1n }, "profile must be a string, got 1"],
-  ])("refuses %o and says so", (options, message) => {
+  ])("rejects %o with a descriptive error", (options, message) => {
     expect(() => checkOptions("x", options, kinds)).toThrow(new TypeError(message));
   });
 
-  it("quotes no more than the beginning of a long text", () => {
+  it("truncates a long string in the error message", () => {
     expect(() => checkOptions("x", { coalesce: "a".repeat(1_000) }, kinds)).toThrow(
       `coalesce must be true or false, got "${"a".repeat(60)}"…`,
     );

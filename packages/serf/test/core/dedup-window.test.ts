@@ -9,8 +9,8 @@ const queries = (limits: WindowLimits) =>
     () => 1,
   );
 
-describe("the window of queries", () => {
-  it("distinguishes queries of one time by their number (§10.2)", () => {
+describe("DedupWindow for queries", () => {
+  it("distinguishes queries with the same Lamport time by ID (§10.2)", () => {
     const window = queries({ slotCount: 512, weightLimit: 262_144 });
 
     expect(window.admit(5n, 1, 6n)).toBe("new");
@@ -20,7 +20,7 @@ describe("the window of queries", () => {
     expect(window.weight).toBe(3);
   });
 
-  it("holds only as many times as it has slots", () => {
+  it("holds one Lamport time per slot", () => {
     const window = queries({ slotCount: 2, weightLimit: 100 });
 
     for (let time = 1n; time <= 5n; time += 1n) window.admit(time, 1, time + 1n);
@@ -28,7 +28,7 @@ describe("the window of queries", () => {
     expect(window.weight).toBe(2);
   });
 
-  it("refuses what is earlier than the minimum, which only rises (§8.5)", () => {
+  it("rejects times below the minimum, which never decreases (§8.5)", () => {
     const window = queries({ slotCount: 512, weightLimit: 9 });
     window.raiseMinimumTime(10n);
     window.raiseMinimumTime(3n);
@@ -39,7 +39,7 @@ describe("the window of queries", () => {
     ]);
   });
 
-  it("forgets the oldest time when it is full, and not the first in the ring", () => {
+  it("evicts the oldest Lamport time when full, regardless of its slot", () => {
     const window = queries({ slotCount: 4, weightLimit: 2 });
     for (const time of [7n, 8n, 9n]) window.admit(time, 1, time + 1n);
 
@@ -47,7 +47,7 @@ describe("the window of queries", () => {
     expect(window.admit(8n, 2, 10n)).toBe("full");
   });
 
-  it("may be of one time alone", () => {
+  it("works with a single slot", () => {
     const window = queries({ slotCount: 1, weightLimit: 1 });
 
     expect(window.admit(5n, 1, 6n)).toBe("new");
@@ -80,7 +80,7 @@ describe("DedupWindow", () => {
     );
   });
 
-  it("agrees with the naive model of the reference while there is room", () => {
+  it("matches a simple model of HashiCorp Serf while below its weight limit", () => {
     fc.assert(
       fc.property(arrivals, (items) => {
         const window = create(1000);

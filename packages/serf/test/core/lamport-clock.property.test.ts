@@ -15,7 +15,7 @@ const step = fc.oneof(
 );
 
 describe("LamportClock", () => {
-  it("never decreases and never leaves 64 bits", () => {
+  it("never decreases or overflows 64 bits", () => {
     fc.assert(
       fc.property(fc.array(step), (steps) => {
         const clock = new LamportClock();
@@ -32,7 +32,7 @@ describe("LamportClock", () => {
     );
   });
 
-  it("is later than every time it believed, short of the last one", () => {
+  it("advances past every accepted time below the maximum", () => {
     fc.assert(
       fc.property(fc.array(nearTime), (times) => {
         const clock = new LamportClock();
@@ -58,7 +58,7 @@ describe("LamportClock", () => {
     );
   });
 
-  it("agrees with the naive model while no jump is refused", () => {
+  it("matches a plain Lamport clock while no jump is rejected", () => {
     fc.assert(
       fc.property(fc.array(fc.bigInt({ min: 0n, max: 2n ** 40n })), (times) => {
         const clock = new LamportClock();

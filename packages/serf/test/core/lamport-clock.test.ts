@@ -8,7 +8,7 @@ import {
 } from "../../src/core/lamport-clock.ts";
 
 describe("LamportClock", () => {
-  it("counts and witnesses as the reference's own tests say (§19)", () => {
+  it("increments and witnesses like HashiCorp Serf's clock (§19)", () => {
     const clock = new LamportClock();
 
     expect(clock.time).toBe(0n);
@@ -29,7 +29,7 @@ describe("LamportClock", () => {
     expect(clock.time).toBe(43n);
   });
 
-  it("believes the same times wherever it stands, and then only small steps (§20 item 20)", () => {
+  it("accepts any time up to a fixed threshold, and only bounded steps above it (§20 item 20)", () => {
     const clock = new LamportClock();
 
     expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT + 1n)).toBe(false);
@@ -39,7 +39,7 @@ describe("LamportClock", () => {
     expect(clock.witness(clock.time + STEP_LIMIT)).toBe(true);
   });
 
-  it("takes no steps for a state, and catches up with many at a join", () => {
+  it("advances above the threshold on a join, but not on a periodic push/pull", () => {
     const clock = new LamportClock();
 
     clock.witness(MAX_UNCHECKED_TIME + 1n, "state");
@@ -48,7 +48,7 @@ describe("LamportClock", () => {
     expect(clock.time).toBe(MAX_UNCHECKED_TIME + 1_000n * STEP_LIMIT + 1n);
   });
 
-  it("believes the last free time from every source", () => {
+  it("accepts MAX_UNCHECKED_TIME from every source", () => {
     const times = (["message", "private", "state", "join"] as const).map((source) => {
       const clock = new LamportClock();
       return clock.witness(MAX_UNCHECKED_TIME, source) && clock.time;
@@ -57,14 +57,14 @@ describe("LamportClock", () => {
     expect(new Set(times)).toEqual(new Set([MAX_UNCHECKED_TIME + 1n]));
   });
 
-  it("believes a state that is a step ahead, and none that is further", () => {
+  it("accepts a push/pull time at most one step above the threshold", () => {
     const clock = new LamportClock();
 
     expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT, "state")).toBe(true);
     expect(clock.witness(MAX_UNCHECKED_TIME + STEP_LIMIT + 1n, "state")).toBe(false);
   });
 
-  it("takes steps of at most 64 for a message that is not passed on", () => {
+  it("limits steps to 64 for a message that is not rebroadcast", () => {
     const clock = new LamportClock();
     clock.restore(MAX_UNCHECKED_TIME);
 
@@ -73,14 +73,14 @@ describe("LamportClock", () => {
     expect(clock.time).toBe(MAX_UNCHECKED_TIME + 66n);
   });
 
-  it("takes a time at a join only if it leaves room for steps", () => {
+  it("accepts a time on join only if it leaves headroom for later steps", () => {
     const clock = new LamportClock();
 
     expect(clock.witness(3n * 2n ** 61n + 1n, "join")).toBe(false);
     expect(clock.witness(3n * 2n ** 61n, "join")).toBe(true);
   });
 
-  it("believes any time that it has passed, even beyond the end", () => {
+  it("accepts any past time, even IMPOSSIBLE_TIME", () => {
     const clock = new LamportClock();
     clock.restore(IMPOSSIBLE_TIME - 1n);
     clock.increment();
@@ -89,16 +89,19 @@ describe("LamportClock", () => {
     expect(clock.witness(clock.time)).toBe(false);
   });
 
-  it.each([IMPOSSIBLE_TIME, MAX_LAMPORT_TIME])("believes %i from nobody", (time) => {
-    const clock = new LamportClock();
+  it.each([IMPOSSIBLE_TIME, MAX_LAMPORT_TIME])(
+    "rejects %i from messages, joins and snapshots",
+    (time) => {
+      const clock = new LamportClock();
 
-    const verdicts = [clock.witness(time), clock.witness(time, "join"), clock.restore(time)];
+      const verdicts = [clock.witness(time), clock.witness(time, "join"), clock.restore(time)];
 
-    expect(verdicts).toEqual([false, false, false]);
-    expect(clock.time).toBe(0n);
-  });
+      expect(verdicts).toEqual([false, false, false]);
+      expect(clock.time).toBe(0n);
+    },
+  );
 
-  it("believes its own snapshot after a jump", () => {
+  it("restores a large time from the snapshot", () => {
     const clock = new LamportClock();
     clock.increment();
     clock.restore(2n ** 60n);

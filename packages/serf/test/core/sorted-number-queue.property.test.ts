@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { SortedNumberQueue } from "../../src/core/sorted-number-queue.ts";
 
-it("law: a line of numbers agrees with a sorted list", () => {
+it("SortedNumberQueue behaves like a sorted array", () => {
   const steps = fc.array(fc.record({ isDrop: fc.boolean(), number: fc.nat(30) }), {
     maxLength: 60,
   });

@@ -19,7 +19,7 @@ const large = Array.from({ length: 2_200 }, (_, index) => ({
 }));
 const fittingCount = Math.floor(STATE_BYTES_LIMIT / eventBytes(event));
 
-it("merges a large state in slices, takes only its latest 8 MiB, and says what it has dropped", () => {
+it("merges the newest 8 MiB of a large state in slices, and reports the dropped events", () => {
   const parts = new SerfParts().mergeEvents(large);
 
   expect(parts.userEvents.log.bytes).toBeLessThan(SLICE_BYTES + 10_000);
@@ -31,7 +31,7 @@ it("merges a large state in slices, takes only its latest 8 MiB, and says what i
   ]);
 });
 
-it("writes only the last times, each in its slot of the ring (Serf specification §3.3), and at most 8 MiB", () => {
+it("encodes at most 8 MiB of recent events, each in its ring buffer slot (Serf specification §3.3)", () => {
   const parts = new SerfParts({ options: { eventBufferSlots: 4 } });
   for (const one of large.slice(0, 1_000)) parts.receive(one);
   for (const lamportTime of [1n, 2n, 6n]) parts.receive({ ...event, lamportTime });
@@ -42,7 +42,7 @@ it("writes only the last times, each in its slot of the ring (Serf specification
   expect(slots?.[1]?.events).toHaveLength(fittingCount - 1);
 });
 
-it("writes no event that this member has skipped, not even into the answer to a join", () => {
+it("omits events that this member skipped, even from a join response", () => {
   const parts = new Listener().hear(numbered(A, 2), numbered(A, 3)).learn({ begin: 3, end: 4 });
   parts.userEvents.admit({ ...event, name: "old" }, { way: "old", ageMs: Infinity }, parts.nowMs);
 

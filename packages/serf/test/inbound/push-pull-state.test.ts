@@ -19,7 +19,7 @@ function state(overrides: Partial<PushPullStateMessage> = {}): Uint8Array {
 }
 
 describe("PushPullState (Serf specification §8.4, §8.5)", () => {
-  it("tells clocks, every status time, who has left, and the whole event ring", () => {
+  it("encodes the clocks, status times, left members and the whole event buffer", () => {
     const parts = new SerfParts()
       .joined("bar")
       .joined("gone")
@@ -40,19 +40,22 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(told.events).toHaveLength(512);
   });
 
-  it.each(["self", "bar"])("does not hide the leave intent of %s, if it overtakes that", (node) => {
-    const teller = new SerfParts().joined("bar");
-    teller.context.state = "leaving";
-    teller.leaveIntent(node, 4n);
-    const reader = new SerfParts({ options: { name: "reader" } }).joined(node);
+  it.each(["self", "bar"])(
+    "does not suppress the leave intent of %s when the push/pull arrives first",
+    (node) => {
+      const teller = new SerfParts().joined("bar");
+      teller.context.state = "leaving";
+      teller.leaveIntent(node, 4n);
+      const reader = new SerfParts({ options: { name: "reader" } }).joined(node);
 
-    reader.pushPull.merge(teller.pushPull.encode(), false, reader.nowMs);
-    reader.leaveIntent(node, 4n);
+      reader.pushPull.merge(teller.pushPull.encode(), false, reader.nowMs);
+      reader.leaveIntent(node, 4n);
 
-    expect(reader.context.registry.find(node)?.status).toBe("leaving");
-  });
+      expect(reader.context.registry.find(node)?.status).toBe("leaving");
+    },
+  );
 
-  it("merges the reference's artificial state to the same clocks, intents and event", () => {
+  it("merges HashiCorp Serf's test state into the same clocks, intents and event", () => {
     const parts = new SerfParts();
 
     parts.pushPull.merge(
@@ -95,7 +98,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.intents.size).toBe(0);
   });
 
-  it("delivers nothing for a time of which no events are told", () => {
+  it("ignores a slot without events", () => {
     const parts = new SerfParts();
 
     parts.pushPull.merge(state({ events: [{ lamportTime: 45n, events: undefined }] }), false, 0);
@@ -117,7 +120,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.erased).toEqual([]);
   });
 
-  it("delivers no event of the past to a member that wants none", () => {
+  it("delivers no old events to a member that joins without replay", () => {
     const parts = new SerfParts();
     const events = [{ lamportTime: 45n, events: [{ name: "old", payload: undefined }] }];
 
@@ -131,7 +134,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.settle().story()).toEqual([]);
   });
 
-  it("shows a join which members the state lists, to decide about its events", () => {
+  it("passes the state's members to the join's takeOldEvents callback", () => {
     const names: string[] = [];
     const takeOldEvents = (listed: Iterable<readonly [string, ...unknown[]]>): "deliver" => {
       for (const [name] of listed) names.push(name);
@@ -143,7 +146,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(names).toEqual(["a", "b"]);
   });
 
-  it("does not let a state too far ahead to be true silence all events to come", () => {
+  it("keeps delivering events after a state with an implausibly high event clock", () => {
     const parts = new SerfParts();
 
     parts.pushPull.merge(
@@ -186,7 +189,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.statusTime("self")).toBe(timeAfterFirst);
   });
 
-  it("reports what it does not understand, and changes nothing", () => {
+  it("reports a malformed state without applying it", () => {
     const parts = new SerfParts();
 
     for (const bytes of [[], [1, 0x80], [2], [2, 0xc1]]) {
@@ -197,7 +200,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.context.clocks.member.time).toBe(1n);
   });
 
-  it("merges ten thousand joins in slices, and lets the driver work in between", () => {
+  it("merges ten thousand joins in slices, yielding between slices", () => {
     const parts = new SerfParts().joined("last");
     const names = Array.from({ length: 9_999 }, (_, index) => `m${index}`);
     const statusTimes = new Map([...names, "last"].map((name) => [name, 7n] as const));
@@ -214,7 +217,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.statusTime("last")).toBe(7n);
   });
 
-  it("merges at once what comes when as many joins wait as one state may hold", () => {
+  it("merges synchronously when the backlog of joins is full", () => {
     const parts = new SerfParts().joined("last");
     const limit = pushPullStateLimits.memberCount;
     const crowd = new Map(Array.from({ length: limit }, (_, index) => [`m${index}`, 7n] as const));
@@ -227,7 +230,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.statusTime("last")).toBe(7n);
   });
 
-  it("reports the state of another cluster, but not of new members or of a cluster that forms", () => {
+  it("reports a cluster merge, but not for single new members or during cluster formation", () => {
     const names = (...list: readonly string[]): Uint8Array =>
       state({ statusTimes: new Map(list.map((name) => [name, 1n])), leftMembers: ["gone"] });
     const merged = (told: Uint8Array, atMs: number, metMs = atMs): number => {
@@ -247,13 +250,16 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
   });
 });
 
-/** A state that lists these members, and says that `gone` has left. */
+/** Encodes a state that lists the given members, and lists `gone` as left. */
 function listing(...names: readonly string[]): Uint8Array {
   return state({ statusTimes: new Map(names.map((name) => [name, 1n])), leftMembers: ["gone"] });
 }
 
-describe("the state of another cluster", () => {
-  /** What a member reports that has known `own` since its start, and meets a and b 30 s later. */
+describe("a cluster merge", () => {
+  /**
+   * Merges a state into a member, and returns its `clusters-merged` reports. The member has known
+   * `own` since it started, and learns of a and b 30 s later.
+   */
   function mergers(own: readonly string[], told: Uint8Array, afterMs = 0): readonly unknown[] {
     const parts = new SerfParts();
     for (const name of own) parts.joined(name);
@@ -262,13 +268,13 @@ describe("the state of another cluster", () => {
     return parts.settle().reported("clusters-merged");
   }
 
-  it("is reported with its present members, and the size of the own cluster", () => {
+  it("is reported with the remote cluster's live members and the local cluster's size", () => {
     expect(mergers(["bar", "baz"], listing("a", "gone", "b"))).toEqual([
       { kind: "clusters-merged", names: ["a", "b"], ownCount: 3 },
     ]);
   });
 
-  it("is reported however many departed members it lists", () => {
+  it("is reported however many departed members the remote state lists", () => {
     const failed = Array.from({ length: 100 }, (_, index) => `failed-${index}`);
 
     expect(mergers(["bar"], listing("a", "b", ...failed))).toEqual([
@@ -280,14 +286,14 @@ describe("the state of another cluster", () => {
     expect(mergers([], listing("a", "b"))).toEqual([]);
   });
 
-  it("is reported while one of its members is new, which is for 30 s", () => {
+  it("is reported only if a remote member was first seen in the last 30 s", () => {
     expect(mergers(["bar"], listing("a", "b"), 29_999)).toHaveLength(1);
     expect(mergers(["bar"], listing("a", "b"), 30_000)).toEqual([]);
     expect(mergers(["bar"], listing("a", "bar"))).toHaveLength(1);
     expect(mergers(["bar"], listing("a", "unknown"), 30_000)).toEqual([]);
   });
 
-  it("is not reported in the first 30 s of a member, whenever it has started", () => {
+  it("is not reported within 30 s of the local member's start", () => {
     const parts = new SerfParts().departed("self").advance(100_000).joined("self").joined("bar");
 
     parts.advance(29_999).joined("a").joined("b");
@@ -298,22 +304,22 @@ describe("the state of another cluster", () => {
     expect(parts.settle().reported("clusters-merged")).toHaveLength(1);
   });
 
-  it("is none that lists this member", () => {
+  it("is not reported if the remote state lists the local member", () => {
     expect(mergers(["bar", "baz"], listing("a", "b", "self"))).toEqual([]);
   });
 
-  it("cannot be told from a state without members", () => {
+  it("is not reported for a state without members", () => {
     expect(mergers(["bar"], state({ statusTimes: undefined }))).toEqual([]);
   });
 });
 
-describe("the first state of another member", () => {
+describe("the first sync", () => {
   function exchangeCount(parts: SerfParts, told: Uint8Array): number {
     parts.pushPull.merge(told, false, parts.nowMs);
     return parts.settle().reported("state-exchanged").length;
   }
 
-  it("is the first meeting, and is reported once", () => {
+  it("happens on the first remote state, and is reported once", () => {
     const parts = new SerfParts().joined("bar").advance(70);
     parts.pushPull.encode();
 
@@ -327,7 +333,7 @@ describe("the first state of another member", () => {
     ["lists no members", ["bar"], listing()],
     ["has no list of members", ["bar"], state({ statusTimes: undefined })],
     ["leaves this member alone", [], listing("bar")],
-  ])("is not one that %s", (_what, others, told) => {
+  ])("is not triggered by a state that %s", (_what, others, told) => {
     const parts = new SerfParts();
     for (const name of others) parts.joined(name);
 
@@ -335,7 +341,7 @@ describe("the first state of another member", () => {
     expect(parts.context.firstSync.atMs).toBeUndefined();
   });
 
-  it("alone decides which events are too old for this member", () => {
+  it("sets the minimum event time, which later states do not change", () => {
     const parts = new SerfParts().joined("bar");
     const minimumAfter = (eventLamportTime: bigint, names: readonly string[]): bigint => {
       const statusTimes = new Map(names.map((name) => [name, 1n]));
@@ -348,7 +354,7 @@ describe("the first state of another member", () => {
     expect(minimumAfter(3_000n, ["bar"])).toBe(1_488n);
   });
 
-  it("is when the events begin that others get, unless they join", () => {
+  it("excludes earlier events from outgoing states, except on a join", () => {
     const old = { lamportTime: 1n, name: "old", payload: undefined, coalesce: false };
     const parts = new SerfParts().joined("bar");
     parts.mergeEvents([{ kind: "user-event", ...old }]).advance(10);
@@ -360,7 +366,7 @@ describe("the first state of another member", () => {
     expect(eventCount(parts.pushPull.encode(true))).toBe(1);
   });
 
-  it("is none of the last sixteen that this member has written itself", () => {
+  it("is not triggered by one of the member's own last sixteen states", () => {
     const parts = new SerfParts().joined("bar");
     const written = Array.from({ length: 17 }, () => {
       parts.context.clocks.query.increment();
@@ -373,7 +379,7 @@ describe("the first state of another member", () => {
   });
 });
 
-describe("a clock above the times that all members believe", () => {
+describe("a remote clock above MAX_UNCHECKED_TIME", () => {
   it.each([
     [
       "is taken from a join, many steps at once",

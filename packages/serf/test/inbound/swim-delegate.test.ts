@@ -10,7 +10,7 @@ interface Vetoes {
   readonly vetoAlive?: (member: SwimMember) => string | undefined;
 }
 
-/** Only the vetoes are called, and they use no parts. */
+/** Creates a delegate without Serf's components, which the veto hooks do not need. */
 function hooks(overrides: Partial<SerfOptionsInput> = {}): Vetoes {
   const options = resolveSerfOptions({
     name: "self",
@@ -22,13 +22,13 @@ function hooks(overrides: Partial<SerfOptionsInput> = {}): Vetoes {
   });
 }
 
-describe("swimHooks, admission (Serf specification §8.7)", () => {
+describe("createSwimDelegate, member validation (Serf specification §8.7)", () => {
   it("has no veto unless the application sets one", () => {
     expect(hooks().vetoAlive).toBeUndefined();
     expect(hooks().vetoMerge).toBeUndefined();
   });
 
-  it("shows the application every member of the other side, left ones as left", () => {
+  it("passes every remote member to the application, and marks those that have left", () => {
     const shown: (readonly Member[])[] = [];
     const { vetoMerge, vetoAlive } = hooks({ vetoMembers: (members) => void shown.push(members) });
 
@@ -49,7 +49,7 @@ describe("swimHooks, admission (Serf specification §8.7)", () => {
   it.each([
     ["a name of 132 bytes", swimMember("x".repeat(132))],
     ["a name with a blank", swimMember("a b")],
-  ])("refuses %s", (_what, member) => {
+  ])("rejects %s only with validateNames", (_what, member) => {
     const vetoMembers = (): undefined => undefined;
     const strict = hooks({ vetoMembers, validateNames: true });
     const lenient = hooks({ vetoMembers });

@@ -13,7 +13,7 @@ function at(port: number, text = `seed:${port}`): JoinTarget {
   return { endpoint: { address: "10.0.0.9", port }, text };
 }
 
-/** Lets seconds pass. @returns those in which a join began. */
+/** Advances the clock by `length` seconds, and returns the seconds in which a join started. */
 function secondsOfJoins(parts: SerfParts, length: number): number[] {
   const seconds = Array.from({ length }, (_, index) => index + 1);
   return seconds.filter(() => parts.advance(1_000).swim.joins.splice(0).length > 0);
@@ -22,18 +22,21 @@ function secondsOfJoins(parts: SerfParts, length: number): number[] {
 it.each([
   [2_000, [2, 4]],
   [0, []],
-])("a failed member is tried once in each interval of %i ms", (reconnectIntervalMs, seconds) => {
-  const parts = new SerfParts({ options: { reconnectIntervalMs } }).joined("bar").departed("bar");
+])(
+  "a failed member is retried once per reconnect interval of %i ms",
+  (reconnectIntervalMs, seconds) => {
+    const parts = new SerfParts({ options: { reconnectIntervalMs } }).joined("bar").departed("bar");
 
-  startReconnectLoop(parts.context, failedMemberSource(parts.context, parts.membership));
+    startReconnectLoop(parts.context, failedMemberSource(parts.context, parts.membership));
 
-  expect(secondsOfJoins(parts, 5)).toEqual(seconds);
-});
+    expect(secondsOfJoins(parts, 5)).toEqual(seconds);
+  },
+);
 
-describe("an address that did not answer a join", () => {
+describe("an unreachable seed", () => {
   const silent = at(1);
 
-  /** The join ends half a round after the start. */
+  /** Starts the reconnect loop, and records a join that failed to reach `silent` at 500 ms. */
   function afterJoin(answered: readonly JoinTarget[]): SerfParts {
     const parts = new SerfParts({ options: { seedRetryMs: 1_000 } }).joined("bar");
     const seeds = new UnreachableSeeds(parts.context, parts.membership);
@@ -43,18 +46,18 @@ describe("an address that did not answer a join", () => {
     return parts;
   }
 
-  it("is tried again with waits that double, up to 64 intervals", () => {
+  it("is retried with exponential backoff, capped at 64 intervals", () => {
     expect(secondsOfJoins(afterJoin([at(2)]), 200)).toEqual([2, 4, 8, 16, 32, 64, 128, 192]);
   });
 
   it.each([
     ["no other has answered, so that the caller must join again", []],
     ["another address of its host name has answered", [at(2, silent.text)]],
-  ])("is not tried if %s", (_, answered) => {
+  ])("is not retried if %s", (_, answered) => {
     expect(secondsOfJoins(afterJoin(answered), 10)).toEqual([]);
   });
 
-  it("is reported, and forgotten when it answers", () => {
+  it("is reported as rejoined and no longer retried once it responds", () => {
     const parts = afterJoin([at(2)]).advance(2_000);
 
     parts.swim.joins.pop()?.settled(ANSWERED);
@@ -65,14 +68,14 @@ describe("an address that did not answer a join", () => {
     );
   });
 
-  it("is forgotten when a member has it", () => {
+  it("is no longer retried once a member appears at its address", () => {
     const parts = afterJoin([at(2)]).joined("found", { endpoint: silent.endpoint });
 
     expect(secondsOfJoins(parts, 10)).toEqual([]);
   });
 });
 
-describe("the members of a snapshot", () => {
+describe("rejoining from a snapshot", () => {
   function rejoining(...names: readonly string[]): [SerfParts, SnapshotRejoin] {
     const parts = new SerfParts();
     const alive = new Map(names.map((name, index) => [name, `10.0.0.9:${index + 1}`]));
@@ -82,7 +85,7 @@ describe("the members of a snapshot", () => {
     return [parts, members];
   }
 
-  it("get an announcement with each answer, and are searched for no longer than one is missing", () => {
+  it("broadcasts a join intent after each success, and stops when no member is missing", () => {
     const [parts] = rejoining("a", "b");
     const isAnnouncedAfter = (outcome: typeof ANSWERED): boolean => {
       parts.context.queues.clear();
@@ -97,7 +100,7 @@ describe("the members of a snapshot", () => {
     expect(parts.joined("b").advance(60_000).context.timers.nextDueMs).toBe(Infinity);
   });
 
-  it("are searched for by two members of the cluster at first, and then by up to 16", () => {
+  it("is attempted by two members of the cluster at first, and later by up to 16", () => {
     const [parts, members] = rejoining("a", "b");
     parts.joined("a").swim.joins.shift()?.settled(ANSWERED);
 
@@ -106,7 +109,7 @@ describe("the members of a snapshot", () => {
     expect(members.tryingMembers()).toBe(16);
   });
 
-  it("are not tried in another round if this member has left meanwhile", () => {
+  it("stops once the local member has left", () => {
     const [parts] = rejoining("a");
     parts.swim.joins.shift()?.settled(UNANSWERED);
 

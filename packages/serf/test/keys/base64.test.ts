@@ -26,7 +26,7 @@ describe("decodeBase64", () => {
     expect(Buffer.from(decodeBase64(text)).toString("hex")).toBe(hex);
   });
 
-  // Each offset as Go's encoding/base64 tells it.
+  // The expected offsets match those that Go's encoding/base64 reports.
   it.each([
     ["A", 0],
     ["AA", 0],
@@ -46,14 +46,14 @@ describe("decodeBase64", () => {
     ["AAAA-_==", 4],
     ["Aé==", 1],
     ["AAAA AAA", 4],
-  ])("refuses %j at byte %i, in Go's words", (text, inputByte) => {
+  ])("rejects %j at byte %i, with Go's error message", (text, inputByte) => {
     expect(() => decodeBase64(text)).toThrow(new Base64Error(inputByte));
     expect(new Base64Error(inputByte).message).toBe(
       `illegal base64 data at input byte ${inputByte}`,
     );
   });
 
-  it("agrees with Node on what it accepts, and round-trips every byte string", () => {
+  it("encodes like Node.js, and round-trips arbitrary bytes", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 70 }), (bytes) => {
         const text = encodeBase64(bytes);
@@ -64,7 +64,7 @@ describe("decodeBase64", () => {
     );
   });
 
-  it("reads any text, or throws Base64Error naming a byte of it", () => {
+  it("either decodes a string or throws Base64Error with an offset inside it", () => {
     const almostBase64 = fc.string({ unit: fc.constantFrom(..."AQgw=\n\r/+-é"), maxLength: 24 });
     fc.assert(
       fc.property(almostBase64, (text) => {

@@ -30,7 +30,7 @@ function answer(
   return decodeMessageOf("key-response", response.payload);
 }
 
-describe("encodeKeyListAnswer", () => {
+describe("encodeKeyListResponse", () => {
   it("lists all keys, primary first, without a message, as long as they fit", () => {
     const listed = answer(3, 32);
 
@@ -47,30 +47,33 @@ describe("encodeKeyListAnswer", () => {
     [16, 100, 34],
     [24, 100, 24],
     [32, 100, 17],
-  ])("lists of keys of %i bytes %i as %i at 1024 bytes (§11.3)", (keyBytes, count, shown) => {
-    const listed = answer(count, keyBytes);
+  ])(
+    "truncates a list of %i-byte keys from %i to %i to fit 1024 bytes (§11.3)",
+    (keyBytes, count, shown) => {
+      const listed = answer(count, keyBytes);
 
-    expect(listed?.keys).toHaveLength(shown);
-    expect(listed?.message).toBe(
-      `truncated key list response, showing first ${shown} of ${count} keys`,
-    );
-    expect(listed?.result).toBe(true);
-  });
+      expect(listed?.keys).toHaveLength(shown);
+      expect(listed?.message).toBe(
+        `truncated key list response, showing first ${shown} of ${count} keys`,
+      );
+      expect(listed?.result).toBe(true);
+    },
+  );
 
-  it("lists 18 keys of 32 bytes when there are just 18, for then it needs no message (§11.3)", () => {
+  it("fits 18 keys of 32 bytes when no truncation message is needed (§11.3)", () => {
     expect(answer(18, 32)?.keys).toHaveLength(18);
     expect(answer(18, 32)?.message).toBe("");
     expect(answer(19, 32)?.keys).toHaveLength(17);
   });
 
-  it.each([0, 1, 18])("does not cut %i keys", (count) => {
+  it.each([0, 1, 18])("does not truncate %i keys", (count) => {
     const listed = answer(count, 32);
 
     expect(listed?.keys).toHaveLength(count);
     expect(listed?.message).toBe("");
   });
 
-  it("gives no answer when not even an empty one fits", () => {
+  it("returns undefined if even an empty list does not fit", () => {
     expect(answer(3, 32, { bytesLimit: 100 })).toBeUndefined();
     expect(answer(0, 32, { bytesLimit: 60 })).toBeUndefined();
   });

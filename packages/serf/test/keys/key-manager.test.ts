@@ -21,7 +21,7 @@ function keyAnswer(overrides: Partial<KeyResponseMessage> = {}): Uint8Array {
   });
 }
 
-/** A member with two others, whose own ring lies open, and who wrote down the outcomes. */
+/** A member with two peers that exposes its keyring and records the outcomes of key operations. */
 class KeyStory {
   readonly keyring: Keyring;
   readonly parts: SerfParts;
@@ -45,7 +45,7 @@ class KeyStory {
     this.keys = new KeyManager(this.parts.context, this.parts.queries);
   }
 
-  /** The query on its way. */
+  /** Takes the pending query from the broadcast queue. */
   query(): Extract<SerfMessage, { kind: "query" }> {
     const query = this.parts.packet().find(({ kind }) => kind === "query");
     this.parts.context.queues.clear();
@@ -68,7 +68,7 @@ class KeyStory {
 }
 
 describe("KeyManager (Serf specification §12)", () => {
-  it("installs everywhere, and ends when all have answered", () => {
+  it("installs a key on every member, and completes when all have responded", () => {
     const story = new KeyStory();
 
     story.keys.install(TEXT, {}, 0, story.settled);
@@ -81,7 +81,7 @@ describe("KeyManager (Serf specification §12)", () => {
     expect(story.keyring.keys).toEqual([KEY, OTHER]);
   });
 
-  it("reports which members failed and why, in the reference's words", () => {
+  it("reports which members failed and why, with HashiCorp Serf's messages", () => {
     const story = new KeyStory();
     story.keys.use(TEXT, {}, 0, story.settled);
     story.parts.advance(0);
@@ -94,7 +94,7 @@ describe("KeyManager (Serf specification §12)", () => {
     expect(story.outcome().messages.has("bar")).toBe(false);
   });
 
-  it("names the members that did not answer in time", () => {
+  it("lists the members that did not respond in time", () => {
     const story = new KeyStory();
     story.keys.install(TEXT, {}, 0, story.settled);
     story.parts.advance(0);
@@ -127,14 +127,14 @@ describe("KeyManager (Serf specification §12)", () => {
     expect(story.outcome().error).toBeUndefined();
   });
 
-  it("refuses text that is not base64, in the reference's words", () => {
+  it("rejects invalid base64 with HashiCorp Serf's message", () => {
     const story = new KeyStory();
     expect(() => story.keys.install("!", {}, 0, story.settled)).toThrow(
       "illegal base64 data at input byte 0",
     );
   });
 
-  it("refuses a relay factor out of bounds at once, and goes on working", () => {
+  it("rejects an out-of-range relay factor without blocking later operations", () => {
     const story = new KeyStory();
 
     expect(() => story.keys.install(TEXT, { relayFactor: 256 }, 0, story.settled)).toThrow(
@@ -145,7 +145,7 @@ describe("KeyManager (Serf specification §12)", () => {
     expect(story.query().name).toBe("_serf_use-key");
   });
 
-  it("lists all keys of a long ring, more than one datagram holds", () => {
+  it("lists all keys of a keyring that does not fit in a datagram", () => {
     const story = new KeyStory();
     for (let number = 3; number < 62; number += 1) {
       story.keyring.add(new Uint8Array(32).fill(number));
@@ -159,7 +159,7 @@ describe("KeyManager (Serf specification §12)", () => {
     expect(story.outcome().messages.has("self")).toBe(false);
   });
 
-  it("makes changes wait for each other and for lists, while lists overlap", () => {
+  it("runs list operations concurrently, but each change exclusively", () => {
     const story = new KeyStory();
     story.keys.list({}, 0, story.settled);
     story.keys.list({}, 0, story.settled);
@@ -183,7 +183,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     ["use", OTHER, "Requested key is not in the keyring"],
     ["remove", KEY, "Removing the primary key is not allowed"],
     ["install", new Uint8Array(5), "key size must be 16, 24 or 32 bytes"],
-  ] as const)("refuses to %s what it must not", (operation, key, text) => {
+  ] as const)("rejects an invalid %s request", (operation, key, text) => {
     const story = new KeyStory();
     story.keys[operation](encodeBase64(key), {}, 0, story.settled);
 
@@ -193,7 +193,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     expect(story.keyring.keys).toEqual([KEY]);
   });
 
-  it("removes an absent key and installs a present one with success", () => {
+  it("treats removing an absent key and installing an existing key as success", () => {
     const story = new KeyStory();
     story.keys.remove(TEXT, {}, 0, story.settled);
     story.keys.install(encodeBase64(KEY), {}, 0, story.settled);
@@ -203,7 +203,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     expect(story.outcomes.map(({ errorCount }) => errorCount)).toEqual([0, 0]);
   });
 
-  it("uses a new ring only after it is on the disk", () => {
+  it("applies a keyring change only after it is saved", () => {
     let finish: ((failure?: string) => void) | undefined;
     const story = new KeyStory((_keys, settled) => (finish = settled));
     story.keys.install(TEXT, {}, 0, story.settled);
@@ -214,7 +214,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     expect(story.keyring.keys).toEqual([KEY, OTHER]);
   });
 
-  it("keeps the old ring if the disk fails, and says why", () => {
+  it("keeps the old keyring and reports the error if saving fails", () => {
     const story = new KeyStory((_keys, settled) => settled("disk full"));
     story.keys.install(TEXT, {}, 0, story.settled);
 
@@ -224,7 +224,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     expect(story.outcome().messages.get("self")).toBe("disk full");
   });
 
-  it("does one operation after the other, though the disk is slow", () => {
+  it("serialises operations while a save is pending", () => {
     const saved: { keys: readonly Uint8Array[]; settled: (failure?: string) => void }[] = [];
     const story = new KeyStory((keys, settled) => saved.push({ keys, settled }));
     const ask = (id: number, operation: string, key: Uint8Array): void => {
@@ -254,7 +254,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     expect(story.keyring.primary).toEqual(OTHER);
   });
 
-  it("lets no more changes wait for a slow disk than the limit", () => {
+  it("limits the number of changes queued behind a slow save", () => {
     const story = new KeyStory(() => undefined);
     for (let id = 0; id < 100; id += 1) {
       story.parts.receive({
@@ -275,13 +275,13 @@ describe("KeyResponder (Serf specification §11.2)", () => {
 
     const refused = story.parts.takeSent();
 
-    // One is with the disk, 64 wait.
+    // Of the 100 requests, one is being saved and 64 are queued.
     expect(refused).toHaveLength(35);
     const message = "too many key operations are pending";
     expect(refused[0]?.message).toMatchObject({ payload: keyAnswer({ result: false, message }) });
   });
 
-  it("answers that encryption is off, and takes a payload that is none for a failure", () => {
+  it("responds with an error if encryption is disabled or the request is malformed", () => {
     const parts = new SerfParts().joined("bar");
     const ask = (id: number, name: string, payload: Uint8Array): SerfMessage | undefined => {
       parts.receive({

@@ -5,10 +5,10 @@ import { failedMemberSource } from "../../src/joining/reconnect-failed-members.t
 import { Reaper } from "../../src/members/reaper.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
-/** Members, with this one; of the others a third may be held. */
+/** Extra peers, needed because flap damping holds at most a third of a member's peers. */
 const CROWD = ["a", "b", "c", "d", "e", "f"];
 
-/** A member that knows a crowd, and `bar`. */
+/** Creates a member whose peers are `CROWD` and `bar`. */
 function crowd(options: NonNullable<SerfPartsSetup["options"]> = {}): SerfParts {
   const parts = new SerfParts({ options });
   for (const name of [...CROWD, "bar"]) parts.joined(name);
@@ -18,7 +18,7 @@ function crowd(options: NonNullable<SerfPartsSetup["options"]> = {}): SerfParts 
   return parts;
 }
 
-/** Silence, ten seconds, and a refutation. */
+/** Makes a member fail and return ten seconds later, `times` times. */
 function flap(parts: SerfParts, name: string = "bar", times: number = 1): SerfParts {
   for (let time = 0; time < times; time += 1) parts.departed(name).advance(10_000).joined(name);
   return parts;
@@ -38,8 +38,8 @@ function refuted(parts: SerfParts, name: string = "bar"): SerfParts {
   return parts.settle();
 }
 
-describe("a member that fails again and again", () => {
-  it("is shown without a delay the first time", () => {
+describe("a flapping member", () => {
+  it("is listed as alive immediately after its first return", () => {
     const parts = flap(crowd());
 
     expect(parts.story()).toEqual(["member-failed bar", "member-join bar"]);
@@ -66,7 +66,7 @@ describe("a member that fails again and again", () => {
     { suspectedMs: 2_000, status: "alive" },
     { suspectedMs: 4_000, status: "failed" },
   ])(
-    "is $status after suspicions of $suspectedMs ms, since only a refusal makes one so short",
+    "is $status after suspicions of $suspectedMs ms, since a short suspicion implies a refused connection",
     ({ status, suspectedMs }) => {
       const parts = crowd();
 
@@ -84,7 +84,7 @@ describe("a member that fails again and again", () => {
     expect(parts.status("bar")).toBe("alive");
   });
 
-  it("says so to the operator", () => {
+  it("is reported when it is held", () => {
     const parts = flap(crowd(), "bar", 2);
 
     expect(parts.reported("flap-held")).toMatchObject([
@@ -92,7 +92,7 @@ describe("a member that fails again and again", () => {
     ]);
   });
 
-  it("must be stable for the whole time: a suspicion restarts it without an event", () => {
+  it("restarts its stability period when suspected, without an event", () => {
     const parts = flap(crowd(), "bar", 2);
     const told = parts.story();
 
@@ -106,7 +106,7 @@ describe("a member that fails again and again", () => {
     expect(parts.status("bar")).toBe("alive");
   });
 
-  it("fails quietly while it is held, however often", () => {
+  it("causes no events for further failures while it is held", () => {
     const parts = flap(crowd(), "bar", 2);
     const told = parts.story();
 
@@ -182,7 +182,7 @@ describe("a member that fails again and again", () => {
     expect(parts.story()).toEqual([]);
   });
 
-  it("is shown as in the reference when damping is off", () => {
+  it("is reported as in HashiCorp Serf when damping is disabled", () => {
     const parts = flap(crowd({ flapFailureLimit: 0 }), "bar", 3);
 
     expect(parts.story()).toEqual(
@@ -190,7 +190,7 @@ describe("a member that fails again and again", () => {
     );
   });
 
-  it("may be given other bounds", () => {
+  it("is held according to custom thresholds", () => {
     const parts = crowd({ flapFailureLimit: 3, flapWindowMs: 20_000, flapStableMs: 1_000 });
 
     flap(parts, "bar", 2);
@@ -234,7 +234,7 @@ describe("a join intent newer than the last failure", () => {
     expect(parts.status("bar")).toBe("alive");
   });
 
-  it("does so for a process that is killed and started again all the time", () => {
+  it("prevents a crash-looping process from being held", () => {
     const parts = crowd();
 
     for (let life = 1n; life <= 10n; life += 1n) {
@@ -257,7 +257,7 @@ describe("a join intent newer than the last failure", () => {
     expect(counts).toEqual([0, 0, 1]);
   });
 
-  it("must be newer: what was known before the failure changes nothing", () => {
+  it("is required: an older intent does not release the member", () => {
     const parts = flap(crowd(), "bar", 2).joinIntent("bar", 5n).joinIntent("bar", 4n);
 
     expect(parts.status("bar")).toBe("failed");
@@ -266,7 +266,7 @@ describe("a join intent newer than the last failure", () => {
 
 describe("a held member", () => {
   it.each(["dead", "left", undefined] as const)(
-    "is not let go while the layer below knows better (%s)",
+    "is not released unless SWIM considers it alive (%s)",
     (state) => {
       const parts = flap(crowd(), "bar", 2);
       parts.events.length = 0;
@@ -280,7 +280,7 @@ describe("a held member", () => {
     },
   );
 
-  it("whose last departure was by its own word starts with no failures", () => {
+  it("has its failure count reset by a graceful leave", () => {
     const parts = flap(crowd()).leaveIntent("bar", 6n).departed("bar").joined("bar");
 
     flap(parts);
@@ -288,7 +288,7 @@ describe("a held member", () => {
     expect(parts.status("bar")).toBe("alive");
   });
 
-  it("that leaves is told as left, at once", () => {
+  it("is reported as left immediately when it leaves", () => {
     const parts = flap(crowd(), "bar", 2);
     parts.events.length = 0;
 
@@ -299,7 +299,7 @@ describe("a held member", () => {
     expect(parts.joined("bar").status("bar")).toBe("alive");
   });
 
-  it("that announces to leave is told as left once", () => {
+  it("is reported as left only once when it also sends a leave intent", () => {
     const parts = flap(crowd(), "bar", 2);
     parts.events.length = 0;
 
@@ -321,7 +321,7 @@ describe("a held member", () => {
     },
   );
 
-  it("that is pruned and goes is forgotten", () => {
+  it("is forgotten when it is pruned and then fails", () => {
     const parts = flap(crowd(), "bar", 2).leaveIntent("bar", 6n, true);
 
     parts.departed("bar");
@@ -331,7 +331,7 @@ describe("a held member", () => {
     expect(parts.joined("bar").status("bar")).toBe("alive");
   });
 
-  it("is not reaped, since nobody would tell of it again", () => {
+  it("is not reaped, because SWIM would not report its join again", () => {
     const parts = crowd({ reconnectTimeoutMs: 1_000, flapStableMs: 600_000 });
     flap(parts, "bar", 2).departed("a");
     const reaper = new Reaper(parts.context, parts.membership, parts.intents);
@@ -356,14 +356,14 @@ describe("a held member", () => {
     expect(parts.status("bar")).toBeUndefined();
   });
 
-  it("is not reconnected to, since it is in reach", () => {
+  it("is not a reconnect target, because it is reachable", () => {
     const parts = flap(crowd(), "bar", 2);
 
     expect(parts.status("bar")).toBe("failed");
     expect(failedMemberSource(parts.context, parts.membership).due(parts.nowMs)).toEqual([]);
   });
 
-  it("is told nothing wrong about itself: our state does not list it as left", () => {
+  it("is not listed as left in the push/pull state", () => {
     const parts = flap(crowd(), "bar", 2);
     const before = parts.pushPull.encode();
     const other = new SerfParts({ options: { name: "bar" } }).joined("bar").joined("self");
@@ -376,8 +376,8 @@ describe("a held member", () => {
   });
 });
 
-describe("many that flap together", () => {
-  it("are not held if they are more than a third of the others", () => {
+describe("members that flap together", () => {
+  it("are not held if they exceed a third of the peers", () => {
     const parts = crowd();
     const together = ["bar", "a", "b"];
     for (let time = 0; time < 2; time += 1) {
@@ -401,7 +401,7 @@ describe("many that flap together", () => {
     expect(parts.status("bar")).toBe("alive");
   });
 
-  it("up to a third are held", () => {
+  it("are held if they are at most a third of the peers", () => {
     const parts = crowd();
 
     flap(parts, "a", 2);
@@ -410,7 +410,7 @@ describe("many that flap together", () => {
     expect([parts.status("a"), parts.status("b")]).toEqual(["failed", "failed"]);
   });
 
-  it.each([1, 2])("are not held in a cluster of %i others", (otherCount) => {
+  it.each([1, 2])("are not held if there are only %i peers", (otherCount) => {
     const parts = new SerfParts();
     for (const name of CROWD.slice(0, otherCount)) parts.joined(name);
 
@@ -420,8 +420,8 @@ describe("many that flap together", () => {
   });
 });
 
-describe("what is remembered of failures", () => {
-  /** The damping alone, and a failure of a member at a moment. */
+describe("the flap history", () => {
+  /** Creates a standalone `FlapDamping`, and a function that records a member's failure. */
   function alone(): { damping: FlapDamping; fail: (name: string, nowMs: number) => RegistryEntry } {
     const { context } = crowd();
     const damping = new FlapDamping(context, () => undefined);
@@ -434,7 +434,7 @@ describe("what is remembered of failures", () => {
     return { damping, fail };
   }
 
-  it("is forgotten after the window, and not at its end", () => {
+  it("expires just after the window ends", () => {
     const { damping, fail } = alone();
     fail("bar", 1_000);
     const counts = [damping.rememberedCount];
@@ -461,7 +461,7 @@ describe("what is remembered of failures", () => {
     ]);
   });
 
-  it("does not count those forgotten among the third that may be held", () => {
+  it("does not count expired or forgotten members towards the one-third limit", () => {
     const { damping, fail } = alone();
     for (const name of ["a", "b"]) {
       fail(name, 0);
@@ -483,12 +483,12 @@ describe("what is remembered of failures", () => {
     expect(damping.holds(fail("f", 205_000), 206_000)).toBe(false);
   });
 
-  it("is limited: the oldest entry is removed, but a held member stays", () => {
+  it("evicts the oldest entry at its limit, but never a held member", () => {
     const parts = crowd({ flapMemberLimit: 2 });
     flap(parts, "bar", 2);
     parts.departed("a").joined("a").departed("b").joined("b").departed("a").joined("a");
 
-    // a had to make room for b, and b for a.
+    // a is not held, because b evicted the record of a's first failure.
     expect(parts.status("a")).toBe("alive");
     expect(parts.status("bar")).toBe("failed");
     expect(parts.advance(30_000).status("bar")).toBe("alive");
@@ -504,7 +504,7 @@ describe("what is remembered of failures", () => {
     expect(parts.status("bar")).toBe("failed");
   });
 
-  it("ends with the window", () => {
+  it("ignores failures older than the window", () => {
     const parts = flap(crowd()).advance(120_001);
     const { registry } = parts.context;
 
@@ -514,7 +514,7 @@ describe("what is remembered of failures", () => {
     expect(registry.find("bar")?.status).toBe("alive");
   });
 
-  it("stops with the member: after a shutdown nothing is told", () => {
+  it("causes no events after shutdown", () => {
     const parts = flap(crowd(), "bar", 2);
     const told = parts.story();
 
@@ -525,7 +525,7 @@ describe("what is remembered of failures", () => {
   });
 });
 
-describe("after many members were suspected by mistake", () => {
+describe("after false suspicions of many members", () => {
   function suspectTwice(parts: SerfParts, names: readonly string[]): SerfParts {
     for (const name of [...names, ...names]) refuted(suspected(parts, name), name);
     return parts;
@@ -554,7 +554,7 @@ describe("after many members were suspected by mistake", () => {
     expect([statusAfter("a"), statusAfter("c")]).toEqual(["failed", "alive"]);
   });
 
-  it("the count begins anew", () => {
+  it("the count of suspected members is reset after two minutes", () => {
     const parts = suspectTwice(crowd(), ["a", "b", "c"]).advance(120_000);
 
     expect(flap(suspectTwice(parts, ["bar", "d", "e"])).status("bar")).toBe("alive");
@@ -578,7 +578,7 @@ describe("after many members were suspected by mistake", () => {
 });
 
 describe("an outage, in which three members are suspected at once", () => {
-  it("makes failures not count", () => {
+  it("disables failure counting", () => {
     const parts = crowd();
     for (const name of ["a", "b", "c"]) suspected(parts, name);
 
@@ -601,7 +601,7 @@ describe("an outage, in which three members are suspected at once", () => {
     ["refuted", (parts) => refuted(parts, "a")],
     ["failed", (parts) => parts.departed("a")],
     ["left", (parts) => parts.departed("a", "left")],
-  ])("does not begin if the first has %s before", (_what, end) => {
+  ])("does not begin if the first suspect has already %s", (_what, end) => {
     const parts = crowd({ partitionShare: 0 });
     end(suspected(parts, "a"));
     for (const name of ["b", "c"]) suspected(parts, name);

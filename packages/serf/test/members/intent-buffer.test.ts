@@ -15,14 +15,14 @@ describe("IntentBuffer", () => {
     expect(buffer.timeOf("b")).toBe(0n);
   });
 
-  it("stores an intent of time 0, and passes it on once", () => {
+  it("stores an intent with Lamport time 0 once", () => {
     const buffer = new IntentBuffer(16_384);
 
     expect(buffer.upsert("a", 0n, 0)).toBe("stored");
     expect(buffer.upsert("a", 0n, 0)).toBe("stale");
   });
 
-  it("forgets what is older than the timeout, and nothing younger (§15)", () => {
+  it("expires only intents older than the timeout (§15)", () => {
     const buffer = new IntentBuffer(16_384);
     buffer.upsert("old", 1n, 0);
     buffer.upsert("young", 1n, 1);
@@ -33,7 +33,7 @@ describe("IntentBuffer", () => {
     expect(buffer.timeOf("young")).toBe(1n);
   });
 
-  it("refuses a new name when full, and still hears of known ones (§20 item 5)", () => {
+  it("rejects new names when full, but still updates known names (§20 item 5)", () => {
     const buffer = new IntentBuffer(2);
     buffer.upsert("a", 1n, 0);
     buffer.upsert("b", 1n, 0);
@@ -46,7 +46,7 @@ describe("IntentBuffer", () => {
     expect(buffer.upsert("c", 9n, 0)).toBe("stored");
   });
 
-  it("may be of one name", () => {
+  it("works with a limit of one name", () => {
     const buffer = new IntentBuffer(1);
 
     expect(buffer.upsert("a", 1n, 0)).toBe("stored");
@@ -76,7 +76,7 @@ describe("IntentBuffer, for any sequence of intents", () => {
     );
   });
 
-  it("passes each name and time on at most once, even when it is full", () => {
+  it("accepts each name and time at most once, even when full", () => {
     fc.assert(
       fc.property(fc.array(intent), (intents) => {
         const buffer = new IntentBuffer(2);

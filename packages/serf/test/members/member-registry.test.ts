@@ -3,7 +3,7 @@ import { MemberRegistry, type RegistryEntry } from "../../src/members/member-reg
 import { seededRandom } from "../support/serf-parts.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 
-/** A table with one member in the given status. */
+/** Creates a registry that contains one member with the given status. */
 function tableWith(status: "alive" | "leaving" | "failed" | "left"): {
   registry: MemberRegistry;
   entry: RegistryEntry;
@@ -89,7 +89,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     expect(times).toEqual([12n, 12n, 13n]);
   });
 
-  it("starts the tombstone's time anew when a failed member turns out to have left", () => {
+  it("restarts the tombstone timeout when a failed member turns out to have left", () => {
     const { registry, entry } = tableWith("failed");
 
     registry.acceptLeave(entry, 9n, 500);
@@ -99,7 +99,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
 });
 
 describe("MemberRegistry, table", () => {
-  it("counts a revision for whatever a picture could show, and for nothing else", () => {
+  it("increments the revision only for changes that are visible in the member list", () => {
     const { registry, entry } = tableWith("alive");
     const revisions = [registry.revision];
     const note = (): void => void revisions.push(registry.revision);
@@ -123,7 +123,7 @@ describe("MemberRegistry, table", () => {
     expect(hasChanged).toEqual([true, true, true, false, true, true]);
   });
 
-  it("counts as present who is neither failed nor left", () => {
+  it("counts members that are neither failed nor left as present", () => {
     const registry = new MemberRegistry();
     for (const name of ["a", "b", "c", "d", "e"]) registry.joined(swimMember(name), 0n, 0);
     registry.departed(swimMember("a"), false, 1);
@@ -147,7 +147,7 @@ describe("MemberRegistry, table", () => {
     expect(registry.departed(swimMember("stranger"), false, 90)).toBe("ignored");
   });
 
-  it("erases the last in the list as well as the first", () => {
+  it("erases both the last and the first entry correctly", () => {
     const registry = new MemberRegistry();
     for (const name of ["a", "b", "c"]) registry.joined(swimMember(name), 0n, 0);
     const left = (name: string): string[] => {
@@ -159,7 +159,7 @@ describe("MemberRegistry, table", () => {
     expect([left("c"), left("a"), left("b")]).toEqual([["a", "b"], ["b"], []]);
   });
 
-  it("gives up after three draws per member where nobody is eligible", () => {
+  it("stops sampling after three attempts per member if no member is eligible", () => {
     const { registry } = tableWith("alive");
     registry.joined(swimMember("baz"), 0n, 0);
     let draws = 0;
@@ -183,7 +183,7 @@ describe("MemberRegistry, table", () => {
     expect(Object.isFrozen(before)).toBe(true);
   });
 
-  it("erases from every list, and lets the others be drawn still", () => {
+  it("samples only the remaining members after an erase", () => {
     const registry = new MemberRegistry();
     for (const name of ["a", "b", "c"]) registry.joined(swimMember(name), 0n, 0);
     const a = registry.find("a");
@@ -198,7 +198,7 @@ describe("MemberRegistry, table", () => {
     expect(names.toSorted()).toEqual(["b", "c"]);
   });
 
-  it("draws only eligible members, none twice, and different ones each time", () => {
+  it("samples eligible members at random, without duplicates", () => {
     const registry = new MemberRegistry();
     for (let index = 0; index < 30; index += 1) {
       registry.joined(swimMember(`m${index}`), 0n, 0);
@@ -217,7 +217,7 @@ describe("MemberRegistry, table", () => {
     expect(new Set(draws.map((names) => names.join())).size).toBeGreaterThan(1);
   });
 
-  it("draws nobody from an empty table, and ends when nobody is eligible", () => {
+  it("returns an empty sample if the registry is empty or no member is eligible", () => {
     const { registry } = tableWith("alive");
     expect(
       new MemberRegistry().sample(
@@ -231,7 +231,7 @@ describe("MemberRegistry, table", () => {
 });
 
 describe("MemberRegistry, watchers", () => {
-  /** @returns a function that takes what a new watcher was told since its last call. */
+  /** Adds a watcher, and returns a function that drains the notifications it has received. */
   function watched(registry: MemberRegistry): () => string[] {
     const told: string[] = [];
     registry.watch((name, member, isSuspected) =>
@@ -240,7 +240,7 @@ describe("MemberRegistry, watchers", () => {
     return () => told.splice(0);
   }
 
-  it("hear of each change, until they stop", () => {
+  it("are notified of each change until they unsubscribe", () => {
     const { registry, entry } = tableWith("alive");
     const take = watched(registry);
     const late: string[] = [];
@@ -254,7 +254,7 @@ describe("MemberRegistry, watchers", () => {
     expect(late).toEqual(["bar"]);
   });
 
-  it("hear of a suspicion, and once of its end", () => {
+  it("are notified once when a suspicion starts and once when it ends", () => {
     const { registry, entry } = tableWith("alive");
     const take = watched(registry);
 
@@ -263,7 +263,7 @@ describe("MemberRegistry, watchers", () => {
     expect(take()).toEqual(["bar alive suspected", "bar alive"]);
   });
 
-  it("hear at once of the present suspects, and any change ends a suspicion", () => {
+  it("are notified of existing suspicions on subscribing, and any change clears a suspicion", () => {
     const { registry, entry } = tableWith("alive");
     registry.setSuspected(entry, true);
     const take = watched(registry);
@@ -273,7 +273,7 @@ describe("MemberRegistry, watchers", () => {
     expect(take()).toEqual(["bar alive suspected", "bar alive"]);
   });
 
-  it("hear of no suspicion of a member that is shown as failed", () => {
+  it("are not notified when a failed member is suspected", () => {
     const { registry, entry } = tableWith("failed");
     const take = watched(registry);
 
@@ -283,8 +283,8 @@ describe("MemberRegistry, watchers", () => {
   });
 });
 
-describe("MemberRegistry, the last new member", () => {
-  it("is none at first, and is not one that comes back", () => {
+describe("MemberRegistry, lastAddedMs", () => {
+  it("starts at -Infinity, and is not updated when a known member rejoins", () => {
     const registry = new MemberRegistry();
     expect(registry.lastAddedMs).toBe(-Infinity);
 

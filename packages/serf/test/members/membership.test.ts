@@ -3,7 +3,7 @@ import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 describe("Membership, intents about known members (Serf specification §5.2)", () => {
-  it("passes a newer leave on once, and an equal one never", () => {
+  it("rebroadcasts a newer leave intent, but not a duplicate", () => {
     const parts = new SerfParts().joined("bar").joined("baz");
 
     parts.leaveIntent("bar", 5n);
@@ -17,7 +17,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
     expect(parts.context.clocks.member.time).toBe(6n);
   });
 
-  it("does nothing for an older intent, not even buffer it", () => {
+  it("ignores an older intent without buffering it", () => {
     const parts = new SerfParts().joined("bar").joinIntent("bar", 9n);
     parts.context.queues.clear();
 
@@ -40,7 +40,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
     expect(parts.reports.at(-1)).toMatchObject({ change: "update", isForced: false });
   });
 
-  it("keeps the time of a leave about a member that has left, so that nothing echoes for ever", () => {
+  it("stores the time of a leave intent for a left member, which ends its rebroadcasts", () => {
     const parts = new SerfParts()
       .joined("bar")
       .joined("baz")
@@ -77,7 +77,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
     expect(parts.status("self")).toBe("leaving");
   });
 
-  it("refuses an intent from beyond all reason, and says so", () => {
+  it("rejects and reports an intent with an implausibly high Lamport time", () => {
     const parts = new SerfParts().joined("bar");
 
     parts.leaveIntent("bar", 2n ** 64n - 1n);
@@ -90,7 +90,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
 });
 
 describe("Membership, intents that come early (Serf specification §5.3)", () => {
-  it("passes an early intent on exactly once", () => {
+  it("rebroadcasts an early intent exactly once", () => {
     const parts = new SerfParts().joined("baz");
 
     parts.joinIntent("new", 5n);
@@ -118,7 +118,7 @@ describe("Membership, intents that come early (Serf specification §5.3)", () =>
     expect(parts.story()).toEqual(["member-join new"]);
   });
 
-  it("drops intents about names that no member can have", () => {
+  it("drops intents whose member name is too long", () => {
     const parts = new SerfParts().joined("baz");
 
     parts.joinIntent("x".repeat(255), 1n);
@@ -134,7 +134,7 @@ describe("Membership, intents that come early (Serf specification §5.3)", () =>
     ]);
   });
 
-  it("holds no more names than the limit, and says when it is full", () => {
+  it("limits the number of buffered names, and reports when the buffer is full", () => {
     const parts = new SerfParts({ options: { intentNameLimit: 2 } });
 
     parts.joinIntent("a", 1n).joinIntent("b", 1n).joinIntent("c", 1n);
@@ -144,28 +144,28 @@ describe("Membership, intents that come early (Serf specification §5.3)", () =>
   });
 });
 
-describe("Membership, stories of events (Serf specification §19)", () => {
-  it("tells join, failed, join of a member that comes back, and that it flaps", () => {
+describe("Membership, event sequences (Serf specification §19)", () => {
+  it("emits join, failed, join for a returning member, and reports the flap", () => {
     const parts = new SerfParts().joined("bar").departed("bar").advance(1_000).joined("bar");
 
     expect(parts.story()).toEqual(["member-join bar", "member-failed bar", "member-join bar"]);
     expect(parts.reported("member-flapped")).toHaveLength(1);
   });
 
-  it("tells join, leave of a graceful departure", () => {
+  it("emits join, leave for a graceful leave", () => {
     const parts = new SerfParts().joined("bar").leaveIntent("bar", 2n).departed("bar", "left");
 
     expect(parts.story()).toEqual(["member-join bar", "member-leave bar"]);
   });
 
-  it("tells join, failed, leave of a forced departure", () => {
+  it("emits join, failed, leave for a force-leave", () => {
     const parts = new SerfParts().joined("bar").departed("bar").leaveIntent("bar", 2n);
 
     expect(parts.story()).toEqual(["member-join bar", "member-failed bar", "member-leave bar"]);
     expect(parts.reports.at(-1)).toMatchObject({ change: "leave", isForced: true });
   });
 
-  it("tells an update, and says nothing of members it does not know", () => {
+  it("emits updates only for known members", () => {
     const parts = new SerfParts().joined("bar");
     const member = { ...parts.swim.localMember, name: "bar", meta: new Uint8Array([0x77]) };
 
@@ -181,8 +181,8 @@ describe("Membership, stories of events (Serf specification §19)", () => {
   });
 });
 
-describe("Membership, what it reports", () => {
-  it("says of each change what it was, and whether somebody forced it", () => {
+describe("Membership, reports", () => {
+  it("reports the kind of each change, and whether it was forced", () => {
     const parts = new SerfParts().joined("bar").joined("baz").joined("qux");
     const member = { ...parts.swim.localMember, name: "baz" };
     parts.membership.handleSwimEvent({ kind: "member-updated", member, previous: member }, 0);
@@ -210,7 +210,7 @@ describe("Membership, what it reports", () => {
     ]);
   });
 
-  it("calls a member flapping that comes back within the time, and not at its end", () => {
+  it("reports a flap only if the member returns before flapTimeoutMs", () => {
     const flapped = (afterMs: number): number =>
       new SerfParts({ options: { flapTimeoutMs: 60_000 } })
         .joined("bar")
@@ -223,7 +223,7 @@ describe("Membership, what it reports", () => {
     expect([flapped(59_999), flapped(60_000), flapped(200_000)]).toEqual([1, 0, 0]);
   });
 
-  it("shows every member, those that are gone included", () => {
+  it("includes failed members in the member list", () => {
     const parts = new SerfParts().joined("bar").joined("baz").departed("baz");
 
     expect(parts.membership.members().map(({ name, status }) => `${name} ${status}`)).toEqual([
@@ -242,7 +242,7 @@ describe("Membership, what it reports", () => {
 });
 
 describe("Membership, its own announcements", () => {
-  it("passes a newer join on, and neither an older one nor one from beyond all reason", () => {
+  it("rebroadcasts a newer join intent, but not a stale or implausible intent", () => {
     const parts = new SerfParts().joined("bar").joined("baz");
 
     parts.joinIntent("bar", 5n);
@@ -256,7 +256,7 @@ describe("Membership, its own announcements", () => {
     expect(parts.packet()).toEqual([]);
   });
 
-  it("repeats the last announcement at its own time, or makes the first at the clock's", () => {
+  it("reannounces with the previous join time, or with the current time if there was none", () => {
     const parts = new SerfParts().joined("bar");
     const announcedAgain = (): unknown => {
       parts.context.queues.clear();
@@ -280,7 +280,7 @@ describe("Membership, its own announcements", () => {
     expect(parts.statusTime("self")).toBe(8n);
   });
 
-  it("is joining again until each such join has ended", () => {
+  it("keeps isReconnecting true until every reconnect has finished", () => {
     const { membership, swim } = new SerfParts();
     const target = { endpoint: { address: "10.0.0.2", port: 7_946 }, text: "10.0.0.2" };
     const answers = [membership.isReconnecting];
@@ -294,7 +294,7 @@ describe("Membership, its own announcements", () => {
     expect(answers).toEqual([false, true, false]);
   });
 
-  it("answers who lists it as left at most once per broadcast timeout, and only while alive", () => {
+  it("refutes being listed as left at most once per broadcast timeout, and only while alive", () => {
     const parts = new SerfParts().joined("bar").advance(10_000);
     parts.membership.announce(7n, parts.nowMs);
     const answers = (): number => {
@@ -353,7 +353,7 @@ describe("Membership, prune (Serf specification §5.4)", () => {
     expect(parts.story()).toEqual(["member-join bar", "member-update bar", "member-failed bar"]);
   });
 
-  it("is passed on even if a mere leave of a later time follows", () => {
+  it("rebroadcasts a prune even if a newer leave intent follows", () => {
     const parts = new SerfParts().joined("bar").joined("baz").departed("bar");
 
     parts.leaveIntent("bar", 2n, true).leaveIntent("bar", 3n);
@@ -366,7 +366,7 @@ describe("Membership, prune (Serf specification §5.4)", () => {
 });
 
 describe("Membership, members stuck in leaving", () => {
-  it("counts one alive again that SWIM still sees after the wait", () => {
+  it("restores a member to alive if SWIM still sees it after stuckLeavingMs", () => {
     const parts = new SerfParts({ options: { stuckLeavingMs: 1_000 } })
       .joined("bar")
       .leaveIntent("bar", 2n);
@@ -380,7 +380,7 @@ describe("Membership, members stuck in leaving", () => {
     expect(parts.reports.at(-1)).toMatchObject({ change: "update", isForced: false });
   });
 
-  it("counts the wait from the claim, hears a suspect as well, and waits for ever if told so", () => {
+  it("times the wait from the leave intent, also restores suspects, and is disabled by 0", () => {
     const statusAfter = (stuckLeavingMs: number, waitMs: number): string | undefined => {
       const parts = new SerfParts({ options: { stuckLeavingMs } }).joined("bar").advance(50_000);
       parts.leaveIntent("bar", 2n).advance(waitMs);
@@ -407,7 +407,7 @@ describe("Membership, members stuck in leaving", () => {
 });
 
 describe("Membership, suspicions", () => {
-  it("tells the operator of them and of their end, and changes no status", () => {
+  it("reports a suspicion and its refutation without changing the status", () => {
     const parts = new SerfParts().joined("bar");
     const member = parts.swim.member("bar");
     if (member === undefined) throw new Error("there is no bar");
@@ -425,7 +425,7 @@ describe("Membership, suspicions", () => {
 });
 
 describe("Membership, suspects", () => {
-  it("are shown to watchers until they refute, if they are in the table", () => {
+  it("are reported to watchers until they refute, unless they are unknown", () => {
     const parts = new SerfParts().joined("bar");
     const told: unknown[] = [];
     parts.context.registry.watch((name, _member, isSuspected) => told.push([name, isSuspected]));
@@ -442,8 +442,8 @@ describe("Membership, suspects", () => {
   });
 });
 
-describe("Membership, members that it does not know", () => {
-  it("reports the leave of one once, and passes it on", () => {
+describe("Membership, unknown members", () => {
+  it("reports an unknown member's leave once, and rebroadcasts it", () => {
     const parts = new SerfParts().joined("bar");
 
     parts.leaveIntent("stranger", 5n).leaveIntent("stranger", 5n);
@@ -455,7 +455,7 @@ describe("Membership, members that it does not know", () => {
   const target = { endpoint: { address: "10.0.0.2", port: 7946 }, text: "10.0.0.2" };
   const known = (name: string) => ({ name, address: "10.0.0.2:7946", target });
 
-  it("misses those of the snapshot until they come back or leave", () => {
+  it("lists snapshot members as missing until they return or leave", () => {
     const parts = new SerfParts();
     const { missing } = parts.context;
     missing.start(["back", "gone", "silent"].map(known));
@@ -465,7 +465,7 @@ describe("Membership, members that it does not know", () => {
     expect(missing.list()).toMatchObject([{ name: "silent" }]);
   });
 
-  it("gives them up after the time of failed ones, counted from the first exchange", () => {
+  it("expires missing members one reconnect timeout after the first push/pull", () => {
     const parts = new SerfParts();
     const { missing } = parts.context;
     const { reconnectTimeoutMs } = parts.context.options;

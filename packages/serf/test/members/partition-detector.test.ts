@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { SerfReport } from "../../src/serf-report.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
-/** A member with ten others, `m0` to `m9`. */
+/** Creates a member with ten peers, `m0` to `m9`. */
 function parts(setup: SerfPartsSetup = {}): SerfParts {
   const made = new SerfParts(setup);
   for (let index = 0; index < 10; index += 1) made.joined(`m${index}`);
@@ -13,7 +13,7 @@ function fail(member: SerfParts, ...names: readonly string[]): void {
   for (const name of names) member.departed(name).advance(500);
 }
 
-/** `detected m0,m1 (9 present)`, `healed m0 (1 missing)`. */
+/** Formats the partition reports, such as `detected m0,m1 (9 present)`. */
 function story(member: SerfParts): string[] {
   const told = (report: SerfReport): string[] => {
     if (report.kind !== "partition-detected" && report.kind !== "partition-healed") return [];
@@ -25,8 +25,8 @@ function story(member: SerfParts): string[] {
   return member.settle().reports.flatMap(told);
 }
 
-describe("PartitionWatch", () => {
-  it("reports once that a large share failed together, and once that it is back", () => {
+describe("PartitionDetector", () => {
+  it("reports a partition once when many members fail together, and once when they return", () => {
     const member = parts();
 
     fail(member, "m0", "m1", "m2", "m3", "m4");
@@ -41,7 +41,7 @@ describe("PartitionWatch", () => {
     ]);
   });
 
-  it("waits until no more fail, but not for ever", () => {
+  it("delays the report briefly to collect further failures", () => {
     const member = parts();
     fail(member, "m0", "m1", "m2");
     expect(story(member)).toEqual([]);
@@ -51,7 +51,7 @@ describe("PartitionWatch", () => {
     expect(story(member)).toEqual(["detected m0,m1,m2 (8 present)"]);
   });
 
-  it("shows members that come back at once, though some were cut off twice", () => {
+  it("does not apply flap damping to members that were partitioned twice", () => {
     const member = parts();
     const returns = (...names: readonly string[]): void => {
       for (const name of names) member.joined(name, { incarnation: 9 }).advance(500);
@@ -65,7 +65,7 @@ describe("PartitionWatch", () => {
     returns("m0", "m1", "m2", "m4");
   });
 
-  it("shows a member as alive that flapped before the others were cut off", () => {
+  it("releases a held member when a partition begins", () => {
     const member = parts();
     for (let time = 1; time <= 2; time += 1) {
       member.departed("m0").advance(500);
@@ -86,7 +86,7 @@ describe("PartitionWatch", () => {
     expect(story(member)).toEqual([]);
   });
 
-  it("has nothing to say about members that return at once, or that leave", () => {
+  it("ignores members that return immediately or leave gracefully", () => {
     const member = parts();
 
     for (const name of ["m0", "m1", "m2", "m3"]) member.departed(name);
@@ -97,7 +97,7 @@ describe("PartitionWatch", () => {
     expect(story(member)).toEqual([]);
   });
 
-  it("still counts as split when the others have been forgotten", () => {
+  it("keeps tracking a partition after the unreachable members are reaped", () => {
     const member = parts({ options: { reconnectTimeoutMs: 60_000 } });
     fail(member, "m0", "m1", "m2", "m3");
     member.advance(10_000);
@@ -113,7 +113,7 @@ describe("PartitionWatch", () => {
     expect(story(member).at(-1)).toBe("healed m0,m1,m2 (1 missing)");
   });
 
-  it("ends when newcomers have replaced the forgotten, and then notices the next one", () => {
+  it("ends a partition when new members replace the reaped members, and detects the next", () => {
     const member = parts();
     fail(member, "m0", "m1", "m2", "m3");
     member.advance(10_000);

@@ -1,4 +1,4 @@
-/** What the lists of left and pruned members in another member's state may change. */
+/** Tests how the left and pruned members in a peer's push/pull state affect the member list. */
 import { describe, expect, it } from "vitest";
 import { Reaper } from "../../src/members/reaper.ts";
 import { decodeMessageOf } from "../../src/wire/message-codec.ts";
@@ -6,7 +6,7 @@ import { pushPullStateLimits } from "../../src/wire/push-pull-codec.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** A member that has seen web fail, and a force-leave at time 5. */
+/** Creates a peer that has seen `web` fail and then be force-left at Lamport time 5. */
 function teller(prune: boolean): SerfParts {
   const parts = new SerfParts({ options: { name: "teller" } });
   return parts.joined("web").departed("web").leaveIntent("web", 5n, prune);
@@ -34,18 +34,18 @@ function prunedOf(parts: SerfParts): readonly string[] {
 }
 
 describe.each([false, true])("a leave in another member's state (prune %s)", (prune) => {
-  it("does not change a member that is alive here", () => {
+  it("does not affect a member that is locally known to be alive", () => {
     const reader = hear(new SerfParts().joined("web"), teller(prune));
 
     expect([reader.status("web"), reader.statusTime("web")]).toEqual(["alive", 0n]);
     expect(reader.departed("web").status("web")).toBe("failed");
   });
 
-  it("does not change a member that comes later", () => {
+  it("does not affect a member that joins later", () => {
     expect(hear(new SerfParts(), teller(prune)).joined("web").status("web")).toBe("alive");
   });
 
-  it("ends a failure, unless the member has joined since", () => {
+  it("applies to a failed member, unless the member has a newer join intent", () => {
     const statusAfter = (joinTime: bigint): string | undefined => {
       const reader = new SerfParts().joined("web").joinIntent("web", joinTime).departed("web");
       return hear(reader, teller(prune)).status("web");
@@ -63,7 +63,7 @@ describe.each([false, true])("a leave in another member's state (prune %s)", (pr
     expect(setSuspected(suspecting(), false).departed("web").status("web")).toBe("failed");
   });
 
-  it("makes the member itself announce a later time", () => {
+  it("is refuted by the member itself with a later Lamport time", () => {
     const web = hear(
       new SerfParts({ options: { name: "web" } }).joined("web").joined("teller"),
       teller(prune),
@@ -74,8 +74,8 @@ describe.each([false, true])("a leave in another member's state (prune %s)", (pr
   });
 });
 
-describe("a member that has left here", () => {
-  it("keeps the time of its leave after a join intent, which is passed on once", () => {
+describe("a member that is listed as left", () => {
+  it("keeps its leave time after a join intent, which is rebroadcast once", () => {
     const parts = teller(false).joined("other");
     parts.context.queues.clear();
 
@@ -86,13 +86,13 @@ describe("a member that has left here", () => {
     expect([parts.status("web"), parts.statusTime("web")]).toEqual(["left", 5n]);
   });
 
-  it("takes the time of that join when SWIM sees it alive", () => {
+  it("gets the join intent's time when SWIM reports it alive", () => {
     expect(teller(false).joinIntent("web", 6n).joined("web").statusTime("web")).toBe(6n);
   });
 });
 
 describe("a pruned member", () => {
-  it("is listed by those who erased it, and not by those who only read of it", () => {
+  it("is listed as pruned only by members that erased it themselves", () => {
     const erasing = hear(new SerfParts().joined("web").departed("web", "left"), teller(true));
 
     expect(erasing.story().at(-1)).toBe("member-reap web");
@@ -100,13 +100,13 @@ describe("a pruned member", () => {
     expect(prunedOf(hear(new SerfParts(), teller(true)))).toEqual([]);
   });
 
-  it("is erased also after a later force-leave by somebody who had missed the prune", () => {
+  it("is erased even after a newer force-leave from a member that missed the prune", () => {
     const reader = new SerfParts().joined("web").departed("web").leaveIntent("web", 9n);
 
     expect(hear(reader, teller(true)).status("web")).toBeUndefined();
   });
 
-  it("is no longer listed when it is back, or after the time of a tombstone", () => {
+  it("is no longer listed as pruned after it rejoins or its tombstone expires", () => {
     const old = teller(true);
     const reaper = new Reaper(old.context, old.membership, old.intents);
 
@@ -118,7 +118,7 @@ describe("a pruned member", () => {
     expect(prunedOf(teller(true).joined("web"))).toEqual([]);
   });
 
-  it("makes room for later ones", () => {
+  it("is evicted from the pruned list when the list is full", () => {
     const parts = teller(true);
 
     for (let index = 0; index < pushPullStateLimits.prunedCount; index += 1) {
@@ -129,7 +129,7 @@ describe("a pruned member", () => {
     expect(prunedOf(parts)).not.toContain("web");
   });
 
-  it("is no longer missed by a member that was down during the prune", () => {
+  it("is removed from the missing list of a member that was down during the prune", () => {
     const reader = new SerfParts();
     const target = { endpoint: { address: "10.0.0.2", port: 7946 }, text: "web" };
     reader.context.missing.start([{ name: "web", address: "10.0.0.2:7946", target }]);

@@ -25,7 +25,7 @@ describe("announceService", () => {
     expect([state(), web.state]).toEqual(["left", "shutdown"]);
   });
 
-  it("gives readers the document of an instance that tags cannot describe", async () => {
+  it("serves the service document of an instance that does not fit in tags", async () => {
     await using network = createTestNetwork();
     const [client, web] = await network.startCluster(["client", "web-1"]);
     const meta = { notes: "x".repeat(5_000) };
@@ -40,7 +40,7 @@ describe("announceService", () => {
     ]);
   });
 
-  it("takes the port of a server, and lets its requests end", async () => {
+  it("uses the server's port, and waits for in-flight requests when stopping", async () => {
     const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0", leavePropagateDelayMs: 0 });
     const server = createServer().listen(0, "127.0.0.1");
     const stop = await announceService(serf, { name: "web", server, drainMs: 0 });
@@ -56,7 +56,7 @@ describe("announceService", () => {
     expect([await (await answer).text(), serf.state]).toEqual(["done", "shutdown"]);
   });
 
-  it("ends a request that outlasts `finishMs`, also after the member was closed", async () => {
+  it("aborts a request that outlasts `finishMs`, even after the member was closed", async () => {
     const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0" });
     const server = createServer().listen(0, "127.0.0.1");
     const stop = await announceService(serf, { name: "web", server, finishMs: 1 });
@@ -91,7 +91,7 @@ describe("announceService", () => {
     await closed;
   });
 
-  it("keeps the member until every server that stops has finished", async () => {
+  it("keeps the member running until every stopping server has finished", async () => {
     const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0", leavePropagateDelayMs: 0 });
     const [idle, busy] = [
       createServer().listen(0, "127.0.0.1"),
@@ -123,7 +123,7 @@ describe("announceService", () => {
     ["127.0.0.1", "10.0.1.185", { port: 443 }, false],
     ["::", "10.0.1.185", {}, false],
   ])(
-    "of a server at %s on a member at %s with %j, warns: %s",
+    "with a server at %s, a member at %s and options %j, warns: %s",
     async ([host, advertise, more, isWarned], { skip }) => {
       skip(host.includes(":") && !hasIpv6, "this machine has no IPv6");
       const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
@@ -141,7 +141,7 @@ describe("announceService", () => {
     },
   );
 
-  it("says that it waits for a server whose listen has failed, and goes on when it listens", async () => {
+  it("warns while the server is not listening, and announces once it listens", async () => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
     await using network = createTestNetwork();
     const serf = await network.start({ name: "web-1" });
@@ -174,7 +174,7 @@ describe("announceService", () => {
     [{ checkTimeoutMs: 50 }, "require the check option"],
     [{ server: { listen() {} } }, "app.server"],
     [{ port: 70_000 }, "port"],
-  ])("refuses %j", async (more, message) => {
+  ])("rejects %j", async (more, message) => {
     await using network = createTestNetwork();
     const serf = await network.start({ name: "web-1" });
 
@@ -185,7 +185,7 @@ describe("announceService", () => {
     expect(serf.localMember.tags).toEqual({});
   });
 
-  it("names the options that it does not use", async () => {
+  it("warns about ignored options", async () => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
     await using network = createTestNetwork();
     const serf = await network.start({ name: "web-1" });

@@ -19,7 +19,7 @@ async function pair(respond: (question: unknown) => unknown = (question) => ques
 }
 
 describe("askMember", () => {
-  it("returns the answer after one round trip, and carries 64 KiB each way", async () => {
+  it("returns the response after one round trip, and carries 64 KiB each way", async () => {
     const { network, ask } = await pair();
     const startMs = network.clock.nowMs();
 
@@ -39,14 +39,14 @@ describe("askMember", () => {
     });
   });
 
-  it("says which of question and answer is too large", async () => {
+  it("distinguishes an oversized request from an oversized response", async () => {
     const { ask } = await pair(() => "x".repeat(200_000));
 
     await expect(ask(null)).rejects.toMatchObject({ code: "response-too-large" });
     await expect(ask("x".repeat(200_000))).rejects.toMatchObject({ code: "query-too-large" });
   });
 
-  it("says that either side has refused a value", async () => {
+  it("reports validation errors from either side", async () => {
     const { network, asker, asked } = await pair();
     const refuse = (): never => {
       throw new TypeError("no number");
@@ -64,7 +64,7 @@ describe("askMember", () => {
     ).rejects.toMatchObject({ code: "answer-undecodable" });
   });
 
-  it("tells an unknown member, a silent one and one that fails apart", async () => {
+  it("distinguishes an unknown member, a timeout and a member failure", async () => {
     const { network, ask } = await pair();
 
     await expect(ask(null, {}, "web-9")).rejects.toMatchObject({ code: "no-such-member" });
@@ -94,7 +94,7 @@ describe("askMember", () => {
   });
 });
 
-it("reports to `ask` that a member which it has named could not answer", async () => {
+it("`ask` reports a handler error from a member listed in filterNodes", async () => {
   const { network, asker } = await pair(() => Promise.reject(new Error("disk full")));
   const problems: PayloadProblem[] = [];
   const answers = echo.ask(asker, null, {
@@ -107,7 +107,7 @@ it("reports to `ask` that a member which it has named could not answer", async (
   expect(answers.missing()).toEqual([HOST]);
 });
 
-describe("a plain query that names a member", () => {
+describe("an untyped direct query", () => {
   async function plainQuery(network: SerfTestNetwork, asker: LocalSerf, name: string) {
     const query = asker.query(name, Uint8Array.of(0xc0), { filterNodes: [HOST] });
     const { value } = await network.until(query[Symbol.asyncIterator]().next());
@@ -123,11 +123,11 @@ describe("a plain query that names a member", () => {
     },
   );
 
-  // Handlers of a1f1912c send these bytes, and its `askMember` needs them.
+  // The wire format of a handler error in release a1f1912c, whose `askMember` depends on it.
   const json = '{"name":"Error","message":"disk full","code":"","isTooLarge":false}';
   const failure = Uint8Array.of(0xc7, json.length, 0x45, ...Buffer.from(json));
 
-  it("is answered on the wire as earlier callers expect it", async () => {
+  it("receives handler errors in the wire format that earlier releases expect", async () => {
     const { network, asker } = await pair(() => Promise.reject(new Error("disk full")));
     const options = { filterNodes: [HOST], wantsFailures: true };
     const query = asker.query("echo", Uint8Array.of(0xc0), options);
@@ -153,7 +153,7 @@ describe("a plain query that names a member", () => {
   });
 });
 
-it("gives a failure only to the typed caller, with a key, IPv6 and a thread", async () => {
+it("only the typed caller receives a handler error, with encryption, IPv6 and a worker thread", async () => {
   const options = {
     bind: `${loopback.host}:0`,
     encryptKey: Buffer.alloc(32, 1).toString("base64"),

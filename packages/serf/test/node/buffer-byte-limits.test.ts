@@ -1,4 +1,4 @@
-/** The stages between the core and the user hold a limited number of bytes. */
+/** Tests the byte limits of the event buffers between the core and the application. */
 import { expect, it } from "vitest";
 import { UserEventCoalescer } from "../../src/coalesce/user-event-coalescer.ts";
 import { eventBytes } from "../../src/core/event-bytes.ts";
@@ -23,7 +23,7 @@ it("the coalescer is full at 8 MiB, not counting events that newer ones have rep
   expect(coalescer.isFull).toBe(false);
 });
 
-it("events do not wait for a snapshot that hangs once they have 8 MiB", () => {
+it("the write-ahead gate releases its events when 8 MiB are waiting for a stalled snapshot", () => {
   const delivered: UserEvent[] = [];
   const gate = new WriteAheadGate<UserEvent>({
     record: { isSettled: false, written: () => new Promise(() => {}) },

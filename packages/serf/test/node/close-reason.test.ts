@@ -4,7 +4,7 @@ import { createTestNetwork } from "@x/serf/testing";
 
 afterEach(() => void vi.restoreAllMocks());
 
-it("is `requested` after `close`, and absent before", async () => {
+it("closeReason is undefined while running, and `requested` after `close`", async () => {
   const [serf] = await createTestNetwork().startCluster(["web-1"]);
   const before = serf.closeReason;
 
@@ -16,7 +16,7 @@ it("is `requested` after `close`, and absent before", async () => {
 it.each([
   ["with a warning", {}, 1],
   ["without a warning if the program takes reports", { onReport: () => undefined }, 0],
-])("tells of a lost name conflict, %s", async (_, options, warningCount) => {
+])("closeReason reports a lost name conflict, %s", async (_, options, warningCount) => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
   await using network = createTestNetwork();
   const [first] = await network.startCluster(["web-1", "web-2", "web-3"]);
@@ -31,7 +31,7 @@ it.each([
 });
 
 it.each([true, false])(
-  "warns two members with one name that nobody can decide between (vote: %s)",
+  "both members warn about a name conflict that cannot be resolved (vote: %s)",
   async (resolveNameConflicts) => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
     await using network = createTestNetwork();

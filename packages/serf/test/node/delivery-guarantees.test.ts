@@ -1,9 +1,9 @@
-/** The promise about user events, as a program sees it. */
+/** Tests the event delivery guarantees through the public API. */
 import { describe, expect, it } from "vitest";
 import type { StartedSerf, StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 
-/** `got` has the name of each user event, and `reason count` of each overflow. */
+/** Starts a member. `got` collects user event names, and each overflow as `reason count`. */
 async function start(
   network: SerfTestNetwork,
   name: string,
@@ -25,7 +25,7 @@ describe("a job that starts, sends and leaves at once", () => {
     { latencyMs: 1, count: 600, bytes: 400 },
     { latencyMs: 40, count: 1, bytes: 4_000 },
     { latencyMs: 150, count: 1, bytes: 1 },
-  ])("is heard, each time: %j", async ({ bytes, count, latencyMs }) => {
+  ])("delivers all its events on every run: %j", async ({ bytes, count, latencyMs }) => {
     await using network = createTestNetwork({ latencyMs });
     const { got } = await start(network, "web-1");
 
@@ -42,7 +42,7 @@ describe("a job that starts, sends and leaves at once", () => {
   });
 
   it.each(["before", "after"])(
-    "is told how many events nobody has, if it is cut off %s its join",
+    "learns how many events were unsent if it is partitioned %s its join",
     async (when) => {
       await using network = createTestNetwork({ latencyMs: 1 });
       await start(network, "web-1");
@@ -62,7 +62,7 @@ describe("a job that starts, sends and leaves at once", () => {
   );
 });
 
-it("a reader is told how many events its member has missed, and gets the rest in order", async () => {
+it("a consumer is notified of the number of missed events, and gets the rest in order", async () => {
   await using network = createTestNetwork({ latencyMs: 1 });
   const { serf } = await start(network, "web-1", { eventBufferSlots: 1 });
   const { got } = await start(network, "web-2", { join: "web-1" });

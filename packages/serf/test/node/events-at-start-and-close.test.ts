@@ -1,4 +1,7 @@
-/** What a program learns at the start and at the end of its member. The thread runs the built code. */
+/**
+ * Tests event delivery while a member starts and closes. These tests need a build, because worker
+ * threads run the built code.
+ */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +19,7 @@ const starts = [
   { title: "startSerfThread", start: startSerfThread },
 ];
 
-/** The name of each user event, and the count of each overflow, until the member is closed. */
+/** Collects user event names and overflow counts until the member is closed. */
 async function read(serf: RunningSerf): Promise<readonly (string | number)[]> {
   const got: (string | number)[] = [];
   for await (const event of serf.events()) {
@@ -26,22 +29,25 @@ async function read(serf: RunningSerf): Promise<readonly (string | number)[]> {
   return got;
 }
 
-describe("events that come before the start has returned", () => {
-  it.each(starts)("reach the first readers of $title, and no later one", async ({ start }) => {
-    await using seed = await startSerf({ name: "seed", bind, swim: { eagerGossip: false } });
-    for (const name of "abc") seed.userEvent(name);
-    const join = `127.0.0.1:${seed.localMember.endpoint.port}`;
-    const serf = await start({ name: "late", bind, join, ignoreOldEvents: false });
+describe("events that arrive during startup", () => {
+  it.each(starts)(
+    "reach only the consumers that subscribe immediately after $title",
+    async ({ start }) => {
+      await using seed = await startSerf({ name: "seed", bind, swim: { eagerGossip: false } });
+      for (const name of "abc") seed.userEvent(name);
+      const join = `127.0.0.1:${seed.localMember.endpoint.port}`;
+      const serf = await start({ name: "late", bind, join, ignoreOldEvents: false });
 
-    const readers = [read(serf), read(serf)];
-    await serf.ready;
-    readers.push(read(serf));
-    await serf.close();
+      const readers = [read(serf), read(serf)];
+      await serf.ready;
+      readers.push(read(serf));
+      await serf.close();
 
-    expect(await Promise.all(readers)).toEqual([[..."abc"], [..."abc"], []]);
-  });
+      expect(await Promise.all(readers)).toEqual([[..."abc"], [..."abc"], []]);
+    },
+  );
 
-  it("are counted beyond the limit of a reader", async () => {
+  it("are reported as an overflow beyond the consumer's buffer limit", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const seed = await network.start({ name: "seed", swim: { eagerGossip: false } });
     for (const name of "abcde") seed.userEvent(name);
@@ -56,61 +62,68 @@ describe("events that come before the start has returned", () => {
 });
 
 describe("a member with a snapshot", () => {
-  it.each(starts)("keeps the user events for a late first reader of $title", async ({ start }) => {
-    const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    await using seed = await startSerf({ name: "seed", bind });
-    const snapshotPath = join(folder, "snapshot");
-    const serf = await start({ name: "late", bind, snapshotPath });
-    await serf.join(`127.0.0.1:${seed.localMember.endpoint.port}`);
-    // Neither of these readers is the program's first.
-    await announceService(serf, { name: "web", id: "blue", port: 80 });
-    const done = defineQuery<null, null>("done");
-    void done.answer(serf, () => null);
+  it.each(starts)(
+    "buffers user events until the first consumer subscribes, with $title",
+    async ({ start }) => {
+      const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
+      onTestFinished(() => rmSync(folder, { recursive: true }));
+      await using seed = await startSerf({ name: "seed", bind });
+      const snapshotPath = join(folder, "snapshot");
+      const serf = await start({ name: "late", bind, snapshotPath });
+      await serf.join(`127.0.0.1:${seed.localMember.endpoint.port}`);
+      // These two calls subscribe internally, and must not count as the application's first consumer.
+      await announceService(serf, { name: "web", id: "blue", port: 80 });
+      const done = defineQuery<null, null>("done");
+      void done.answer(serf, () => null);
 
-    for (const name of "ab") seed.userEvent(name);
-    await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
-    // The snapshot lets events and queries through in their order.
-    await done.askMember(seed, "late", null);
-    const got = read(serf);
-    await serf.close();
+      for (const name of "ab") seed.userEvent(name);
+      await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
+      // Events and queries pass the write-ahead gate in order, so a response proves that both events
+      // have passed.
+      await done.askMember(seed, "late", null);
+      const got = read(serf);
+      await serf.close();
 
-    expect(await got).toEqual([..."ab"]);
-  });
+      expect(await got).toEqual([..."ab"]);
+    },
+  );
 
-  it.each(starts)("gives a late reader of $title the events of its downtime", async ({ start }) => {
-    const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const shared = { bind: `${loopback.host}:0`, encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
-    await using seed = await startSerf({ name: "seed", ...shared });
-    const options = {
-      ...shared,
-      name: "ip-10-0-1-185.eu-west-1.compute.internal",
-      join: `${loopback.host}:${seed.localMember.endpoint.port}`,
-      snapshotPath: join(folder, "snapshot"),
-    };
-    const first = await start(options);
-    seed.userEvent("before");
-    for await (const { kind } of first.events()) if (kind === "user") break;
-    await first.close();
-    for (const name of "ab") seed.userEvent(name);
+  it.each(starts)(
+    "delivers the events from its downtime to a late consumer, with $title",
+    async ({ start }) => {
+      const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
+      onTestFinished(() => rmSync(folder, { recursive: true }));
+      const shared = { bind: `${loopback.host}:0`, encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
+      await using seed = await startSerf({ name: "seed", ...shared });
+      const options = {
+        ...shared,
+        name: "ip-10-0-1-185.eu-west-1.compute.internal",
+        join: `${loopback.host}:${seed.localMember.endpoint.port}`,
+        snapshotPath: join(folder, "snapshot"),
+      };
+      const first = await start(options);
+      seed.userEvent("before");
+      for await (const { kind } of first.events()) if (kind === "user") break;
+      await first.close();
+      for (const name of "ab") seed.userEvent(name);
 
-    await using serf = await start({
-      ...options,
-      bind: `${loopback.host}:${first.localMember.endpoint.port}`,
-    });
-    seed.userEvent("c");
-    await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
-    const got: string[] = [];
-    for await (const event of serf.events()) {
-      if (event.kind === "user" && got.push(event.name) === 3) break;
-    }
+      await using serf = await start({
+        ...options,
+        bind: `${loopback.host}:${first.localMember.endpoint.port}`,
+      });
+      seed.userEvent("c");
+      await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
+      const got: string[] = [];
+      for await (const event of serf.events()) {
+        if (event.kind === "user" && got.push(event.name) === 3) break;
+      }
 
-    expect(got).toEqual([..."abc"]);
-  });
+      expect(got).toEqual([..."abc"]);
+    },
+  );
 });
 
-it("close() tells of the events that were sent after leave()", async () => {
+it("close() reports events submitted after leave() as unsent", async () => {
   await using network = createTestNetwork({ latencyMs: 1 });
   await network.start({ name: "seed" });
   const serf = await network.start({ name: "job", join: "seed" });
@@ -124,7 +137,7 @@ it("close() tells of the events that were sent after leave()", async () => {
   expect(told).toEqual([2]);
 });
 
-describe("close() tells of the events that wait for the first join", () => {
+describe("close() reports events that are still waiting for the first join", () => {
   const retryJoin = (): string[] => [];
 
   it.each(starts)("with $title, once", async ({ start }) => {
@@ -137,7 +150,7 @@ describe("close() tells of the events that wait for the first join", () => {
     expect(told).toEqual([2]);
   });
 
-  it("by a warning, also when the hold is over", async () => {
+  it("with a process warning, even after the hold period has ended", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const serf = await network.start({ name: "job", retryJoin });
     serf.userEvent("deploy");

@@ -26,7 +26,7 @@ afterEach(async () => {
 const modeOf = async (path: string): Promise<number> => (await stat(path)).mode & 0o777;
 
 describe("a snapshot on a real disk", () => {
-  it("is created, appended to, closed and found again", async () => {
+  it("can be created, appended to, closed and reopened", async () => {
     const path = join(directory, "snap");
     const file = await openSnapshot({ path });
     file.record(memberEvent("member-join", member("node one", { port: 1 })), 4n);
@@ -43,7 +43,7 @@ describe("a snapshot on a real disk", () => {
     await again.close(0n);
   });
 
-  it("is written within its time by a real timer", async () => {
+  it("is flushed by a real timer", async () => {
     const path = join(directory, "snap");
     const file = await openSnapshot({ path, flushPeriodMs: 5 });
     file.record(userEvent("deploy", 9n), 0n);
@@ -52,7 +52,7 @@ describe("a snapshot on a real disk", () => {
     await file.close(0n);
   });
 
-  it("goes on behind a file of the reference, torn line and all", async () => {
+  it("continues a HashiCorp Serf snapshot that ends in a torn line", async () => {
     const path = join(directory, "snap");
     const written = readVectorFile("snapshot/06-killed.snap");
     await writeFile(path, Buffer.concat([written, Buffer.from("alive: torn 127.")]));
@@ -63,7 +63,7 @@ describe("a snapshot on a real disk", () => {
     expect(await readFile(path, "utf8")).toBe(`${written.toString("utf8")}event-clock: 6\n`);
   });
 
-  it("is compacted over itself", async () => {
+  it("is replaced by its compacted version", async () => {
     const path = join(directory, "snap");
     await writeFile(path, readVectorFile("snapshot/11-before-compaction-tail.snap"));
     const reports: SnapshotReport[] = [];
@@ -84,7 +84,7 @@ describe("a snapshot on a real disk", () => {
     expect(await readdir(directory)).toEqual(["snap"]);
   });
 
-  it("is compacted behind a link, with its mode; leftovers of a killed member go away", async () => {
+  it("keeps its symlink and mode during compaction, and stale temporary files are removed", async () => {
     const path = join(directory, "snap");
     await writeFile(join(directory, "data"), "clock: 1\n", { mode: 0o640 });
     await symlink("data", path);
@@ -108,7 +108,7 @@ describe("a snapshot on a real disk", () => {
     ["blanks behind each line", (text: string) => text.replaceAll("\n", "  \n")],
     ["a byte-order mark", (text: string) => `\ufeff${text}`],
     ["UTF-16, as PowerShell writes it", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le")],
-  ])("keeps its members when it was saved with %s, and goes on", async (_, save) => {
+  ])("can be read and appended to after being saved with %s", async (_, save) => {
     const path = join(directory, "snap");
     await writeFile(
       path,
@@ -124,7 +124,7 @@ describe("a snapshot on a real disk", () => {
     expect(again.recovered).toMatchObject({ lamportTime: 4n, eventLamportTime: 9n, problems: [] });
   });
 
-  it("cannot be opened where there is no directory", async () => {
+  it("cannot be opened in a missing directory", async () => {
     await expect(openSnapshot({ path: join(directory, "none", "snap") })).rejects.toMatchObject({
       code: "ENOENT",
     });
@@ -135,7 +135,7 @@ describe("a keyring file", () => {
   const keys = [new Uint8Array(32).fill(1), new Uint8Array(16).fill(2), new Uint8Array(24).fill(3)];
 
   it.each(["keyring-installed.json", "keyring-used.json", "keyring-removed.json"])(
-    "%s of the reference is read, and written byte for byte",
+    "%s from HashiCorp Serf round-trips byte for byte",
     (name) => {
       const text = readVectorFile(`snapshot/${name}`).toString("utf8");
 
@@ -143,14 +143,14 @@ describe("a keyring file", () => {
     },
   );
 
-  it("has a line per key and two more, and no line break at the end (§12)", () => {
+  it("has one line per key and per bracket, and no trailing newline (§12)", () => {
     const text = keyringFileText(keys);
 
     expect(text.split("\n")).toHaveLength(5);
     expect(text.endsWith("]")).toBe(true);
   });
 
-  it("is written in one step; a new one for its owner's eyes only", async () => {
+  it("is created with mode 0600, leaving no temporary file", async () => {
     const path = join(directory, "keyring");
     await writeKeyringFile(path, keys);
 
@@ -171,7 +171,7 @@ describe("a keyring file", () => {
     expect(await readdir(directory)).toEqual(["in-the-way"]);
   });
 
-  it("is read as PowerShell, Windows editors and people save it", async () => {
+  it("can be read with UTF-16, a byte order mark, CRLF or blank lines", async () => {
     const path = join(directory, "keyring");
     const text = keyringFileText(keys);
     for (const saved of [
@@ -185,7 +185,7 @@ describe("a keyring file", () => {
     }
   });
 
-  it("names the reason when it cannot be read", async () => {
+  it("reports why it cannot be read", async () => {
     const path = join(directory, "keyring");
 
     await expect(readKeyringFile(path)).rejects.toThrow(
@@ -206,7 +206,7 @@ describe("a keyring file", () => {
     ["[]", "empty", "the keyring file contains no keys"],
     ['["AAA"]', "invalid-key", "illegal base64 data at input byte 0 (key 1 in the file)"],
     ['["AAAA"]', "invalid-key", "key size must be 16, 24 or 32 bytes (key 1 in the file has 3)"],
-  ])("%j is refused as %s", (text, code, message) => {
+  ])("%j is rejected as %s", (text, code, message) => {
     expect(() => parseKeyringFile(text)).toThrow(new KeyringFileError(code, message));
     expect(() => parseKeyringFile(text)).toThrow(expect.objectContaining({ code }) as Error);
   });

@@ -4,7 +4,7 @@ import type { SerfEvent } from "@x/serf";
 import { startDrain } from "@x/serf/services";
 import { createTestNetwork } from "@x/serf/testing";
 
-it("names the size and the remedy after the reference's words", async () => {
+it("size errors append the actual size and the remedy to HashiCorp Serf's message", async () => {
   const [serf] = await createTestNetwork().startCluster(["web-1"]);
 
   expect(() => serf.userEvent("deploy", "x".repeat(600))).toThrow(
@@ -15,7 +15,7 @@ it("names the size and the remedy after the reference's words", async () => {
   );
 });
 
-it("sends a change of tags to `updateTags`, and takes a Map of another realm", async () => {
+it("setTags suggests `updateTags` when given a tag change, and accepts a Map from another realm", async () => {
   const [serf] = await createTestNetwork().startCluster(["web-1"]);
 
   await expect(serf.setTags(startDrain() as never)).rejects.toThrow("pass it to updateTags");

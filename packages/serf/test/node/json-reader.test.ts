@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { DEPTH_LIMIT, JsonError, readFirstJson, readJson } from "../../src/node/json-reader.ts";
 
 describe("readFirstJson (agent specification §2)", () => {
-  it("law: agrees with JSON.parse on every JSON text, whatever follows it", () => {
+  it("matches JSON.parse on any valid JSON, ignoring trailing content", () => {
     fc.assert(
       fc.property(fc.json(), fc.constantFrom("", " ", "\n}", " {", ' "x'), (text, rest) => {
         expect(readFirstJson(text + rest)).toEqual(JSON.parse(text));
@@ -11,7 +11,7 @@ describe("readFirstJson (agent specification §2)", () => {
     );
   });
 
-  it("law: any text is read, or refused with a JsonError", () => {
+  it("either parses its input or throws JsonError", () => {
     const piece = fc.constantFrom("{", "}", "[", "]", '"', ":", ",", "1", "-", "tru", "\\u12", " ");
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
@@ -43,11 +43,11 @@ describe("readFirstJson (agent specification §2)", () => {
     ["[1.]", "invalid character ']' after decimal point in numeric literal (line 1, column 4)"],
     ["[1e]", "invalid character ']' in exponent of numeric literal (line 1, column 4)"],
     ["[-", "unexpected EOF"],
-  ])("says where %j is wrong", (text, message) => {
+  ])("describes the syntax error in %j", (text, message) => {
     expect(() => readFirstJson(text)).toThrow(new JsonError(message));
   });
 
-  it("skips a byte order mark, and nests as deep as its limit and no deeper", () => {
+  it("skips a byte order mark, and limits the nesting depth", () => {
     const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
 
     expect(readFirstJson("\ufeff{}")).toEqual({});
@@ -57,7 +57,7 @@ describe("readFirstJson (agent specification §2)", () => {
 });
 
 describe("readJson", () => {
-  it("law: refuses exactly the texts that JSON.parse refuses", () => {
+  it("rejects exactly the inputs that JSON.parse rejects", () => {
     const piece = fc.constantFrom(...'{ } [ ] " "a" : , 0 1 - + . e true \\ \\u12ab \n'.split(" "));
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
@@ -84,7 +84,7 @@ describe("readJson", () => {
     ["[", "unexpected end of JSON input"],
     ['["a"]\n["b"]', "invalid character '[' after top-level value (line 2, column 1)"],
     ["{} x", "invalid character 'x' after top-level value (line 1, column 4)"],
-  ])("refuses %j in the reference's words", (text, message) => {
+  ])("rejects %j with HashiCorp Serf's message", (text, message) => {
     expect(() => readJson(text)).toThrow(new JsonError(message));
   });
 });

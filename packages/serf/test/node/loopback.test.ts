@@ -1,4 +1,4 @@
-/** Whole members on real sockets of this machine's loopback. */
+/** End-to-end tests of members on real loopback sockets. */
 import { readFileSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -21,14 +21,14 @@ import { until } from "@x/test-support";
 const KEY = new Uint8Array(16).fill(1);
 const running: RunningSerf[] = [];
 
-/** Quick enough for a test, with every timer of the real thing. */
+/** Starts a member with real timers and short intervals. */
 async function start(name: string, options: StartSerfOptions = {}): Promise<RunningSerf> {
   const serf = await startSerf({
     name,
     bind: "127.0.0.1:0",
     profile: "local",
     leavePropagateDelayMs: 100,
-    // Ten seconds: queries end when all have answered, however slow the machine is just now.
+    // A generous 10 s timeout for slow machines. Queries still end once all members have responded.
     queryTimeoutMultiplier: 500,
     ...options,
     swim: { gossipIntervalMs: 20, probeIntervalMs: 200, probeTimeoutMs: 100, ...options.swim },
@@ -63,7 +63,7 @@ async function answersOf(query: RunningQuery): Promise<QueryAnswer[]> {
   return answers;
 }
 
-/** Collects what one member is told, and answers every query. */
+/** Collects a member's events, and responds to every query with the member's name. */
 function listen(serf: RunningSerf): SerfEvent[] {
   const events: SerfEvent[] = [];
   void (async () => {
@@ -76,7 +76,7 @@ function listen(serf: RunningSerf): SerfEvent[] {
   return events;
 }
 
-/** Hears nothing, brings nothing out, and cannot be closed. */
+/** A transport that carries no traffic, and whose `close` always fails. */
 class UnclosableTransport implements Transport {
   readonly localEndpoint = { address: "127.0.0.1", port: 7_946 };
   start(): void {}
@@ -161,7 +161,7 @@ describe("startSerf on loopback", () => {
     });
   });
 
-  it("leaves as left, and cannot join again", async () => {
+  it("leaves gracefully, and cannot join again", async () => {
     const [a, b] = (await cluster(2)) as [RunningSerf, RunningSerf];
 
     await b.leave();
@@ -175,7 +175,7 @@ describe("startSerf on loopback", () => {
     expect(b.state).toBe("shutdown");
   });
 
-  it("writes the last of its snapshot though its transport fails to close", async () => {
+  it("flushes its snapshot even if the transport fails to close", async () => {
     await inTemporaryFolder(async (folder) => {
       const snapshotPath = joinPath(folder, "snapshot");
       const serf = await startSerf({
@@ -183,7 +183,7 @@ describe("startSerf on loopback", () => {
         snapshotPath,
         transport: new UnclosableTransport(),
       });
-      // Its Lamport time is written at the next occasion, which is the end.
+      // Advance the member clock. The new time is not written to the snapshot until `close`.
       await serf.forceLeave("nobody");
 
       await expect(serf.close()).rejects.toThrow("cannot close");
@@ -193,7 +193,7 @@ describe("startSerf on loopback", () => {
     });
   });
 
-  it("tells others of its leave only when its snapshot has it", async () => {
+  it("broadcasts its leave only after writing it to the snapshot", async () => {
     await inTemporaryFolder(async (folder) => {
       const snapshotPath = joinPath(folder, "snapshot");
       const written: string[] = [];
@@ -241,7 +241,7 @@ describe("startSerf on loopback", () => {
         onReport: ({ kind }) => reports.push(kind as SerfReport["kind"]),
         onEvent: (event) => heard.push(event),
       });
-      // Gossip may bring the members before the answer to the join does.
+      // Also wait for the report, because gossip may deliver the members before the join completes.
       await until(() => reports.includes("rejoined") && aliveCount(second) === 3, 40_000);
 
       expect(second.members.map(({ name }) => name).toSorted()).toEqual(["late", "n0", "n1"]);
@@ -249,7 +249,7 @@ describe("startSerf on loopback", () => {
     });
   });
 
-  it("says who did not answer a join", async () => {
+  it("lists the addresses that failed in a join error", async () => {
     const lone = await start("lone", { swim: { streamTimeoutMs: 500 } });
 
     const error = await lone
@@ -270,7 +270,7 @@ describe("startSerf on loopback", () => {
     expect(await lone.join([])).toBe(0);
   });
 
-  it("is cancelled by a signal wherever it waits", async () => {
+  it("cancels asynchronous calls through an AbortSignal", async () => {
     const lone = await start("lone");
     const reason = new Error("enough");
     const signal = AbortSignal.abort(reason);
@@ -287,7 +287,7 @@ describe("startSerf on loopback", () => {
     await expect(startSerf({ name: "never", signal })).rejects.toBe(reason);
   });
 
-  it("reports what a slow reader of events misses, and ends the iteration when closed", async () => {
+  it("reports an overflow to a slow consumer, and ends the iteration on close", async () => {
     const lone = await start("lone");
     const reader = lone.events({ bufferLimit: 2 });
     for (let index = 0; index < 5; index += 1) lone.userEvent(`e${index}`);
@@ -301,7 +301,7 @@ describe("startSerf on loopback", () => {
     expect(kinds).toEqual(["user", "user", "overflow 3"]);
   });
 
-  it("refuses everything once closed, and closes twice without harm", async () => {
+  it("rejects calls after close, but allows closing twice", async () => {
     const lone = await start("lone");
     await lone.close();
     await lone.close();
@@ -311,7 +311,7 @@ describe("startSerf on loopback", () => {
     await expect(lone.leave()).rejects.toMatchObject({ code: "not-alive" });
   });
 
-  it("gives its port back when the start fails, and when the block ends", async () => {
+  it("releases its port after a failed start, and on `await using` disposal", async () => {
     await expect(start("a b", { validateNames: true })).rejects.toMatchObject({
       code: "invalid-name",
     });
@@ -327,7 +327,7 @@ describe("startSerf on loopback", () => {
     expect(addressOf(next)).toBe(bind);
   });
 
-  it("refuses a key beside a keyring, and a key that is none", async () => {
+  it("rejects an invalid key, and encryptKey combined with keyringPath", async () => {
     await expect(start("a", { encryptKey: "x", keyringPath: "y" })).rejects.toBeInstanceOf(
       TypeError,
     );

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createTestNetwork } from "@x/serf/testing";
 
-it("measures each event that a slow reader of `events()` does not get", async () => {
+it("the events-lost metric counts each event dropped for a slow consumer of `events()`", async () => {
   await using network = createTestNetwork();
   let lostCount = 0;
   const [serf] = await network.startCluster(["web-1"], {

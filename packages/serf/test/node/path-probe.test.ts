@@ -11,7 +11,7 @@ const OTHER = "ip-10-0-2-7.eu-west-1.compute.internal";
 const running: RunningSerf[] = [];
 afterEach(() => Promise.all(running.splice(0).map((serf) => serf.close())));
 
-/** A member, and the sizes of the datagrams that it has received. */
+/** Starts a member, and records the size of each datagram that it receives. */
 async function start(name: string, options: StartSerfOptions) {
   const sizes: number[] = [];
   const serf = await startSerf({
@@ -41,7 +41,7 @@ async function pair(options: StartSerfOptions = {}) {
   return { asker, other, probe };
 }
 
-describe("a probe of a path", () => {
+describe("a path probe", () => {
   it.each<[string, StartSerfOptions]>([
     ["plain", {}],
     ["with a key and a label", { encryptKey: "YWFhYWFhYWFhYWFhYWFhYQ==", swim: { label: "prod" } }],
@@ -55,7 +55,7 @@ describe("a probe of a path", () => {
     expect(Math.max(...asker.sizes)).toBe(1_395);
   });
 
-  it("goes out over TCP on request, and comes back that way if it is too long for a datagram", async () => {
+  it("uses TCP on request, and for a reply that does not fit in a datagram", async () => {
     const { asker, other, probe } = await pair();
 
     expect(await probe({ path: "inward", packetBytes: 4_000 })).toEqual(["ack"]);

@@ -16,7 +16,7 @@ async function withPausedMember() {
 }
 
 describe("a member that was paused", () => {
-  it("fails for the others, and comes back", async () => {
+  it("is marked as failed, and recovers when resumed", async () => {
     const { network, asker } = await withPausedMember();
 
     await network.until(() => asker.member("sleeper")?.status === "failed", { withinMs: 60_000 });
@@ -26,7 +26,7 @@ describe("a member that was paused", () => {
   });
 
   it.each([{}, { filterNodes: ["sleeper"] }])(
-    "runs only the queries that still wait for it: %o",
+    "runs only the queries that have not expired: %o",
     async (options) => {
       const { network, asker, handled } = await withPausedMember();
       asker.query("patient", "", { ...options, timeoutMs: 30_000 });

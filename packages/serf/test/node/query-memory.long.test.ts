@@ -1,9 +1,9 @@
-/** What a member keeps of the queries that it can still answer. It needs a build. */
+/** Measures the memory that a member retains for open queries. This test needs a build. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
-/** The program keeps each `respond`, as the RPC server and a thread do. */
+/** A script that retains every `respond` callback, as the RPC server and worker threads do. */
 const PROGRAM = `
 import { createTestNetwork } from "@x/serf/testing";
 const network = createTestNetwork();
@@ -25,7 +25,7 @@ await network.advance(1000);
 console.log(kept.length, Math.round(((await usedBytes()) - before) / 1_048_576));
 `;
 
-it("keeps neither names nor payloads, and only some megabytes of answers", async () => {
+it("open queries retain no names or payloads, and a bounded amount of response data", async () => {
   const words = ["--expose-gc", "--input-type=module", "--eval", PROGRAM];
 
   const { stdout } = await promisify(execFile)(process.execPath, words, {
@@ -34,6 +34,6 @@ it("keeps neither names nor payloads, and only some megabytes of answers", async
 
   const [count, mebibytes] = stdout.split(" ").map(Number);
   expect(count).toBe(600);
-  // All of it would be 69 MiB.
+  // Retaining every name, payload and response would take 69 MiB.
   expect(mebibytes).toBeLessThan(20);
 }, 120_000);

@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe("readTextFile", () => {
   const path = join(folder, "file");
 
-  it("reads a file of several pieces, also as PowerShell saves it", () => {
+  it("reads a multi-chunk file in UTF-8 or UTF-16", () => {
     const text = "tägs\n".repeat(30_000);
     writeFileSync(path, text);
     expect(readTextFile(path)).toEqual({ text });
@@ -19,7 +19,7 @@ describe("readTextFile", () => {
     expect(readTextFile(path)).toEqual({ text });
   });
 
-  it("takes 16 MiB and not a byte more", () => {
+  it("limits the file size to 16 MiB", () => {
     writeFileSync(path, "");
     truncateSync(path, 16 * 2 ** 20);
     expect(readTextFile(path).text).toHaveLength(16 * 2 ** 20);
@@ -28,7 +28,7 @@ describe("readTextFile", () => {
     expect(() => readTextFile(path)).toThrow("the file exceeds the limit of 16 MiB");
   });
 
-  it.skipIf(process.platform === "win32")("ends where a file has no end", () => {
+  it.skipIf(process.platform === "win32")("stops reading an endless file at the limit", () => {
     expect(() => readTextFile("/dev/zero")).toThrow("16 MiB");
   });
 });

@@ -17,15 +17,15 @@ async function answerers(answers: AsyncIterable<{ from: string }>): Promise<stri
   return names.sort();
 }
 
-describe("a member is ready", () => {
-  it.each([{}, { retryJoin: [] }])("at once if it was told to join nobody: %o", async (options) => {
+describe("a member's readiness", () => {
+  it.each([{}, { retryJoin: [] }])("is immediate without seeds: %o", async (options) => {
     const serf = await createTestNetwork().start({ name: "web-1", ...options });
 
     expect(serf.isReady).toBe(true);
     await serf.ready;
   });
 
-  it("when `retryJoin` has met the cluster", async () => {
+  it("is reached when `retryJoin` succeeds", async () => {
     await using network = createTestNetwork({ latencyMs: 20 });
     await network.startCluster(["web-1", "web-2"]);
     const serf = await network.start({ name: "web-3", retryJoin: "web-1" });
@@ -36,7 +36,7 @@ describe("a member is ready", () => {
     expect([serf.isReady, serf.member("web-2")?.status]).toEqual([true, "alive"]);
   });
 
-  it("when it has met a member of its snapshot", async () => {
+  it("is reached on rejoining a member from the snapshot", async () => {
     const folder = mkdtempSync(join(tmpdir(), "serf-ready-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
@@ -50,7 +50,7 @@ describe("a member is ready", () => {
     await network.until(again.ready, { withinMs: 5_000 });
   });
 
-  it("after `readyTimeoutMs` if it is the first one", async () => {
+  it("is reached after `readyTimeoutMs` if no peer is found", async () => {
     await using network = createTestNetwork();
     const serf = await network.start({
       name: "web-1",
@@ -74,7 +74,7 @@ describe("a member is ready", () => {
   it.each([
     ["127.0.0.1", "localhost"],
     [loopback.host, loopback.host],
-  ])("at once if its only seed is itself, at %s", async (address, host) => {
+  ])("is immediate if the member is its own only seed, at %s", async (address, host) => {
     const encryptKey = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
     let resolve = (_seeds: string[]): void => undefined;
     const own = new Promise<string[]>((given) => (resolve = given));
@@ -91,7 +91,7 @@ describe("a member is ready", () => {
     expect(serf.members).toHaveLength(1);
   });
 
-  it("not for being its only seed, while its snapshot names another member", async () => {
+  it("waits for peers from the snapshot even if the member is its own only seed", async () => {
     const folder = mkdtempSync(join(tmpdir(), "serf-ready-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
@@ -106,7 +106,7 @@ describe("a member is ready", () => {
     expect(again.isReady).toBe(false);
   });
 
-  it("never if it is closed before", async () => {
+  it("is rejected if the member is closed first", async () => {
     const serf = await createTestNetwork().start({ name: "web-1", retryJoin: "web-2" });
 
     await serf.close();
@@ -129,7 +129,7 @@ describe("a query before the first join", () => {
     expect([query.expected.length, query.missing()]).toEqual([3, []]);
   });
 
-  it("is answered by the member itself within its timeout, if nobody else is there", async () => {
+  it("gets the local member's response before the timeout if no peer is found", async () => {
     await using network = createTestNetwork();
     const serf = await network.start({ name: "web-1", retryJoin: "web-2", onEvent });
 

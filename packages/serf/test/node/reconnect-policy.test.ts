@@ -9,7 +9,7 @@ import { encodeMessage } from "@x/swim/wire";
 const MINUTE_MS = 60_000;
 const MONTH_MS = 30 * 86_400_000;
 const reconnectTimeoutMs = 5 * MINUTE_MS;
-/** Slow probes only make the runs cheaper. */
+/** The long probe and gossip intervals only reduce the CPU time of the simulation. */
 const options = { reconnectTimeoutMs, swim: { probeIntervalMs: 2_000, gossipIntervalMs: 1_000 } };
 
 let network: SerfTestNetwork;
@@ -37,7 +37,7 @@ function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<L
   return start(name, { ...more, snapshotPath: join(folder, name) });
 }
 
-/** Gives the address to a member of another cluster. @returns whether anybody contacts it. */
+/** Starts an unrelated member at the host's address, and returns whether it gets contacted. */
 async function isContacted(host: string): Promise<boolean> {
   const transport = network.transport(host);
   await using stranger = await startSerf({ ...options, name: "stranger", transport });
@@ -45,7 +45,7 @@ async function isContacted(host: string): Promise<boolean> {
   return stranger.members.length > 1;
 }
 
-/** An alive message for a member that does not run. */
+/** Encodes an alive message on behalf of a process that is not running. */
 function aliveClaim(node: string, incarnation: number, address: Uint8Array): Uint8Array {
   const description = { meta: new Uint8Array(0), versions: Uint8Array.of(1, 5, 2, 2, 5, 5) };
   return encodeMessage({ kind: "alive", node, incarnation, address, port: 7946, ...description });
@@ -58,7 +58,10 @@ async function restartAlone(): Promise<LocalSerf> {
   return startWithSnapshot("a");
 }
 
-/** Each leaves `a` with the address of a host `gone`, on which nothing runs. */
+/**
+ * The sources of reconnect addresses. Each setup returns a member `a` that remembers the address of
+ * the host `gone`, where no process is running.
+ */
 const SOURCES: Record<string, () => Promise<LocalSerf>> = {
   async "a failed member"() {
     const [a] = await network.startCluster(["a", "b", "gone"], options);
@@ -158,7 +161,7 @@ describe("a restart", () => {
   });
 
   it.each(["alive", "failed"])(
-    "after a month tries a member that was %s, also if the network is late",
+    "after a month reconnects to a member that was %s, even if it is unreachable at first",
     async (status) => {
       await start("b");
       const before = await startWithSnapshot("a", { join: "b" });
@@ -175,7 +178,7 @@ describe("a restart", () => {
     },
   );
 
-  it("dates the failed members of an earlier release's snapshot once", async () => {
+  it("adds a timestamp once to failed members in a snapshot from an earlier release", async () => {
     writeFileSync(join(folder, "a"), "# failed: web 1 198.18.0.9:7946\n");
 
     for (let count = 0; count < 2; count += 1) {
@@ -277,7 +280,7 @@ describe("a DNS name with many addresses", () => {
     expect(count).toBeLessThanOrEqual(10);
   });
 
-  it("is searched to the end while too few addresses answer", async () => {
+  it("is tried in full if too few addresses respond", async () => {
     for (const host of hosts) await network.transport(host).close();
     for (const host of ["pod-3", "pod-23"]) await start(host);
 
@@ -288,7 +291,7 @@ describe("a DNS name with many addresses", () => {
 });
 
 describe("a machine that moves to another cluster with its snapshot", () => {
-  it("reports the merge, but nobody reports a cluster that restarts in islands", async () => {
+  it("reports a cluster merge, unlike a cluster that restarts while partitioned", async () => {
     const merges: unknown[] = [];
     const watching: StartSerfOptions = {
       rejoinAfterLeave: true,
@@ -321,7 +324,7 @@ describe("a machine that moves to another cluster with its snapshot", () => {
   });
 
   it.each([20, 600])(
-    "costs the younger cluster no query after %i of its own",
+    "runs every query of the new cluster after %i queries in the old cluster",
     async (queryCount) => {
       const young = await network.startCluster(["a", "b", "c", "d", "e"]);
       const before = await startWithSnapshot("moved");

@@ -29,7 +29,7 @@ const read = (path: string): Promise<string> => readFile(path, "utf8");
 const inodeOf = async (path: string): Promise<number> => (await stat(path)).ino;
 
 describe("replaceFile", () => {
-  it("creates a file with the mode it is given, and leaves nothing beside it", async () => {
+  it("creates a file with the given mode, and leaves no temporary file", async () => {
     const path = join(directory, "new");
 
     await replaceFile(path, "one", 0o600);
@@ -39,7 +39,7 @@ describe("replaceFile", () => {
     expect(await readdir(directory)).toEqual(["new"]);
   });
 
-  it("replaces a file in one step: whoever has the old one open still reads the old content", async () => {
+  it("replaces a file atomically with a new inode", async () => {
     const path = join(directory, "file");
     await writeFile(path, "old");
     const before = await inodeOf(path);
@@ -50,7 +50,7 @@ describe("replaceFile", () => {
     expect(await inodeOf(path)).not.toBe(before);
   });
 
-  it("follows links, also to a file that is not there yet", async () => {
+  it("follows symlinks, even to a file that does not exist yet", async () => {
     await mkdir(join(directory, "data"));
     const path = join(directory, "link");
     await symlink("second", path);
@@ -64,7 +64,7 @@ describe("replaceFile", () => {
     expect((await lstat(join(directory, "second"))).isSymbolicLink()).toBe(true);
   });
 
-  it("keeps the mode, and the owner where this account may give files away", async () => {
+  it("preserves the mode, and the owner if the user may change ownership", async () => {
     const path = join(directory, "file");
     await writeFile(path, "old");
     await chmod(path, 0o640);
@@ -78,9 +78,9 @@ describe("replaceFile", () => {
     expect((await stat(path)).mode & 0o777).toBe(0o640);
   });
 
-  it("writes in place where no temporary file can be made beside it", async () => {
-    // A temporary name would be too long. What a directory without write permission and a file
-    // mounted into a container answer goes the same way.
+  it("writes in place if a temporary file cannot be created", async () => {
+    // The long name leaves no room for the temporary suffix. A read-only directory or a file
+    // mounted into a container triggers the same fallback.
     const path = join(directory, "n".repeat(230));
     await writeFile(path, "a longer old content");
     const before = await inodeOf(path);
@@ -92,7 +92,8 @@ describe("replaceFile", () => {
     for (const code of ["EACCES", "EBUSY", "EPERM", "EROFS", "EXDEV"]) {
       expect(isRenameRefused(Object.assign(new Error(), { code }))).toBe(true);
     }
-    // The old content would be lost.
+    // A full disk must not trigger the fallback, because writing in place would lose the old
+    // content.
     expect(isRenameRefused(Object.assign(new Error(), { code: "ENOSPC" }))).toBe(false);
   });
 
@@ -104,7 +105,7 @@ describe("replaceFile", () => {
     expect(await readdir(directory)).toEqual([]);
   });
 
-  it("removes what a killed process has left, but not what another one is writing", async () => {
+  it("removes stale temporary files, but keeps recent ones that may be in use", async () => {
     const path = join(directory, "tags");
     const [old, young] = [1, 2].map((n) => `tags.${n}1234567-89ab-4cde-8f01-23456789abcd.tmp`);
     const others = ["tags.notes.tmp", `other.${(old ?? "").slice(5)}`];
@@ -119,7 +120,7 @@ describe("replaceFile", () => {
     expect((await readdir(directory)).toSorted()).toEqual(["tags", young, ...others].toSorted());
   });
 
-  it("writes one file in the order of the calls", async () => {
+  it("applies concurrent writes to a file in call order", async () => {
     const path = join(directory, "file");
 
     await Promise.all(
@@ -132,7 +133,7 @@ describe("replaceFile", () => {
 });
 
 describe("removeFile", () => {
-  it("removes what a link leads to, and what a killed process has left beside that", async () => {
+  it("removes a symlink's target and its stale temporary files", async () => {
     const [link, target] = [join(directory, "link"), join(directory, "target")];
     await symlink(target, link);
     for (const path of [target, `${target}.${crypto.randomUUID()}.tmp`]) {

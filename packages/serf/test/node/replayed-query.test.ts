@@ -7,7 +7,7 @@ import { SocketTransport } from "@x/swim/node";
 
 const encryptKey = Buffer.alloc(16, 7).toString("base64");
 
-it("a recorded direct query does not run again in an encrypted cluster, also after a restart", async () => {
+it("a replayed direct query does not run again in an encrypted cluster, even after a restart", async () => {
   const folder = mkdtempSync(join(tmpdir(), "replayed-query-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const transport = await SocketTransport.bind({ bindAddress: "127.0.0.1", bindPort: 0 });

@@ -6,7 +6,7 @@ import {
 } from "../../src/node/request-filters.ts";
 
 describe("RequestFilters", () => {
-  it("refuses expressions that are allowed alone and too large together", () => {
+  it("rejects expressions whose combined size exceeds the limit", () => {
     const filters = new RequestFilters(createCpuBudget());
     const large = "a{1000}".repeat(6);
 
@@ -14,7 +14,7 @@ describe("RequestFilters", () => {
     expect(() => filters.compile(large)).toThrow("expressions is too large");
   });
 
-  it("refuses one expression more than the limit", () => {
+  it("limits the number of expressions", () => {
     const filters = new RequestFilters(createCpuBudget());
     for (let count = 0; count < REQUEST_EXPRESSION_LIMIT; count += 1) filters.compile("");
 
@@ -33,7 +33,7 @@ describe("RequestFilters", () => {
     expect(found).toHaveLength(50);
   });
 
-  it("lets expensive requests share their time, and still serves ordinary ones", () => {
+  it("shares one CPU budget among expensive requests, and still serves cheap requests", () => {
     let nowMs = 0;
     const allowance = createCpuBudget();
     const request = (pattern: string): boolean =>
@@ -46,7 +46,7 @@ describe("RequestFilters", () => {
     expect(request(expensive)).toBe(false);
   });
 
-  it("stops matching when its time is used up", () => {
+  it("stops matching when the CPU budget is exhausted", () => {
     const matches = new RequestFilters(createCpuBudget()).compile("0[01]{400}[^01]");
     const value = (index: number): string => (BigInt(index + 3) ** 400n).toString(2).slice(0, 500);
 

@@ -16,7 +16,7 @@ function userEvents(): { names: string[]; onEvent: (event: SerfEvent) => void } 
 }
 
 describe("retryJoin of startSerf", () => {
-  it("forms one cluster from one list after a start without a network", async () => {
+  it("forms one cluster from a shared seed list after starting during a partition", async () => {
     await using network = createTestNetwork();
     const retryJoin = ["a", "b"];
     const a = await network.start({ name: "a", retryJoin });
@@ -30,7 +30,7 @@ describe("retryJoin of startSerf", () => {
     await network.until(() => alive(a) === "a,b" && alive(b) === "a,b", { withinMs: 16_000 });
   });
 
-  it("finds the seeds that have replaced those it knew, without their old events", async () => {
+  it("joins replacement seeds without receiving their old events", async () => {
     await using network = createTestNetwork();
     let seeds = ["old"];
     const { names, onEvent } = userEvents();
@@ -54,7 +54,7 @@ describe("retryJoin of startSerf", () => {
     expect(names).toEqual([]);
   });
 
-  it("unites two clusters, and loses no event of the one whose clock is behind", async () => {
+  it("merges two clusters without losing events from the cluster whose clock is behind", async () => {
     await using network = createTestNetwork();
     let seeds = ["a1"];
     const { names, onEvent } = userEvents();
@@ -73,7 +73,7 @@ describe("retryJoin of startSerf", () => {
     expect(alive(b1)).toBe("a1,a2,b1,b2");
   });
 
-  it("still delivers the events that a member has missed while it was cut off", async () => {
+  it("delivers the events that a member missed during a partition", async () => {
     await using network = createTestNetwork();
     const { names, onEvent } = userEvents();
     const [a] = await network.startCluster(["a", "b"], { reconnectIntervalMs: 0 });
@@ -100,7 +100,7 @@ describe("retryJoin of startSerf", () => {
   it.each([
     ["another seed", ["seed", "kept"]],
     ["the member itself", ["seed", "web"]],
-  ])("leaves a retired seed alone while %s is listed and alive", async (_, retryJoin) => {
+  ])("does not contact a seed that has left while %s is listed and alive", async (_, retryJoin) => {
     await using network = createTestNetwork();
     const [seed] = await network.startCluster(["seed", "kept"]);
     const member = await network.start({ name: "web", retryJoin });
@@ -157,20 +157,20 @@ describe("retryJoin of startSerf", () => {
     "[fd00::1:7946",
     "http://10.0.0.1:7946",
     "file:/etc/serf/seeds",
-  ])("refuses the entry %j at the start, and names it", async (entry) => {
+  ])("rejects the entry %j at startup, and quotes it in the error", async (entry) => {
     await expect(startSerf({ retryJoin: ["10.0.0.1", entry] })).rejects.toThrow(
       `retryJoin has an invalid address ${JSON.stringify(entry)}`,
     );
   });
 
-  it("takes every form of address", async () => {
+  it("accepts IPv6, scoped and named addresses", async () => {
     await using network = createTestNetwork();
     const retryJoin = ["fd00::1", "[fe80::1%eth0]:7946", "web 1/ip-10-0-1-185.eu-west-1.internal"];
 
     expect((await network.start({ name: "a", retryJoin })).state).toBe("alive");
   });
 
-  it("refuses an interval of 0 and a list of numbers", async () => {
+  it("rejects an interval of 0 and an array of numbers", async () => {
     await expect(startSerf({ retryJoinIntervalMs: 0 })).rejects.toThrow(
       "retryJoinIntervalMs must be a number >= 1, got 0",
     );

@@ -30,7 +30,7 @@ async function cluster() {
     serf,
     announce: (options: Partial<AnnounceServiceOptions> = {}) =>
       network.until(announceService(serf, { name: "web", port: 80, ...options })),
-    /** What another member sees after this time. */
+    /** Advances the clock, then formats the service's instances as the client member sees them. */
     seenAfter: async (waitMs: number, name = "web") => {
       await network.advance(waitMs);
       return services
@@ -41,8 +41,8 @@ async function cluster() {
   };
 }
 
-describe("a function as a check", () => {
-  it("changes the state with two results in a row", async () => {
+describe("a health check function", () => {
+  it("changes the state after two consecutive equal results", async () => {
     const { announce, seenAfter } = await cluster();
     const results = [true, false, true, false, false, true, true];
 
@@ -106,8 +106,8 @@ describe("a function as a check", () => {
   });
 });
 
-describe("a state that the program sets", () => {
-  it("counts at once, and cannot overrule a check", async () => {
+describe("a state set by the application", () => {
+  it("applies immediately, but cannot override a worse health check result", async () => {
     const { announce, seenAfter, serf } = await cluster();
     await announce({ state: "critical" });
     await announce({ name: "db", check: () => "warning", checkIntervalMs: 600_000 });
@@ -125,12 +125,12 @@ describe("a state that the program sets", () => {
     ]);
   });
 
-  it("never runs out", async () => {
+  it("never expires", async () => {
     await using network = createTestNetwork();
     const serf = await network.start({ name: HOST });
     await network.until(announceService(serf, { name: "web", port: 80, state: "warning" }));
 
-    // The member sleeps, so that a day takes no time.
+    // Pause the member so that simulating a whole day is cheap.
     network.pause(HOST);
     await network.advance(86_400_000);
     network.resume(HOST);
@@ -139,7 +139,7 @@ describe("a state that the program sets", () => {
     expect(serf.localMember.tags).toEqual({ "service.web": "80:warning" });
   });
 
-  it("is held while it changes too often, and then comes back", async () => {
+  it("is held by flap damping while it changes too often, and then released", async () => {
     const { announce, seenAfter, serf } = await cluster();
     await announce();
     const setTags = vi.spyOn(serf, "setTags");
@@ -155,7 +155,7 @@ describe("a state that the program sets", () => {
     expect(setTags.mock.calls.length).toBeLessThan(25);
   });
 
-  it("needs an instance and a state, and does nothing after the end", async () => {
+  it("requires a known instance and a valid state, and is ignored after close", async () => {
     const { announce, serf } = await cluster();
     await announce();
 
@@ -184,7 +184,7 @@ describe("several instances", () => {
     expect(await seenAfter(0, "admin")).toBe("admin passing");
   });
 
-  it("replace each other if they have one id", async () => {
+  it("replace each other if they have the same ID", async () => {
     const { announce, seenAfter } = await cluster();
     await announce({ name: "old", id: "main", check: () => false });
 
@@ -197,7 +197,7 @@ describe("several instances", () => {
     expect(warnings).toEqual([expect.stringContaining("give each instance a unique id")]);
   });
 
-  it("leave the document of another program alone", async () => {
+  it("do not overwrite another process's service document", async () => {
     const { announce, serf, network } = await cluster();
     await network.until(serf.setTags({ "serf.services": "AAAAAAAAAAA:p" }));
 
@@ -248,7 +248,7 @@ describe("the tags of a member with a service", () => {
     expect(await seenAfter(500)).toBe("web passing");
   });
 
-  it("are as before after a call that has failed", async () => {
+  it("are unchanged after a failed call", async () => {
     const { announce, serf } = await cluster();
     await announce();
 
@@ -282,7 +282,7 @@ describe("the tags of a member with a service", () => {
 it.each([
   ["startSerf", startSerf],
   ["startSerfThread", startSerfThread],
-])("health and tags work on a member of %s, with a key and IPv6", async (_, start) => {
+])("health checks and tags work with %s, encryption and IPv6", async (_, start) => {
   const options = {
     bind: `${loopback.host}:0`,
     encryptKey: Buffer.alloc(32, 1).toString("base64"),

@@ -35,12 +35,12 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 const steps = fc.array(step, { maxLength: 30 });
 
-/** The states an ideal file would go through, line by line. */
+/** A model of a fault-free snapshot that records the state after each line. */
 class IdealFile {
   readonly states: RecoveredSnapshot[] = [];
   readonly #log: SnapshotLog;
 
-  /** @param recovered - where an earlier life ended. */
+  /** @param recovered - the state that the previous process left behind. */
   constructor(recovered?: RecoveredSnapshot) {
     const state = new SnapshotState({ rejoinAfterLeave: false });
     for (const [name, address] of recovered?.alive ?? []) {
@@ -69,7 +69,7 @@ class IdealFile {
 
 interface Story {
   readonly ideal: IdealFile;
-  /** How many states an acknowledged flush has made safe. */
+  /** Number of model states that the last successful flush made durable. */
   readonly safeCount: number;
 }
 
@@ -109,7 +109,7 @@ async function recover(disk: MemoryFilesystem): Promise<RecoveredSnapshot> {
   return file.recovered;
 }
 
-/** As far as the user sees: order among members is no part of it. */
+/** Normalises a state for comparison, ignoring the order of members. */
 function visible(state: RecoveredSnapshot): unknown {
   return {
     alive: Object.fromEntries(state.alive),
@@ -134,7 +134,7 @@ describe("a snapshot file", () => {
     { minLength: 1, maxLength: 4 },
   );
 
-  it("killed at any byte, again and again, recovers a state that was, no older than the last acknowledged", async () => {
+  it("recovers a consistent state with all flushed data after repeated kills at any byte", async () => {
     await fc.assert(
       fc.asyncProperty(lives, async (all) => {
         let disk = new MemoryFilesystem();
@@ -150,7 +150,7 @@ describe("a snapshot file", () => {
     );
   });
 
-  it("after a loss of power at any byte, again and again, recovers a state that was, no older than the last acknowledged", async () => {
+  it("recovers a consistent state with all flushed data after repeated power losses at any byte", async () => {
     await fc.assert(
       fc.asyncProperty(lives, async (all) => {
         let disk = new MemoryFilesystem();
@@ -166,7 +166,7 @@ describe("a snapshot file", () => {
     );
   });
 
-  it("on a disk that fills up and fails, recovers the whole story once it works again", async () => {
+  it("catches up completely once a full or failing disk works again", async () => {
     await fc.assert(
       fc.asyncProperty(
         steps,

@@ -40,7 +40,7 @@ const kindsOf = (reports: readonly SnapshotReport[]): readonly string[] =>
   reports.map(({ kind }) => kind);
 
 describe("SnapshotFile", () => {
-  it("writes a line within 500 ms, though nothing follows it (§20 item 28)", async () => {
+  it("flushes a line within 500 ms even if no other line follows (§20 item 28)", async () => {
     const { file, disk, clock } = await bench();
     file.record(joined, 3n);
 
@@ -51,7 +51,7 @@ describe("SnapshotFile", () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it("writes at once when four kilobytes wait", async () => {
+  it("flushes immediately when 4 KiB are pending", async () => {
     const { file, disk, clock } = await bench();
     for (let time = 1n; time <= 300n; time++) file.record(userEvent("u", time), 0n);
 
@@ -59,7 +59,7 @@ describe("SnapshotFile", () => {
     expect(disk.text(path)).toContain("event-clock: 300\n");
   });
 
-  it("recovers what it wrote, and goes on behind it", async () => {
+  it("recovers its contents and appends to them", async () => {
     const first = await bench();
     first.file.record(joined, 3n);
     await first.file.close(3n);
@@ -72,7 +72,7 @@ describe("SnapshotFile", () => {
     expect(second.disk.text(path)).toBe("alive: a 127.0.0.1:1\nclock: 2\nevent-clock: 7\n");
   });
 
-  it("shows what was recovered, unmoved by what is recorded since", async () => {
+  it("does not change `recovered` when new events are recorded", async () => {
     const { file } = await bench();
     file.record(joined, 3n);
 
@@ -80,7 +80,7 @@ describe("SnapshotFile", () => {
     expect(file.recovered.lamportTime).toBe(0n);
   });
 
-  it("cuts a torn last line off, so that nothing is glued to it (§20 item 26)", async () => {
+  it("truncates a torn last line before appending (§20 item 26)", async () => {
     const disk = new MemoryFilesystem();
     disk.write(path, "alive: a 127.0.0.1:1\nclock: 4\nalive: b 127.");
     const { file, reports } = await bench({ disk });
@@ -91,7 +91,7 @@ describe("SnapshotFile", () => {
     expect(kindsOf(reports)).toEqual(["torn-line-cut"]);
   });
 
-  it("makes a leave safe before others are told (§14)", async () => {
+  it("makes a leave durable before resolving (§14)", async () => {
     const { file, disk } = await bench();
     file.record(joined, 0n);
     await file.leave();
@@ -101,7 +101,7 @@ describe("SnapshotFile", () => {
     expect(again.recovered.alive.size).toBe(0);
   });
 
-  it("keeps what it knows over a leave when it is to rejoin", async () => {
+  it("keeps its state across a leave with rejoinAfterLeave", async () => {
     const { file, disk } = await bench({ rejoinAfterLeave: true });
     file.record(joined, 9n);
     await file.leave();
@@ -131,7 +131,7 @@ describe("compaction", () => {
     for (let time = from; time < from + 40n; time++) file.record(userEvent("u", time), 0n);
   };
 
-  it("keeps the file short and what it says the same (§14)", async () => {
+  it("shrinks the file without changing its state (§14)", async () => {
     const { file, disk, reports } = await bench({ minimumCompactionBytes: 200 });
     file.record(joined, 5n);
     recordMany(file);
@@ -144,7 +144,7 @@ describe("compaction", () => {
     expect(kindsOf(reports)).toEqual(["compacted"]);
   });
 
-  it("syncs the new file before it takes the place of the old, and the directory after", async () => {
+  it("syncs the new file before the rename, and the directory after it", async () => {
     const { file, disk } = await bench({ minimumCompactionBytes: 200 });
     recordMany(file);
     disk.log.length = 0;
@@ -162,7 +162,7 @@ describe("compaction", () => {
   });
 
   it.each(["open", "rename"] as const)(
-    "writes the file in place where the system refuses to %s another one beside it",
+    "rewrites the file in place if it cannot %s a temporary file",
     async (operation) => {
       const { file, disk, reports } = await bench({ minimumCompactionBytes: 200 });
       disk.faultCode = operation === "open" ? "EACCES" : "EBUSY";
@@ -178,7 +178,7 @@ describe("compaction", () => {
     },
   );
 
-  it("goes on with the old file when it fails, and tries again after 30 s", async () => {
+  it("keeps using the old file on failure, and retries after 30 s", async () => {
     const { file, disk, clock, reports } = await bench({ minimumCompactionBytes: 200 });
     disk.faults.add("rename");
     recordMany(file);
@@ -201,7 +201,7 @@ describe("compaction", () => {
     expect(disk.text(path)).toBe("clock: 0\nevent-clock: 201\nquery-clock: 0\n");
   });
 
-  it("recovers what the reference lost between removing the old file and renaming (§20 item 27)", async () => {
+  it("recovers the .compact file if HashiCorp Serf crashed before renaming it (§20 item 27)", async () => {
     const disk = new MemoryFilesystem();
     disk.write(
       `${path}.compact`,
@@ -214,7 +214,7 @@ describe("compaction", () => {
     expect(disk.text(`${path}.compact`)).toBeUndefined();
   });
 
-  it("throws an incomplete leftover away", async () => {
+  it("discards an incomplete .compact file", async () => {
     const disk = new MemoryFilesystem();
     disk.write(`${path}.compact`, "alive: a 127.0.0.1:1\nclock: 4\n");
     const { file } = await bench({ disk });
@@ -223,7 +223,7 @@ describe("compaction", () => {
     expect(disk.text(`${path}.compact`)).toBeUndefined();
   });
 
-  it("prefers the file to a leftover", async () => {
+  it("prefers the snapshot to a leftover .compact file", async () => {
     const disk = new MemoryFilesystem();
     disk.write(path, "alive: new 127.0.0.1:1\n");
     disk.write(
@@ -264,7 +264,7 @@ describe("a full disk", () => {
     );
   });
 
-  it("tries every 30 s, however long it takes, and holds nothing back in memory", async () => {
+  it("is retried every 30 s indefinitely, without a growing backlog", async () => {
     const { file, disk, clock, reports } = await bench({ pendingLimit: 1000 });
     disk.freeBytes = 0;
     for (let second = 0; second < 300; second++) {
@@ -280,7 +280,7 @@ describe("a full disk", () => {
     expect(disk.text(path)).toBe("clock: 0\nevent-clock: 300\nquery-clock: 0\n");
   });
 
-  it("tells who waits for a flush or a leave", async () => {
+  it("makes flush and leave reject", async () => {
     const { file, disk } = await bench();
     disk.freeBytes = 0;
     file.record(joined, 0n);
@@ -293,7 +293,7 @@ describe("a full disk", () => {
     expect(again.recovered.alive.size).toBe(0);
   });
 
-  it("closes nevertheless, and reports that something is missing", async () => {
+  it("makes close reject, but the file still closes", async () => {
     const { file, disk, clock } = await bench();
     disk.freeBytes = 0;
 
@@ -318,7 +318,7 @@ describe("a disk that cannot sync", () => {
     expect([...again.recovered.alive.keys()]).toEqual(["a"]);
   });
 
-  it("acknowledges nothing before the directory is synced, either", async () => {
+  it("fails a flush until the directory is synced too", async () => {
     const { file, disk, reports } = await bench({ minimumCompactionBytes: 10 });
     disk.faults.add("syncDirectory");
     file.record(userEvent("u", 7n), 0n);
@@ -333,7 +333,7 @@ describe("a disk that cannot sync", () => {
 });
 
 describe("a disk that hangs", () => {
-  it("delays nothing, needs no more memory, and receives everything in the end", async () => {
+  it("does not block recording or queue more writes, and catches up afterwards", async () => {
     const { file, disk, clock, reports } = await bench({ pendingLimit: 1000 });
     let release = (): void => undefined;
     disk.hang = new Promise((resolve) => (release = resolve));
@@ -361,7 +361,7 @@ describe("openSnapshot", () => {
     await expect(bench({ disk })).rejects.toThrow("open fails");
   });
 
-  it("rejects when a torn line cannot be cut", async () => {
+  it("rejects when a torn line cannot be truncated", async () => {
     const disk = new MemoryFilesystem();
     disk.write(path, "alive: a");
     disk.faults.add("truncate");
@@ -369,7 +369,7 @@ describe("openSnapshot", () => {
     await expect(bench({ disk })).rejects.toThrow("truncate fails");
   });
 
-  it("makes a new file itself survive a loss of power", async () => {
+  it("makes a newly created file survive a power loss", async () => {
     const { file, disk } = await bench();
     file.record(joined, 0n);
     await file.flush();

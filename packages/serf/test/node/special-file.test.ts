@@ -34,14 +34,14 @@ async function expectRefused(kind: string): Promise<void> {
   expect(readdirSync(folder).toSorted()).toEqual(["file", "link"]);
 }
 
-describe("a path that is no regular file", () => {
-  it("is refused if it is a pipe, without waiting for a writer", async () => {
+describe("a path that is not a regular file", () => {
+  it("is rejected if it is a pipe, without waiting for a writer", async () => {
     execFileSync("mkfifo", [path]);
 
     await expectRefused("pipe");
   });
 
-  it("is refused if it is a socket", async () => {
+  it("is rejected if it is a socket", async () => {
     const server = createServer().listen(path);
     onTestFinished(() => void server.close());
     await once(server, "listening");
@@ -49,15 +49,15 @@ describe("a path that is no regular file", () => {
     await expectRefused("socket");
   });
 
-  // Only root can make devices. These are private copies of Linux's `zero` and `null`.
+  // Only root can create device nodes. These tests create copies of /dev/zero and /dev/null.
   describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("as a device", () => {
-    it("is refused", async () => {
+    it("is rejected", async () => {
       execFileSync("mknod", [path, "c", "1", "5"]);
 
       await expectRefused("device");
     });
 
-    it("keeps nothing and stays a device if it is the null device", async () => {
+    it("discards writes and is not replaced if it is the null device", async () => {
       execFileSync("mknod", [path, "c", "1", "3"]);
 
       await replaceFile(path, "new", 0o600);
@@ -78,12 +78,12 @@ describe("files on Windows", () => {
       close: () => Promise.resolve(),
     });
 
-  it("are written although a directory cannot be synced, but not if the disk fails", async () => {
+  it("tolerate EPERM from a directory sync, but not an I/O error", async () => {
     await expect(syncDirectory(folder, failingSync("EPERM"))).resolves.toBeUndefined();
     await expect(syncDirectory(folder, failingSync("EIO"))).rejects.toThrow("EIO");
   });
 
-  it("take a snapshot's lines at their end, without the mode for appending", async () => {
+  it("support snapshot appends without append mode", async () => {
     writeFileSync(path, "clock: 3\ntorn");
 
     const snapshot = await openSnapshot({ path, filesystem: snapshotFilesystemOn("win32") });

@@ -3,8 +3,8 @@ import { startSerf, type StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
 import { Cluster } from "../support/cluster.ts";
 
-describe("a member of Serf", () => {
-  it("does not go on after a fault in its own hooks", () => {
+describe("a Serf member", () => {
+  it("propagates an exception from its SWIM delegate", () => {
     const measure = (quantity: string): void => {
       if (quantity === "coordinate-moved-ms") throw new Error("a bug");
     };
@@ -17,7 +17,7 @@ describe("a member of Serf", () => {
   });
 
   it.each([true, false])(
-    "leaves together with all others in time, eagerGossip %s",
+    "does not time out when all members leave at once, eagerGossip %s",
     async (eagerGossip) => {
       for (let seed = 1; seed <= 5; seed += 1) {
         await using network = createTestNetwork({ seed, latencyMs: 1 });
@@ -36,7 +36,7 @@ describe("a member of Serf", () => {
     },
   );
 
-  it("is told that its key is not set", async () => {
+  it("warns if encryptKey is explicitly undefined", async () => {
     using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
     await (await startSerf({ bind: "127.0.0.1:0", encryptKey: undefined as never })).close();
@@ -44,7 +44,7 @@ describe("a member of Serf", () => {
     expect(warned.mock.calls).toMatchObject([[expect.stringContaining("runs unencrypted"), {}]]);
   });
 
-  it("is told that a port belongs into bind", async () => {
+  it("suggests `bind` when given a `port` option", async () => {
     using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
     await (await startSerf({ bind: "127.0.0.1:0", port: 7001 } as StartSerfOptions)).close();

@@ -8,7 +8,7 @@ import { createTestNetwork } from "@x/serf/testing";
 const statusOf = (serf: RunningSerf, name: string): string | undefined =>
   serf.members.find((member) => member.name === name)?.status;
 
-it("tells a crash from a leave", async () => {
+it("distinguishes a crash from a leave", async () => {
   await using network = createTestNetwork();
   const [first, second] = await network.startCluster(["web-1", "web-2", "web-3"]);
 
@@ -19,7 +19,7 @@ it("tells a crash from a leave", async () => {
   expect([statusOf(first, "web-2"), statusOf(first, "web-3")]).toEqual(["left", "failed"]);
 });
 
-it("carries encrypted queries, and ends them by its own clock", async () => {
+it("carries encrypted queries, and times them out in virtual time", async () => {
   await using network = createTestNetwork();
   const encryptKey = Buffer.alloc(32, 1).toString("base64");
   const [first] = await network.startCluster(["web-1", "web-2", "web-3"], {
@@ -52,7 +52,7 @@ it("lets `retryJoin` find a member that starts later", async () => {
   expect(statusOf(early, "web-2")).toBe("alive");
 });
 
-it("makes room for events as its clock moves", async () => {
+it("drains the event rate limiter in virtual time", async () => {
   await using network = createTestNetwork();
   const [first] = await network.startCluster(["web-1", "web-2"]);
   for (let number = 0; first.hasRoomForEvent; number += 1) first.userEvent("fill", `${number}`);
@@ -91,7 +91,7 @@ it("lets a crashed member find its cluster again through a real snapshot file", 
   expect([statusOf(restarted, "web-1"), network.clock.nowMs()]).toEqual(["alive", 0]);
 });
 
-it("changes single tags, and refuses tags in place of a change", async () => {
+it("updateTags changes individual tags, and rejects a plain tags object", async () => {
   const [serf] = await createTestNetwork().startCluster(["web-1"], { tags: { a: "1", b: "2" } });
 
   await serf.updateTags({ set: { c: "3" }, deleted: ["a"] });

@@ -1,4 +1,4 @@
-/** These tests need a build: the thread runs the built code. */
+/** These tests need a build, because worker threads run the built code. */
 import { expect, it, vi } from "vitest";
 import { startSerf } from "@x/serf/node";
 import { startSerfThread } from "@x/serf/thread";
@@ -6,7 +6,7 @@ import { defineQuery } from "@x/serf/typed";
 
 const bind = "127.0.0.1:0";
 
-it("a member in a thread waits for its cluster, and is asked and asks directly", async () => {
+it("a member in a worker thread waits until it is ready, and sends and receives direct queries", async () => {
   const echo = defineQuery<string, string>("echo");
   await using plain = await startSerf({ name: "plain", bind });
   let tell = (_addresses: string[]): void => {};
@@ -27,7 +27,7 @@ it("a member in a thread waits for its cluster, and is asked and asks directly",
   expect(await echo.askMember(plain, "thread", "x".repeat(65_536))).toHaveLength(65_536);
 });
 
-it("a program that was blocked does not get the queries that have expired meanwhile", async () => {
+it("a blocked parent thread does not receive queries that expired in the meantime", async () => {
   const names: string[] = [];
   await using serf = await startSerfThread({
     name: "thread",
@@ -36,7 +36,7 @@ it("a program that was blocked does not get the queries that have expired meanwh
       void (event.kind === "query" && names.push(JSON.parse(JSON.stringify(event)).name)),
   });
 
-  // Each query tells the program more exactly how the two clocks differ.
+  // Warm up: each query improves the parent thread's estimate of the worker's clock offset.
   for (let count = 1; count <= 5; count += 1) {
     serf.query("prompt", "", { timeoutMs: 30_000 });
     await expect.poll(() => names.length, { timeout: 30_000, interval: 5 }).toBe(count);

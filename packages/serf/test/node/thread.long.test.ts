@@ -7,7 +7,7 @@ const bind = "127.0.0.1:0";
 
 afterEach(() => void vi.restoreAllMocks());
 
-it("survives a program that is blocked for 30 s, unless it has a limit", async () => {
+it("stays alive while the parent thread is blocked for 30 s, unless blockedLimitMs is set", async () => {
   const seen: SerfEvent[] = [];
   const namesAt = (kind: string): string[] =>
     seen.flatMap((event) =>
@@ -34,7 +34,7 @@ it("survives a program that is blocked for 30 s, unless it has a limit", async (
   expect(watcher.members.map(({ status }) => status)).toEqual(["alive", "alive", "alive"]);
 }, 120_000);
 
-it("tells its program of a lost name conflict", async () => {
+it("notifies the parent thread of a lost name conflict", async () => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
   await using first = await startSerf({ name: "web", bind, onReport: () => undefined });
   const join = `127.0.0.1:${first.localMember.endpoint.port}`;
@@ -48,7 +48,7 @@ it("tells its program of a lost name conflict", async () => {
   expect(warned.mock.calls).toMatchObject([[expect.any(String), { code: "NAME_CONFLICT" }]]);
 });
 
-it("keeps 32 MiB of events for a blocked program, and then says how many it has dropped", async () => {
+it("buffers 32 MiB of events for a blocked parent thread, and reports how many it dropped", async () => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
   await using serf = await startSerfThread({ bind, userEventSizeLimit: 9_216 });
   const payload = new Uint8Array(9_000);

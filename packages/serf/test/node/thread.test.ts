@@ -1,4 +1,4 @@
-/** These tests need a build: the thread runs the built code. */
+/** These tests need a build, because worker threads run the built code. */
 import { describe, expect, it, vi } from "vitest";
 import { payloadText, SerfError, type SerfEvent } from "@x/serf";
 import { startSerf, type QueryAnswer, type StartSerfOptions } from "@x/serf/node";
@@ -18,8 +18,8 @@ const answering = (text: string): Pick<StartSerfOptions, "onEvent"> => ({
   onEvent: (event) => event.kind === "query" && event.respond(`${text} ${payloadText(event)}`),
 });
 
-describe("a member in a thread", () => {
-  it("does all that one without a thread does", async () => {
+describe("a member in a worker thread", () => {
+  it("supports the same API as a member in the main thread", async () => {
     const keyring = (): Keyring => Keyring.create([], new Uint8Array(32).fill(1));
     await using plain = await startSerf({
       name: "plain",
@@ -70,7 +70,7 @@ describe("a member in a thread", () => {
     await expect(serf.setTags({})).rejects.toMatchObject({ code: "not-alive" });
   });
 
-  it("asks its program for the addresses of `retryJoin`, again after an error", async () => {
+  it("calls the `retryJoin` function in the parent thread, and retries after an error", async () => {
     await using seed = await startSerf({ name: "seed", bind });
     const retryJoin = vi
       .fn<() => Promise<string[]>>()
@@ -92,7 +92,7 @@ describe("a member in a thread", () => {
     expect(JSON.stringify(outcomes)).toContain("no list yet");
   });
 
-  it("throws the same errors, at the same moments", async () => {
+  it("throws and rejects with the same errors as a member in the main thread", async () => {
     const queries: SerfEvent[] = [];
     const more = {
       logger: { write: () => undefined },
@@ -118,7 +118,7 @@ describe("a member in a thread", () => {
     });
   });
 
-  it("fails to start for the same reasons, and for options that need the program's thread", async () => {
+  it("propagates startup errors, and rejects options that need the parent thread", async () => {
     await using taken = await startSerf({ bind });
     const address = `127.0.0.1:${taken.localMember.endpoint.port}`;
 

@@ -53,7 +53,7 @@ describe("a typed event", () => {
     ["an array that claims four billion items", Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff)],
     ["arrays within arrays", new Uint8Array(400).fill(0x91)],
     ["a value that `parse` refuses", Uint8Array.of(0xc3)],
-  ])("reports %s, and goes on", async (_, payload) => {
+  ])("reports %s as undecodable, and keeps receiving", async (_, payload) => {
     const count = defineEvent("count", { parse: parseNumber });
     const [serf] = await createTestNetwork().startCluster(["web-1"]);
     const problems: PayloadProblem[] = [];
@@ -67,7 +67,7 @@ describe("a typed event", () => {
     expect(problems).toMatchObject([{ kind: "undecodable", name: "count" }]);
   });
 
-  it("warns once of each kind of problem if the program does not take them", async () => {
+  it("warns once per kind of problem if there is no onProblem callback", async () => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
     const [serf] = await createTestNetwork().startCluster(["web-1"]);
     const received = defineEvent("count").receive(serf, { bufferLimit: 2 });
@@ -82,7 +82,7 @@ describe("a typed event", () => {
     ]);
   });
 
-  it("receives the deepest value that it sends", async () => {
+  it("round-trips a value at the maximum nesting depth", async () => {
     const [serf] = await createTestNetwork().startCluster(["web-1"]);
     const nested = (depth: number): unknown => (depth === 1 ? [] : [nested(depth - 1)]);
     const tree = defineEvent("tree");
@@ -95,7 +95,7 @@ describe("a typed event", () => {
     expect(await all(received)).toMatchObject([{ value: nested(31) }]);
   });
 
-  it("does not take an async condition of a test for true", async () => {
+  it("cannot be awaited with an async `until` condition", async () => {
     const condition = (async () => false) as unknown as () => boolean;
 
     await expect(createTestNetwork().until(condition)).rejects.toThrow("returned a promise");
@@ -113,7 +113,7 @@ describe("a typed event", () => {
     [{ at: new Date("soon") }, "value.at is an invalid Date"],
     [{ done() {} }, "value.done is a Function"],
     [runInNewContext("({ hosts: new Map() })"), "value.hosts is a Map"],
-  ])("refuses to send what would arrive as something else: %o", (value, message) => {
+  ])("rejects a value that would not round-trip: %o", (value, message) => {
     expect(() => defineEvent("state").send({ userEvent() {} }, value)).toThrow(message);
   });
 
@@ -137,7 +137,7 @@ describe("a typed event", () => {
 });
 
 describe("a typed query", () => {
-  it("brings the answers, and reports those that fail on either side", async () => {
+  it("yields the responses, and reports failures on either side", async () => {
     const double = defineQuery("double", { parseQuestion: parseNumber, parseAnswer: parseNumber });
     await using network = createTestNetwork();
     const [first, second, third] = await network.startCluster(NAMES);
@@ -157,7 +157,7 @@ describe("a typed query", () => {
     ]);
   });
 
-  it("says in plain words that an answer is too large", async () => {
+  it("reports an oversized response with a clear message", async () => {
     const dump = defineQuery<null, string>("dump");
     await using network = createTestNetwork();
     const [serf] = await network.startCluster(["web-1"]);
@@ -172,7 +172,7 @@ describe("a typed query", () => {
     expect(messages).toEqual(["response exceeds limit of 1024 bytes"]);
   });
 
-  it("runs at most 1,024 answers at a time", async () => {
+  it("runs at most 1,024 handlers concurrently", async () => {
     const slow = defineQuery<number, number>("slow");
     await using network = createTestNetwork();
     const [serf] = await network.startCluster(["web-1"]);
@@ -192,7 +192,7 @@ describe("a typed query", () => {
 });
 
 describe("payloadText", () => {
-  it("gives the text of anything with a payload, and names anything else", () => {
+  it("decodes bytes or an object with a payload, and rejects other values", () => {
     const payload = new TextEncoder().encode("größer");
 
     expect([payloadText({ payload }), payloadText(payload)]).toEqual(["größer", "größer"]);

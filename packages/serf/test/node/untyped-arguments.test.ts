@@ -1,10 +1,10 @@
-/** Calls as people write them in plain JavaScript, where no compiler tells them of a mistake. */
+/** Tests argument validation for JavaScript callers, whose mistakes no compiler catches. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SerfEvent } from "@x/serf";
 import { startSerf, type RunningSerf } from "@x/serf/node";
 import { until } from "@x/test-support";
 
-/** What plain JavaScript sees: anything may be given. */
+/** An untyped view of the API that accepts any arguments. */
 type Unchecked = Record<string, (...given: unknown[]) => unknown>;
 
 const events: SerfEvent[] = [];
@@ -35,7 +35,7 @@ describe("a member called from plain JavaScript", () => {
     await until(() => serf.members.length === 2);
   });
 
-  it("sends text as UTF-8, in events, queries and answers", async () => {
+  it("encodes strings as UTF-8 in events, queries and responses", async () => {
     serf.userEvent("deploy", "v1.2.3 ✓");
     const query = serf.query("load", "now?", { filterNodes: ["self"], timeoutMs: 60_000 });
     await until(() => events.some(({ kind }) => kind === "query"));
@@ -86,13 +86,13 @@ describe("a member called from plain JavaScript", () => {
     ["query", ["x", "y", { signal: 5 }], "signal must be an AbortSignal, got 5"],
     ["coordinate", [5], "name must be a string, got 5"],
     ["rtt", [undefined], "from must be a string, got undefined"],
-  ])("refuses a mistaken %s(%j)", async (call, given, message) => {
+  ])("rejects the invalid call %s(%j)", async (call, given, message) => {
     const unchecked = serf as unknown as Unchecked;
 
     await expect((async () => unchecked[call]?.(...given))()).rejects.toThrow(message);
   });
 
-  it("refuses a key that is no text", async () => {
+  it("rejects a key that is not a string", async () => {
     const unchecked = serf.keys as unknown as Unchecked;
 
     await expect((async () => unchecked["install"]?.(5))()).rejects.toThrow(
@@ -106,7 +106,7 @@ describe("a member called from plain JavaScript", () => {
     [{ disableCoordinates: "no" }, 'disableCoordinates must be true or false, got "no"'],
     [{ memberCoalesce: { quiescentPeriodMs: 1 } }, "coalescePeriodMs must be positive"],
     [{ onEvent: "log" }, 'onEvent must be a function, got "log"'],
-  ])("refuses to start with %j", async (options, message) => {
+  ])("rejects the start options %j", async (options, message) => {
     const start = startSerf as (options: unknown) => Promise<RunningSerf>;
 
     await expect(start({ bind: "127.0.0.1:0", ...options })).rejects.toThrow(message);

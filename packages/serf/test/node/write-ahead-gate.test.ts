@@ -5,7 +5,7 @@ import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryFilesystem } from "../support/memory-filesystem.ts";
 import { userEvent } from "../support/members.ts";
 
-/** A file whose writes end when told to. */
+/** A fake snapshot whose writes complete only when the test calls `endWrite`. */
 class SlowRecord {
   isSettled = false;
   readonly #writes: (() => void)[] = [];
@@ -25,7 +25,7 @@ class SlowRecord {
   }
 }
 
-describe("DeliveryGate", () => {
+describe("WriteAheadGate", () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
@@ -41,7 +41,7 @@ describe("DeliveryGate", () => {
     expect(record.writeCount).toBe(0);
   });
 
-  it("holds an event until the write that covers it has ended, one write for all that came meanwhile", async () => {
+  it("holds each event until it is written, and batches the events that arrive during a write", async () => {
     const record = new SlowRecord();
     const heard: number[] = [];
     const gate = new WriteAheadGate<number>({ record, deliver: (event) => heard.push(event) });
@@ -61,7 +61,7 @@ describe("DeliveryGate", () => {
     expect(record.writeCount).toBe(3);
   });
 
-  it("waits a second for a file that hangs, says so, and then holds nothing until it is back", async () => {
+  it("reports a write that stalls for a second, and bypasses the file until it recovers", async () => {
     const record = new SlowRecord();
     const heard: number[] = [];
     const reasons: string[] = [];
@@ -129,8 +129,8 @@ describe("DeliveryGate", () => {
   });
 });
 
-describe("a snapshot that events wait for", () => {
-  it("has the line in the file before the event is heard, without waiting for its timer", async () => {
+describe("a snapshot behind a write-ahead gate", () => {
+  it("writes the line before the event is delivered, without waiting for the flush timer", async () => {
     const disk = new MemoryFilesystem();
     const clock = new ManualClock();
     const file = await openSnapshot({ path: "/snap", filesystem: disk, clock });
@@ -151,7 +151,7 @@ describe("a snapshot that events wait for", () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it("delivers all the same when the disk is full", async () => {
+  it("does not block delivery when the disk is full", async () => {
     const disk = new MemoryFilesystem();
     const kinds: string[] = [];
     const file = await openSnapshot({

@@ -1,4 +1,4 @@
-/** A direct query runs once, whenever a copy of it comes. */
+/** Tests that a direct query runs at most once, however late a duplicate arrives. */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
 import { DIRECT_FLAGS } from "../../src/queries/direct-query.ts";
@@ -9,7 +9,7 @@ import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 class Receiver extends SerfParts {
-  /** Copies of the calls with these numbers arrive. Number 0 stands for a call without one. */
+  /** Receives a direct query for each sequence number. Use 0 for a query without a number. */
   hear(numbers: readonly number[], run = 7, lamportTime = 1n): this {
     for (const number of numbers) {
       this.receive({
@@ -37,7 +37,7 @@ class Receiver extends SerfParts {
 }
 
 describe("a direct query", () => {
-  it("runs once, also if calls overtake each other and copies come hours later", () => {
+  it("runs once despite reordering and duplicates that arrive hours later", () => {
     const receiver = new Receiver().hear([3, 1, 3]).advance(REORDER_WINDOW_MS).hear([9, 2, 1]);
 
     receiver.advance(10_000_000).hear([10, 1, 2, 3, 9, 10]).hear([1], 8);
@@ -45,7 +45,7 @@ describe("a direct query", () => {
     expect(receiver.ran).toBe("3,1,9,2,10,1");
   });
 
-  it("is refused behind a number that was forgotten, by age or at the limit", () => {
+  it("is rejected if its sequence number is below an expired or evicted number", () => {
     const old = new Receiver()
       .hear([5])
       .advance(REORDER_WINDOW_MS + 1)
@@ -55,7 +55,7 @@ describe("a direct query", () => {
     expect([old.ran, full.ran]).toEqual(["5,7,6", "5,7,8,6"]);
   });
 
-  it("of an unknown asker is as soon too old as a gossiped one", () => {
+  it("from an unknown sender has the same age limit as a gossiped query", () => {
     const receiver = new Receiver().hear([1]);
     receiver.context.witness("query", 600n);
 
@@ -65,7 +65,7 @@ describe("a direct query", () => {
     expect(receiver.reported("message-outdated")).toMatchObject([{ name: "3" }]);
   });
 
-  it("is too old if its asker may have been forgotten among too many", () => {
+  it("is rejected as too old if its sender's session may have been evicted", () => {
     const receiver = new Receiver().hear([1]);
     receiver.context.witness("query", 4n);
     receiver.hear([2], 7, 5n);
@@ -84,13 +84,13 @@ describe("a direct query", () => {
     expect(start(snapshot.recover()).hear([1, 2, 3]).ran).toBe("3");
   });
 
-  it("without a number, from an earlier release, is remembered until shortly after its timeout", () => {
+  it("from an earlier release, without a sequence number, is deduplicated until just after its timeout", () => {
     const receiver = new Receiver().hear([0, 0]).advance(3_000).hear([0]);
 
     expect([receiver.ran, receiver.advance(1).hear([0]).ran]).toEqual(["0", "0,0"]);
   });
 
-  it("is not repeated after its end, also if the connection for a repeat opens only then", () => {
+  it("is not retransmitted over a connection that opens after the query has ended", () => {
     const received: number[] = [];
     const cluster = new Cluster({
       seed: 1,

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { QueryParameters } from "../../src/queries/query-parameters.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-describe("a query that names a few members", () => {
-  it("goes to them alone, in one datagram each, and is not gossiped", () => {
+describe("a query filtered to a few member names", () => {
+  it("is sent directly to each target in one datagram, and is not gossiped", () => {
     const parts = new SerfParts().joined("bar").joined("baz").joined("bystander");
 
     parts.queries.ask("load", undefined, { filterNodes: ["bar", "baz", "bar"] }, {}, 0);
@@ -16,7 +16,7 @@ describe("a query that names a few members", () => {
     ["a member that the asker does not know", { filterNodes: ["bar", "unknown"] }],
     ["a member that has failed for the asker", { filterNodes: ["gone"] }],
     ["relays", { filterNodes: ["bar"], relayFactor: 1 }],
-  ])("is gossiped if it names %s", (_, parameters) => {
+  ])("is gossiped if it involves %s", (_, parameters) => {
     const parts = new SerfParts().joined("bar").joined("gone").departed("gone");
 
     parts.queries.ask("load", undefined, parameters, {}, 0);
@@ -24,7 +24,7 @@ describe("a query that names a few members", () => {
     expect(parts.packet()).toMatchObject([{ kind: "query" }]);
   });
 
-  it("ends when its member has failed, long before its deadline", () => {
+  it("ends early when its target fails", () => {
     const parts = new SerfParts().joined("bar");
     let isEnded = false;
     const listener = { handleEnd: () => (isEnded = true) };
@@ -35,7 +35,7 @@ describe("a query that names a few members", () => {
     expect(isEnded).toBe(true);
   });
 
-  it("follows the clock of a member of the reference, by a few steps in a minute", () => {
+  it("to a HashiCorp Serf member advances the query clock only a few times per minute", () => {
     const parts = new SerfParts().joined("bar");
     const before = parts.context.clocks.query.time;
 

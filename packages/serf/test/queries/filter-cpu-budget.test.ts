@@ -4,7 +4,7 @@ import { QueryFlag, type QueryMessage } from "../../src/wire/message.ts";
 import { encodeTags } from "../../src/wire/tag-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** Every expression here matches an empty tag. */
+/** Builds a query with a tag filter. The tests pass expressions that match an empty tag. */
 function query(id: number, expression: string, flags = 0): QueryMessage {
   return {
     kind: "query",
@@ -34,8 +34,8 @@ function flooded(): SerfParts {
   return member;
 }
 
-describe("the budget for the filters of all queries", () => {
-  it("allows only a few expensive ones at once, and says that others got no answer", () => {
+describe("the CPU budget for incoming query filters", () => {
+  it("allows only a few expensive filters in a burst, and reports the ignored queries", () => {
     const member = flooded();
 
     expect(answeredIds(member).length).toBeGreaterThan(0);
@@ -49,14 +49,14 @@ describe("the budget for the filters of all queries", () => {
     expect(answeredIds(member).slice(-2)).toEqual([1_000, 1_001]);
   });
 
-  it("answers the same filter at any rate", () => {
+  it("does not limit repeats of the same filter", () => {
     const member = new SerfParts().joined("bar");
     for (let id = 0; id < 300; id += 1) member.receive(query(id, expensive(0)));
 
     expect(answeredIds(member)).toHaveLength(300);
   });
 
-  it("answers once when the asker asks again later", () => {
+  it("lets an ignored query run once when it is retransmitted later", () => {
     const member = flooded();
     const again = query(99, expensive(99), QueryFlag.noBroadcast);
 
@@ -67,7 +67,7 @@ describe("the budget for the filters of all queries", () => {
   });
 });
 
-describe("the budget for finding the members that should answer", () => {
+describe("the CPU budget for computing the expected responders", () => {
   const expected = (member: SerfParts, role: string): readonly string[] =>
     member.queries.ask("load", undefined, { filterTags: { role } }, {}, member.nowMs).expected;
   const cluster = (role: (index: number) => string): SerfParts => {
@@ -84,7 +84,7 @@ describe("the budget for finding the members that should answer", () => {
     expect(expected(member, String.raw`^ip-10-0-1-\d*7\.`)).toHaveLength(50);
   });
 
-  it("gives up and says so when members have long values and the filter is large", () => {
+  it("is reported as exceeded for a large filter and long tag values", () => {
     const member = cluster((index) => String(index).padEnd(480, "x"));
 
     expect(expected(member, "y{400}|x")).toEqual([]);

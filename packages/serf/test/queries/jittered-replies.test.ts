@@ -10,7 +10,7 @@ import { SerfParts } from "../support/serf-parts.ts";
 const ASKER = swimMember("asker");
 const AGAIN = QueryFlag.ack | QueryFlag.noBroadcast;
 
-/** A member that always draws nearly the longest wait. */
+/** Creates a member of a `count`-member cluster that always picks almost the maximum jitter. */
 function memberAmong(count: number): SerfParts {
   const member = new SerfParts({ environment: { random: () => 0.999 } }).joined("asker");
   for (let number = 2; number < count; number += 1) member.joined(`web-${number}`);
@@ -41,7 +41,7 @@ function respond(member: SerfParts): void {
   event.respond("0.42");
 }
 
-/** What has left since the last call. */
+/** Lists the replies sent since the last call. */
 function sentBy({ swim }: SerfParts): string[] {
   return swim.sent.splice(0).map(({ isReliable, payload }) => {
     const message = decodeSerfMessage(payload);
@@ -51,7 +51,7 @@ function sentBy({ swim }: SerfParts): string[] {
 }
 
 describe("replies to a query that many members get", () => {
-  it("wait for up to 0.2 ms for each member, and the ack goes first", () => {
+  it("are jittered by up to 0.2 ms per member, with the ack first", () => {
     const member = memberAmong(1_000).receive(query());
     respond(member);
 
@@ -59,7 +59,7 @@ describe("replies to a query that many members get", () => {
     expect(sentBy(member.advance(10))).toEqual(["ack", "answer"]);
   });
 
-  it("wait even if the handler was slow, since all handlers may be equally slow", () => {
+  it("are jittered even after a slow handler, since all handlers may be equally slow", () => {
     const member = memberAmong(1_000).receive(query()).advance(3_000);
     sentBy(member);
 
@@ -69,14 +69,14 @@ describe("replies to a query that many members get", () => {
     expect(sentBy(member.advance(200))).toEqual(["answer"]);
   });
 
-  it("wait longer if relays multiply them", () => {
+  it("are jittered more with a relay factor", () => {
     const member = memberAmong(1_000).receive(query({ relayFactor: 2 }));
 
     expect(sentBy(member.advance(590))).toEqual([]);
     expect(sentBy(member.advance(10))).not.toEqual([]);
   });
 
-  it("leave well before a short timeout", () => {
+  it("are sent well before a short timeout", () => {
     const member = memberAmong(1_000).receive(query({ timeoutNs: 100_000_000n }));
     expect(sentBy(member.advance(25))).toEqual(["ack"]);
 
@@ -85,18 +85,21 @@ describe("replies to a query that many members get", () => {
     expect(sentBy(member.advance(3))).toEqual(["answer"]);
   });
 
-  it.each(["leaving", "shutdown"] as const)("leave at once when the member is %s", (state) => {
-    const member = memberAmong(1_000).receive(query());
+  it.each(["leaving", "shutdown"] as const)(
+    "are sent immediately when the member is %s",
+    (state) => {
+      const member = memberAmong(1_000).receive(query());
 
-    member.context.state = state;
-    expect(sentBy(member)).toEqual(["ack"]);
-    respond(member);
+      member.context.state = state;
+      expect(sentBy(member)).toEqual(["ack"]);
+      respond(member);
 
-    expect(sentBy(member)).toEqual(["answer"]);
-    expect(sentBy(member.advance(1_000))).toEqual([]);
-  });
+      expect(sentBy(member)).toEqual(["answer"]);
+      expect(sentBy(member.advance(1_000))).toEqual([]);
+    },
+  );
 
-  it("leave at once when too many wait", () => {
+  it("are sent immediately when the jitter queue is full", () => {
     const member = memberAmong(100);
 
     for (let id = 0; id <= JITTERED_REPLY_LIMIT; id += 1) member.receive(query({ id }));
@@ -106,7 +109,7 @@ describe("replies to a query that many members get", () => {
   });
 });
 
-describe("replies do not wait", () => {
+describe("replies are not jittered", () => {
   it("in a small cluster", () => {
     expect(sentBy(memberAmong(64).receive(query()))).toEqual(["ack"]);
   });
@@ -120,7 +123,7 @@ describe("replies do not wait", () => {
   });
 });
 
-describe("asking again", () => {
+describe("a query retransmission", () => {
   function repeatAfter(flags: number): readonly string[][] {
     const member = memberAmong(1_000).receive(query()).advance(4_000);
     sentBy(member);
@@ -128,16 +131,16 @@ describe("asking again", () => {
     return [sentBy(member), sentBy(member.advance(200))];
   }
 
-  it("brings the answer of one of a few at once, by TCP too", () => {
+  it("to a few members gets an immediate reply over UDP and TCP", () => {
     expect(repeatAfter(AGAIN)).toEqual([["ack", "ack by TCP"], []]);
   });
 
-  it("brings the answer of one of many after a wait, and by TCP only the last time", () => {
+  it("to many members gets a jittered reply, with a TCP copy only in the last round", () => {
     expect(repeatAfter(AGAIN | QueryFlag.askedMany | QueryFlag.notLast)).toEqual([[], ["ack"]]);
     expect(repeatAfter(AGAIN | QueryFlag.askedMany)).toEqual([[], ["ack", "ack by TCP"]]);
   });
 
-  it("reaches a quarter of a large cluster each time, and says which time is the last", () => {
+  it("targets a quarter of a large cluster per round, and flags the last round", () => {
     const asker = memberAmong(1_024);
     asker.queries.ask("load", undefined, { ack: true, timeoutMs: 10_000 }, {}, asker.nowMs);
 

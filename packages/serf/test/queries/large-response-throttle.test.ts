@@ -1,4 +1,7 @@
-/** A short query must not bring megabytes, but honest readers get their answers. */
+/**
+ * Tests the rate limit on large responses, which must prevent traffic amplification without
+ * starving legitimate requesters.
+ */
 import { describe, expect, it } from "vitest";
 import { BYTES_PER_SECOND, MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";
 import { DIRECT_FLAGS } from "../../src/queries/direct-query.ts";
@@ -12,7 +15,7 @@ import { SerfParts } from "../support/serf-parts.ts";
 const ANSWER = new Uint8Array(60_000);
 
 class Answerer extends SerfParts {
-  /** Asks, and answers the query if it is new. */
+  /** Receives a query, and sends a large response unless the query is a duplicate. */
   ask(sourceNode: string, id: number, { name = "serf.document", seconds = 30n } = {}): this {
     const { addressBytes: address, endpoint } = swimMember(sourceNode);
     const asker = { sourceNode, address, port: endpoint.port };
@@ -36,7 +39,7 @@ class Answerer extends SerfParts {
     return this.settle();
   }
 
-  /** Who has got an answer since the last look. */
+  /** Lists the recipients of the responses sent since the last call. */
   takeServed(): readonly (string | undefined)[] {
     return this.swim.sent.splice(0).map(({ recipient }) => recipient.name);
   }
@@ -49,8 +52,8 @@ function readers(count: number): { member: Answerer; names: readonly string[] } 
   return { member, names };
 }
 
-describe("a long answer", () => {
-  it("goes to no stranger and no failed member, but to one that asks again when it is alive", () => {
+describe("a large response", () => {
+  it("is withheld from unknown and failed members, but sent on a retry once the member is alive", () => {
     const member = new Answerer().joined("failed").departed("failed");
     for (let copy = 0; copy < 9; copy += 1) member.ask("stranger", 1).ask("failed", 1);
     expect(member.advance(1_000).takeServed()).toEqual([]);
@@ -60,7 +63,7 @@ describe("a long answer", () => {
     expect(member.takeServed()).toEqual(["failed"]);
   });
 
-  it("stays within the budget of a member that floods, and another one does not wait for that", () => {
+  it("is rate-limited per requester, so a flood does not delay other members", () => {
     const member = new Answerer().joined("flood").joined("honest");
     for (let id = 0; id < 2_000; id += 1) member.advance(5).ask("flood", id);
 
@@ -71,7 +74,7 @@ describe("a long answer", () => {
     expect(member.advance(30_000).takeServed().length).toBeLessThanOrEqual(WAITING_RESPONSE_LIMIT);
   });
 
-  it("reaches each of 500 readers once, in its turn, however often they ask", () => {
+  it("reaches each of 500 requesters once and in order, despite retries", () => {
     const { member, names } = readers(500);
     for (const name of names) member.ask(name, 1);
     const first = member.advance(1_000).takeServed();
@@ -82,7 +85,7 @@ describe("a long answer", () => {
     expect([...first, ...member.takeServed()]).toEqual(names);
   });
 
-  it("is refused when 32 MiB wait, and dropped at its deadline", () => {
+  it("is rejected when 32 MiB are queued, and dropped at its deadline", () => {
     const { member, names } = readers(700);
     for (const name of names) member.ask(name, 1, { seconds: 1n });
 
@@ -95,7 +98,7 @@ describe("a long answer", () => {
     expect(bytes / BYTES_PER_SECOND).toBeCloseTo(1.2, 1);
   });
 
-  it("of a program's own handler is not slowed", () => {
+  it("from an application's handler is not throttled", () => {
     const member = new Answerer().joined("cache");
 
     for (let id = 0; id < 200; id += 1) member.ask("cache", id, { name: "get" });

@@ -11,7 +11,7 @@ const HIGHER_STILL = new Uint8Array([16, 0, 0, 1]);
 const LOWER = new Uint8Array([9, 0, 0, 1]);
 const NO_ADDRESS = new Uint8Array([1, 2, 3, 4, 5]);
 
-/** A vote for an address, and for a port unless it is the usual one. */
+/** A vote for an address, with an optional non-default port. `undefined` abstains. */
 type Ballot =
   | Uint8Array
   | undefined
@@ -35,12 +35,12 @@ class Vote {
     return this;
   }
 
-  /** Votes of `a`, `b`, … in order; `undefined` = does not know the name. */
+  /** Casts votes from `a`, `b` and so on. `undefined` means the voter does not know the name. */
   cast(...ballots: readonly Ballot[]): this {
     return this.castBy("abcde", ballots);
   }
 
-  /** @param voters - one letter each. */
+  /** @param voters - the voters' single-letter names, concatenated. */
   castBy(voters: string, ballots: readonly Ballot[]): this {
     const query = this.parts.packet().find(({ kind }) => kind === "query");
     if (query?.kind !== "query") throw new Error("no vote is under way");
@@ -108,7 +108,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(new Vote().notice().cast(...votes).lostCount).toBe(lost);
   });
 
-  it("holds one vote at a time, however many notices come", () => {
+  it("runs one vote at a time despite repeated conflict notifications", () => {
     const vote = new Vote().notice().notice().notice();
     expect(vote.parts.queries.outstandingCount).toBe(1);
 
@@ -140,7 +140,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.lostCount).toBe(1);
   });
 
-  it("asks for no vote while the rival is silent, unless the others keep listing it for minutes", () => {
+  it("starts no vote against an unreachable rival until the conflict has lasted for minutes", () => {
     const vote = new Vote();
     vote.parts.swim.answersPings = false;
 
@@ -162,7 +162,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     [300_000, { probeIntervalMs: 2_000 }],
     [300_000, { suspicionMultiplier: 8 }],
     [750_000, { profile: "wan", probeIntervalMs: 1_000 }],
-  ] as const)("waits %i ms for a silent rival with %j", (waitMs, timing) => {
+  ] as const)("waits %i ms for an unreachable rival with %j", (waitMs, timing) => {
     const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
     const vote = new Vote({ options: { swim: { advertiseEndpoint, ...timing } } });
     vote.parts.swim.answersPings = false;
@@ -178,7 +178,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     { answers: [false, false, false], isShutDown: false, conflictCount: 0 },
     { answers: [true], isShutDown: true, conflictCount: 0 },
     { answers: [true], isShutDown: false, conflictCount: 1 },
-  ])("pings its rival up to three times, however many notices come: %j", (row) => {
+  ])("pings its rival at most three times despite repeated conflict notifications: %j", (row) => {
     const vote = new Vote();
     const pings: Parameters<typeof vote.parts.swim.ping>[2][] = [];
     vote.parts.swim.ping = (_rival, _nowMs, settled) => void pings.push(settled);
@@ -192,7 +192,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.parts.settle().reported("name-conflict")).toHaveLength(row.conflictCount);
   });
 
-  it("pings nobody for a conflict on which it holds no vote", () => {
+  it("reports a conflict without pinging if no vote will be held", () => {
     const [other, off, ended] = [
       new Vote(),
       new Vote({ options: { resolveNameConflicts: false } }),
@@ -213,7 +213,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.notice().cast(HIGHER).lostCount).toBe(1);
   });
 
-  it("does not hide errors from other code", () => {
+  it("propagates unrelated errors", () => {
     const random = (): number => {
       throw new TypeError("no chance");
     };
@@ -221,7 +221,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(() => new Vote({ environment: { random } }).notice()).toThrow("no chance");
   });
 
-  it("only reports a conflict about somebody else's name, or if resolution is off", () => {
+  it("reports without voting if the conflict is about another name or resolution is disabled", () => {
     const vote = new Vote().notice("bar");
     const off = new Vote({ options: { resolveNameConflicts: false } }).notice();
 
@@ -235,7 +235,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     ]);
   });
 
-  it("ignores answers that are not votes", () => {
+  it("ignores responses that are not votes", () => {
     const vote = new Vote().notice();
     const query = vote.parts.packet().find(({ kind }) => kind === "query");
     if (query?.kind !== "query") throw new Error("no vote is under way");
@@ -249,7 +249,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.parts.reported("name-conflict-voted")).toMatchObject([{ voteCount: 0 }]);
   });
 
-  it("answers about others what it knows, and about its own name nothing", () => {
+  it("responds to conflict queries about other names, but not about its own name", () => {
     const parts = new SerfParts().joined("bar");
     const ask = (id: number, disputed: string): void => {
       parts.receive({

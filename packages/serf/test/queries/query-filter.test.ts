@@ -10,17 +10,17 @@ const vectors = readVectors("serf-decode.json").filter(({ op }) => op === "shoul
 const tagFilter = (tag: string, expression: string): Uint8Array =>
   encodeFilter({ kind: "tag", tag, expression });
 
-/** By a member that has heard no query before. */
+/** Evaluates filters with a new matcher, whose cache is empty. */
 const matchesFilters: QueryFilterMatcher["matches"] = (...query) =>
   new QueryFilterMatcher().matches(...query);
 
-describe("QueryFilterMatcher, of the first query", () => {
-  it("is compared with all 16 decisions recorded from the reference", () => {
+describe("QueryFilterMatcher, with an empty cache", () => {
+  it("is compared with all 16 decisions recorded from HashiCorp Serf", () => {
     expect(vectors).toHaveLength(16);
   });
 
   it.each(vectors.map((vector) => [vector.name, vector] as const))(
-    "%s is decided as the reference decides it",
+    "%s gives the same result as in HashiCorp Serf",
     (_name, { input, output }) => {
       const tags = (input["tags"] ?? {}) as Readonly<Record<string, string>>;
       const filters = (input["filters"] as readonly string[] | null)?.map(fromHex);
@@ -29,21 +29,21 @@ describe("QueryFilterMatcher, of the first query", () => {
     },
   );
 
-  it("treats an empty filter as one that cannot be read (§20 item 19)", () => {
+  it("treats an empty filter as malformed (§20 item 19)", () => {
     expect(matchesFilters([new Uint8Array()], "a", {})).toBe(false);
   });
 
-  it("does not find tags that every object seems to have", () => {
+  it("does not treat Object.prototype properties as tags", () => {
     expect(matchesFilters([tagFilter("constructor", ".")], "a", {})).toBe(false);
     expect(matchesFilters([tagFilter("__proto__", ".")], "a", {})).toBe(false);
   });
 
-  it("takes a tag that is not there for an empty one", () => {
+  it("treats a missing tag as an empty string", () => {
     expect(matchesFilters([tagFilter("none", "^$")], "a", {})).toBe(true);
     expect(matchesFilters([tagFilter("none", ".")], "a", {})).toBe(false);
   });
 
-  it("does not treat errors of other code as an invalid filter", () => {
+  it("propagates unrelated errors", () => {
     const tags = Object.defineProperty({}, "role", {
       get: () => {
         throw new TypeError("no tags");
@@ -53,7 +53,7 @@ describe("QueryFilterMatcher, of the first query", () => {
     expect(() => matchesFilters([tagFilter("role", ".")], "a", tags)).toThrow("no tags");
   });
 
-  it("does exactly the work it may, and none beyond", () => {
+  it("enforces the work limit exactly", () => {
     const { compileCost, programSize } = compileRe2("^ab+$", { bytesLimit: 64, costLimit: 1e6 });
     const work = compileCost * 100 + programSize * 4;
     const matches = (limit: number): boolean =>
@@ -76,7 +76,7 @@ describe("QueryFilterMatcher, of the first query", () => {
     expect(matchesFilters(filters, "\ufffd", {})).toBe(false);
   });
 
-  it("passes what the asker's own options name", () => {
+  it("requires the node filter and all tag filters to match", () => {
     const filters = encodeFilters({ nodes: ["a", "b"], tags: { role: "^web", dc: "east|west" } });
 
     expect(matchesFilters(filters, "a", { role: "web1", dc: "far-east" })).toBe(true);
@@ -91,7 +91,7 @@ describe("QueryFilterMatcher, of the first query", () => {
     [new Uint8Array([0, 0xc1]), /^failed to decode filterNodeType: ./],
     [new Uint8Array([1, 0xc1]), /^failed to decode filterTagType: ./],
     [tagFilter("role", "we(b"), /^failed to compile filter regex \(we\(b\): ./],
-  ])("says why a filter cannot be applied, as the reference does: %j", (filter, text) => {
+  ])("reports an invalid filter with HashiCorp Serf's message: %j", (filter, text) => {
     const problems: string[] = [];
 
     matchesFilters([filter], "a", { role: "web" }, (problem) => problems.push(problem));
@@ -125,7 +125,7 @@ describe("QueryFilterMatcher, of the first query", () => {
 describe("QueryFilterMatcher", () => {
   const longest = "a".repeat(512);
 
-  it("keeps compiled expressions up to the limit, the most recent ones", () => {
+  it("limits the cache of compiled expressions", () => {
     const matcher = new QueryFilterMatcher({ cachedExpressions: 2 });
     for (const expression of ["a", "b", "c", "a", "d"]) {
       matcher.matches([tagFilter("tag", expression)], "m", { tag: "abcd" });
@@ -134,7 +134,7 @@ describe("QueryFilterMatcher", () => {
     expect(matcher.cachedCount).toBe(2);
   });
 
-  it("pays for estimating, compiling and matching, but not twice, nor for a plain text", () => {
+  it("charges for estimating, compiling and matching, except for cached results and literals", () => {
     const { compileCost, programSize } = compileRe2("^ab+$", { bytesLimit: 64, costLimit: 1e6 });
     const matcher = new QueryFilterMatcher();
     const paid = (pattern: string, tag: string): number[] => {
@@ -152,19 +152,19 @@ describe("QueryFilterMatcher", () => {
 
     expect(paid("^ab+$", "abb")).toEqual([...compiling, 3 * programSize]);
     expect([paid("^ab+$", "abb"), paid("web", "web")]).toEqual([[], []]);
-    // After 4,096 characters the expression is compiled again.
+    // The matcher recompiles an expression after it has processed 4,096 characters.
     expect(paid("^ab+$", "b".repeat(4_093))).toEqual([4_093 * programSize]);
     expect(paid("^ab+$", "abb")).toEqual([...compiling, 3 * programSize]);
   });
 
-  it("keeps nothing of expressions that do not compile", () => {
+  it("does not cache invalid expressions", () => {
     const matcher = new QueryFilterMatcher();
 
     expect(matcher.matches([tagFilter("tag", "(")], "m", {})).toBe(false);
     expect(matcher.cachedCount).toBe(0);
   });
 
-  it("goes on answering long after a cached expression was retired", () => {
+  it("keeps matching after a cached expression has been recompiled", () => {
     const matcher = new QueryFilterMatcher();
     const filters = [tagFilter("tag", "^a+$")];
 
@@ -174,7 +174,7 @@ describe("QueryFilterMatcher", () => {
     expect(matcher.cachedCount).toBe(1);
   });
 
-  it("does an expression up to the length limit, and not one byte more", () => {
+  it("limits the expression length in bytes", () => {
     const matcher = new QueryFilterMatcher({ expressionBytes: 4 });
 
     expect(matcher.matches([tagFilter("tag", "aaaa")], "m", { tag: "aaaa" })).toBe(true);
@@ -183,7 +183,7 @@ describe("QueryFilterMatcher", () => {
     expect(matcher.matches([tagFilter("tag", "aaaé")], "m", { tag: "aaaé" })).toBe(false);
   });
 
-  it("compiles nothing that would take long, and decides alike with and without memory", () => {
+  it("rejects expensive expressions, whether or not they are cached", () => {
     const matcher = new QueryFilterMatcher();
     const dear = tagFilter("tag", "a{1000}b{1000}c{1000}".repeat(40));
     const heavy = ["a{700}", "b{700}", "c{700}", "d{700}"].map((each) =>

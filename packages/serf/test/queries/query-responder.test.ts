@@ -35,7 +35,7 @@ function delivered(from: SerfParts): QueryEvent {
 }
 
 describe("QueryResponder, receiving (Serf specification §10.2)", () => {
-  it("delivers a query once, passes it on, and witnesses its time", () => {
+  it("delivers a query once, rebroadcasts it, and witnesses its Lamport time", () => {
     const member = parts().receive(query()).receive(query());
 
     expect(member.events).toMatchObject([
@@ -45,7 +45,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     expect(member.context.clocks.query.time).toBe(8n);
   });
 
-  it("delivers different numbers of one time", () => {
+  it("delivers queries with the same Lamport time and different IDs", () => {
     expect(
       parts()
         .receive(query())
@@ -53,7 +53,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     ).toHaveLength(2);
   });
 
-  it("drops what is older than the buffer or than the minimum", () => {
+  it("drops queries older than the buffer or the minimum time", () => {
     const member = parts({ options: { queryBufferSlots: 8 } });
     member.responder.raiseMinimumTime(95n);
     member.receive(query({ lamportTime: 100n }));
@@ -90,7 +90,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     ]);
   });
 
-  it("does not pass on what must not be passed on", () => {
+  it("does not rebroadcast a query with the no-broadcast flag", () => {
     const member = parts().receive(query({ flags: QueryFlag.noBroadcast }));
 
     expect(member.events).toHaveLength(1);
@@ -106,7 +106,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     [{ tags: { absent: "." } }, 0],
     [{ tags: { role: "(" } }, 0],
     [{ nodes: ["self"], tags: { role: "b$" } }, 1],
-  ])("applies the filters %o, and passes the query on in any case", (filters, deliveries) => {
+  ])("applies the filters %o, and rebroadcasts the query regardless", (filters, deliveries) => {
     const member = parts({ options: { tags: { role: "web" } } });
 
     member.receive(query({ filters: encodeFilters(filters), flags: QueryFlag.ack }));
@@ -116,7 +116,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     expect(member.takeSent()).toHaveLength(deliveries);
   });
 
-  it("takes an empty filter for malformed: not delivered, still passed on", () => {
+  it("rebroadcasts a query with an empty filter, but does not deliver it", () => {
     const member = parts().receive(query({ filters: [new Uint8Array(0)] }));
 
     expect(member.events).toEqual([]);
@@ -141,7 +141,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     ]);
   });
 
-  it("survives a query that names no address", () => {
+  it("survives a query without a reply address", () => {
     const member = parts().receive(query({ flags: QueryFlag.ack, address: undefined }));
 
     delivered(member).respond(new Uint8Array([1]));
@@ -151,8 +151,8 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
   });
 });
 
-describe("QueryResponder, answering (Serf specification §10.3)", () => {
-  it("answers the asker by name", () => {
+describe("QueryResponder, responding (Serf specification §10.3)", () => {
+  it("addresses the response to the requester by name", () => {
     const member = parts().receive(query());
 
     delivered(member).respond(new Uint8Array([1, 2]));
@@ -162,7 +162,7 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
     ]);
   });
 
-  it("takes one answer, of at most the limit, before the deadline, or says why not in the reference's words (RPC specification §5.1)", () => {
+  it("rejects oversized, repeated and late responses with HashiCorp Serf's messages (RPC specification §5.1)", () => {
     const member = parts().receive(query());
     const event = delivered(member);
 
@@ -179,7 +179,7 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
     );
   });
 
-  it("sends what exceeds a datagram over a stream", () => {
+  it("sends a response over TCP if it does not fit in a datagram", () => {
     const member = parts({ options: { queryResponseSizeLimit: 8_192 } }).receive(query());
 
     delivered(member).respond(new Uint8Array(5_000));
@@ -187,7 +187,7 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
     expect(member.swim.sent.map(({ isReliable }) => isReliable)).toEqual([true]);
   });
 
-  it("answers again when asked again directly, but not for ever and not before there is something", () => {
+  it("resends its replies for at most three direct retransmissions", () => {
     const again = query({ flags: QueryFlag.ack | QueryFlag.noBroadcast });
     const member = parts().receive(query({ flags: QueryFlag.ack }));
     delivered(member).respond(new Uint8Array([5]));
@@ -195,12 +195,12 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
 
     const repeats = Array.from({ length: 5 }, () => member.receive(again).takeSent().length);
 
-    // The ack and the answer, each as a datagram and over a stream.
+    // Each resend is four messages: the ack and the response, over both UDP and TCP.
     expect(repeats).toEqual([4, 4, 4, 0, 0]);
     expect(member.events).toHaveLength(1);
   });
 
-  it("does not answer again what comes by gossip, nor after the deadline", () => {
+  it("does not resend replies for a gossiped duplicate or after the deadline", () => {
     const member = parts().receive(query({ flags: QueryFlag.ack }));
     member.takeSent();
 
@@ -210,7 +210,7 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
     expect(member.takeSent()).toEqual([]);
   });
 
-  it("repeats to the first asker only, whoever claims to ask again", () => {
+  it("resends replies only to the original requester", () => {
     const member = parts().receive(query({ flags: QueryFlag.ack }));
     member.takeSent();
 
@@ -225,7 +225,7 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
     expect(new Set(member.takeSent().map(({ to }) => to))).toEqual(new Set(["asker"]));
   });
 
-  it("keeps no more answers than the limit", () => {
+  it("limits the number of cached replies", () => {
     const member = parts({ options: { recentAnswerLimit: 2 } });
     const ask = (id: number, flags: number): SerfParts => member.receive(query({ id, flags }));
     for (const id of [1, 2, 3]) ask(id, QueryFlag.ack);

@@ -62,14 +62,14 @@ function three(setup: SerfPartsSetup = {}): SerfParts {
   return new SerfParts(setup).joined("bar").joined("baz");
 }
 
-describe("Queries, asking (Serf specification §10.1)", () => {
+describe("Queries, sending (Serf specification §10.1)", () => {
   it.each([
     [1, 3_200],
     [9, 3_200],
     [10, 6_400],
     [99, 6_400],
     [100, 9_600],
-  ])("waits by default for %d members %d ms", (memberCount, timeoutMs) => {
+  ])("with %d members, the default timeout is %d ms", (memberCount, timeoutMs) => {
     const parts = new SerfParts();
     parts.swim.memberCount = memberCount;
     expect(parts.queries.defaultTimeoutMs()).toBe(timeoutMs);
@@ -87,7 +87,7 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     expect(parts.context.clocks.query.time).toBe(2n);
   });
 
-  it("limits a timeout to the longest one that the message can contain", () => {
+  it("caps the timeout at the maximum of the wire format", () => {
     const parts = three();
 
     new Question(parts, { timeoutMs: Number.MAX_SAFE_INTEGER });
@@ -95,12 +95,12 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     expect(parts.packet()).toMatchObject([{ kind: "query", timeoutNs: 2n ** 63n - 1n }]);
   });
 
-  it("draws numbers below 2^31", () => {
+  it("generates IDs below 2^31", () => {
     const parts = three({ environment: { random: () => 0.999_999_999_9 } });
     expect(new Question(parts).handle.id).toBeLessThan(2 ** 31);
   });
 
-  it("refuses what is too long, and takes it with a raised limit", () => {
+  it("rejects an oversized query, and accepts it with a higher limit", () => {
     const ask = (parts: SerfParts, bytes: number): void => {
       parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
     };
@@ -137,14 +137,14 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     [{ relayFactor: 256 }, "relayFactor must be an integer from 0 to 255, got 256"],
     [{ relayFactor: -1 }, "relayFactor must be an integer from 0 to 255, got -1"],
     [{ relayFactor: 1.5 }, "relayFactor must be an integer from 0 to 255, got 1.5"],
-  ])("refuses %o", (parameters, message) => {
+  ])("rejects %o", (parameters, message) => {
     const ask = (): unknown => new Question(three(), parameters);
 
     expect(ask).toThrow(RangeError);
     expect(ask).toThrow(message);
   });
 
-  it("says on the wire whom it asks, how, and where to answer, and keeps its own payload", () => {
+  it("encodes the filters, flags and reply address, and copies the payload", () => {
     const parts = three({ environment: { random: () => 0.5 } });
     const payload = new Uint8Array([1, 2]);
     const filters = { filterNodes: ["bar"], filterTags: { role: "^" } };
@@ -172,7 +172,7 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     ]);
   });
 
-  it("takes a query of exactly the limit, and no byte more", () => {
+  it("enforces querySizeLimit exactly", () => {
     const lengthOf = (bytes: number): number => {
       const parts = three();
       parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
@@ -187,7 +187,7 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     expect(() => ask(limit - 1)).toThrow(`query exceeds limit of ${limit - 1} bytes`);
   });
 
-  it("takes a query that just fits into a packet, and no byte more", () => {
+  it("enforces the packet size limit exactly", () => {
     const ask = (bytes: number): unknown =>
       three({ options: { querySizeLimit: 4_096 } }).queries.ask(
         "n",
@@ -218,7 +218,7 @@ describe("Queries, asking (Serf specification §10.1)", () => {
 });
 
 describe("Queries, collecting (Serf specification §10.5)", () => {
-  it("delivers each member's ack and answer once", () => {
+  it("delivers each member's ack and response once", () => {
     const question = new Question(three(), { ack: true, endEarly: false });
 
     for (let copy = 0; copy < 2; copy += 1) {
@@ -234,7 +234,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     ]);
   });
 
-  it("needs no listener for what it does not want to hear", () => {
+  it("works without listener callbacks", () => {
     const parts = three();
     const handle = parts.queries.ask("load", undefined, { ack: true, filterNodes: ["bar"] }, {}, 0);
     const message = {
@@ -250,7 +250,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(parts.queries.outstandingCount).toBe(0);
   });
 
-  it("hears what comes at the deadline, and not what a late timer lets in after it", () => {
+  it("accepts a response at the deadline, but not after it even if the timer is late", () => {
     const question = new Question(three(), { timeoutMs: 1_000 });
     const { id, lamportTime } = question.handle;
     const answer = (from: string, nowMs: number): void =>
@@ -278,7 +278,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(open.parts.queries.outstandingCount).toBe(0);
   });
 
-  it("drops acks nobody asked for, and answers with another number", () => {
+  it("drops unrequested acks, and responses with another ID", () => {
     const question = new Question(three(), {}, "serf.version");
 
     question.respond("bar", "ack");
@@ -331,7 +331,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     ]);
   });
 
-  it("ends at the deadline, and hears nothing afterwards", () => {
+  it("ends at the deadline, and ignores later responses", () => {
     const question = new Question(three(), { timeoutMs: 1_000 });
     question.parts.advance(999);
     question.respond("bar", "answer");
@@ -345,7 +345,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(question.parts.queries.outstandingCount).toBe(0);
   });
 
-  it("keeps two queries of one time apart", () => {
+  it("distinguishes two queries with the same Lamport time", () => {
     const parts = three();
     const first = new Question(parts, { timeoutMs: 1_000, filterNodes: ["bar", "baz"] });
     const second = new Question(parts, { timeoutMs: 2_000, filterNodes: ["bar", "baz"] });
@@ -359,7 +359,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(second.answers).toEqual(["bar", "baz"]);
   });
 
-  it("takes no more bytes of answers than the limit, and goes on to the deadline", () => {
+  it("drops responses beyond answerBytesLimit without ending the query", () => {
     const question = new Question(three({ options: { answerBytesLimit: 1_000 } }));
 
     question.respond("bar", "answer", question.handle.id, new Uint8Array(997));
@@ -373,7 +373,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(question.ends).toEqual([]);
   });
 
-  it("limits answers from invented names", () => {
+  it("limits responses from forged names", () => {
     const question = new Question(three(), { endEarly: false });
 
     for (let index = 0; index < 1_000; index += 1) question.respond(`forged${index}`, "answer");
@@ -386,7 +386,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
   });
 });
 
-describe("Queries, expectation", () => {
+describe("Queries, expected responders", () => {
   it("expects alive members that pass the filters", () => {
     const parts = three().joined("gone").departed("gone");
     const tagged = { meta: new Uint8Array([0x77, 0x65, 0x62]) };
@@ -399,14 +399,14 @@ describe("Queries, expectation", () => {
     expect(byTag.handle.expected).toEqual(["web"]);
   });
 
-  it("expects those who are leaving, and in a vote about a name not its owner", () => {
+  it("expects leaving members, but not the local member in a name conflict vote", () => {
     const parts = three().leaveIntent("bar", 5n);
 
     expect(new Question(parts).handle.expected).toEqual(["self", "bar", "baz"]);
     expect(new Question(parts, {}, "_serf_conflict").handle.expected).toEqual(["bar", "baz"]);
   });
 
-  it("is not complete by the acks and answers of strangers", () => {
+  it("does not count replies from unexpected members towards completion", () => {
     const both = ["bar", "baz"];
     const question = new Question(three(), { ack: true, filterNodes: both });
 
@@ -421,7 +421,7 @@ describe("Queries, expectation", () => {
     expect(question.ends).toEqual(["all-answered"]);
   });
 
-  it("ends as soon as all have acked and answered", () => {
+  it("ends as soon as all expected members have acked and responded", () => {
     const question = new Question(three(), { ack: true, filterNodes: ["bar", "baz"] });
 
     question.respond("bar", "ack");
@@ -435,7 +435,7 @@ describe("Queries, expectation", () => {
     expect(question.handle.missing()).toEqual([]);
   });
 
-  it("ends a ping when all have acked, since nobody answers it", () => {
+  it("ends a ping when all members have acked, since a ping has no response", () => {
     const question = new Question(
       three(),
       { ack: true, filterNodes: ["bar", "baz"] },
@@ -448,7 +448,7 @@ describe("Queries, expectation", () => {
     expect(question.ends).toEqual(["all-answered"]);
   });
 
-  it("waits for the deadline if asked to, or if nobody is known to pass the filters", () => {
+  it("waits for the deadline if endEarly is false or no known member matches", () => {
     const patient = new Question(three(), { filterNodes: ["bar"], endEarly: false });
     patient.respond("bar", "answer");
     const unknown = new Question(three(), { filterNodes: ["unknown"] });
@@ -459,7 +459,7 @@ describe("Queries, expectation", () => {
     expect(unknown.answers).toEqual(["unknown"]);
   });
 
-  it("asks the silent ones again, directly and not to be passed on", () => {
+  it("retransmits directly to silent members, with the no-broadcast flag", () => {
     const question = new Question(three(), { ack: true, timeoutMs: 1_000 });
     question.respond("bar", "ack");
     question.respond("bar", "answer");
@@ -486,7 +486,7 @@ describe("Queries, expectation", () => {
     expect(question.parts.takeSent()).toHaveLength(0);
   });
 
-  it("asks members that have acked last, and only for their answer", () => {
+  it("retransmits last to members that have acked, without requesting another ack", () => {
     const parts = three({ options: { reaskMemberLimit: 2 } }).joined("silent");
     const question = new Question(parts, { ack: true, timeoutMs: 1_000 });
     question.respond("bar", "ack");
@@ -499,7 +499,7 @@ describe("Queries, expectation", () => {
     ]);
   });
 
-  it("does not ask members again that have gone, and reports which it asked", () => {
+  it("does not retransmit to departed members, and reports the number of targets", () => {
     const parts = three().joined("gone").joined("erased");
     new Question(parts, { ack: true, timeoutMs: 1_000 });
     parts.departed("gone").departed("erased").leaveIntent("erased", 9n, true);
@@ -514,7 +514,7 @@ describe("Queries, expectation", () => {
     ]);
   });
 
-  it("asks nobody again where all have acked and answered", () => {
+  it("does not retransmit if all members have acked and responded", () => {
     const asked = { ack: true, timeoutMs: 1_000, filterNodes: ["bar"], endEarly: false };
     const question = new Question(three(), asked);
     question.respond("bar", "ack");
@@ -525,12 +525,12 @@ describe("Queries, expectation", () => {
     expect(question.parts.reported("query-reasked")).toEqual([]);
   });
 
-  it("takes silence for a lost answer up to eight members, or where half have answered", () => {
+  it("retransmits to all silent members if at most eight are expected or half have responded", () => {
     const asked = (memberCount: number, answers: number): number => {
       const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
       const parts = new SerfParts();
       for (const name of names) parts.joined(name);
-      // With relays, even a query for a few members is gossiped.
+      // The relay factor forces gossip even for a query that names only a few members.
       const question = new Question(parts, {
         timeoutMs: 1_000,
         filterNodes: names,
@@ -543,7 +543,7 @@ describe("Queries, expectation", () => {
     expect([asked(8, 0), asked(9, 0), asked(10, 4), asked(10, 5)]).toEqual([8, 4, 4, 5]);
   });
 
-  it("asks only a few of many members again that may have no handler, unless acks tell", () => {
+  it("retransmits only to a sample if most members may have no handler, unless acks were requested", () => {
     const asked = (parameters: QueryParameters, answers: number): number => {
       const parts = new SerfParts();
       for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
@@ -556,7 +556,7 @@ describe("Queries, expectation", () => {
     expect([asked({}, 5), asked({}, 15), asked({ ack: true }, 0)]).toEqual([4, 5, 20]);
   });
 
-  it("asks all silent members again once one of a few has answered", () => {
+  it("retransmits to all silent members once a sampled member responds", () => {
     const parts = new SerfParts();
     for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
     const question = new Question(parts, { timeoutMs: 1_000 });
@@ -569,7 +569,7 @@ describe("Queries, expectation", () => {
     expect([whileSilent, parts.advance(200).takeSent().length]).toEqual([4, 19]);
   });
 
-  it("never takes the silence after a key operation for a missing handler", () => {
+  it("retransmits a key operation to all silent members", () => {
     const parts = new SerfParts();
     for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
     parts.queries.ask("_serf_list-keys", undefined, { timeoutMs: 1_000 }, {}, parts.nowMs);
@@ -578,7 +578,7 @@ describe("Queries, expectation", () => {
     expect(parts.advance(400).takeSent()).toHaveLength(20);
   });
 
-  it("asks no more members again than the limit, and none if it is 0", () => {
+  it("retransmits to at most reaskMemberLimit members, and to none if it is 0", () => {
     const asked = (reaskMemberLimit: number): number => {
       const parts = three({ options: { reaskMemberLimit } }).joined("x").joined("y");
       new Question(parts, { timeoutMs: 1_000 });
@@ -590,7 +590,7 @@ describe("Queries, expectation", () => {
   });
 });
 
-it("keeps the payload of a query although the caller changes its Buffer", () => {
+it("copies a query's payload, so the caller may reuse its Buffer", () => {
   const parts = three();
   const payload = Buffer.from([1]);
   const listener = { handleAck() {}, handleResponse() {}, handleEnd() {} };
@@ -601,7 +601,7 @@ it("keeps the payload of a query although the caller changes its Buffer", () => 
   expect(parts.settle().events.at(-1)).toMatchObject({ kind: "query", payload: Uint8Array.of(1) });
 });
 
-describe("a query before the first meeting", () => {
+describe("a query before the first sync", () => {
   function newcomer(): SerfParts {
     const parts = new SerfParts().advance(10_000);
     parts.context.firstSync.expectJoin(parts.nowMs);
@@ -616,7 +616,7 @@ describe("a query before the first meeting", () => {
 
   const isAsked = (parts: SerfParts): boolean => parts.settle().story().includes("query load");
 
-  it("leaves at the meeting, with the time of the cluster and the rest of its timeout", () => {
+  it("is sent after the sync, with the cluster's Lamport time and the remaining timeout", () => {
     const { handle, parts } = new Question(newcomer(), { timeoutMs: 1_000, ack: true });
 
     meet(parts.advance(300));
@@ -634,14 +634,14 @@ describe("a query before the first meeting", () => {
     expect([heldMs - 1, 1].map((ms) => isAsked(parts.advance(ms)))).toEqual([false, true]);
   });
 
-  it("does not wait after those 5 s, nor if it is internal", () => {
+  it("is not held if it is internal or the initial 5 s have passed", () => {
     const late = new Question(newcomer().advance(MAX_HOLD_MS));
     const internal = new Question(newcomer(), {}, "_serf_ping");
 
     expect([isAsked(late.parts), internal.handle.expected]).toEqual([true, ["self"]]);
   });
 
-  it("is not sent if it is closed, or if a late timer has let its deadline come", () => {
+  it("is not sent if it was closed or its deadline has passed", () => {
     const [closed, late] = [new Question(newcomer()), new Question(newcomer())];
 
     closed.handle.close();
@@ -650,7 +650,7 @@ describe("a query before the first meeting", () => {
     expect([closed, late].map(({ parts }) => isAsked(meet(parts)))).toEqual([false, false]);
   });
 
-  it("goes straight to a member that is known by then, and is gossiped otherwise", () => {
+  it("is sent directly if its target is known after the sync, and gossiped otherwise", () => {
     const [known, unknown] = ["bar", "baz"].map((name) =>
       meet(new Question(newcomer(), { filterNodes: [name], ack: true }).parts),
     );
@@ -659,7 +659,7 @@ describe("a query before the first meeting", () => {
     expect(unknown?.packet()).toMatchObject([{ flags: QueryFlag.ack }]);
   });
 
-  it("ends with a report if it is too large for the gossip that it needs", () => {
+  it("ends with a report if it must be gossiped but is too large", () => {
     const parts = newcomer();
     const ends: QueryEnd[] = [];
     const listener = { handleEnd: (reason: QueryEnd) => ends.push(reason) };
@@ -681,7 +681,7 @@ describe("a query before the first meeting", () => {
 it.each([
   { wantsFailures: false, answers: [], dropped: [{ reason: "failure-unwanted" }] },
   { wantsFailures: true, answers: ["bar"], dropped: [] },
-])("a handler's failure is an answer only if it is wanted: %j", (row) => {
+])("a handler error counts as a response only with wantsFailures: %j", (row) => {
   const question = new Question(three(), { ack: true, wantsFailures: row.wantsFailures });
   const json = Buffer.from('{"name":"Error"}');
   const failure = Uint8Array.of(0xc7, json.length, ERROR_EXTENSION_TYPE, ...json);
@@ -692,7 +692,7 @@ it.each([
   expect(question.parts.reported("response-dropped")).toMatchObject(row.dropped);
 });
 
-it("measures acks and answers, gives an empty payload for none, and leaves no timer", () => {
+it("measures acks and responses, delivers a missing payload as empty, and leaks no timer", () => {
   const measured: unknown[] = [];
   const parts = three({ environment: { measure: (name) => void measured.push(name) } });
   const payloads: Uint8Array[] = [];
@@ -723,7 +723,7 @@ it("measures acks and answers, gives an empty payload for none, and leaves no ti
   expect(parts.context.timers.size).toBe(timerCount);
 });
 
-it("counts the numbers of its queries up, and gives a serial only to direct ones", () => {
+it("assigns consecutive query IDs, and sequence numbers only to direct queries", () => {
   const parts = three({ environment: { random: () => 0.5 } });
 
   const ids = [{}, { filterNodes: ["bar"] }].map((one) => new Question(parts, one).handle.id);
@@ -732,7 +732,7 @@ it("counts the numbers of its queries up, and gives a serial only to direct ones
   expect(parts.takeSent()).toMatchObject([{ message: { serial: { number: 1 } } }]);
 });
 
-it("a direct query may be larger than a packet, and reaches the asker only if it names it", () => {
+it("a direct query may exceed a packet, and runs locally only if it names the sender", () => {
   const stories = [["bar"], ["bar", "self"]].map((filterNodes) => {
     const parts = three();
     parts.events.length = 0;
@@ -743,7 +743,7 @@ it("a direct query may be larger than a packet, and reaches the asker only if it
   expect(stories).toEqual([[], ["query load"]]);
 });
 
-it("a direct query counts as answered when its members have gone", () => {
+it("a direct query completes when its targets have failed", () => {
   const question = new Question(three(), { filterNodes: ["bar"] });
 
   question.parts.departed("bar").advance(1_000);
@@ -761,7 +761,7 @@ it("a probe is not gossiped, and its handshake counts as an ack", () => {
   expect(acks).toContain("bar");
 });
 
-it("a direct query for others is not even shown to the asker's own filters", () => {
+it("a direct query for other members bypasses the local responder", () => {
   let localCount = 0;
   const queries = new Queries(three().context, () => (localCount += 1));
 
@@ -770,7 +770,7 @@ it("a direct query for others is not even shown to the asker's own filters", () 
   expect(localCount).toBe(0);
 });
 
-it("a direct query that waits for its connection is wanted only until it ends", () => {
+it("a pending TCP send is cancelled when its direct query ends", () => {
   const parts = three();
   let isWanted: (() => boolean) | undefined;
   Object.assign(parts.swim, {

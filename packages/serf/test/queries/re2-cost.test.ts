@@ -24,7 +24,7 @@ describe("estimateRe2Cost", () => {
     ["\\Qa{1000}\\E", 11],
     ["\\x{1F600}", 1],
     ["(?P<name>a)", 5],
-  ])("takes %j for %i units", (pattern, units) => {
+  ])("estimates %j at %i units", (pattern, units) => {
     expect(estimateRe2Cost(pattern)).toBe(units);
   });
 
@@ -33,7 +33,7 @@ describe("estimateRe2Cost", () => {
     expect(estimateRe2Cost("(?:(?:a{1000}b){1000}c){1000}")).toBeGreaterThan(1e9);
   });
 
-  it.each(["(?i)", "\\Q\\E", "*(?s)"])("sees a repetition behind %s", (between) => {
+  it.each(["(?i)", "\\Q\\E", "*(?s)"])("detects a repetition after %s", (between) => {
     expect(estimateRe2Cost(`(?:${"a".repeat(900)})${between}{1000}`)).toBeGreaterThan(900_000);
   });
 
@@ -45,11 +45,11 @@ describe("estimateRe2Cost", () => {
     },
   );
 
-  it("takes ordinary ranges that ignore case for cheap", () => {
+  it("treats ordinary case-insensitive ranges as cheap", () => {
     expect(estimateRe2Cost("(?i)^web-[a-z0-9а-я]+$")).toBeLessThan(50);
   });
 
-  it("does not check the syntax, and scans any text to its end", () => {
+  it("returns an estimate for any string, even with invalid syntax", () => {
     const text = fc.oneof(
       fc.string({ maxLength: 200 }),
       fc.string({
@@ -79,8 +79,8 @@ describe("estimateRe2Cost", () => {
         const size = sizeOf(each);
         fc.pre(size !== undefined);
 
-        // Each instruction beyond the few every program has is accounted for, to a factor of three:
-        // an optional copy of a part takes an instruction more, a group two.
+        // Allow six instructions of fixed overhead and a factor of three: each optional repetition
+        // compiles to one extra instruction, and each group to two.
         expect(estimateRe2Cost(each) * 3 + 6).toBeGreaterThanOrEqual(size);
       }),
       { numRuns: 500 },

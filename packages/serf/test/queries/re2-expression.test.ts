@@ -22,7 +22,7 @@ describe("compileRe2", () => {
     ["[[:alpha:]]", "1a", true],
     ["\\Qa.b\\E", "a.b", true],
     ["\\Qa.b\\E", "axb", false],
-  ])("speaks RE2: %j in %j (§3.6)", (pattern, text, wanted) => {
+  ])("supports RE2 syntax: %j in %j (§3.6)", (pattern, text, wanted) => {
     expect(compileRe2(pattern).test(text)).toBe(wanted);
   });
 
@@ -40,9 +40,9 @@ describe("compileRe2", () => {
     ["^", "a", true],
     ["$", "a", true],
     ["a b_c:d/e@f", "a b_c:d/e@f", true],
-  ])("matches a plain word without the engine: %j in %j", (pattern, text, wanted) => {
+  ])("matches a literal on the fast path: %j in %j", (pattern, text, wanted) => {
     expect(compileRe2(pattern).test(text)).toBe(wanted);
-    // What the engine says of the same, asked so that it must answer.
+    // Wrapping the pattern in a group bypasses the fast path, to check that the engine agrees.
     expect(compileRe2(`(?:${pattern})`).test(text)).toBe(wanted);
   });
 
@@ -59,7 +59,7 @@ describe("compileRe2", () => {
     ["^é$", "é", true],
     ["a^", "a^", false],
     ["$a", "$a", false],
-  ])("leaves what is no plain word to the engine: %j in %j", (pattern, text, wanted) => {
+  ])("uses the engine for other patterns: %j in %j", (pattern, text, wanted) => {
     expect(compileRe2(pattern).test(text)).toBe(wanted);
   });
 
@@ -70,17 +70,17 @@ describe("compileRe2", () => {
     ["(?=a)", "error parsing regexp: invalid or unsupported Perl syntax: `(?=`"],
     ["(a)\\1", "error parsing regexp: invalid escape sequence: `\\1`"],
     ["\udcff", "error parsing regexp: invalid UTF-8"],
-  ])("refuses %j in Go's words", (pattern, message) => {
+  ])("rejects %j with Go's error message", (pattern, message) => {
     expect(() => compileRe2(pattern)).toThrow(new Re2Error(message));
   });
 
-  it("takes the byte that is no UTF-8 for U+FFFD, as Go does", () => {
+  it("treats an invalid UTF-8 byte as U+FFFD, like Go", () => {
     expect(compileRe2("^a\ufffdb$").test("a\udcffb")).toBe(true);
     expect(compileRe2("^a.b$").test("a\udcffb")).toBe(true);
     expect(compileRe2("^\\x{1F600}$").test("\u{1F600}")).toBe(true);
   });
 
-  it("compiles up to the length limit, in bytes, and not one more", () => {
+  it("limits the expression length in bytes", () => {
     const limit = DEFAULT_EXPRESSION_BYTES_LIMIT;
 
     expect(compileRe2("a".repeat(limit)).test("a".repeat(limit))).toBe(true);
@@ -97,7 +97,7 @@ describe("compileRe2", () => {
     expect(() => compileRe2("a{1000}b{1000}".repeat(6))).toThrow(Re2Error);
   });
 
-  // Each would keep a backtracking engine busy for longer than the universe is old.
+  // These patterns cause catastrophic backtracking in a backtracking engine.
   it.each([
     ["(a+)+$", "b"],
     ["(a*)*b", ""],
@@ -105,7 +105,7 @@ describe("compileRe2", () => {
     ["(a|aa)+$", "!"],
     ["(?:a?){300}a{300}b", ""],
     ["(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)[^a]$", ""],
-  ])("ends on %j, whose backtracking would not", (pattern, end) => {
+  ])("terminates on the pathological pattern %j", (pattern, end) => {
     expect(compileRe2(pattern).test("a".repeat(512) + end)).toBe(
       pattern.endsWith("[^a]$") ? end !== "" : false,
     );

@@ -27,13 +27,13 @@ function relay(overrides: Partial<RelayMessage> = {}): RelayMessage {
   };
 }
 
-describe("AnswerCourier, relaying for others", () => {
-  it("passes an answer on to a known member, unchanged", () => {
+describe("ResponseSender, relaying for other members", () => {
+  it("forwards a response unchanged to a known member", () => {
     const parts = new SerfParts().joined("bar").receive(relay());
     expect(parts.takeSent()).toEqual([{ to: "bar", message: ANSWER }]);
   });
 
-  it("finds the member by address where an old sender names none", () => {
+  it("looks up the member by address if an older sender omits the name", () => {
     const parts = new SerfParts().joined("bar").receive(relay({ node: "" }));
     expect(parts.takeSent().map(({ to }) => to)).toEqual(["bar"]);
   });
@@ -49,7 +49,7 @@ describe("AnswerCourier, relaying for others", () => {
       relay({ inner: encodeSerfMessage({ kind: "join", lamportTime: 1n, node: "x" }) }),
     ],
     ["bytes that are no message", relay({ inner: new Uint8Array([5, 0xc1]) })],
-  ])("is no reflector: refuses %s", (_what, message) => {
+  ])("prevents reflection attacks by rejecting %s", (_what, message) => {
     const parts = new SerfParts().joined("bar").receive(message);
 
     expect(parts.takeSent()).toEqual([]);
@@ -70,7 +70,7 @@ describe("AnswerCourier, relaying for others", () => {
   });
 });
 
-describe("AnswerCourier, answering", () => {
+describe("ResponseSender, responding", () => {
   const encoded = encodeSerfMessage(ANSWER);
   const bar = swimMember("bar");
   const member = { name: "bar", address: bar.addressBytes, endpoint: bar.endpoint };
@@ -83,13 +83,13 @@ describe("AnswerCourier, answering", () => {
     return parts.takeSent().map(({ message }) => message.kind);
   }
 
-  it("answers members as often as they ask", () => {
+  it("does not rate-limit responses to members", () => {
     const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
 
     expect(answer(parts, member)).toHaveLength(10);
   });
 
-  it("answers an address that is no member's within the budget", () => {
+  it("rate-limits responses to non-member addresses", () => {
     const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
 
     expect(answer(parts, forged)).toHaveLength(3);
@@ -98,7 +98,7 @@ describe("AnswerCourier, answering", () => {
     expect(answer(parts.advance(1_000), forged)).toHaveLength(3);
   });
 
-  it("sends relayed copies of own answers within the same budget", () => {
+  it("applies the relay rate limit to relayed copies of its own responses", () => {
     const parts = new SerfParts({ options: { relaysPerSecond: 5 } }).joined("bar");
     for (const name of ["n1", "n2", "n3"]) parts.joined(name);
 

@@ -8,7 +8,7 @@ import { type Offering, offering } from "../support/service-fixtures.ts";
 
 type Answerer = (question: Uint8Array, member: string) => Uint8Array | undefined;
 
-/** A driver in virtual time. An answer takes 10 ms; a connection is accepted if `isUp` says so. */
+/** Starts a driver in virtual time. Responses take 10 ms, and `isUp` decides connection tests. */
 function start(answer: Answerer, { isDirect = true, isUp = (): boolean => true } = {}) {
   const network = createTestNetwork();
   const { clock } = network;
@@ -46,13 +46,13 @@ function answerer(documents: readonly HashedDocument[], byteLimit = 96_000): Ans
 
 const blue = offering([{ service: "web", id: "blue", port: 80 }]);
 
-describe("40 readers that hear the same news in a cluster of 1,000", () => {
+describe("40 consumers that receive the same update in a cluster of 1,000", () => {
   const others = Array.from({ length: 999 }, () => ({ tags: {} }));
   const readers = Array.from({ length: 40 });
   const busiest10Ms = (times: readonly number[]): number =>
     Math.max(...times.map((from) => times.filter((at) => at >= from && at < from + 10).length));
 
-  it("do not ask for a document together, but all within 0.2 s", async () => {
+  it("spread their document requests over 0.2 s", async () => {
     const firstMs: number[] = [];
     for (const _ of readers) {
       const reader = start(answerer([blue.document]));
@@ -65,7 +65,7 @@ describe("40 readers that hear the same news in a cluster of 1,000", () => {
     expect(busiest10Ms(firstMs)).toBeLessThan(25);
   });
 
-  it("do not try a failed instance together, but all within 0.2 s", async () => {
+  it("spread their connection tests over 0.2 s", async () => {
     const web = { tags: offering([{ service: "web", port: 80 }]).tags };
     const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
     const firstMs: number[] = [];
@@ -83,8 +83,8 @@ describe("40 readers that hear the same news in a cluster of 1,000", () => {
   });
 });
 
-describe("documents", () => {
-  it("of 5,000 members, 50 different ones, are each fetched once, within 5 s", async () => {
+describe("service documents", () => {
+  it("are fetched once each within 5 s when 5,000 members share 50 documents", async () => {
     const kinds = Array.from({ length: 50 }, (_, id) =>
       offering([{ service: "web", id: `${id}` }]),
     );
@@ -96,7 +96,7 @@ describe("documents", () => {
     expect([reader.askedMs.length, reader.ids("m4999")]).toEqual([50, ["49"]]);
   });
 
-  it("of the largest size come in pages of a gossiped query, at a limited rate, under loss", async () => {
+  it("of the maximum size are fetched in rate-limited pages despite loss", async () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["é".repeat(32_000)] }]);
     const answer = answerer([large.document], 900);
     let count = 0;
@@ -120,7 +120,7 @@ describe("documents", () => {
     expect(reader.askedMs.length).toBeLessThan(20);
   });
 
-  it("are asked for again while nobody answers, with one warning", async () => {
+  it("are retried until a member responds, with a single warning", async () => {
     const documents: HashedDocument[] = [];
     const reader = start(answerer(documents));
     reader.enter([blue]);
@@ -138,21 +138,26 @@ describe("documents", () => {
   it.each([
     ["other bytes", new Uint8Array(20), "does not match its hash"],
     ["too many bytes", new Uint8Array(300_000), "the limit is"],
-  ])("for which a member sends %s are refused, until another sends them", async (_, bytes, why) => {
-    const [wrong, right] = [answerer([{ ...blue.document, bytes }]), answerer([blue.document])];
-    const reader = start((question, member) => (member === "m0" ? wrong : right)(question, member));
+  ])(
+    "are rejected if a member sends %s, and later fetched from another member",
+    async (_, bytes, why) => {
+      const [wrong, right] = [answerer([{ ...blue.document, bytes }]), answerer([blue.document])];
+      const reader = start((question, member) =>
+        (member === "m0" ? wrong : right)(question, member),
+      );
 
-    reader.enter([blue]);
-    await reader.network.advance(1_000);
-    expect([reader.ids("m0"), reader.driver.isComplete]).toEqual([["web"], true]);
-    expect(reader.warnings).toEqual([expect.stringContaining(why)]);
+      reader.enter([blue]);
+      await reader.network.advance(1_000);
+      expect([reader.ids("m0"), reader.driver.isComplete]).toEqual([["web"], true]);
+      expect(reader.warnings).toEqual([expect.stringContaining(why)]);
 
-    reader.enter([blue, blue]);
-    await reader.network.advance(20_000);
-    expect(reader.ids("m0")).toEqual(["blue"]);
-  });
+      reader.enter([blue, blue]);
+      await reader.network.advance(20_000);
+      expect(reader.ids("m0")).toEqual(["blue"]);
+    },
+  );
 
-  it("are replaced by port tags when the wait at the start is over", async () => {
+  it("fall back to port tags when the initial wait times out", async () => {
     const reader = start(answerer([]));
     reader.enter([blue]);
     expect(reader.ids("m0")).toEqual([]);
@@ -165,27 +170,30 @@ describe("documents", () => {
   it.each([
     [true, ["job"]],
     [false, []],
-  ])("of failed members are asked once of the own agent, which has them: %s", async (has, ids) => {
-    const job = offering([{ service: "job" }]);
-    const answer = answerer(has ? [job.document] : []);
-    const reader = start((question, member) =>
-      member === "own" ? answer(question, member) : undefined,
-    );
+  ])(
+    "of failed members are requested once from the local agent (available: %s)",
+    async (has, ids) => {
+      const job = offering([{ service: "job" }]);
+      const answer = answerer(has ? [job.document] : []);
+      const reader = start((question, member) =>
+        member === "own" ? answer(question, member) : undefined,
+      );
 
-    reader.driver.update({ self: "own" });
-    reader.enter([job], "failed");
-    await reader.network.until(reader.driver.whenComplete(9_000), { withinMs: 500 });
-    await reader.network.advance(60_000);
+      reader.driver.update({ self: "own" });
+      reader.enter([job], "failed");
+      await reader.network.until(reader.driver.whenComplete(9_000), { withinMs: 500 });
+      await reader.network.advance(60_000);
 
-    expect([reader.ids("m0"), reader.askedMs.length]).toEqual([ids, 1]);
-    expect(reader.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
-  });
+      expect([reader.ids("m0"), reader.askedMs.length]).toEqual([ids, 1]);
+      expect(reader.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
+    },
+  );
 });
 
 describe("an instance of a failed member", () => {
   const plain = offering([{ service: "web", port: 80 }]);
 
-  it("is tried at once, every 10 s for a minute, and then every minute", async () => {
+  it("gets a connection test immediately, every 10 s for a minute, and then every minute", async () => {
     const reader = start(answerer([]));
 
     reader.enter([plain], "failed");
@@ -200,7 +208,7 @@ describe("an instance of a failed member", () => {
     ]);
   });
 
-  it("is neither tried nor listed after a try has failed", async () => {
+  it("is no longer tested or served after a failed connection test", async () => {
     let count = 0;
     const reader = start(answerer([]), { isUp: () => (count += 1) !== 2 });
 
@@ -210,7 +218,7 @@ describe("an instance of a failed member", () => {
     expect([count, reader.driver.catalogue.service("web")?.serving]).toEqual([2, []]);
   });
 
-  it("passes a try only while its port accepts connections", async () => {
+  it("passes a connection test only while its port accepts connections", async () => {
     const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;

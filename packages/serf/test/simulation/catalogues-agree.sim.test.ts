@@ -1,4 +1,7 @@
-/** Real members on the test network, each of which announces instances and follows all others. */
+/**
+ * Randomised convergence test for the service catalogue. Real members run on the test network, and
+ * each member announces instances and follows the instances of its peers.
+ */
 import { isDeepStrictEqual } from "node:util";
 import type { Member } from "@x/serf";
 import type { StartedSerf } from "@x/serf/node";
@@ -42,7 +45,7 @@ class History {
     this.#random = new SeededRandom(seed);
   }
 
-  /** What each member's catalogue has. */
+  /** The instances in each member's catalogue, formatted for comparison. */
   get catalogues(): readonly (readonly string[])[] {
     return Array.from(this.#machines.values(), ({ running }) =>
       NAMES.flatMap((name) => running?.services.instancesOn(name) ?? [])
@@ -54,7 +57,7 @@ class History {
     );
   }
 
-  /** What the members have. */
+  /** The instances that the members currently announce, which every catalogue should match. */
   get truth(): readonly string[] {
     return Array.from(this.#machines, ([name, { offers }]) =>
       offers
@@ -96,7 +99,10 @@ class History {
     await this.network.advance(random.pick([0, 5, 300, 6_000]));
   }
 
-  /** The first position may be a plain instance. Some documents need several pages. */
+  /**
+   * Generates a random instance. Position 0 may get a simple instance with only a name and port.
+   * Long service tags make some documents span several pages.
+   */
   #draw(position: number): Offer {
     const random = this.#random;
     const state = random.pick(ANNOUNCED_STATES);
@@ -116,7 +122,7 @@ class History {
       const isUsable = offer?.state === "passing" || offer?.state === "warning";
       if (isUsable) this.#onceUsable.add(`${name} ${offer.service.toLowerCase()} ${offer.port}`);
     }
-    // Under loss the call may time out, or its member may crash. The tags stay changed.
+    // Ignore errors from a broadcast timeout or a crash, because the tags are changed either way.
     machine.running?.serf.setTags(machine.offering.tags).catch(() => {});
   }
 
@@ -144,7 +150,7 @@ class History {
     return { serf, services };
   }
 
-  /** Until it knows every member, as `retry_join` and the seeds would see to. */
+  /** Retries random joins until the member knows every peer, standing in for `retry_join`. */
   #join(serf: StartedSerf): void {
     if (serf.state !== "alive" || serf.members.length === NAMES.length) return;
     serf.join(this.#random.pick(NAMES)).catch(() => {});
@@ -171,7 +177,7 @@ const campaign = new Campaign({
 });
 
 it.each(campaign.batches)(
-  "catalogues are equal and true after loss, restarts and changing documents ($title)",
+  "all catalogues converge after packet loss, restarts and document changes ($title)",
   (batch) =>
     campaign.runWaiting(batch, async (seed) => {
       const history = new History(seed);

@@ -1,4 +1,7 @@
-/** Whatever Lamport times one member sends, the others and all later ones still exchange events and queries. */
+/**
+ * A member that sends extreme Lamport times must not stop current or future members from exchanging
+ * events and queries.
+ */
 import { expect, it } from "vitest";
 import { MAX_UNCHECKED_TIME, MAX_LAMPORT_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
@@ -15,7 +18,7 @@ const TIMES = {
   ),
 };
 
-/** `m0` is the faulty member, and sends to `m1`. */
+/** Sends a bogus Lamport time from `m0` to `m1`, in messages or in a push/pull state. */
 function sendTime(cluster: Cluster, way: string, lamportTime: bigint): void {
   const target = cluster.core("m1").localMember;
   const clocks = { lamportTime, eventLamportTime: lamportTime, queryLamportTime: lamportTime };
@@ -45,7 +48,7 @@ function sendTime(cluster: Cluster, way: string, lamportTime: bigint): void {
   cluster.simulation.runFor(500);
 }
 
-/** Each sends an event and a query. @returns how many of these each has got. */
+/** Sends an event and a query from each member, and returns how many each member received. */
 function talk(cluster: Cluster, names: readonly string[]): readonly number[] {
   cluster.told.length = 0;
   for (const name of names) {
@@ -63,29 +66,34 @@ const cases = Object.entries(TIMES).flatMap(([title, times]) =>
   ["messages", "states"].map((way) => ({ title, times, way })),
 );
 
-it.each(cases)("after $title in $way, all talk, and a forced leave holds", ({ times, way }) => {
-  const cluster = new Cluster({ seed: 1, memberCount: 3 }).form();
-  for (const time of times) sendTime(cluster, way, time);
-  cluster.simulation.crash("m0");
-  cluster.simulation.runFor(35_000);
+it.each(cases)(
+  "events, queries and force-leave still work after $title in $way",
+  ({ times, way }) => {
+    const cluster = new Cluster({ seed: 1, memberCount: 3 }).form();
+    for (const time of times) sendTime(cluster, way, time);
+    cluster.simulation.crash("m0");
+    cluster.simulation.runFor(35_000);
 
-  cluster.add("later");
-  cluster.join("later", "m2");
-  cluster.simulation.runFor(1_000);
-  cluster.call("later", (core, nowMs) => core.forceLeave("m0", { prune: false }, nowMs, () => {}));
+    cluster.add("later");
+    cluster.join("later", "m2");
+    cluster.simulation.runFor(1_000);
+    cluster.call("later", (core, nowMs) =>
+      core.forceLeave("m0", { prune: false }, nowMs, () => {}),
+    );
 
-  expect(talk(cluster, ["later", "m1", "m2"])).toEqual([6, 6, 6]);
-  expect(cluster.status("m1", "m0")).toBe("left");
-  const reports = cluster.reports.map(({ report }) =>
-    "code" in report ? report.code : report.kind,
-  );
-  expect(reports).toContain(
-    times.every((time) => time > MAX_UNCHECKED_TIME) ? "clock-jump" : "clock-jumped",
-  );
-  expect(reports).not.toContain("events-lost");
-});
+    expect(talk(cluster, ["later", "m1", "m2"])).toEqual([6, 6, 6]);
+    expect(cluster.status("m1", "m0")).toBe("left");
+    const reports = cluster.reports.map(({ report }) =>
+      "code" in report ? report.code : report.kind,
+    );
+    expect(reports).toContain(
+      times.every((time) => time > MAX_UNCHECKED_TIME) ? "clock-jump" : "clock-jumped",
+    );
+    expect(reports).not.toContain("events-lost");
+  },
+);
 
-it("a snapshot with the last time does not isolate its member", () => {
+it("a snapshot with the maximum Lamport time does not isolate its member", () => {
   const cluster = new Cluster({ seed: 1, memberCount: 2 }).form();
   const time = MAX_LAMPORT_TIME;
   const clocks = { lamportTime: time, eventLamportTime: time, queryLamportTime: time };
@@ -99,7 +107,7 @@ it("a snapshot with the last time does not isolate its member", () => {
 });
 
 it.each([MAX_UNCHECKED_TIME + 1n, MAX_UNCHECKED_TIME + STEP_LIMIT])(
-  "a query with the time %i that is not passed on does not isolate its receiver",
+  "a no-broadcast query with Lamport time %i does not isolate its receiver",
   (lamportTime) => {
     const cluster = new Cluster({ seed: 1, memberCount: 3 }).form();
     const asker = { id: 1, address: undefined, port: 1, sourceNode: "m0", filters: undefined };

@@ -4,7 +4,7 @@ import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 const EAST = ["east-1", "east-2", "east-3"];
 const WEST = ["west-1", "west-2", "west-3"];
 const ALL = [...EAST, ...WEST];
-/** Time for several regular exchanges of state. */
+/** Long enough for several periodic push/pulls. */
 const EXCHANGES_MS = 100_000;
 
 function send(cluster: Cluster, sender: string, name: string): void {
@@ -12,7 +12,7 @@ function send(cluster: Cluster, sender: string, name: string): void {
   cluster.simulation.runFor(50);
 }
 
-/** Two clusters. The east has had one event, the west five, and the last of them `ageMs` ago. */
+/** Forms two clusters, sends one event in the east and five in the west, then waits `ageMs`. */
 function islands(ageMs: number, setup: Partial<ClusterSetup> = {}): Cluster {
   const cluster = new Cluster({ seed: 1, memberCount: 0, ...setup });
   for (const name of ALL) cluster.add(name);
@@ -32,7 +32,7 @@ function merge(cluster: Cluster, contact: string = "east-2", contacted: string =
   cluster.simulation.runUntil(() => cluster.agreesOn(ALL), { withinMs: 60_000 });
 }
 
-/** For each member, the events since the islands were built, sorted. */
+/** Returns the sorted names of the events that each member received after `islands()` returned. */
 function heard(cluster: Cluster): Record<string, readonly string[]> {
   return Object.fromEntries(ALL.map((name) => [name, cluster.userEvents(name).toSorted()]));
 }
@@ -41,12 +41,12 @@ function everybody(events: readonly string[]): Record<string, readonly string[]>
   return Object.fromEntries(ALL.map((name) => [name, events]));
 }
 
-describe("when two clusters become one", () => {
+describe("when two clusters merge", () => {
   it.each([
     { ageMs: 5_000, contact: "east-2", contacted: "west-2" },
     { ageMs: 5_000, contact: "west-2", contacted: "east-2" },
     { ageMs: 70_000, contact: "east-2", contacted: "west-2" },
-  ])("nobody gets the other side's old events, and all get the new ones: %j", (story) => {
+  ])("every member gets the new events, but not the other side's old events: %j", (story) => {
     const cluster = islands(story.ageMs, { network: { lossRatio: 0.05 } });
 
     merge(cluster, story.contact, story.contacted);
@@ -59,7 +59,7 @@ describe("when two clusters become one", () => {
 
   it("nobody reports the other side's old events as lost", () => {
     const cluster = islands(5_000);
-    // This event must be fetched, and it proves to the east that the earlier times were in use.
+    // Force east-3 to fetch the next event, which reveals that the west has sent earlier events.
     cluster.simulation.isolate("east-3").forMs(1_500);
     cluster.join("east-2", "west-2");
     cluster.simulation.runFor(100);
@@ -71,7 +71,7 @@ describe("when two clusters become one", () => {
     expect(cluster.reports.filter(({ report }) => report.kind === "events-lost")).toEqual([]);
   });
 
-  it("a member that is cut off meanwhile gets what its own side has sent", () => {
+  it("a member that is partitioned during the merge gets the events from its own side", () => {
     const cluster = islands(5_000);
     cluster.simulation.isolate("east-3").forMs(20_000);
     send(cluster, "east-1", "missed");
@@ -84,12 +84,12 @@ describe("when two clusters become one", () => {
     expect(WEST.flatMap((name) => cluster.userEvents(name))).not.toContain("old east");
   });
 
-  it("a later partition brings the events of its time, and still no old ones", () => {
+  it("healing a later partition delivers the events sent during it, but no pre-merge events", () => {
     const cluster = islands(5_000);
     merge(cluster);
     cluster.simulation.runFor(5_000);
 
-    // So long that only a reconnect ends it, and only a state brings the events.
+    // The partition is so long that healing needs a reconnect, and the events need a push/pull.
     cluster.simulation.partition([EAST, WEST]).forMs(150_000);
     send(cluster, "east-3", "apart east");
     send(cluster, "west-3", "apart west");
@@ -98,7 +98,7 @@ describe("when two clusters become one", () => {
     expect(heard(cluster)).toEqual(everybody(["apart east", "apart west"]));
   });
 
-  it("a later member that asks for a replay gets old events, and keeps them to itself", () => {
+  it("a member that later joins with replay gets old events, but does not spread them", () => {
     const cluster = islands(5_000);
     merge(cluster);
     cluster.add("late");
@@ -138,19 +138,22 @@ describe("when both seeds restart at once without snapshots, and first find each
     return cluster;
   };
 
-  it.each([1, 2, 3, 4, 5])("they know the others within 5 s, and are heard: seed %i", (seed) => {
-    const cluster = restarted(seed);
+  it.each([1, 2, 3, 4, 5])(
+    "they rejoin the cluster within 5 s, and their events are delivered: seed %i",
+    (seed) => {
+      const cluster = restarted(seed);
 
-    cluster.simulation.runFor(5_000);
-    expect(cluster.agreesOn(cluster.names)).toBe(true);
-    cluster.told.length = 0;
-    for (const name of ["m0", "m1"]) send(cluster, name, name);
-    cluster.simulation.runFor(1_000);
+      cluster.simulation.runFor(5_000);
+      expect(cluster.agreesOn(cluster.names)).toBe(true);
+      cluster.told.length = 0;
+      for (const name of ["m0", "m1"]) send(cluster, name, name);
+      cluster.simulation.runFor(1_000);
 
-    for (const name of ["m2", "m3", "m4"]) expect(cluster.userEvents(name)).toEqual(["m0", "m1"]);
-  });
+      for (const name of ["m2", "m3", "m4"]) expect(cluster.userEvents(name)).toEqual(["m0", "m1"]);
+    },
+  );
 
-  it("nobody takes them for another cluster", () => {
+  it("no member reports a cluster merge", () => {
     const cluster = restarted(1);
 
     cluster.simulation.runFor(EXCHANGES_MS);

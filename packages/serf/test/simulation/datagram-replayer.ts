@@ -1,16 +1,16 @@
-/** Somebody on the network who records datagrams, and sends them again later. */
+/** Simulates a replay attack by recording datagrams and delivering them again later. */
 import type { SeededRandom } from "@x/simulator";
 import type { Datagram } from "@x/swim";
 import type { Cluster } from "../support/cluster.ts";
 
-/** Shorter datagrams are mostly pings. */
+/** Minimum size of a recorded datagram. Shorter datagrams are mostly pings. */
 const SHORTEST_BYTES = 90;
 const KEPT_COUNT = 400;
 
 export class DatagramReplayer {
   readonly #cluster: Cluster;
   readonly #random: SeededRandom;
-  /** A fair sample of all so far. */
+  /** A uniform sample of the datagrams seen so far (reservoir sampling). */
   readonly #kept: Datagram[] = [];
   #seenCount = 0;
 
@@ -19,7 +19,7 @@ export class DatagramReplayer {
     this.#random = random;
   }
 
-  /** Records what the present life of this member receives. */
+  /** Records the datagrams that a member receives, until it restarts. */
   listenTo(name: string): void {
     const core = this.#cluster.core(name);
     const handle = core.handleDatagram.bind(core);
@@ -29,7 +29,7 @@ export class DatagramReplayer {
     };
   }
 
-  /** @returns how many datagrams it has sent. */
+  /** Delivers the recorded datagrams to a member, and returns their count. */
   replayTo(name: string): number {
     const datagrams = [...this.#kept];
     for (const datagram of datagrams) {

@@ -9,7 +9,7 @@ const campaign = new Campaign({
 });
 
 it.each(campaign.batches)(
-  "every healthy member of 4, 16 or 100 gets every event once, whatever happens to another ($title)",
+  "every healthy member gets every event once despite a fault, in clusters of 4, 16 and 100 ($title)",
   (batch) => campaign.run(batch, (seed) => streamThroughFault(caseOf(seed))),
   600_000,
 );

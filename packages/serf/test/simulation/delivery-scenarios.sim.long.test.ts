@@ -1,43 +1,43 @@
-/** The promise about user events, case by case. `delivery-guarantees.sim.nightly.test.ts` has many seeds. */
+/**
+ * Tests the event delivery guarantees one case at a time. `delivery-guarantees.sim.nightly.test.ts`
+ * tests them with many seeds.
+ */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { StreamingCluster, streamThroughFault } from "./event-stream-scenario.ts";
 
-/** RPC carries no code, so clients know this refusal by the start of its text. */
+/** RPC errors have no code, so clients recognise this error by the start of its message. */
 const NO_ROOM: unknown = expect.stringMatching(/^no room for the event/);
 
 const fromFirst = (): string => "m0";
-/** The cluster gives each member its own. */
+/** A placeholder endpoint, which `Cluster` replaces for each member. */
 const ANY = { address: "10.0.0.1", port: 7_946 };
 
 describe("every healthy member gets every event once", () => {
-  it("at 1,000 a second among four, with 5 % loss and a collector that crashes", () => {
+  it("at 1,000 events per second with four members, 5% loss and a crashing collector", () => {
     const fault = "5 % loss, and the collector crashes";
     streamThroughFault({ seed: 1, memberCount: 4, senderCount: 2, perSecond: 1_000, fault });
   });
 
-  it.each([1, 2])(
-    "also the last one, of which gossip brings no copy: %i senders",
-    (senderCount) => {
-      const cluster = new StreamingCluster({
-        seed: 1,
-        memberCount: 4,
-        swim: { pushPullIntervalMs: 0 },
-      });
-      const { names, simulation } = cluster;
-      cluster.send("m1");
-      simulation.runFor(1_000);
-      simulation.isolate("m3").forMs(4_000);
+  it.each([1, 2])("even when gossip loses the last event: %i senders", (senderCount) => {
+    const cluster = new StreamingCluster({
+      seed: 1,
+      memberCount: 4,
+      swim: { pushPullIntervalMs: 0 },
+    });
+    const { names, simulation } = cluster;
+    cluster.send("m1");
+    simulation.runFor(1_000);
+    simulation.isolate("m3").forMs(4_000);
 
-      // With two, the event of m3 takes the same time, so that neither side sees a gap.
-      for (const sender of ["m0", "m3"].slice(0, senderCount)) cluster.send(sender);
+    // With two senders, both events get the same Lamport time, so neither side sees a gap.
+    for (const sender of ["m0", "m3"].slice(0, senderCount)) cluster.send(sender);
 
-      expect(cluster.settle(names, 15_000)).toEqual([]);
-    },
-  );
+    expect(cluster.settle(names, 15_000)).toEqual([]);
+  });
 
-  it("also one that was cut off for 25 s, and counted as failed", () => {
+  it("even after being partitioned for 25 s and marked as failed", () => {
     const cluster = new StreamingCluster({ seed: 1, memberCount: 4 });
     cluster.simulation.isolate("m3").forMs(25_000);
     let count = 0;
@@ -48,7 +48,7 @@ describe("every healthy member gets every event once", () => {
     expect([...cluster.promise.repeated(cluster.names), ...cluster.losses]).toEqual([]);
   });
 
-  it("also one that joins its own cluster once more, without replay", () => {
+  it("even after joining its own cluster again without replay", () => {
     const cluster = new StreamingCluster({ seed: 1, memberCount: 4 });
     cluster.simulation
       .impair({ from: cluster.names, to: ["m3"], datagramLossRatio: 1 })
@@ -106,7 +106,7 @@ describe("old events", () => {
   it.each([
     { ignoreOldEvents: true, count: 0 },
     { ignoreOldEvents: false, count: 512 },
-  ])("reach a new member as in the reference: %j", ({ count, ignoreOldEvents }) => {
+  ])("reach a new member as in HashiCorp Serf: %j", ({ count, ignoreOldEvents }) => {
     const cluster = afterStream();
     cluster.add("new");
 
@@ -117,7 +117,7 @@ describe("old events", () => {
     expect(cluster.losses).toEqual([]);
   });
 
-  it("do not reach a new member by gossip that overtakes the answer to its join", () => {
+  it("do not reach a new member through gossip that arrives before the join response", () => {
     const cluster = new StreamingCluster({ seed: 1, memberCount: 2 });
     cluster.stream(fromFirst, 500, 1_000, 1);
     cluster.simulation.runFor(500);
@@ -132,7 +132,7 @@ describe("old events", () => {
     expect(names.flatMap((name) => cluster.userEvents(name))).toEqual([]);
   });
 
-  it("reach a member that restarts from its snapshot, however many they are", () => {
+  it("all reach a member that restarts from its snapshot", () => {
     const snapshot = new MemorySnapshot();
     const environmentOf = (name: string) => (name === "m2" ? { snapshot: snapshot.open() } : {});
     const cluster = new StreamingCluster({ seed: 1, memberCount: 3, environmentOf });
@@ -146,7 +146,7 @@ describe("old events", () => {
     expect(cluster.promise.repeated(cluster.names)).toEqual([]);
   });
 
-  it("reach a member that restarts from a snapshot without positions only if they are later than that", () => {
+  it("reach a member whose snapshot has no positions only if they are newer than the snapshot", () => {
     const cluster = afterStream();
     cluster.simulation.crash("m2");
     cluster.stream(fromFirst, 200, 2_000, 1);
@@ -171,7 +171,7 @@ it("a member that joins another cluster without replay gets none of its old even
   cluster.stream(fromFirst, 500, 2_000, 1);
   for (const name of ["a", "b"]) cluster.add(name);
   cluster.join("a", "b");
-  // Until gossip about the events has ended.
+  // Wait until the events are no longer being gossiped.
   cluster.simulation.runFor(30_000);
 
   cluster.join("a", "m1");
@@ -182,10 +182,10 @@ it("a member that joins another cluster without replay gets none of its old even
   expect(cluster.userEvents("a")).toEqual(["m0 1000"]);
 });
 
-describe("a sender above the rate", () => {
+describe("a sender above the rate limit", () => {
   const large = { seed: 1, memberCount: 2, options: { userEventSizeLimit: 9_216 } };
 
-  it("is told when there is room again, and loses nothing", () => {
+  it("is notified when the queue has room again, and loses no events", () => {
     const cluster = new StreamingCluster(large);
     for (let index = 0; index < 200; index += 1) cluster.send("m0", 5_000);
     expect(cluster.core("m0").hasRoomForEvent).toBe(false);
@@ -200,7 +200,7 @@ describe("a sender above the rate", () => {
     expect(hadRoom).toBe(true);
   });
 
-  it("is refused at the limit, and reports what it has not sent when it stops", () => {
+  it("gets an error when the queue is full, and reports its unsent events on shutdown", () => {
     const cluster = new StreamingCluster(large);
     let acceptedCount = 0;
 
@@ -224,7 +224,7 @@ describe("a sender above the rate", () => {
   });
 });
 
-it("a member that was cut off for longer than events are kept says how many it has lost", () => {
+it("a member partitioned for longer than the retention period reports how many events it lost", () => {
   const measured: number[] = [];
   const cluster = new StreamingCluster({
     seed: 1,
@@ -244,7 +244,7 @@ it("a member that was cut off for longer than events are kept says how many it h
   expect(measured).toEqual([lostCount]);
 });
 
-it("a member that looks like the reference gets none of the messages that only ours know", () => {
+it("a standard-gossip peer receives no anti-entropy messages", () => {
   const received: number[] = [];
   const cluster = new StreamingCluster({
     seed: 1,
@@ -263,7 +263,7 @@ it("a member that looks like the reference gets none of the messages that only o
 
   cluster.stream(fromFirst, 10, 9_000, 400);
 
-  // Each event has more than 400 bytes, and a summary or a question has less.
+  // Size identifies the messages: events exceed 400 bytes, while digests and requests are smaller.
   expect(received.length).toBeGreaterThan(80);
   expect(Math.min(...received)).toBeGreaterThan(400);
 });

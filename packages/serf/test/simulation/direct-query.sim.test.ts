@@ -3,7 +3,7 @@ import type { QueryParameters } from "../../src/queries/query-parameters.ts";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 import { NO_DISK } from "../support/memory-snapshot.ts";
 
-/** Members that answer every query with its payload. */
+/** Forms a cluster whose members respond to every query by echoing its payload. */
 function echoingCluster(setup: Partial<ClusterSetup> = {}) {
   const cluster: Cluster = new Cluster({
     seed: 1,
@@ -30,8 +30,8 @@ function echoingCluster(setup: Partial<ClusterSetup> = {}) {
   return { cluster, ask, answers, handled };
 }
 
-describe("a query that names a few members", () => {
-  it("leaves every clock alone: a bystander's query is answered after 10,000 calls", () => {
+describe("a direct query", () => {
+  it("does not advance the query clocks, so a gossiped query still works after 10,000 calls", () => {
     const { cluster, ask, answers } = echoingCluster();
     const clocks = () => cluster.names.map((name) => cluster.core(name).lamportTimes.query);
     const before = clocks();
@@ -48,7 +48,7 @@ describe("a query that names a few members", () => {
     expect(answers.map(({ from }) => from).sort()).toEqual(cluster.names);
   });
 
-  it("carries 64 KiB each way, also to the asker itself, and refuses much more", () => {
+  it("carries 64 KiB each way, including to the sender itself, and rejects 100 kB", () => {
     const { cluster, ask, answers } = echoingCluster();
     const payload = Uint8Array.from({ length: 65_536 }, (_, index) => index % 251);
 
@@ -61,7 +61,7 @@ describe("a query that names a few members", () => {
     );
   });
 
-  it("is answered, and handled once, although a tenth of all datagrams is lost", () => {
+  it("is handled once and gets a response despite 10% packet loss", () => {
     const { cluster, ask, answers, handled } = echoingCluster({ network: { lossRatio: 0.1 } });
 
     for (let call = 0; call < 300; call += 1) ask("m0", { filterNodes: ["m1"] });
@@ -70,7 +70,7 @@ describe("a query that names a few members", () => {
     expect([answers.length, handled().length]).toEqual([300, 300]);
   });
 
-  it("is not written to the snapshot, which would refuse the next gossiped query after a restart", () => {
+  it("does not record its Lamport time, which would block the next gossiped query after a restart", () => {
     const recorded: string[] = [];
     const snapshot = {
       ...NO_DISK,

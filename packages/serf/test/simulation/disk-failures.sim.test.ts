@@ -12,7 +12,7 @@ import { snapshotDifferences } from "./checkers/snapshot-round-trip.ts";
 const campaign = campaignOf("disks that fail", "disks-that-fail");
 const NAMES = ["m0", "m1", "m2", "m3"];
 const PATH = "snapshot";
-/** A disk and the simulation take turns: promises do not wait in virtual time. */
+/** The simulation yields at this interval, because the disk's promises run outside virtual time. */
 const TURN_MS = 100;
 const DISK_FAULTS: readonly (Fault | "full" | "hang" | "kill")[] = [
   "append",
@@ -25,7 +25,7 @@ const DISK_FAULTS: readonly (Fault | "full" | "hang" | "kill")[] = [
   "syncDirectory",
 ];
 
-/** Members with the snapshot file that ships, on disks in memory, in virtual time. */
+/** A simulated cluster that uses the production `SnapshotFile` on in-memory file systems. */
 class DiskStory {
   readonly #random: SeededRandom;
   readonly #disks = new Map(NAMES.map((name) => [name, new MemoryFilesystem()]));
@@ -59,13 +59,13 @@ class DiskStory {
       }
     }
     for (const disk of this.#disks.values()) heal(disk);
-    // A file that could not be written is written anew within half a minute.
+    // Wait for recovery: after a write error, the snapshot is rewritten within 30 s.
     await this.#pass(60_000);
     cluster.simulation.runUntil(() => cluster.agreesOn(NAMES), { withinMs: 240_000 });
     await this.#pass(5_000);
   }
 
-  /** What new lives would believe otherwise than the present ones, after a loss of power. */
+  /** Compares each member's state with the state that it would recover after a power loss. */
   async differences(): Promise<readonly string[]> {
     const found: string[] = [];
     for (const name of NAMES) {
@@ -116,13 +116,13 @@ class DiskStory {
   #crash(name: string, left: MemoryFilesystem): void {
     const cluster = this.#living();
     cluster.simulation.crash(name, this.#random.pick(["process", "machine"]));
-    // Repaired by whoever starts it again.
+    // The member restarts on a copy of the disk that has no injected faults.
     this.#disks.set(name, left);
     const atMs = cluster.simulation.nowMs + this.#random.pick([500, 4_000, 20_000]);
     this.#restarts.push({ name, atMs });
   }
 
-  /** News for all snapshots; one of them is to be safe on its disk. */
+  /** Sends an event and a query for all snapshots to record, then flushes one random snapshot. */
   #talk(what: string): void {
     const cluster = this.#living();
     const running = cluster.running();
@@ -131,7 +131,7 @@ class DiskStory {
       core.userEvent(what, undefined, { coalesce: false }, nowMs);
       core.query(what, undefined, {}, {}, nowMs);
     });
-    // Who waits hears of the failure; so does the operator, which is counted.
+    // A disk fault rejects the flush. It also produces a report, which `onReport` counts.
     this.#file(this.#random.pick(running))
       .flush()
       .catch(() => campaign.count("flushes that failed"));
@@ -156,7 +156,7 @@ class DiskStory {
     const before = cluster.core(name).lamportTimes;
     const { recovered } = await this.#open(name);
     campaign.count("new lives");
-    // A disk may forget, but nothing on it is from the future or about strangers.
+    // A snapshot may lose data, but must never contain future Lamport times or unknown members.
     const { alive, eventLamportTime, lamportTime } = recovered;
     if (lamportTime >= before.member || eventLamportTime >= before.event) {
       throw new Error(`${name} remembers times that were not yet: ${lamportTime}`);
@@ -224,9 +224,9 @@ function heal(disk: MemoryFilesystem): void {
   disk.bytesUntilKill = Infinity;
 }
 
-describe("disks that fail", () => {
+describe("disk failures", () => {
   it.each(campaign.batches)(
-    "harm no cluster, and hold the truth once they work ($title)",
+    "do not disrupt the cluster, and snapshots are correct after recovery ($title)",
     async (batch) => {
       await campaign.runWaiting(batch, async (seed) => {
         const story = new DiskStory(seed);
@@ -237,7 +237,7 @@ describe("disks that fail", () => {
     },
   );
 
-  it.runIf(campaign.runsAllSeeds)("failed in every way", () => {
+  it.runIf(campaign.runsAllSeeds)("of every kind were injected", () => {
     const ways = [...DISK_FAULTS, "crash", "power"].map((way) => [way, campaign.counted(way)]);
     const reports = ["append-failed", "compaction-failed", "compacted", "sync-failed"];
 

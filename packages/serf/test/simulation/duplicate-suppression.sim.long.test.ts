@@ -3,21 +3,21 @@ import { simulateCluster, type WatchedCluster } from "../support/simulate-cluste
 
 const MEMBER_COUNT = 16;
 const EVENT_COUNT = 10;
-/** From one event to the next: all of its copies are sent within. */
+/** Interval between events, long enough for all retransmissions of an event to finish. */
 const GAP_MS = 2_000;
 const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
 
 interface Setup {
   readonly seed: number;
   readonly lossRatio: number;
-  /** Whether a member, by number, sends news at once and spares what it hears again. */
+  /** Whether the member with this index uses eager gossip with duplicate suppression. */
   readonly isEager: (member: number) => boolean;
 }
 
 interface Told {
-  /** Datagrams that events cost, by member and event. */
+  /** Datagrams sent per member and per event, excluding idle traffic. */
   readonly datagrams: number;
-  /** Of all deliveries that should be, how many were not after two seconds. */
+  /** Number of expected deliveries that had not happened after two seconds. */
   readonly missing: number;
 }
 
@@ -26,12 +26,12 @@ function formed({ seed, isEager, lossRatio }: Setup): WatchedCluster {
     seed,
     memberCount: MEMBER_COUNT,
     network: { latency: { kind: "uniform", minMs: 0.2, maxMs: 2 } },
-    // The address is replaced by the cluster's own.
+    // `Cluster` replaces the placeholder endpoint.
     optionsOf: (name) => ({
       swim: { advertiseEndpoint, eagerGossip: isEager(Number(name.slice(1))) },
     }),
   }).form();
-  // Until nothing of the joins is told any more.
+  // Wait until the joins are no longer being gossiped.
   cluster.runFor(10_000);
   for (const from of cluster.names) {
     const to = cluster.names.filter((name) => name !== from);
@@ -72,8 +72,8 @@ const all = (): boolean => true;
 const none = (): boolean => false;
 const everyOther = (member: number): boolean => member % 2 === 0;
 
-describe("an event that members hear again from others", () => {
-  it("costs a quarter less than random rounds, and reaches everybody", () => {
+describe("eager gossip with duplicate suppression", () => {
+  it("reaches every member with a quarter fewer datagrams than standard gossip", () => {
     const random = told({ isEager: none, lossRatio: 0 });
     const eager = told({ isEager: all, lossRatio: 0 });
 
@@ -84,11 +84,11 @@ describe("an event that members hear again from others", () => {
   it.each([
     ["all members", all],
     ["every other member", everyOther],
-  ])("reaches as many as random rounds where a tenth is lost: %s", (_who, isEager) => {
+  ])("reaches as many members as standard gossip with 10% loss: %s", (_who, isEager) => {
     const random = told({ isEager: none, lossRatio: 0.1 });
     const eager = told({ isEager, lossRatio: 0.1 });
 
-    // Of 480 deliveries; what is missing is found again by the next push/pull.
+    // Allow one extra miss in 480 deliveries. The next push/pull recovers missed events.
     expect(eager.missing).toBeLessThanOrEqual(random.missing + 1);
   });
 });

@@ -1,4 +1,7 @@
-/** An event waits only for the one before it from its own sender, so order costs next to nothing. */
+/**
+ * FIFO delivery should add almost no latency, because an event only waits for the previous event
+ * from the same sender.
+ */
 import { SeededRandom } from "@x/simulator";
 import { expect, it } from "vitest";
 import { StreamingCluster } from "./event-stream-scenario.ts";
@@ -8,7 +11,7 @@ it.each([
   { memberCount: 16, senderCount: 5, perSecond: 50, bytes: 100, seconds: 10, limitMs: 80 },
   { memberCount: 4, senderCount: 2, perSecond: 80, bytes: 450, seconds: 60, limitMs: 100 },
   { memberCount: 4, senderCount: 3, perSecond: 1_000, bytes: 100, seconds: 3, limitMs: 100 },
-])("events of several senders keep their order, and wait little: %j", (row) => {
+])("events from several senders arrive in order with low latency: %j", (row) => {
   const { bytes, limitMs, memberCount, perSecond, seconds, senderCount } = row;
   const cluster = new StreamingCluster({ seed: 1, memberCount });
   const { names, promise, simulation } = cluster;
@@ -18,7 +21,7 @@ it.each([
 
   for (let count = 0; count < perSecond * seconds; count += 1) {
     sentMs.set(cluster.send(random.pick(names.slice(0, senderCount)), bytes), simulation.nowMs);
-    // The senders do not know of each other, so the pauses are those of a Poisson process.
+    // Model independent senders as a Poisson process.
     simulation.runFor((-Math.log(1 - chance()) * 1_000) / perSecond);
   }
 

@@ -1,9 +1,9 @@
-/** A story: members send a stream of user events while something happens to the others. */
+/** A scenario in which members send a stream of user events while a fault is injected. */
 import { SeededRandom } from "@x/simulator";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 import { StreamDeliveryChecker } from "./checkers/stream-delivery.ts";
 
-/** A formed cluster with the checker of the promise. */
+/** A converged cluster whose deliveries are tracked by a `StreamDeliveryChecker`. */
 export class StreamingCluster extends Cluster {
   readonly promise: StreamDeliveryChecker;
 
@@ -17,7 +17,7 @@ export class StreamingCluster extends Cluster {
     this.form().simulation.runFor(3_000);
   }
 
-  /** Sends one event, unless the sender has stopped. @returns its name. */
+  /** Sends one event and returns its name. Does nothing if the sender has stopped. */
   send(sender: string, payloadBytes: number = 100): string | undefined {
     if (!this.simulation.isRunning(sender)) return undefined;
     const name = this.promise.nextName(sender);
@@ -35,7 +35,10 @@ export class StreamingCluster extends Cluster {
     }
   }
 
-  /** Runs until these members have all events of each other, or the time is over. @returns what they lack. */
+  /**
+   * Runs until the members have all of each other's events, or for at most `withinMs`. Returns the
+   * deliveries that are still missing.
+   */
   settle(members: readonly string[], withinMs: number): readonly string[] {
     for (let waitedMs = 0; waitedMs < withinMs; waitedMs += 250) {
       if (this.promise.missing(members).length === 0) break;
@@ -44,7 +47,7 @@ export class StreamingCluster extends Cluster {
     return this.promise.missing(members);
   }
 
-  /** `member cause count` of each report of lost events. */
+  /** Every `events-lost` report, formatted as `member cause count`. */
   get losses(): readonly string[] {
     return this.reports.flatMap(({ name, report }) =>
       report.kind === "events-lost" ? [`${name} ${report.cause} ${report.count}`] : [],
@@ -60,7 +63,7 @@ interface Scene {
   readonly collector: string;
 }
 
-/** Each begins in the middle of the stream. It returns the member that is gone for good, if there is one. */
+/** Faults to inject mid-stream. Each returns the member that it stops permanently, if any. */
 const FAULTS = {
   nothing: () => undefined,
   "a process crashes": ({ cluster, victim }) => crash(cluster, victim, "process"),
@@ -86,7 +89,7 @@ const FAULTS = {
   },
 } satisfies Record<string, (scene: Scene) => string | undefined>;
 
-/** What can happen during a stream. */
+/** The names of the faults that can be injected. */
 export const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[];
 
 function crash(cluster: Cluster, name: string, scope: "process" | "machine"): string {
@@ -99,7 +102,7 @@ function lose({ names, simulation }: Cluster): undefined {
   return undefined;
 }
 
-/** One case of the story. */
+/** The parameters of one scenario run. */
 export interface StreamCase {
   readonly seed: number;
   readonly memberCount: number;
@@ -108,7 +111,10 @@ export interface StreamCase {
   readonly fault: (typeof faults)[number];
 }
 
-/** Any 60 seeds in a row have each fault with each size, with one sender and with several. */
+/**
+ * Derives the parameters from a seed. Any 60 consecutive seeds cover every combination of fault,
+ * cluster size, and single or multiple senders.
+ */
 export function caseOf(seed: number): StreamCase {
   const random = new SeededRandom(seed);
   const memberCount = [4, 16, 100][seed % 3] ?? 0;
@@ -122,7 +128,11 @@ export function caseOf(seed: number): StreamCase {
   };
 }
 
-/** Tells the story. @throws {Error} if the promise is broken. */
+/**
+ * Runs the scenario.
+ *
+ * @throws {Error} if a delivery guarantee is violated.
+ */
 export function streamThroughFault(streamCase: StreamCase): void {
   const { fault, memberCount, perSecond, seed, senderCount } = streamCase;
   const random = new SeededRandom(seed);
@@ -142,7 +152,7 @@ export function streamThroughFault(streamCase: StreamCase): void {
 
   const healthy = names.filter((name) => name !== gone);
   const missing = cluster.settle(healthy, 30_000);
-  // Copies that are still on their way must not be delivered again.
+  // Let in-flight copies arrive, to check that they are not delivered again.
   simulation.runFor(2_000);
   const reordered = fault === "nothing" ? promise.outOfOrder(healthy) : [];
   const problems = [

@@ -13,7 +13,7 @@ interface Heard {
   endedAfterMs: number;
 }
 
-/** Asks, lets everybody answer at once, and waits until the query ends. */
+/** Sends a query, makes every recipient respond, and waits until the query ends. */
 function ask(
   cluster: Cluster,
   by: string,
@@ -54,7 +54,7 @@ function formed(setup: Partial<ClusterSetup> = {}): Cluster {
   return new Cluster({ seed: 21, memberCount: 3, ...setup }).form();
 }
 
-describe("user events among whole members", () => {
+describe("user events in a simulated cluster", () => {
   it("reach everybody with their payload, in the order sent", () => {
     const cluster = formed();
     for (const name of ["one", "two", "three"]) {
@@ -71,7 +71,7 @@ describe("user events among whole members", () => {
   it.each([
     [true, []],
     [false, ["past"]],
-  ])("from before a join are ignored if asked (%s)", (ignoreOldEvents, events) => {
+  ])("from before a join are dropped only with ignoreOldEvents (%s)", (ignoreOldEvents, events) => {
     const cluster = formed();
     cluster.call("m0", (core, nowMs) =>
       core.userEvent("past", undefined, { coalesce: false }, nowMs),
@@ -102,8 +102,8 @@ describe("user events among whole members", () => {
   });
 });
 
-describe("queries among whole members", () => {
-  it("end as soon as all have acked and answered, the asker included", () => {
+describe("queries in a simulated cluster", () => {
+  it("end as soon as every member, including the sender, has acked and responded", () => {
     const heard = ask(formed(), "m0", { ack: true });
 
     expect(heard.acks).toEqual(["m0", "m1", "m2"]);
@@ -112,7 +112,7 @@ describe("queries among whole members", () => {
     expect(heard.endedAfterMs).toBeLessThan(1_000);
   });
 
-  it("reach one of three by a node filter, with one ack and one answer though a copy is relayed", () => {
+  it("reach only the filtered member, and deduplicate relayed acks and responses", () => {
     const heard = ask(formed(), "m0", {
       ack: true,
       filterNodes: ["m2"],
@@ -132,7 +132,7 @@ describe("queries among whole members", () => {
     expect(ask(cluster, "m0", { filterTags: { role: "^we" } }).answers).toEqual(["m1"]);
   });
 
-  it("are answered by relay where the direct way is broken", () => {
+  it("get a relayed response when the direct path is blocked", () => {
     const cluster = formed({ memberCount: 5, options: { reaskMemberLimit: 0 } });
     cluster.simulation.impair({ from: ["m1"], to: ["m0"], datagramLossRatio: 1 });
 
@@ -144,7 +144,7 @@ describe("queries among whole members", () => {
     expect(relayed.answers).toEqual(["m1"]);
   });
 
-  it("are asked again, and answered again over a stream, where datagrams are lost", () => {
+  it("are retransmitted, and get a response over TCP, when datagrams are lost", () => {
     const cluster = formed();
     cluster.simulation.impair({ from: ["m1"], to: ["m0"], datagramLossRatio: 1 });
 
@@ -155,12 +155,12 @@ describe("queries among whole members", () => {
     expect(heard.answers).toEqual(["m1"]);
   });
 
-  it("carry answers longer than a datagram", () => {
+  it("carry responses larger than a datagram", () => {
     const cluster = formed({ options: { queryResponseSizeLimit: 65_536 } });
     expect(ask(cluster, "m0", {}, 50_000).answers).toEqual(["m0", "m1", "m2"]);
   });
 
-  it("name who is missing", () => {
+  it("list the members that have not replied", () => {
     const cluster = formed();
     cluster.simulation.crash("m2");
     const handle = cluster.call("m0", (core, nowMs) =>
@@ -172,8 +172,8 @@ describe("queries among whole members", () => {
   });
 });
 
-describe("keys among whole members (Serf specification §12)", () => {
-  it("are installed, used, listed and removed everywhere, and everybody goes on talking", () => {
+describe("keys in a simulated cluster (Serf specification §12)", () => {
+  it("are installed, used, listed and removed on every member without breaking communication", () => {
     const rings = new Map<string, Keyring>();
     const cluster = formed({
       optionsOf: (name) => {
@@ -212,8 +212,8 @@ describe("keys among whole members (Serf specification §12)", () => {
   });
 });
 
-describe("coordinates among whole members (Serf specification §16)", () => {
-  it("start at the origin, move with the probes, and are known of each other", () => {
+describe("coordinates in a simulated cluster (Serf specification §16)", () => {
+  it("start at the origin, are updated by probes, and are shared with peers", () => {
     const cluster = new Cluster({
       seed: 22,
       memberCount: 3,
@@ -236,7 +236,7 @@ describe("coordinates among whole members (Serf specification §16)", () => {
     expect(core.statistics()["coordinate_resets"]).toBe("0");
   });
 
-  it("are neither told nor learned when switched off, and the others do not mind", () => {
+  it("are neither sent nor stored by a member that disables them, without affecting its peers", () => {
     const cluster = formed({
       optionsOf: (name) => (name === "m0" ? { disableCoordinates: true } : {}),
     });
@@ -251,7 +251,7 @@ describe("coordinates among whole members (Serf specification §16)", () => {
 });
 
 describe("statistics (Serf specification §16 rule 7)", () => {
-  it("have the reference's keys and first values", () => {
+  it("have the same keys and initial values as in HashiCorp Serf", () => {
     const cluster = new Cluster({ seed: 23, memberCount: 1 });
     expect(cluster.core("m0").statistics()).toEqual({
       members: "1",

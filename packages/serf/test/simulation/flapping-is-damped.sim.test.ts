@@ -22,7 +22,7 @@ function formed(
   }).form();
 }
 
-/** Deaf for a time, well for clearly less than the stable time, again and again. */
+/** Makes a member flap: it receives nothing for 25 s, then recovers for less than `STABLE_MS`. */
 function flip(cluster: WatchedCluster, name: string, times: number): void {
   for (let time = 0; time < times; time += 1) {
     cluster.impair({ from: "all", to: [name], lossRatio: 1 }).forMs(25_000);
@@ -30,7 +30,7 @@ function flip(cluster: WatchedCluster, name: string, times: number): void {
   }
 }
 
-/** How long two halves that were apart a second time take to see each other again. */
+/** Partitions the cluster twice, and returns the time it takes to converge the second time. */
 function secondHealingMs(seed: number, options: { readonly flapFailureLimit?: number }): number {
   const cluster = formed(seed, options);
   const halves = [
@@ -51,13 +51,13 @@ function secondHealingMs(seed: number, options: { readonly flapFailureLimit?: nu
   return healingMs;
 }
 
-/** Failures and returns of a member that another one was told of. */
+/** Lists the kinds of member events that `by` received for `about`, except updates. */
 function turns(cluster: WatchedCluster, by: string, about: string): readonly string[] {
   return cluster.story(by, about).filter((kind) => kind !== "member-update");
 }
 
 describe("a flapping member", () => {
-  it.each(campaign.batches)("is shown as failed until it is well ($title)", (batch) => {
+  it.each(campaign.batches)("is listed as failed until it is stable ($title)", (batch) => {
     campaign.run(batch, (seed) => {
       const cluster = formed(seed);
       const before = OTHERS.map((name) => turns(cluster, name, "m6").length);
@@ -66,7 +66,7 @@ describe("a flapping member", () => {
       for (const [index, name] of OTHERS.entries()) {
         const told = turns(cluster, name, "m6").slice(before[index]);
         expect(told).toEqual(["member-failed", "member-join", "member-failed"]);
-        // Below it is alive, and is probed and told as anybody.
+        // Flap damping does not affect the SWIM layer, which still treats m6 as alive.
         expect(cluster.core(name).swim.member("m6")?.state).toBe("alive");
         expect(OTHERS.flatMap((other) => turns(cluster, name, other))).not.toContain(
           "member-failed",
@@ -80,7 +80,7 @@ describe("a flapping member", () => {
   });
 
   it.each(campaign.batches)(
-    "that is killed and started anew is shown at once ($title)",
+    "is listed as alive immediately after a crash and restart ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
         const random = new SeededRandom(seed).fork("lives");
@@ -99,9 +99,9 @@ describe("a flapping member", () => {
     },
   );
 
-  it.each(campaign.batches)("is no half of a cluster that falls apart twice ($title)", (batch) => {
+  it.each(campaign.batches)("is not confused with a repeated partition ($title)", (batch) => {
     campaign.run(batch, (seed) => {
-      // Each story is told twice.
+      // This scenario runs twice per seed, so it uses only every fourth seed.
       if (seed % 4 !== 0) return;
 
       expect(secondHealingMs(seed, {})).toBe(secondHealingMs(seed, { flapFailureLimit: 0 }));
@@ -109,7 +109,7 @@ describe("a flapping member", () => {
     });
   });
 
-  it.runIf(campaign.runsAllSeeds)("was seen in all three ways", () => {
+  it.runIf(campaign.runsAllSeeds)("was covered by all three scenarios", () => {
     expect(campaign.counted("flaps")).toBe(3 * campaign.seedCount);
     expect(campaign.counted("lives")).toBe(3 * campaign.seedCount);
     expect(campaign.counted("healings")).toBe(campaign.seedCount / 4);

@@ -2,21 +2,21 @@ import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 
 /**
- * How many arrive within a second. `JOIN_STORM=400`, by which the reference is silenced for 20 s,
- * takes some minutes of a processor.
+ * Number of members that join within one second. `JOIN_STORM=400`, which stalls HashiCorp Serf's
+ * broadcasts for 20 s, takes several minutes of CPU time.
  */
 const newcomers = Number(process.env["JOIN_STORM"] ?? 60);
 
 const STORM_MS = 1_000;
 
 interface Storm {
-  /** Intents waiting at the veterans, together, when the news is told in mid-storm. */
+  /** Total number of intents queued at the original members when the event is sent. */
   readonly queuedIntents: number;
-  /** Members at that moment. */
+  /** Number of members when the event is sent, halfway through the storm. */
   readonly memberCount: number;
-  /** Until the last of these has heard the event. */
+  /** Time until all members counted in `memberCount` have received the event. */
   readonly membersHeardMs: number;
-  /** Until the last veteran knows that one of them leaves. */
+  /** Time until all original members know that m4 is leaving. */
   readonly leaveHeardMs: number;
 }
 
@@ -68,9 +68,9 @@ function arrive(cluster: Cluster, index: number, seed: string, joined: Set<strin
   );
 }
 
-describe("a storm of joins", () => {
+describe("a join storm", () => {
   it.each([true, false])(
-    "silences neither user events nor a leave: all hear within two seconds (eager gossip: %s)",
+    "delays user events and leaves by at most two seconds (eager gossip: %s)",
     (eagerGossip) => {
       const told = storm({ eagerGossip });
 
@@ -82,7 +82,7 @@ describe("a storm of joins", () => {
   );
 
   it.each([31, 32, 33])(
-    "leaves out no newcomer that wants old events: two seconds after it is in, it has them (seed %i)",
+    "delivers old events within two seconds to every member that joins with replay (seed %i)",
     (seed) => {
       const heardAtMs = new Map<string, number>();
       const cluster = new Cluster({

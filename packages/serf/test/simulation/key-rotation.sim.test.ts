@@ -14,7 +14,7 @@ function keyOf(number: number): Uint8Array {
   return new Uint8Array(32).fill(number);
 }
 
-/** As an operator does: the same again until everybody has said yes. */
+/** Retries a key operation until it succeeds on every member, as an operator would. */
 function changeKey(
   cluster: WatchedCluster,
   operation: "install" | "remove" | "use",
@@ -36,9 +36,9 @@ function changeKey(
   cluster.runUntil(isDone, { withinMs: 300_000 });
 }
 
-describe("a change of keys", () => {
+describe("key rotation", () => {
   it.each(campaign.batches)(
-    "leaves one keyring with all, whoever was cut off ($title)",
+    "converges on one keyring despite a partitioned member ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
         const random = new SeededRandom(seed).fork("story");
@@ -75,7 +75,7 @@ describe("a change of keys", () => {
     },
   );
 
-  it.runIf(campaign.runsAllSeeds)("was hindered, and came about", () => {
+  it.runIf(campaign.runsAllSeeds)("needed retries, and completed for every seed", () => {
     expect(campaign.counted("changes")).toBe(2 * campaign.seedCount);
     expect(campaign.counted("installed everywhere")).toBe(2 * campaign.seedCount);
     expect(campaign.counted("asked again")).toBeGreaterThan(100);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Cluster } from "../support/cluster.ts";
 
-it("an event that fits into no packet reaches every member as fast as a small one", () => {
+it("an event too large for a packet reaches every member as fast as a small event", () => {
   const cluster = new Cluster({
     seed: 1,
     memberCount: 40,

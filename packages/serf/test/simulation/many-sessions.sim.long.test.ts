@@ -1,11 +1,14 @@
-/** Events where runs are many, or old. */
+/** Tests event delivery with many sender sessions, and with very old sessions. */
 import { expect, it } from "vitest";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { StreamingCluster } from "./event-stream-scenario.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** Starts, joins, sends one event at once, and leaves. It cannot reach the members that are `cutOff`. */
+/**
+ * Runs a short-lived member that joins, sends one event and leaves. It cannot reach the members in
+ * `cutOff`.
+ */
 function runJob(cluster: StreamingCluster, name: string, cutOff: readonly string[]): void {
   const { simulation } = cluster;
   cluster.add(name);
@@ -28,7 +31,7 @@ function lossesOf(
   return { count, mayBeMore: losses.some(({ mayBeMore }) => mayBeMore === true) };
 }
 
-it("with a new sender every second, a member that is cut off gets or counts each event", () => {
+it("with a new sender every second, a partitioned member receives each event or reports it as lost", () => {
   const options = { tombstoneTimeoutMs: 10_000, eventBufferSlots: 8 };
   const cluster = new StreamingCluster({ seed: 1, memberCount: 3, options });
   for (let count = 0; count < 150; count += 1) {
@@ -49,7 +52,7 @@ it.each([
   { jobCount: 3, loss: { count: 3, mayBeMore: false } },
   { jobCount: 20, loss: { mayBeMore: true } },
 ])(
-  "after more than an hour apart, both members of a side hear of $jobCount lost events",
+  "after a partition of over an hour, both members on one side report $jobCount lost events",
   ({ jobCount, loss }) => {
     const swim = { probeIntervalMs: 20_000 };
     const cluster = new StreamingCluster({ seed: 1, memberCount: 4, swim });
@@ -76,7 +79,7 @@ it.each([
   120_000,
 );
 
-it("a member that was down for two hours brings no false loss, and a long silence none either", () => {
+it("reports no false loss after a member was down, or a sender was idle, for two hours", () => {
   const snapshot = new MemorySnapshot();
   const environmentOf = (name: string) => (name === "m2" ? { snapshot: snapshot.open() } : {});
   const swim = { probeIntervalMs: 20_000 };
@@ -101,7 +104,7 @@ it("a member that was down for two hours brings no false loss, and a long silenc
   ]);
 }, 120_000);
 
-it("at 17 events a second nobody logs an old event", () => {
+it("no member reports an outdated message at 17 events per second", () => {
   const cluster = new StreamingCluster({ seed: 1, memberCount: 3 });
   let count = 0;
 

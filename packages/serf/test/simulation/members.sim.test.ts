@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../support/cluster.ts";
 
-describe("a cluster of whole members", () => {
-  it("forms, and everybody sees everybody alive", () => {
+describe("membership in a simulated cluster", () => {
+  it("converges with every member alive", () => {
     const cluster = new Cluster({ seed: 1, memberCount: 5 }).form();
     expect(cluster.listed("m4", "alive")).toEqual(["m0", "m1", "m2", "m3", "m4"]);
     expect(cluster.story("m0", "m1")).toEqual(["member-join"]);
   });
 
-  it("sees a leave as a leave: join, leave, and the leaver's own state in order", () => {
+  it("reports a graceful leave, and moves the leaving member through its states in order", () => {
     const cluster = new Cluster({ seed: 2, memberCount: 5 }).form();
     const states: string[] = [];
     const note = (): void => void states.push(cluster.core("m1").state);
@@ -28,7 +28,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.story("m1", "m1")).toEqual(["member-join", "member-leave"]);
   });
 
-  it("sees a crash as a failure, and forgets it after the reconnect timeout", () => {
+  it("reports a crash as a failure, and reaps the member after the reconnect timeout", () => {
     const cluster = new Cluster({
       seed: 3,
       memberCount: 4,
@@ -44,7 +44,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.core("m0").coordinate("m1")).toBeUndefined();
   });
 
-  it("turns a failure into a leave by force, everywhere; and forgets with prune", () => {
+  it("marks a failed member as left everywhere on force-leave, and removes it on prune", () => {
     const cluster = new Cluster({ seed: 4, memberCount: 4 }).form();
     cluster.simulation.crash("m3");
     cluster.simulation.runUntil(
@@ -82,7 +82,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.story("m1", "m2")).toEqual(["member-join", "member-update"]);
   });
 
-  it("tells new tags to everybody, as an update", () => {
+  it("propagates new tags to every member as an update", () => {
     const cluster = new Cluster({ seed: 6, memberCount: 4 }).form();
     const outcomes: boolean[] = [];
 
@@ -98,7 +98,7 @@ describe("a cluster of whole members", () => {
     }
   });
 
-  it("takes a quick restart with other tags and a lower version for one update", () => {
+  it("reports a quick restart with new tags and a lower protocol version as one update", () => {
     const cluster = new Cluster({ seed: 13, memberCount: 3 }).form();
     cluster.simulation.crash("m2");
 
@@ -114,7 +114,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.core("m1").member("m2")?.versions.delegateCurrent).toBe(3);
   });
 
-  it("takes back a member that left and returns with another role", () => {
+  it("accepts a member that left and rejoins with another role", () => {
     const cluster = new Cluster({ seed: 7, memberCount: 3 }).form();
     cluster.call("m2", (core, nowMs) => core.leave(nowMs, () => undefined));
     cluster.simulation.runFor(12_000);
@@ -129,7 +129,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.story("m1", "m2")).toEqual(["member-join", "member-leave", "member-join"]);
   });
 
-  it("ends every echo: intent queues drain to nothing after leaves and returns", () => {
+  it("stops rebroadcasting intents after repeated leaves and rejoins", () => {
     const cluster = new Cluster({ seed: 8, memberCount: 5 }).form();
     for (let round = 0; round < 2; round += 1) {
       cluster.call("m4", (core, nowMs) => core.leave(nowMs, () => undefined));
@@ -148,7 +148,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.names.map((name) => cluster.core(name).lamportTimes.member)).toEqual(times);
   });
 
-  it("finds a killed and restarted member again without any join", () => {
+  it("reconnects to a restarted member without an explicit join", () => {
     const cluster = new Cluster({
       seed: 9,
       memberCount: 3,
@@ -165,7 +165,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.story("m0", "m2")).toEqual(["member-join", "member-failed", "member-join"]);
   });
 
-  it("lets a vetoing member keep strangers out, on both sides", () => {
+  it("keeps both sides separate when a member vetoes the join", () => {
     const cluster = new Cluster({
       seed: 10,
       memberCount: 2,
@@ -192,7 +192,7 @@ describe("a cluster of whole members", () => {
     expect(cluster.listed("m1", "alive")).toEqual(["m1"]);
   });
 
-  it("makes the later of two members with one name go, after a vote", () => {
+  it("shuts down the newer of two members with the same name after a vote", () => {
     const cluster = new Cluster({ seed: 11, memberCount: 4 }).form();
     cluster.add("m1", { machine: "impostor" });
     cluster.simulation.runFor(100);
@@ -209,7 +209,7 @@ describe("a cluster of whole members", () => {
     ]);
   });
 
-  it("speaks with members of every version", () => {
+  it("supports a mix of all protocol versions", () => {
     const versions: Readonly<Record<string, number>> = { m0: 2, m1: 3, m2: 4, m3: 5 };
     const cluster = new Cluster({
       seed: 12,

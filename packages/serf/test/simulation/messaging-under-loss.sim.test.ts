@@ -13,7 +13,7 @@ function formed(seed: number): WatchedCluster {
   }).form();
 }
 
-/** Five members each tell something; run until all have heard all. */
+/** Sends one event from each of five members, and waits until every member has all five. */
 function tell(cluster: WatchedCluster, seed: number): void {
   for (let index = 0; index < 5; index += 1) {
     const sender = cluster.names[(seed + index) % 6] ?? "m0";
@@ -23,44 +23,47 @@ function tell(cluster: WatchedCluster, seed: number): void {
   }
   const everybodyHasAll = (): boolean =>
     cluster.names.every((name) => cluster.userEvents(name).length === 5);
-  // A rumour that gossip loses is found again by the next push/pull.
+  // Allow time for a push/pull, which recovers any event that gossip lost.
   cluster.runUntil(everybodyHasAll, { withinMs: 90_000 });
 }
 
-describe("under ten per cent loss", () => {
-  it.each(campaign.batches)("events and queries reach everybody, once ($title)", (batch) => {
-    campaign.run(batch, (seed) => {
-      const cluster = formed(seed);
-      tell(cluster, seed);
-      const answers: string[] = [];
-      const acks: string[] = [];
-      const handle = cluster.call(cluster.names[seed % 6] ?? "m0", (core, nowMs) =>
-        core.query(
-          "load",
-          undefined,
-          { ack: true, timeoutMs: 6_000 },
-          { handleAck: (from) => acks.push(from), handleResponse: (from) => answers.push(from) },
-          nowMs,
-        ),
-      );
-      for (let step = 0; step < 65; step += 1) {
-        cluster.runFor(100);
-        for (const { event } of cluster.told.splice(0)) {
-          if (event.kind === "query") event.respond(new Uint8Array([1]));
+describe("with 10% packet loss", () => {
+  it.each(campaign.batches)(
+    "events and queries reach every member exactly once ($title)",
+    (batch) => {
+      campaign.run(batch, (seed) => {
+        const cluster = formed(seed);
+        tell(cluster, seed);
+        const answers: string[] = [];
+        const acks: string[] = [];
+        const handle = cluster.call(cluster.names[seed % 6] ?? "m0", (core, nowMs) =>
+          core.query(
+            "load",
+            undefined,
+            { ack: true, timeoutMs: 6_000 },
+            { handleAck: (from) => acks.push(from), handleResponse: (from) => answers.push(from) },
+            nowMs,
+          ),
+        );
+        for (let step = 0; step < 65; step += 1) {
+          cluster.runFor(100);
+          for (const { event } of cluster.told.splice(0)) {
+            if (event.kind === "query") event.respond(new Uint8Array([1]));
+          }
         }
-      }
 
-      expect(handle.expected).toHaveLength(6);
-      expect(handle.missing()).toEqual([]);
-      expect(acks.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
-      expect(answers.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
-      expect(cluster.quietProblems()).toEqual([]);
-      campaign.count("deliveries", cluster.sightings.deliveries);
-      campaign.count("lost packets", cluster.simulation.traffic().dropped.lost);
-    });
-  });
+        expect(handle.expected).toHaveLength(6);
+        expect(handle.missing()).toEqual([]);
+        expect(acks.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
+        expect(answers.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
+        expect(cluster.quietProblems()).toEqual([]);
+        campaign.count("deliveries", cluster.sightings.deliveries);
+        campaign.count("lost packets", cluster.simulation.traffic().dropped.lost);
+      });
+    },
+  );
 
-  it("happens the same way twice from the same seed, and another way from another", () => {
+  it("the simulation is deterministic for a seed, and differs between seeds", () => {
     const digestOf = (seed: number): string => {
       const cluster = formed(seed);
       tell(cluster, seed);
@@ -72,7 +75,7 @@ describe("under ten per cent loss", () => {
   });
 
   it.runIf(campaign.runsAllSeeds)("packets were lost, and everything was delivered", () => {
-    // Five events and a query to six members.
+    // Each of the six members receives five events and one query.
     expect(campaign.counted("deliveries")).toBe(36 * campaign.seedCount);
     expect(campaign.counted("lost packets")).toBeGreaterThan(2_000);
   });

@@ -17,7 +17,7 @@ const NAMES = ["m0", "m1", "m2", "m3", "m4"];
 const KEY = new Uint8Array(32).fill(7);
 const PERIODS = { coalescePeriodMs: 2_000, quiescentPeriodMs: 500 };
 
-/** Somebody says something every two seconds: an event, a question, or new tags. */
+/** Makes a random member send an event, send a query or change its tags every two seconds. */
 function talk(cluster: WatchedCluster, random: SeededRandom, untilMs: number): void {
   if (cluster.nowMs >= untilMs) return;
   cluster.after(2_000, () => talk(cluster, random, untilMs));
@@ -37,7 +37,7 @@ function talk(cluster: WatchedCluster, random: SeededRandom, untilMs: number): v
   });
 }
 
-/** Runs a plan against a cluster that talks, and waits until it has got over it. */
+/** Injects the planned faults into a busy cluster, and waits for the cluster to recover. */
 function survive(seed: number, plan: readonly Fault[]): WatchedCluster {
   const isEncrypted = seed % 2 === 0;
   const cluster = simulateCluster({
@@ -62,12 +62,12 @@ function survive(seed: number, plan: readonly Fault[]): WatchedCluster {
   cluster.runUntil(converged, { withinMs: 240_000 });
   const agree = (): boolean => converged(cluster) && haveOneView(cluster);
   cluster.runUntil(agree, { withinMs: 120_000 });
-  // Every window closes, every clock is written down.
+  // Let the coalescers flush and the snapshots record the clocks.
   cluster.runFor(5_000);
   return cluster;
 }
 
-/** Tags and all clocks of members. */
+/** Returns whether all members agree on the tags and on the member Lamport clock. */
 function haveOneView(cluster: WatchedCluster): boolean {
   const views = NAMES.map((name) => {
     const core = cluster.core(name);
@@ -80,7 +80,8 @@ function haveOneView(cluster: WatchedCluster): boolean {
 function planOf(seed: number): Fault[] {
   const random = new SeededRandom(seed).fork("faults");
   const plan = randomFaults(random, { members: NAMES, count: 5, withinMs: 40_000 });
-  // Nothing vouches for a plain packet: one changed byte may be any claim at all.
+  // Corrupt packets only in encrypted clusters (even seeds). Without authentication, a changed byte
+  // can produce any valid message.
   return seed % 2 === 0 ? plan : plan.filter((fault) => !isCorruption(fault));
 }
 
@@ -88,7 +89,7 @@ function isCorruption(fault: Fault): boolean {
   return fault.kind === "impair" && (fault.rule.corruptRatio ?? 0) > 0;
 }
 
-/** The same failure with as few faults as possible. */
+/** Shrinks a failing plan, and returns an error that includes the minimal plan. */
 function shrunk(seed: number, plan: readonly Fault[], error: Error): Error {
   const items = smallestFailing(plan, (part) => survive(seed, part));
   return new Error(`${error.message}\nsmallest plan that fails: ${JSON.stringify(items)}`, {
@@ -96,9 +97,9 @@ function shrunk(seed: number, plan: readonly Fault[], error: Error): Error {
   });
 }
 
-describe("faults of every kind", () => {
+describe("mixed faults", () => {
   it.each(campaign.batches)(
-    "leave one view behind, and nothing lost or twice ($title)",
+    "end in a converged cluster with no lost or duplicate events ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
         const plan = planOf(seed);

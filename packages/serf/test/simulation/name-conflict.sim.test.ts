@@ -5,7 +5,7 @@ import { campaignOf } from "./scenario-campaign.ts";
 const campaign = campaignOf("a name conflict", "name-conflict");
 
 describe("a name conflict", () => {
-  it.each(campaign.batches)("ends with the minority gone ($title)", (batch) => {
+  it.each(campaign.batches)("shuts down the member that loses the vote ($title)", (batch) => {
     campaign.run(batch, (seed) => {
       const cluster = simulateCluster({
         seed,
@@ -35,7 +35,7 @@ describe("a name conflict", () => {
     });
   });
 
-  it.runIf(campaign.runsAllSeeds)("was seen", () => {
+  it.runIf(campaign.runsAllSeeds)("was reported at least as often as there are seeds", () => {
     expect(campaign.counted("conflicts")).toBeGreaterThanOrEqual(campaign.seedCount);
   });
 });

@@ -3,13 +3,13 @@ import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 
 const SEEDS = [1, 2, 3];
 
-/** `m1` crashes, and after the pause starts again on the machine `reborn`. */
+/** Forms a cluster, crashes `m1`, and restarts it after `pauseMs` on the machine `reborn`. */
 function restarted(setup: ClusterSetup, pauseMs: number): Cluster {
   const cluster = new Cluster({
     network: { latency: { kind: "uniform", minMs: 0.5, maxMs: 20 } },
     ...setup,
   }).form();
-  // An incarnation above that of a new process.
+  // Change the tags to raise m1's incarnation above the value that a new process starts with.
   cluster.call("m1", (core, nowMs) => core.setTags({ role: "web" }, nowMs, () => {}));
   cluster.simulation.runFor(3_000);
   cluster.simulation.crash("m1");
@@ -31,7 +31,7 @@ function isAccepted(cluster: Cluster, machine: string = "reborn"): boolean {
   });
 }
 
-describe("a member that comes back under its name at a new address", () => {
+describe("a member that restarts with the same name at a new address", () => {
   const cases = [2, 5, 12].flatMap((memberCount) =>
     [0, 2_500, 15_000].map((pauseMs) => ({ memberCount, pauseMs })),
   );
@@ -53,25 +53,22 @@ describe("a member that comes back under its name at a new address", () => {
     },
   );
 
-  it.each(SEEDS)(
-    "is accepted although it restarts again and again, and packets get lost (seed %i)",
-    (seed) => {
-      const cluster = restarted({ seed, memberCount: 7, network: { lossRatio: 0.05 } }, 0);
-      let machine = "reborn";
-      for (const pauseMs of [1_000, 12_000, 3_000, 12_000]) {
-        cluster.simulation.runFor(pauseMs);
-        cluster.simulation.crash(machine);
-        machine += "+";
-        startAgain(cluster, machine);
-      }
+  it.each(SEEDS)("is accepted despite repeated restarts and packet loss (seed %i)", (seed) => {
+    const cluster = restarted({ seed, memberCount: 7, network: { lossRatio: 0.05 } }, 0);
+    let machine = "reborn";
+    for (const pauseMs of [1_000, 12_000, 3_000, 12_000]) {
+      cluster.simulation.runFor(pauseMs);
+      cluster.simulation.crash(machine);
+      machine += "+";
+      startAgain(cluster, machine);
+    }
 
-      cluster.simulation.runUntil(() => isAccepted(cluster, machine), { withinMs: 25_000 });
+    cluster.simulation.runUntil(() => isAccepted(cluster, machine), { withinMs: 25_000 });
 
-      expect(cluster.core(machine).state).toBe("alive");
-    },
-  );
+    expect(cluster.core(machine).state).toBe("alive");
+  });
 
-  it("is shown as failed and joined, also if both fall into one batch of events", () => {
+  it("is reported as failed and then joined, even within one coalescing period", () => {
     const memberCoalesce = { coalescePeriodMs: 3_000, quiescentPeriodMs: 1_000 };
     const cluster = restarted({ seed: 1, memberCount: 5, options: { memberCoalesce } }, 0);
 
@@ -80,7 +77,7 @@ describe("a member that comes back under its name at a new address", () => {
     expect(cluster.story("m0", "m1").slice(-2)).toEqual(["member-failed", "member-join"]);
   });
 
-  it("is not accepted once it is gone itself", () => {
+  it("is not accepted if the new process has crashed too", () => {
     const cluster = restarted({ seed: 1, memberCount: 5 }, 0);
     cluster.simulation.runFor(500);
     cluster.simulation.crash("reborn");
@@ -90,7 +87,7 @@ describe("a member that comes back under its name at a new address", () => {
     expect(cluster.story("m0", "m1").slice(2)).toEqual(["member-failed"]);
   });
 
-  it("waits as in the reference if name conflicts are not resolved", () => {
+  it("stays failed, as in HashiCorp Serf, if name conflict resolution is disabled", () => {
     const cluster = restarted(
       { seed: 1, memberCount: 5, options: { resolveNameConflicts: false } },
       0,

@@ -6,15 +6,15 @@ import { campaignOf } from "./scenario-campaign.ts";
 const campaign = campaignOf("two halves", "halves-become-one");
 const NAMES = ["m0", "m1", "m2", "m3", "m4", "m5"];
 
-/** Three of six, in an order that chance decides. */
+/** Splits the six members into two random groups of three. */
 function split(random: SeededRandom): readonly [readonly string[], readonly string[]] {
   const rest = [...NAMES];
   const left = Array.from({ length: 3 }, () => rest.splice(random.below(rest.length), 1)[0] ?? "");
   return [left, rest];
 }
 
-describe("two halves that lived apart", () => {
-  it.each(campaign.batches)("come to one view of leaves, events and tags ($title)", (batch) => {
+describe("the two sides of a healed partition", () => {
+  it.each(campaign.batches)("converge on the same leaves, events and tags ($title)", (batch) => {
     campaign.run(batch, (seed) => {
       const random = new SeededRandom(seed).fork("story");
       const cluster = simulateCluster({
@@ -71,9 +71,9 @@ describe("two halves that lived apart", () => {
     });
   });
 
-  it.runIf(campaign.runsAllSeeds)("were seen in many shapes, with departures", () => {
+  it.runIf(campaign.runsAllSeeds)("were tested with many different splits, and with leaves", () => {
     expect(campaign.counted("partitions")).toBeGreaterThan(15);
-    // Each stayer is told of both; the leavers of one or two.
+    // The four remaining members each see both leaves. Each leaving member sees one or two.
     expect(campaign.counted("departures")).toBeGreaterThanOrEqual(8 * campaign.seedCount);
   });
 });

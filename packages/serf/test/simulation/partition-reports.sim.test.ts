@@ -12,7 +12,7 @@ function reportsOf(cluster: Cluster, kind: string): readonly string[] {
 }
 
 describe("a partition of twelve members", () => {
-  it("is reported once by each member, and so is its end", () => {
+  it("is reported once by each member when detected, and once when healed", () => {
     const cluster = new Cluster({ seed: 3, memberCount: 12 }).form();
     const { simulation } = cluster;
     simulation.runFor(10_000);
@@ -29,11 +29,11 @@ describe("a partition of twelve members", () => {
     expect(reportsOf(cluster, "partition-healed")).toEqual(NAMES.toSorted());
   });
 
-  it("heals by the addresses given to join, where one half has never heard of the other", () => {
+  it("heals through the seed addresses when the two sides have never met", () => {
     const cluster = new Cluster({
       seed: 4,
       memberCount: 12,
-      // Nothing but the addresses is left to find the others by.
+      // Disable reconnects, so that only the seed addresses can heal the partition.
       swim: { lostMemberLimit: 0 },
       options: { reconnectIntervalMs: 0 },
     }).form();
@@ -59,7 +59,7 @@ describe("a partition of twelve members", () => {
     apart.heal();
     simulation.runUntil(() => cluster.agreesOn(NAMES), { withinMs: 3_600_000 });
 
-    // Two halves, ten minutes, about two attempts a minute at first.
+    // Each side initially makes about two attempts per minute, and the partition lasts ten minutes.
     expect(triedCount).toBeGreaterThan(0);
     expect(triedCount).toBeLessThanOrEqual(40);
   });

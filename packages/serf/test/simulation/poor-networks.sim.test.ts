@@ -1,4 +1,4 @@
-/** Each shortcut of ours on a network where it fails, and the slow way that makes up for it. */
+/** Tests each fast path on a network where it fails, to verify that its fallback works. */
 import type { LinkRule } from "@x/simulator";
 import { describe, expect, it } from "vitest";
 import { CONNECTIONS_PER_SECOND } from "../../src/events/pending-repair-requests.ts";
@@ -7,7 +7,7 @@ import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 const NO_UDP: LinkRule = { from: "all", to: "all", datagramLossRatio: 1 };
 const NO_PUSH_PULL = { swim: { pushPullIntervalMs: 0 } };
 
-/** Members that answer every query. */
+/** Forms a cluster whose members respond to every query. */
 function formed(setup: Partial<ClusterSetup> = {}): Cluster {
   const cluster = new Cluster({
     seed: 1,
@@ -19,7 +19,7 @@ function formed(setup: Partial<ClusterSetup> = {}): Cluster {
   return cluster;
 }
 
-/** @returns the names of the events, each with 300 bytes that cannot be compressed. */
+/** Sends events with 300 incompressible bytes each, and returns their names. */
 function send(cluster: Cluster, sender: string, count: number, coalesce = false): string[] {
   const random = cluster.simulation.randomFor("payloads");
   return Array.from({ length: count }, (_, index) => {
@@ -30,8 +30,8 @@ function send(cluster: Cluster, sender: string, count: number, coalesce = false)
   });
 }
 
-describe("where only TCP gets through", () => {
-  it("a push/pull brings events with their flag for coalescing", () => {
+describe("with UDP blocked", () => {
+  it("push/pull preserves the coalesce flag of an event", () => {
     const cluster = formed({ memberCount: 2 });
     cluster.simulation.impair(NO_UDP);
 
@@ -41,7 +41,7 @@ describe("where only TCP gets through", () => {
     expect(cluster.told.at(-1)).toMatchObject({ name: "m1", event: { coalesce: true } });
   });
 
-  it("a repair brings the events that are too many for a push/pull", () => {
+  it("anti-entropy delivers the events that do not fit in a push/pull", () => {
     const cluster = formed({ memberCount: 2 });
     cluster.simulation.impair(NO_UDP);
 
@@ -51,7 +51,7 @@ describe("where only TCP gets through", () => {
     expect(cluster.userEvents("m1")).toEqual(sent);
   });
 
-  it("an event keeps its age in a push/pull, so it is not passed to a member that came later", () => {
+  it("push/pull preserves an event's age, so a member that joined later does not receive it", () => {
     const cluster = formed({ memberCount: 2, ...NO_PUSH_PULL });
     const { simulation } = cluster;
     const exchange = (name: string): void => {
@@ -73,7 +73,7 @@ describe("where only TCP gets through", () => {
     expect([cluster.userEvents("m1"), cluster.userEvents("late")]).toEqual([sent, []]);
   });
 
-  it("a member that leaves hands its events over", () => {
+  it("a leaving member hands off its events", () => {
     const cluster = formed({ memberCount: 2, ...NO_PUSH_PULL });
     cluster.simulation.impair(NO_UDP);
     const unsent: number[] = [];
@@ -95,7 +95,7 @@ describe("where only TCP gets through", () => {
 it.each<[string, Partial<LinkRule>]>([
   ["long datagrams are dropped", { dropsDatagram: (bytes) => bytes > 1_200 }],
   ["a member accepts no connections", { connections: "dropped" }],
-])("missed events come within seconds where %s", (_, fault) => {
+])("missed events are recovered within seconds when %s", (_, fault) => {
   for (const count of [4, 40]) {
     const cluster = formed(NO_PUSH_PULL);
     cluster.simulation.impair({ from: "all", to: ["m1"], ...fault });
@@ -108,13 +108,13 @@ it.each<[string, Partial<LinkRule>]>([
   }
 });
 
-it("a gap that nobody can fill makes each member open few connections", () => {
+it("connection attempts are rate-limited while missing events cannot be fetched", () => {
   const cluster = formed(NO_PUSH_PULL);
   const { simulation } = cluster;
   simulation.impair({ ...NO_UDP, from: ["m0"] }).forMs(2_000);
   send(cluster, "m0", 3);
   simulation.runFor(2_000);
-  // The others hear of the events, but nothing long leaves their sender any more.
+  // The peers learn that the events exist, but m0 can no longer send them the payloads.
   simulation.impair({ from: ["m0"], to: "all", dropsDatagram: (bytes) => bytes > 300 });
   simulation.impair({ from: "all", to: ["m0"], connections: "dropped" });
   const before = simulation.traffic("m1").streamsDialled;
@@ -126,7 +126,7 @@ it("a gap that nobody can fill makes each member open few connections", () => {
   expect(dialledCount).toBeLessThanOrEqual(2 + 30 * CONNECTIONS_PER_SECOND);
 });
 
-it("a good network needs no connection for events", () => {
+it("events need no TCP connection on a healthy network", () => {
   const cluster = formed(NO_PUSH_PULL);
   const before = cluster.simulation.traffic().streamsDialled;
 
@@ -138,7 +138,7 @@ it("a good network needs no connection for events", () => {
   expect(cluster.simulation.traffic().streamsDialled).toBe(before);
 });
 
-describe("a query that names a member runs once, and is answered", () => {
+describe("a direct query runs once and gets a response", () => {
   const there: LinkRule = { from: ["m0"], to: ["m1"], lossRatio: 1 };
   const back: LinkRule = { from: ["m1"], to: ["m0"], lossRatio: 1 };
 
@@ -147,7 +147,7 @@ describe("a query that names a member runs once, and is answered", () => {
     ["its path is cut", [there]],
     ["the path of its answer is cut", [back]],
     ["both are cut", [there, back]],
-  ])("where %s", (_, rules) => {
+  ])("when %s", (_, rules) => {
     const cluster = formed();
     for (const rule of rules) cluster.simulation.impair(rule);
     const heard: string[] = [];

@@ -1,14 +1,14 @@
-/** Networks with a fault that lasts for a whole history. Where one member has it, that is `odd`. */
+/** Network faults that last for a whole history. A single-member fault affects the member `odd`. */
 import type { LinkRule } from "@x/simulator";
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfSimulation } from "../support/cluster.ts";
 
 export interface PoorNetwork {
   readonly title: string;
-  /** Two members that are connected for this long have exchanged their events. */
+  /** Time that two connected members need to exchange their events on this network. */
   readonly exchangeMs: number;
   readonly begin: (simulation: SerfSimulation, odd: string, other: string) => void;
-  /** Whether `odd` and `other` reach each other only through others. */
+  /** Whether the direct path between `odd` and `other` is blocked. */
   readonly cutsPair?: boolean;
 }
 
@@ -19,9 +19,12 @@ function around(simulation: SerfSimulation, name: string, effect: Partial<LinkRu
   ];
 }
 
-/** A question waits a second for its answer, and a repair may need three questions. */
+/** Time allowed for anti-entropy, which may need three requests with a 1 s timeout each. */
 const REPAIR_MS = 14_000;
-/** Only a push/pull tells of new events. Each member begins one every 30 s, with a member that may lack them too. */
+/**
+ * Time allowed when only push/pull reveals new events. Each member starts a push/pull every 30 s,
+ * but the chosen peer may lack the events too.
+ */
 const PUSH_PULL_MS = 55_000;
 
 export const POOR_NETWORKS: readonly PoorNetwork[] = [

@@ -1,4 +1,7 @@
-/** A share of the histories of `random-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+/**
+ * Runs a subset of the seeds of `random-history.sim.nightly.test.ts`, and verifies that the checker
+ * detects injected bugs.
+ */
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
 import { EventRepair } from "../../src/events/event-repair.ts";
@@ -18,7 +21,7 @@ function tellAll(): void {
 
 afterEach(() => vi.restoreAllMocks());
 
-it("the promise about user events holds in random histories", { timeout: 300_000 }, () => {
+it("the delivery guarantees hold in random histories", { timeout: 300_000 }, () => {
   for (const batch of campaign.batches) {
     campaign.run(batch, (seed) => {
       for (const [what, count] of runRandomHistory(seed)) campaign.count(what, count);
@@ -42,13 +45,13 @@ it("the promise about user events holds in random histories", { timeout: 300_000
   }
 });
 
-it("it is broken without the repair", { timeout: 300_000 }, () => {
+it("the checker fails if anti-entropy is disabled", { timeout: 300_000 }, () => {
   vi.spyOn(EventRepair.prototype, "handle").mockReturnValue();
 
   expect(tellAll).toThrow(/ lacks /);
 });
 
-it("it is broken without the hand-over", { timeout: 300_000 }, () => {
+it("the checker fails if the handoff on leave is disabled", { timeout: 300_000 }, () => {
   vi.spyOn(LocalSession.prototype, "unconfirmedCount", "get").mockReturnValue(0);
   vi.spyOn(EventRateLimiter.prototype, "waitingCount", "get").mockReturnValue(0);
 

@@ -9,7 +9,7 @@ const campaign = new Campaign({
 });
 
 it.each(campaign.batches)(
-  "the promise about user events holds in a random history ($title)",
+  "the delivery guarantees hold in a random history ($title)",
   (batch) => campaign.run(batch, runRandomHistory),
   600_000,
 );

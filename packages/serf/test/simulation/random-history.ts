@@ -1,8 +1,10 @@
 /**
- * A whole history, drawn at random: members start, join, send, ask, leave, crash and restart, and the network is cut,
- * in any combination. Some join in a chain, or as a cluster of their own, or through a plain member. Some stay away
- * for over an hour, and somebody sends recorded datagrams again. Every other history has a poor network throughout.
- * `checkers/delivery-guarantees.ts` judges it.
+ * Randomised fault injection for event delivery. Members start, join, send events and queries,
+ * leave, crash and restart, while the network is partitioned at random.
+ *
+ * Some members join in a chain, as a separate cluster, or through a standard-gossip peer. Some stay
+ * down for over an hour, or receive replayed datagrams. Half of the histories also have a permanent
+ * fault from `poor-networks.ts`. `checkers/delivery-guarantees.ts` checks the result.
  */
 import { SeededRandom, type Outage } from "@x/simulator";
 import { Cluster } from "../support/cluster.ts";
@@ -18,14 +20,18 @@ import { POOR_NETWORKS, type PoorNetwork } from "./poor-networks.ts";
 import { DatagramReplayer } from "./datagram-replayer.ts";
 
 const PLAIN = "plain";
-/** The members that have the fault of a poor network. */
+/** The members that a `PoorNetwork` fault affects. */
 const [ODD, OTHER] = ["ip-10-0-1-1", "ip-10-0-1-2"];
 const ACTION_COUNT = 12;
 const MOST_MEMBERS = 6;
-/** Time for a reconnect, and then to give up what nobody has. */
+/** Time for members to reconnect and then skip the events that no member still has. */
 const SETTLE_MS = 150_000;
 
-/** @returns what has happened, by kind. @throws {Error} if the promise is broken. */
+/**
+ * Runs one history, and returns how often each kind of action and check occurred.
+ *
+ * @throws {Error} if a delivery guarantee is violated.
+ */
 export function runRandomHistory(seed: number): ReadonlyMap<string, number> {
   const history = new History(seed);
   const problems = history.run();
@@ -107,7 +113,7 @@ class History {
     const random = this.#random;
     const living = this.#living();
     const one = random.pick(living);
-    // Somebody must stay, through whom others can join.
+    // At least one joined member must stay, to act as the seed for later joins.
     const hasHeir = living.some((other) => other !== one && other.joinedMs < Infinity);
     const mayGo = hasHeir && one.island?.mergedMs !== Infinity;
     const action = random.pick([
@@ -145,14 +151,20 @@ class History {
     }
   }
 
-  /** News of members would end an island before its time. So none is recorded there, or sent there. */
+  /**
+   * Replays recorded datagrams to a member. Islands are excluded from recording and replay, because
+   * membership updates would merge them too early.
+   */
   #replay(life: Life): void {
     if (life.island?.mergedMs === Infinity) return;
     this.#note(`${life.title} gets recorded datagrams`);
     this.judge.count("replayed datagrams", this.#recorder.replayTo(life.name));
   }
 
-  /** The others go on talking for a while. When the member is back, they no longer list these runs. */
+  /**
+   * Crashes a member for over an hour. Its peers send more events and then go idle, so that their
+   * sender sessions are no longer active when the member restarts.
+   */
   #stayAway(life: Life): void {
     const { simulation } = this.#cluster;
     this.#mayBeAbsent = false;
@@ -165,7 +177,7 @@ class History {
     this.judge.count("long absences");
   }
 
-  /** It sends nothing and stays, and is the seed of some joins. */
+  /** Starts a standard-gossip peer that seeds some joins. It never sends events or stops. */
   #startPlain(): void {
     const cluster = this.#cluster;
     const swim = { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
@@ -176,8 +188,9 @@ class History {
   }
 
   /**
-   * Two members find each other, and only later the others. In a chain the first was told to join these from its
-   * start, but could not. In a merger it is told so later.
+   * Starts two members that form a separate cluster and join the main cluster later. In a `chain`,
+   * the first member has been trying to join the main cluster since it started. In a `merger`, the
+   * join is only requested later.
    */
   #startIsland(kind: "chain" | "merger"): void {
     const { simulation } = this.#cluster;
@@ -217,7 +230,7 @@ class History {
     return `ip-10-0-1-${this.#lives.size}`;
   }
 
-  /** @param previous - the life whose snapshot this one reads. */
+  /** @param previous - the earlier process whose snapshot the new process restores. */
   #start(name: string, previous: Life | undefined): Life {
     const isFirst = this.#lives.size === 0;
     const life = this.#launch(name, previous);
@@ -249,7 +262,7 @@ class History {
     return life;
   }
 
-  /** As `retryJoin` does. */
+  /** Joins through an established member, and retries on failure like `retryJoin`. */
   #join(life: Life, joined?: () => void): void {
     const cluster = this.#cluster;
     if (life.endMs < Infinity || cluster.core(life.name).state !== "alive") return;
@@ -293,7 +306,7 @@ class History {
     this.judge.disturb(this.#nowMs, this.#nowMs + forMs);
     this.#cutOff(side);
     this.#cluster.simulation.after(forMs, () => this.#cut?.outage.heal());
-    // The moments around the end of a cut are the hardest.
+    // Send events just before and after the partition heals, which is the hardest case.
     for (const life of this.#living()) {
       const atMs = forMs + random.between(-5_000, 2_000);
       this.#cluster.simulation.after(atMs, () => this.#send(life));
@@ -323,7 +336,10 @@ class History {
     this.#cluster.simulation.after(pauseMs, () => this.#talk(meanPauseMs));
   }
 
-  /** Nobody answers, so the query is repeated until its end. */
+  /**
+   * Sends a direct query. The target never responds, so the query is retransmitted until it
+   * expires.
+   */
   #ask(asker: Life, { name }: Life): void {
     if (this.#cluster.status(asker.name, name) !== "alive") return;
     const query = this.judge.ask(asker);
@@ -342,7 +358,7 @@ class History {
     );
   }
 
-  /** Tells the judge every second who is connected with whom. */
+  /** Reports to the checker, once per second, which pairs of members are connected. */
   #watch(): void {
     const cluster = this.#cluster;
     const side = this.#cut?.outage.isOver === false ? this.#cut.side : [];
@@ -362,7 +378,7 @@ class History {
     }
   }
 
-  /** The members that run, and have not begun to leave. */
+  /** Returns the running members that have not started to leave. */
   #living(): readonly Life[] {
     return [...this.#lives.values()].filter(
       (life) => Math.min(life.endMs, life.leaveMs) === Infinity,

@@ -4,7 +4,7 @@ import { Cluster } from "../support/cluster.ts";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { converged, simulateCluster } from "../support/simulate-cluster.ts";
 
-/** Three members, of which `m2` keeps a snapshot and has heard one event. */
+/** Forms a three-member cluster and delivers one event. Only `m2` has a snapshot. */
 function formed(snapshot: MemorySnapshot, seed: number): Cluster {
   const cluster = new Cluster({
     seed,
@@ -89,13 +89,13 @@ describe("recovery from a snapshot (Serf specification §19)", () => {
     cluster.runFor(1_000);
     for (const name of cluster.names) cluster.crash(name);
 
-    // Each finds one other member, so that several clusters form.
+    // Each member rejoins through just one peer, so several separate clusters form at first.
     for (const name of cluster.names) cluster.restart(name);
 
     cluster.runUntil(converged, { withinMs: 20_000 });
   });
 
-  it("goes on with later Lamport times than before", () => {
+  it("does not move the Lamport clocks backwards", () => {
     const snapshot = new MemorySnapshot();
     const cluster = formed(snapshot, 44);
     cluster.simulation.runFor(1_000);

@@ -1,4 +1,4 @@
-/** Seeds that once failed, by story. They stay, each with what it found. */
+/** Seeds that once failed, by scenario. Keep each seed, with a note on the bug that it found. */
 export const regressionSeeds = {
   "talk under loss": [],
   "a restart from a snapshot": [],

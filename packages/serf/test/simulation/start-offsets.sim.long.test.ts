@@ -1,4 +1,7 @@
-/** Where a member begins in a run, case by case. `random-history.ts` combines these. */
+/**
+ * Tests how a member chooses its start offset in a sender session, one case at a time.
+ * `random-history.ts` combines these cases.
+ */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
 import { SETTLE_MS } from "../../src/events/start-offset/join-times.ts";
@@ -8,10 +11,10 @@ import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { DatagramReplayer } from "./datagram-replayer.ts";
 
 const MINUTE_MS = 60_000;
-/** The cluster gives each member its own address. */
+/** Options of a standard-gossip peer. `Cluster` replaces the placeholder address. */
 const PLAIN = { swim: { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 1 } } };
 
-/** Each member has a snapshot. */
+/** A cluster with chainable scenario steps, in which every member has a snapshot. */
 class Story extends Cluster {
   readonly #snapshotOf: (name: string) => MemorySnapshot;
 
@@ -45,7 +48,7 @@ class Story extends Cluster {
     return this.wait(100);
   }
 
-  /** It will try until it has joined. */
+  /** Adds a member that has seeds configured and is still trying to join them. */
   addTold(name: string): this {
     this.add(name);
     this.call(name, (core, nowMs) => core.expectCluster(nowMs));
@@ -57,14 +60,14 @@ class Story extends Cluster {
     return this;
   }
 
-  /** From its snapshot, and with a join, as `retry_join` makes it. */
+  /** Restarts a member from its snapshot and joins a seed, as `retry_join` does. */
   revive(name: string, seed: string, change: Partial<RecoveredState> = {}): this {
     this.restart(name, { recovered: { ...this.#snapshotOf(name).recover(), ...change } });
     this.join(name, seed);
     return this;
   }
 
-  /** The events of a member, and then its losses: `-3`, or `-?` without a number. */
+  /** Lists a member's events, then its losses: `-3` for three events, `-?` for an unknown count. */
   got(name: string): string {
     const losses = this.reports.flatMap(({ name: by, report }) =>
       by === name && report.kind === "events-lost"
@@ -75,8 +78,8 @@ class Story extends Cluster {
   }
 }
 
-describe("a member that was told where to join, and is joined first", () => {
-  it("gives its events of the last minute to that cluster, and those of the other member to nobody", () => {
+describe("a member that is joined by a peer before it reaches its seed", () => {
+  it("delivers its last minute of events to the seed's cluster, but not the peer's events", () => {
     const story = new Story(2).addTold("b").arrive("c", "b");
     story.send("b", "old").wait(70_000).send("b", "early").send("c", "island").wait(30_000);
 
@@ -87,7 +90,7 @@ describe("a member that was told where to join, and is joined first", () => {
     expect(story.got("c")).toBe("old island early late");
   });
 
-  it("has joined when its seed has reached it", () => {
+  it("counts as joined once its seed has contacted it", () => {
     const story = new Story(1).addTold("b");
     story.simulation.isolate("b").forMs(15_000);
     story.join("b", "m0");
@@ -98,7 +101,7 @@ describe("a member that was told where to join, and is joined first", () => {
     expect([story.got("m0"), story.got("c")]).toEqual(["before", ""]);
   });
 
-  it("gives a newcomer no old events after a join that is not repeated, or after ten minutes", () => {
+  it("gives a new member no old events after a failed one-off join, or after ten minutes", () => {
     const story = new Story(1).kill("m0").addTold("told").arrive("first", "told");
     story.add("once");
     story.join("once", "m0");
@@ -110,12 +113,12 @@ describe("a member that was told where to join, and is joined first", () => {
   });
 });
 
-describe("two clusters that become one", () => {
+describe("when two clusters merge", () => {
   const past = Array<string>(400).fill("past").join(" ");
   const twoClusters = (seed: number): Story =>
     new Story(3, { seed }).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
 
-  it("do not run each other's past, although gossip still repeats it", () => {
+  it("neither delivers the other's old events, even while they are still being gossiped", () => {
     const story = twoClusters(1).send("m0", past, 400).wait(15_000);
 
     story.join("m0", "b1");
@@ -124,18 +127,21 @@ describe("two clusters that become one", () => {
     expect([story.got("b1"), story.got("b2")]).toEqual(["new", "new"]);
   });
 
-  // The cluster with the higher id takes the other one's, so both sides restart.
-  it.each([5, 2 * SETTLE_MS + 5_000])("nor does a member that restarts %i ms later", (ms) => {
-    const story = twoClusters(1).send("m0", "east").send("b2", "west").wait(20_000);
-    story.join("m1", "b1");
+  // Restart a member on each side, because only the cluster with the higher ID changes its ID.
+  it.each([5, 2 * SETTLE_MS + 5_000])(
+    "a member that restarts %i ms later gets no old events",
+    (ms) => {
+      const story = twoClusters(1).send("m0", "east").send("b2", "west").wait(20_000);
+      story.join("m1", "b1");
 
-    story.wait(ms).kill("m1").kill("b1").wait(5_000).revive("m1", "m0").revive("b1", "b2");
-    story.wait(100_000);
+      story.wait(ms).kill("m1").kill("b1").wait(5_000).revive("m1", "m0").revive("b1", "b2");
+      story.wait(100_000);
 
-    expect([story.got("m1"), story.got("b1")]).toEqual(["east", "west"]);
-  });
+      expect([story.got("m1"), story.got("b1")]).toEqual(["east", "west"]);
+    },
+  );
 
-  it("nor one that was down meanwhile, and hears of it from a member that has restarted", () => {
+  it("a member that was down gets no old events through a restarted peer", () => {
     const story = twoClusters(1).send("b2", "west").wait(20_000).kill("m2");
     story.join("m1", "b1");
     story.wait(5_000).kill("m1").revive("m1", "m0").wait(5_000).send("b2", "new");
@@ -145,7 +151,7 @@ describe("two clusters that become one", () => {
     expect(story.got("m2")).toBe("new");
   });
 
-  it("nor one that was down meanwhile, and joins the member that has made the merger", () => {
+  it("a member that was down gets no old events through the peer that merged the clusters", () => {
     const story = twoClusters(1).send("b2", "v1 v2 v3").wait(120_000).kill("m2").wait(10_000);
     story.join("m1", "b1");
 
@@ -154,7 +160,7 @@ describe("two clusters that become one", () => {
     expect(story.got("m2")).toBe("");
   });
 
-  it("a member that is paused meanwhile gets what the other side has sent since", () => {
+  it("a paused member gets the events that the other side sent after the merge", () => {
     const story = twoClusters(1).send("b2", "west").wait(20_000);
     story.simulation.pause("m2").forMs(40_000);
 
@@ -165,7 +171,7 @@ describe("two clusters that become one", () => {
   });
 });
 
-describe("two members that have both missed a merger, and meet each other first", () => {
+describe("two members that both missed a cluster merge and sync with each other first", () => {
   function missMerger(between: (story: Story) => void): Story {
     const story = new Story(2).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
     story.send("b2", "west").wait(5_000).kill("m1");
@@ -177,18 +183,18 @@ describe("two members that have both missed a merger, and meet each other first"
     return story.wait(150_000);
   }
 
-  it("report a loss when they learn the true date", () => {
+  it("report a loss when they learn the actual merge time", () => {
     const story = missMerger((during) => during.send("b2", "between"));
 
     expect(story.got("m1")).toBe("new -?");
   });
 
-  it("report none if nothing was sent between the two dates", () => {
+  it("report no loss if nothing was sent between the merge and their first sync", () => {
     expect(missMerger(() => {}).got("m1")).toBe("new");
   });
 });
 
-it("a member that was cut off during a merger reports no loss of the other side's past", () => {
+it("a member partitioned during a merge does not report the other side's old events as lost", () => {
   const story = new Story(2).addTold("b").arrive("c", "b");
   const cut = story.simulation.isolate("m1");
   story.send("b", "old").wait(70_000).send("b", "early").wait(5_000).join("b", "m0");
@@ -199,14 +205,14 @@ it("a member that was cut off during a merger reports no loss of the other side'
   expect(story.wait(150_000).got("m1")).toBe("early");
 });
 
-describe("a restart from a snapshot is no new arrival", () => {
+describe("a member that restarts from a snapshot", () => {
   const WITHOUT_POSITIONS = { cluster: undefined, runs: undefined };
 
   it.each([
     { positions: "with", change: {} },
     { positions: "without", change: WITHOUT_POSITIONS },
   ])(
-    "it brings the events of the downtime, also with a join, $positions positions",
+    "receives the events sent during its downtime even if it joins again, $positions positions",
     ({ change }) => {
       const story = new Story(3).send("m0", "a b").send("m1", "c").wait(1_000).kill("m2");
       story.send("m0", "d e").wait(10_000).revive("m2", "m0", change).wait(5_000);
@@ -217,7 +223,7 @@ describe("a restart from a snapshot is no new arrival", () => {
     },
   );
 
-  it("it reports the loss of an event whose time is below that of its own last one", () => {
+  it("reports the loss of an event whose Lamport time is below that of its own last event", () => {
     const story = new Story(3);
     const cut = story.simulation.isolate("m2");
     story.send("m2", "a b c").send("m0", "low").wait(1_000);
@@ -229,7 +235,7 @@ describe("a restart from a snapshot is no new arrival", () => {
     expect(story.got("m2")).toBe("a b c -1");
   });
 
-  it("also if it had not saved its cluster yet, and has seen later Lamport times", () => {
+  it("receives an event with a low Lamport time even if the cluster ID was not saved yet", () => {
     const story = new Story(2).arrive("new", "m0");
     const cut = story.simulation.isolate("m0");
     story.send("m0", "low").send("m1", "a b c").wait(1_000).kill("new");
@@ -240,7 +246,7 @@ describe("a restart from a snapshot is no new arrival", () => {
     expect(story.wait(100_000).got("new")).toBe("a b c low");
   });
 
-  it("also those of plain members", () => {
+  it("receives the events that standard-gossip peers sent during its downtime", () => {
     const story = new Story(2, { swim: { eagerGossip: false } })
       .send("m0", "a")
       .wait(2_000)
@@ -251,7 +257,7 @@ describe("a restart from a snapshot is no new arrival", () => {
     expect(story.got("m1")).toBe("a b");
   });
 
-  it("without positions it reports a loss, but cannot count it", () => {
+  it("reports a loss of unknown size if the snapshot has no positions", () => {
     const story = new Story(2, { options: { eventBufferSlots: 1 } }).send("m0", "a").wait(1_000);
     story.kill("m1").send("m0", "b c").wait(1_000).send("m0", "d").wait(100_000);
 
@@ -260,7 +266,7 @@ describe("a restart from a snapshot is no new arrival", () => {
     expect(story.got("m1")).toBe("a d -?");
   });
 
-  it("after over an hour it reports what it has missed, and nothing from before its first join", () => {
+  it("reports what it missed after over an hour, excluding events from before its first join", () => {
     const story = new Story(2).send("m1", "a b").wait(5_000);
     story
       .wait(61 * MINUTE_MS)
@@ -278,31 +284,34 @@ describe("a restart from a snapshot is no new arrival", () => {
   });
 });
 
-describe("a newcomer that joins through a plain member", () => {
+describe("a new member that joins through a standard-gossip peer", () => {
   const optionsOf = (name: string) => (name === "m0" || name === "new" ? {} : PLAIN);
 
-  it.each([1, 2])("catches up after a cut in which it has met another newcomer (%i)", (seed) => {
-    // With one slot the plain member passes on only the last event.
-    const options = { eventBufferSlots: 1 };
-    const story = new Story(3, {
-      seed,
-      options,
-      optionsOf: (name) => (name === "m1" ? PLAIN : {}),
-    });
-    for (const name of ["new1", "new2"]) story.add(name);
-    const cut = story.simulation.partition([["m0", "m2"]]);
-    story.wait(60_000);
-    for (const name of ["new1", "new2"]) story.join(name, "m1");
-    story.wait(10_000).send("m0", "a b c").send("new1", "x y z").wait(10_000);
+  it.each([1, 2])(
+    "catches up after a partition during which it synced with another new member (%i)",
+    (seed) => {
+      // With a single buffer slot, the standard-gossip peer forwards only the last event.
+      const options = { eventBufferSlots: 1 };
+      const story = new Story(3, {
+        seed,
+        options,
+        optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+      });
+      for (const name of ["new1", "new2"]) story.add(name);
+      const cut = story.simulation.partition([["m0", "m2"]]);
+      story.wait(60_000);
+      for (const name of ["new1", "new2"]) story.join(name, "m1");
+      story.wait(10_000).send("m0", "a b c").send("new1", "x y z").wait(10_000);
 
-    cut.heal();
+      cut.heal();
 
-    story.wait(100_000);
-    const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
-    expect(["m0", "new1", "new2"].map(sorted)).toEqual(Array(3).fill("a b c x y z"));
-  });
+      story.wait(100_000);
+      const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
+      expect(["m0", "new1", "new2"].map(sorted)).toEqual(Array(3).fill("a b c x y z"));
+    },
+  );
 
-  it("catches up after a cut if it had a cluster of its own before", () => {
+  it("catches up after a partition if it previously formed a separate cluster", () => {
     const story = new Story(3, {
       options: { eventBufferSlots: 1 },
       optionsOf: (name) => (name === "m1" ? PLAIN : {}),
@@ -318,30 +327,33 @@ describe("a newcomer that joins through a plain member", () => {
     const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
     story.wait(100_000);
     expect(sorted("new1")).toBe("a b c");
-    // It lacks the names, and may learn the date of the merger too late.
+    // new2 lacks the member names from the join, so it may learn the merge time too late.
     expect(["a b c", "-? c"]).toContain(sorted("new2"));
   });
 
-  it.each([1, 2])("gives its events to a cluster that has merged meanwhile (%i)", (seed) => {
-    const story = new Story(2, {
-      seed,
-      // Reconnect attempts are random, and one must succeed while the events are still retained.
-      options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
-      optionsOf: (name) => (name === "m1" ? PLAIN : {}),
-    });
-    for (const name of ["new", "x", "y"]) story.add(name);
-    const cut = story.simulation.partition([["m1", "new"]]);
-    story.join("y", "x");
-    story.wait(60_000).join("new", "m1");
-    story.wait(1_000).send("new", "a b c").wait(5_000).join("x", "m0");
-    story.wait(5_000);
+  it.each([1, 2])(
+    "delivers its events to a cluster that has merged in the meantime (%i)",
+    (seed) => {
+      const story = new Story(2, {
+        seed,
+        // Reconnect attempts are random, and one must succeed while the events are still retained.
+        options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
+        optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+      });
+      for (const name of ["new", "x", "y"]) story.add(name);
+      const cut = story.simulation.partition([["m1", "new"]]);
+      story.join("y", "x");
+      story.wait(60_000).join("new", "m1");
+      story.wait(1_000).send("new", "a b c").wait(5_000).join("x", "m0");
+      story.wait(5_000);
 
-    cut.heal();
+      cut.heal();
 
-    expect(story.wait(100_000).got("m0").split(" ").toSorted().join(" ")).toBe("a b c");
-  });
+      expect(story.wait(100_000).got("m0").split(" ").toSorted().join(" ")).toBe("a b c");
+    },
+  );
 
-  it("gets the events of a sender whose Lamport time has stood still", () => {
+  it("receives the events of a sender whose Lamport clock is behind", () => {
     const story = new Story(2, { optionsOf });
     const cut = story.simulation.isolate("m0");
     story.send("m1", "a b c d").arrive("new", "m1").wait(1_000).send("m0", "behind");
@@ -351,7 +363,7 @@ describe("a newcomer that joins through a plain member", () => {
     expect(story.wait(100_000).got("new")).toBe("behind");
   });
 
-  it("finds the only other member of ours among 40 at once", () => {
+  it("quickly finds the only other eager peer among 40 members", () => {
     const story = new Story(40, { optionsOf }).send("m0", "a b").wait(10_000).arrive("new", "m1");
 
     story.wait(2_000).send("m0", "c").wait(1_500);
@@ -360,7 +372,7 @@ describe("a newcomer that joins through a plain member", () => {
   });
 });
 
-it("a member that has got the plain copy of an event does not run it again after a restart", () => {
+it("an event received through standard gossip is not redelivered after a restart", () => {
   const story = new Story(3, { optionsOf: (name) => (name === "m1" ? PLAIN : {}) });
   story.kill("m2").send("m0", "deploy").wait(10_000);
   const cut = story.simulation.partition([["m0"]]);
@@ -376,7 +388,7 @@ it("a member that has got the plain copy of an event does not run it again after
 it.each([
   { minutes: 31, got: "v1 v2" },
   { minutes: 56, got: "v2 -1" },
-])("a sender that was quiet keeps its order: %j", ({ got, minutes }) => {
+])("events stay in order after their sender was idle: %j", ({ got, minutes }) => {
   const story = new Story(3);
   const cut = story.simulation.isolate("m2");
   story
@@ -391,23 +403,26 @@ it.each([
   expect(story.got("m2")).toBe(got);
 });
 
-it.each([0, 61])("a newcomer runs no recorded event, after %i minutes", (minutes) => {
-  const story = new Story(2);
-  const recorder = new DatagramReplayer(story, story.simulation.randomFor("recorder"));
-  recorder.listenTo("m1");
-  story.send("m0", "first second", 100).wait(1_000).kill("m0").revive("m0", "m1").wait(5_000);
-  story
-    .wait(minutes * MINUTE_MS)
-    .arrive("new", "m0")
-    .wait(10_000);
+it.each([0, 61])(
+  "a member that joins %i minutes later ignores replayed event datagrams",
+  (minutes) => {
+    const story = new Story(2);
+    const recorder = new DatagramReplayer(story, story.simulation.randomFor("recorder"));
+    recorder.listenTo("m1");
+    story.send("m0", "first second", 100).wait(1_000).kill("m0").revive("m0", "m1").wait(5_000);
+    story
+      .wait(minutes * MINUTE_MS)
+      .arrive("new", "m0")
+      .wait(10_000);
 
-  expect(recorder.replayTo("new")).toBeGreaterThan(0);
+    expect(recorder.replayTo("new")).toBeGreaterThan(0);
 
-  expect(story.wait(100_000).got("new")).toBe("");
-});
+    expect(story.wait(100_000).got("new")).toBe("");
+  },
+);
 
-describe("a run whose dates are unknown or wrong", () => {
-  it("is judged by the arrival in its own cluster, and not by a later merger", () => {
+describe("a sender session with unknown or wrong timestamps", () => {
+  it("is compared with the time of joining its cluster, not with a later merge", () => {
     const story = new Story(3).arrive("b", "b").arrive("b2", "b").send("b", "v w x y z");
     const cut = story.simulation.partition([["m0", "m1"]]);
     story.wait(5_000).send("m0", "low").join("m2", "b");
@@ -424,7 +439,7 @@ describe("a run whose dates are unknown or wrong", () => {
     expect(story.wait(200_000).got("m2")).toBe("-1");
   });
 
-  it("belongs to the cluster that its sender has joined, also after an hour", () => {
+  it("belongs to the cluster that its sender joined, even after an hour", () => {
     const story = new Story(2).kill("m1");
     story.add("job");
 
@@ -434,7 +449,7 @@ describe("a run whose dates are unknown or wrong", () => {
     expect(story.wait(100_000).got("m1")).toBe("-1");
   });
 
-  it("is not dated by a member that has forgotten its events from before the join", () => {
+  it("does not take its timestamps from a member that has evicted its pre-join events", () => {
     const story = new Story(2, { options: { eventBufferSlots: 1 } }).addTold("b").arrive("c", "b");
     story.wait(1_000).send("b", "early").wait(50_000).send("c", "tick");
     const paused = story.simulation.pause("m1");

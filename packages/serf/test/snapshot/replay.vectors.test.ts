@@ -4,7 +4,7 @@ import { readVectorFile, readVectors, record, type VectorCase } from "../support
 
 const cases = readVectors("snapshot/replay.json");
 
-/** Deviation: a leave resets the reference's query clock to 0. */
+/** Deviation: we keep the query clock after a leave, whereas HashiCorp Serf resets it to 0. */
 const KEPT_QUERY_CLOCKS: Readonly<Record<string, string>> = {
   "08-left.snap rejoin=false": "6",
   "09-restarted-after-leave.snap rejoin=false": "6",
@@ -19,16 +19,16 @@ function contentOf({ input }: VectorCase): Uint8Array {
 }
 
 describe("replaySnapshot", () => {
-  // Deviation: the reference loses the members of a file with Windows line ends.
+  // Deviation: the CRLF cases are skipped, because HashiCorp Serf loses the members in such a file.
   const compared = cases.filter(({ name }) => !name.startsWith("crlf"));
 
-  it("is compared with 66 of the 68 replays recorded from the reference", () => {
+  it("is compared with 66 of the 68 replays recorded from HashiCorp Serf", () => {
     expect(cases).toHaveLength(68);
     expect(compared).toHaveLength(66);
   });
 
   it.each(compared.map((vector) => [vector.name, vector] as const))(
-    "%s: recovers what the reference recovers, and complains in its words",
+    "%s: recovers the same state and logs the same messages as HashiCorp Serf",
     (_name, vector) => {
       const wanted = record(vector.output);
       const rejoinAfterLeave = vector.input["rejoinAfterLeave"] === true;

@@ -9,7 +9,7 @@ function replay(text: string): SnapshotState {
   return replaySnapshot(new TextEncoder().encode(text), options).state;
 }
 
-/** A numbered event, and then a plain one. */
+/** Returns the snapshot contents after one event with an event ID and one without. */
 function written(): string {
   const log = new SnapshotLog(new SnapshotState(options));
   log.recordCluster(77, 0);
@@ -18,8 +18,8 @@ function written(): string {
   return new TextDecoder().decode(log.takePending());
 }
 
-describe("the positions in a snapshot", () => {
-  it("are comments to other programs, and survive a compaction", () => {
+describe("session positions in a snapshot", () => {
+  it("are written as comment lines, and survive compaction", () => {
     const text = written();
 
     expect(text.split("\n").filter((line) => !line.startsWith("#"))).toEqual([
@@ -32,7 +32,7 @@ describe("the positions in a snapshot", () => {
   });
 
   it.each(["event-clock: 10\n", "leave\n"])(
-    "do not count after another program has added %j",
+    "are discarded after another implementation has appended %j",
     (line) => {
       const { cluster, runs } = replay(written() + line).copy();
 
@@ -49,7 +49,7 @@ describe("the positions in a snapshot", () => {
 });
 
 it.each([true, false])(
-  "events after a leave are recorded if it is ignored: %s",
+  "events after a leave are recorded only with rejoinAfterLeave: %s",
   (rejoinAfterLeave) => {
     const state = new SnapshotState({ rejoinAfterLeave });
     const log = new SnapshotLog(state);
@@ -64,7 +64,7 @@ it.each([true, false])(
   },
 );
 
-it("a clock that no start believes is replaced by the next time", () => {
+it("an implausibly high event clock is replaced by the next recorded time", () => {
   const state = replay(`event-clock: ${2n ** 64n - 1n}\n`);
 
   new SnapshotLog(state).record({ kind: "user", lamportTime: 4n }, 1n, 0);
@@ -72,7 +72,7 @@ it("a clock that no start believes is replaced by the next time", () => {
   expect(state.eventLamportTime).toBe(4n);
 });
 
-describe("the lines about arrival, homes, calls and copies", () => {
+describe("the arrival, home, call and copy lines", () => {
   const text = (): string => {
     const log = new SnapshotLog(new SnapshotState(options));
     log.recordCluster(77, 0);
@@ -94,7 +94,7 @@ describe("the lines about arrival, homes, calls and copies", () => {
     expect(replay(replay(text()).compactedText()).copy()).toMatchObject(expected);
   });
 
-  it("may be missing, as in a file of a1f1912c", () => {
+  it("may be missing, as in a snapshot written by release a1f1912c", () => {
     const earlier =
       "# cluster: 77 0\n# run: 5 3 8\nevent-clock: 8\n# cluster: 77 9\nevent-clock: 9\n";
 
@@ -102,8 +102,8 @@ describe("the lines about arrival, homes, calls and copies", () => {
   });
 });
 
-describe("the state of a snapshot", () => {
-  it("has no positions, and writes none, unless it was told of some", () => {
+describe("SnapshotState", () => {
+  it("neither holds nor writes positions unless some were recorded", () => {
     const state = replay("# home: 5 66\nclock: 3\n");
 
     expect(state.compactedText()).toBe("clock: 3\nevent-clock: 0\nquery-clock: 0\n");
@@ -115,7 +115,7 @@ describe("the state of a snapshot", () => {
   it.each([
     ["a cluster without runs", "# cluster: 77 8\n", { cluster: 77, runs: undefined }],
     ["runs without a cluster", "# run: 5 3 8\n", { cluster: undefined, runs: POSITIONS.runs }],
-  ])("keeps %s in a compaction", (_what, text, expected) => {
+  ])("preserves %s during compaction", (_what, text, expected) => {
     const state = replay(`${text}event-clock: 8\n`);
 
     const { cluster, runs } = replay(state.compactedText()).copy();
@@ -123,21 +123,21 @@ describe("the state of a snapshot", () => {
     expect({ cluster, runs }).toEqual(expected);
   });
 
-  it("keeps positions that are complete up to a time that no run has reached", () => {
+  it("keeps positions that are marked complete beyond the last event of any session", () => {
     const state = replay("# cluster: 0 9\n# run: 5 3 8\nevent-clock: 9\n");
 
     expect(replay(state.compactedText()).copy().runs).toEqual(POSITIONS.runs);
   });
 
-  it("writes no home for a run that has none", () => {
+  it("writes no home line for a session without an origin cluster", () => {
     expect(replay("# run: 5 3 8\n").compactedText()).not.toContain("home");
   });
 
-  it("has its problems in a copy", () => {
+  it("includes parse problems in a copy", () => {
     expect(replay("clock: soon\n").copy().problems).toHaveLength(1);
   });
 
-  it("has the latest run and the latest caller last", () => {
+  it("orders sessions and direct query senders by their last update", () => {
     const lines = [5, 6, 5].map((run) => `# run: ${run} 3 8\n# call: ${run} 1\n`);
 
     const { calls, runs } = replay(lines.join("")).copy();

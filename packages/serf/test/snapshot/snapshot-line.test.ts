@@ -44,7 +44,7 @@ describe("formatSnapshotLine", () => {
     expect(parseSnapshotLine(text.slice(0, -1))).toEqual(line);
   });
 
-  it("refuses a name with a line break, which would forge a line (§20 item 23)", () => {
+  it("rejects a name with a line break, which could inject a line (§20 item 23)", () => {
     const forged = "a\nalive: evil 6.6.6.6:1";
 
     expect(formatSnapshotLine({ kind: "not-alive", name: forged })).toBeUndefined();
@@ -56,14 +56,14 @@ describe("formatSnapshotLine", () => {
     ).toBeUndefined();
   });
 
-  it("refuses an address that would be read back as another", () => {
+  it("rejects an address that would not round-trip", () => {
     const line = { kind: "alive", name: "a" } as const;
 
     expect(formatSnapshotLine({ ...line, address: "10.0.0.1 :1" })).toBeUndefined();
     expect(formatSnapshotLine({ ...line, address: "10.0.0.1:1\nleave" })).toBeUndefined();
   });
 
-  it("refuses a coordinate JSON cannot hold", () => {
+  it("rejects a coordinate that JSON cannot represent", () => {
     const broken = { ...coordinate, error: NaN };
 
     expect(formatSnapshotLine({ kind: "coordinate", coordinate: broken })).toBeUndefined();
@@ -71,7 +71,7 @@ describe("formatSnapshotLine", () => {
 });
 
 describe("parseSnapshotLine", () => {
-  it("passes over runs of zero bytes in front of a line (§20 item 26)", () => {
+  it("skips leading zero bytes (§20 item 26)", () => {
     expect(parseSnapshotLine("\0\0\0clock: 5")).toEqual({ kind: "clock", lamportTime: 5n });
     expect(parseSnapshotLine("\0\0\0")).toMatchObject({ kind: "unreadable" });
   });
@@ -87,11 +87,11 @@ describe("parseSnapshotLine", () => {
     "# anything",
     "#",
     "# failed: without-address",
-  ])("passes over %j without a word", (line) => {
+  ])("silently ignores %j", (line) => {
     expect(parseSnapshotLine(line)).toEqual({ kind: "nothing" });
   });
 
-  it("refuses numbers beyond 64 bits, however long", () => {
+  it("rejects numbers above 64 bits, but accepts leading zeros", () => {
     expect(parseSnapshotLine(`clock: ${"9".repeat(100_000)}`)).toMatchObject({
       kind: "unreadable",
     });
@@ -124,7 +124,7 @@ describe("the snapshot grammar", () => {
     }),
   );
 
-  it("round-trips every line it writes, through bytes, whatever the name's bytes", () => {
+  it("round-trips every line, with arbitrary bytes in names", () => {
     fc.assert(
       fc.property(line, (value) => {
         const text = formatSnapshotLine(value);
@@ -138,7 +138,7 @@ describe("the snapshot grammar", () => {
     );
   });
 
-  it("refuses nothing but names with a line break", () => {
+  it("rejects only names with a line break", () => {
     fc.assert(
       fc.property(line, (value) => {
         const isForgery = "name" in value && value.name.includes("\n");
@@ -149,7 +149,7 @@ describe("the snapshot grammar", () => {
     );
   });
 
-  it("reads any bytes without throwing, and tells the first problems only", () => {
+  it("parses arbitrary bytes without throwing, and caps the number of reported problems", () => {
     const anyFile = fc.oneof(
       fc.uint8Array({ maxLength: 400 }),
       fc
@@ -170,7 +170,7 @@ describe("the snapshot grammar", () => {
     expect(state.problems).toHaveLength(PROBLEM_LIMIT);
   });
 
-  it("reads the same however the file is cut into pieces", () => {
+  it("gives the same result for any chunk size", () => {
     const line = fc.oneof(
       fc.constantFrom("alive: a 1:1", "not-alive: a", "clock: 7", "leave", "?", "\0\0clock: 9", ""),
       fc.string({ unit: fc.constantFrom(..."alive: x\0"), maxLength: 20 }),
@@ -197,7 +197,7 @@ describe("the snapshot grammar", () => {
     );
   });
 
-  it("reads a line of the limit, and passes over a longer one however it comes", () => {
+  it("accepts a line at the length limit, and skips longer lines even across chunks", () => {
     const replay = new SnapshotReplay({ rejoinAfterLeave: false });
     const longest = "x".repeat(LINE_BYTES_LIMIT - "alive:  1:1".length);
     replay.push(encodeName(`alive: ${longest} 1:1\nalive: ${longest}y 1:1\n`));
@@ -212,7 +212,7 @@ describe("the snapshot grammar", () => {
     expect(replay.state.lamportTime).toBe(3n);
   });
 
-  it("passes over a run of zero bytes longer than any line", () => {
+  it("skips a sequence of zero bytes longer than the line limit", () => {
     const replay = new SnapshotReplay({ rejoinAfterLeave: false });
     for (let piece = 0; piece < 3; piece += 1) replay.push(new Uint8Array(LINE_BYTES_LIMIT));
     replay.push(encodeName("clock: 3\n"));

@@ -23,7 +23,7 @@ const a = member("a", { port: 1 });
 const b = member("b", { port: 2, address: "::1" });
 
 describe("SnapshotLog", () => {
-  it("writes what the reference writes (§14)", () => {
+  it("writes the same lines as HashiCorp Serf (§14)", () => {
     const { log, taken } = create();
     log.record(memberEvent("member-join", a), 1n, 0);
     log.record(memberEvent("member-join", b), 2n, 0);
@@ -36,7 +36,7 @@ describe("SnapshotLog", () => {
     );
   });
 
-  it("writes failures so that either program reads them", () => {
+  it("writes failures in a form that HashiCorp Serf can also read", () => {
     const { log, taken } = create();
     log.record(memberEvent("member-join", a), 0n, 0);
     log.record(memberEvent("member-failed", a), 0n, 0);
@@ -58,7 +58,7 @@ describe("SnapshotLog", () => {
     expect(state.failed.size).toBe(0);
   });
 
-  it("writes nothing that changes nothing", () => {
+  it("omits lines that would not change the state", () => {
     const { log, taken } = create();
     log.record(memberEvent("member-join", a), 5n, 0);
     log.record(userEvent("u", 7n), 5n, 0);
@@ -81,7 +81,7 @@ describe("SnapshotLog", () => {
     expect(taken()).toBe("");
   });
 
-  it("records no events after a leave, but the clock, as the reference does (§20 item 29)", () => {
+  it("records the clock but no events after a leave, like HashiCorp Serf (§20 item 29)", () => {
     const { log, taken } = create();
     log.record(memberEvent("member-join", a), 0n, 0);
     log.recordLeave(0);
@@ -101,7 +101,7 @@ describe("SnapshotLog", () => {
     expect(taken()).toBe("leave\nquery-clock: 4\n");
   });
 
-  it("wants to flush 500 ms after the first line, or at once when there are many (§14)", () => {
+  it("schedules a flush 500 ms after the first line, or immediately when many are pending (§14)", () => {
     const { log } = create();
     expect(log.nextFlushMs()).toBe(Infinity);
     log.record(userEvent("u", 1n), 0n, 100);
@@ -113,7 +113,7 @@ describe("SnapshotLog", () => {
     expect(log.nextFlushMs()).toBe(100);
   });
 
-  it("wants a compaction beyond 131,072 bytes, or 256 bytes per alive member (§14)", () => {
+  it("requests compaction above 131,072 bytes, or 256 bytes per alive member (§14)", () => {
     const { log } = create();
     expect(log.wantsCompaction(131_072)).toBe(false);
     expect(log.wantsCompaction(131_073)).toBe(true);
@@ -124,7 +124,7 @@ describe("SnapshotLog", () => {
     expect(log.wantsCompaction(1024 * 256 + 1)).toBe(true);
   });
 
-  it("leaves a compacted file alone until it has doubled, however long the names are", () => {
+  it("does not compact again until the file has doubled, even with long names", () => {
     const { log } = create({ minimumCompactionBytes: 100 });
     log.record(memberEvent("member-join", member("n".repeat(1000))), 0n, 0);
     const length = log.beginCompaction().length;
@@ -134,7 +134,7 @@ describe("SnapshotLog", () => {
     expect(log.wantsCompaction(2 * length + 1)).toBe(true);
   });
 
-  it("drops lines nobody takes at the limit, and then demands a compaction that covers them", () => {
+  it("drops pending lines at the limit, and requires a compaction to restore them", () => {
     const { log, state } = create({ pendingLimit: 100 });
     for (let time = 1n; time <= 20n; time++) log.record(userEvent("u", time), 0n, 0);
 
@@ -147,7 +147,7 @@ describe("SnapshotLog", () => {
     expect(log.mustCompact).toBe(false);
   });
 
-  it("brings lines back that a failed compaction would have covered", () => {
+  it("restores the pending lines when a compaction fails", () => {
     const { log, taken } = create();
     log.record(userEvent("u", 1n), 0n, 0);
     log.beginCompaction();
@@ -157,7 +157,7 @@ describe("SnapshotLog", () => {
     expect(taken()).toBe("event-clock: 1\nevent-clock: 2\n");
   });
 
-  it("appends nothing to a file with a gap until a compaction has closed it", () => {
+  it("stops appending after a lost write until a compaction succeeds", () => {
     const { log, taken } = create();
     log.record(memberEvent("member-join", a), 0n, 0);
     log.takePending();
@@ -171,14 +171,14 @@ describe("SnapshotLog", () => {
     expect(taken()).toBe("");
   });
 
-  it("remembers failed members up to the limit, the latest ones", () => {
+  it("keeps only the most recent failed members at the limit", () => {
     const { log, state } = create({ failedLimit: 1 });
     log.record(memberEvent("member-failed", a, b), 0n, 0);
 
     expect([...state.failed.keys()]).toEqual(["b"]);
   });
 
-  it("remembers alive members up to the limit, the latest ones", () => {
+  it("keeps only the most recent alive members at the limit", () => {
     const { log, state } = create({ aliveLimit: 1 });
     log.record(memberEvent("member-join", a, b), 0n, 0);
 
@@ -212,7 +212,7 @@ describe("SnapshotState", () => {
     problems: [],
   };
 
-  it("hands out a copy of everything, which later lines do not touch", () => {
+  it("returns a full copy that later lines do not modify", () => {
     const state = full();
 
     const copy = state.copy();
@@ -224,7 +224,7 @@ describe("SnapshotState", () => {
     expect([state.coordinate, state.alive.size, state.failed.size]).toEqual([coordinate, 0, 0]);
   });
 
-  it("is what its compacted text replays to, in its words and nobody else's", () => {
+  it("round-trips through compaction without extra lines", () => {
     const text = full().compactedText();
 
     const replayed = replaySnapshot(encodeName(text), { rejoinAfterLeave: false }).state.copy();
@@ -233,7 +233,7 @@ describe("SnapshotState", () => {
     expect(replayed).toEqual({ ...all, hasIgnoredLeave: false });
   });
 
-  it("keeps the coordinate and the query clock, and forgets everything else at a leave that is obeyed", () => {
+  it("keeps only the coordinate and the query clock after a leave without rejoinAfterLeave", () => {
     const state = new SnapshotState({ rejoinAfterLeave: false });
     for (const line of full().compactedText().split("\n").slice(0, -1)) {
       const parsed = parseSnapshotLine(line);
@@ -251,7 +251,7 @@ describe("SnapshotState", () => {
     });
   });
 
-  it("writes no member whose name cannot stand in a line", () => {
+  it("omits a member whose name contains a line break", () => {
     const state = new SnapshotState({ rejoinAfterLeave: false });
     state.apply({ kind: "alive", name: "a\nleave", address: "10.0.0.1:1" });
 
@@ -259,7 +259,7 @@ describe("SnapshotState", () => {
   });
 });
 
-describe("a snapshot, whatever is recorded", () => {
+describe("a snapshot of arbitrary events", () => {
   const kinds: readonly MemberEventKind[] = [
     "member-join",
     "member-leave",
@@ -308,7 +308,7 @@ describe("a snapshot, whatever is recorded", () => {
   }
 
   it.each([true, false])(
-    "replays any prefix to a state some prefix of the writes explains (rejoin %s)",
+    "replays to the state after the last complete line when truncated (rejoin %s)",
     (rejoinAfterLeave) => {
       fc.assert(
         fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
@@ -333,7 +333,7 @@ describe("a snapshot, whatever is recorded", () => {
     },
   );
 
-  it.each([true, false])("replays whole to the state in memory (rejoin %s)", (rejoinAfterLeave) => {
+  it.each([true, false])("replays to the in-memory state (rejoin %s)", (rejoinAfterLeave) => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const { log, state } = create({ rejoinAfterLeave });
@@ -346,7 +346,7 @@ describe("a snapshot, whatever is recorded", () => {
   });
 
   it.each([true, false])(
-    "compacts to a file that replays to the same state, and to itself (rejoin %s)",
+    "compacts idempotently and without changing the state (rejoin %s)",
     (rejoinAfterLeave) => {
       fc.assert(
         fc.property(fc.array(step, { maxLength: 30 }), (steps) => {

@@ -1,4 +1,4 @@
-/** AES-GCM for packets recorded from the reference. */
+/** AES-GCM, used to decrypt the packets recorded from HashiCorp Serf. */
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { Aead } from "@x/swim/wire";
 

@@ -1,14 +1,14 @@
-/** Random values of every shape the codecs know. */
+/** fast-check generators for the values that the codecs handle. */
 import { decodeName } from "@x/swim/wire";
 import fc from "fast-check";
 import type { ConflictMember, SerfMessage } from "../../src/wire/message.ts";
 
 export const lamportTime = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 
-/** Bytes in a short-lived copy, as packets come. */
+/** Generates an arbitrary byte array. */
 export const bytes = (maxLength = 64): fc.Arbitrary<Uint8Array> => fc.uint8Array({ maxLength });
 
-/** Any name a stranger can send: any bytes at all. */
+/** Generates any name that a peer could send, including invalid UTF-8. */
 export const name = fc.oneof(
   fc.string({ maxLength: 40 }).filter((text) => !/\p{Surrogate}/u.test(text)),
   fc.uint8Array({ maxLength: 40 }).map((raw) => decodeName(raw)),
@@ -44,7 +44,7 @@ const recentEvents = fc.record({
   events: optional(fc.array(fc.record({ name, payload: optionalBytes }), { maxLength: 5 })),
 });
 
-/** Any message but a relay, which holds one. */
+/** Generates any message except a relay, which wraps another message. */
 export const simpleMessage: fc.Arbitrary<SerfMessage> = fc.oneof(
   fc.record({ kind: fc.constant("leave"), lamportTime, node: name, prune: fc.boolean() }),
   fc.record({ kind: fc.constant("join"), lamportTime, node: name }),

@@ -1,6 +1,4 @@
-/**
- * A cluster of whole members in virtual time: the real cores on a simulated network.
- */
+/** Runs real `Serf` cores on a simulated network, in virtual time. */
 import type { SwimReport } from "@x/swim";
 import { Simulation, type Checker, type NetworkOptions } from "@x/simulator";
 import {
@@ -22,12 +20,12 @@ export interface ClusterSetup {
   readonly network?: NetworkOptions;
   readonly options?: Partial<Omit<SerfOptionsInput, "swim">>;
   readonly swim?: Partial<SerfOptionsInput["swim"]>;
-  /** Options of single members, by name. */
+  /** Returns option overrides for the named member. */
   readonly optionsOf?: (name: string) => Partial<SerfOptionsInput>;
   readonly environmentOf?: (name: string) => Partial<SerfEnvironment>;
   readonly checkers?: readonly Checker<Serf>[];
   readonly onEvent?: (name: string, event: SerfEvent, nowMs: number) => void;
-  /** The command that runs this again, shown with a failure. */
+  /** Returns the command that reproduces a seed. It is printed on failure. */
   readonly replayHint?: (seed: number) => string;
 }
 
@@ -66,14 +64,14 @@ export class Cluster {
     return this.simulation.names;
   }
 
-  /** Another member, alone until it joins. */
+  /** Starts a new member without joining it to the cluster. */
   add(
     name: string,
     overrides: {
       readonly options?: Partial<SerfOptionsInput>;
       readonly recovered?: RecoveredState;
       readonly environment?: Partial<SerfEnvironment>;
-      /** What the simulation calls it, where two members bear one name. */
+      /** Machine name in the simulation, for when two members share a name. Default `name`. */
       readonly machine?: string;
     } = {},
   ): void {
@@ -86,7 +84,7 @@ export class Cluster {
     this.simulation.addMember(machine, core, { endpoint });
   }
 
-  /** A new life of a crashed member. */
+  /** Restarts a crashed member at the same address. */
   restart(
     name: string,
     overrides: {
@@ -125,16 +123,16 @@ export class Cluster {
     );
   }
 
-  /** Everybody joins the first, and everybody sees everybody. */
+  /** Joins all members to the first member, and waits for the member lists to converge. */
   form(): this {
     const [first = "", ...others] = this.names;
-    // With loss a dial may fail altogether: join again, as an operator would.
+    // Retry the join, because a connection attempt can fail under packet loss.
     for (const name of others) this.join(name, first, { attempts: 3 });
     this.simulation.runUntil(() => this.agreesOn(this.names), { withinMs: 60_000 });
     return this;
   }
 
-  /** Whether every running member lists exactly these as alive. */
+  /** Returns whether every running member lists exactly `names` as alive. */
   agreesOn(names: readonly string[]): boolean {
     const wanted = names.toSorted().join();
     return this.running().every((name) => this.listed(name, "alive").join() === wanted);
@@ -156,7 +154,7 @@ export class Cluster {
     return this.core(by).member(of)?.status;
   }
 
-  /** `kind name` of what one member was told about another, in order. */
+  /** Lists the kinds of member events that `by` received for the member `about`, in order. */
   story(by: string, about: string): readonly string[] {
     return this.told.flatMap(({ name, event }) => {
       if (name !== by || !("members" in event)) return [];
@@ -164,7 +162,7 @@ export class Cluster {
     });
   }
 
-  /** Names of the user events a member was told of, in order. */
+  /** Lists the names of the user events that a member received, in order. */
   userEvents(by: string): readonly string[] {
     return this.told.flatMap(({ name, event }) =>
       name === by && event.kind === "user" ? [event.name] : [],
@@ -196,7 +194,7 @@ export class Cluster {
         random: chance.toFunction(),
         fillRandom: (bytes) => chance.fill(bytes),
         aead: nodeAead,
-        // What a user does between two calls happens inside the core, at the present time.
+        // Run application calls, such as `respond()`, as a simulation step at the current time.
         enter: (action) => this.simulation.call(machine, (_core, nowMs) => action(nowMs)),
         ...environmentOf?.(machine),
         ...overrides.environment,

@@ -1,4 +1,4 @@
-/** Time that passes when told to. */
+/** A fake clock that the test advances explicitly. */
 import type { SnapshotClock } from "../../src/node/snapshot-clock.ts";
 
 interface Timer {
@@ -6,7 +6,7 @@ interface Timer {
   readonly run: () => void;
 }
 
-/** Lets everything that waits for nothing but its turn happen. */
+/** Waits for one event loop iteration, so that pending promise callbacks run. */
 export function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
@@ -29,7 +29,7 @@ export class ManualClock implements SnapshotClock {
     return () => this.#timers.delete(timer);
   }
 
-  /** Lets time pass, running what falls due, each with all that follows from it. */
+  /** Advances the clock, running each due timer and then the promise callbacks that it triggers. */
   async advance(byMs: number): Promise<void> {
     const untilMs = this.#nowMs + byMs;
     await settle();

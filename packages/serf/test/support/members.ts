@@ -1,4 +1,4 @@
-/** Members as plain values. */
+/** Factories for member and event fixtures. */
 import type { Member, Tags } from "../../src/member.ts";
 import type { MemberEvent, MemberEventKind, UserEvent } from "../../src/serf-event.ts";
 

@@ -1,11 +1,9 @@
-/**
- * A disk in memory that fails when told to: full, dead, or bereft of power.
- */
+/** An in-memory file system with fault injection: full disk, I/O errors, kills and power loss. */
 import type { SnapshotFilesystem, SnapshotHandle } from "../../src/node/snapshot-filesystem.ts";
 
 interface Inode {
   bytes: Uint8Array;
-  /** So much survives a loss of power for certain. */
+  /** Number of bytes that are guaranteed to survive a power loss. */
   syncedLength: number;
 }
 
@@ -18,9 +16,9 @@ export class MemoryFilesystem implements SnapshotFilesystem {
   bytesUntilKill = Infinity;
   /** Operations that fail. */
   readonly faults: Set<Fault> = new Set();
-  /** The system's name for what they fail with. */
+  /** The error code that the operations in `faults` fail with. */
   faultCode = "EIO";
-  /** Writes wait for it. */
+  /** If set, appends block until this promise resolves. */
   hang: Promise<void> | undefined;
   /** Operations performed, in order. */
   readonly log: string[] = [];
@@ -32,7 +30,7 @@ export class MemoryFilesystem implements SnapshotFilesystem {
     return this.#isKilled;
   }
 
-  /** All files there are. */
+  /** The paths of all files. */
   get paths(): readonly string[] {
     return [...this.#directory.keys()];
   }
@@ -49,7 +47,7 @@ export class MemoryFilesystem implements SnapshotFilesystem {
     this.#durableDirectory.set(path, inode);
   }
 
-  /** The process dies; what it wrote stays. */
+  /** Returns the file system as it would be after a process kill, which loses no written data. */
   afterKill(): MemoryFilesystem {
     const next = new MemoryFilesystem();
     next.#adopt(this.#directory, (inode) => inode.bytes.length);
@@ -57,9 +55,10 @@ export class MemoryFilesystem implements SnapshotFilesystem {
   }
 
   /**
-   * The power goes: renames and files not synced are undone, bytes not synced are there or not.
+   * Returns the file system as it would be after a power loss. Unsynced renames and file creations
+   * are undone, and unsynced bytes may be lost.
    *
-   * @param keptRatio - how much of them is still there, 0 to 1.
+   * @param keptRatio - the fraction of unsynced bytes that survives, from 0 to 1.
    */
   afterPowerLoss(keptRatio: number): MemoryFilesystem {
     const next = new MemoryFilesystem();
@@ -147,7 +146,7 @@ export class MemoryFilesystem implements SnapshotFilesystem {
   }
 }
 
-/** Short enough that hardly a line comes in one piece. */
+/** Yields 7-byte chunks, so that almost every line is split across reads. */
 async function* pieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let start = 0; start < bytes.length; start += 7) yield bytes.subarray(start, start + 7);
 }

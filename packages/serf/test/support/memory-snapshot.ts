@@ -1,11 +1,9 @@
-/**
- * A snapshot on a disk that survives its member: the real log and grammar, without a file system.
- */
+/** An in-memory snapshot that survives simulated restarts. It uses the real log and parser. */
 import type { RecoveredState, SnapshotRecorder } from "../../src/serf-context.ts";
 import { SnapshotLog } from "../../src/snapshot/snapshot-log.ts";
 import { replaySnapshot, SnapshotState } from "../../src/snapshot/snapshot-state.ts";
 
-/** Stores nothing. A test spreads it, and adds the calls that it watches. */
+/** A no-op recorder. Tests spread it and override the methods that they observe. */
 export const NO_DISK: SnapshotRecorder = {
   record() {},
   recordClock() {},
@@ -28,12 +26,12 @@ export class MemorySnapshot {
     this.#rejoinAfterLeave = options.rejoinAfterLeave === true;
   }
 
-  /** What a new life reads. */
+  /** Returns the state that a restarted member would recover. */
   recover(): RecoveredState {
     return replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave }).state.copy();
   }
 
-  /** For one life; what is recorded is on the disk at once. */
+  /** Opens a recorder for one process. Every record is stored immediately. */
   open(): SnapshotRecorder {
     const { state } = replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave });
     const log = new SnapshotLog(

@@ -1,7 +1,7 @@
 /**
- * A membership layer that does only what a test tells it, and writes down what is asked of it.
+ * A test double for `Swim` that records calls and returns scripted results.
  *
- * It stands in for `Swim` where a room of Serf is tested alone; whole members use the real one.
+ * Unit tests of Serf's components use this double. Cluster simulations use the real `Swim`.
  */
 import {
   Swim,
@@ -55,26 +55,26 @@ export function swimMember(name: string, overrides: Partial<Member> = {}): Membe
 
 export class ScriptedSwim {
   readonly sent: SentMessage[] = [];
-  /** Messages whose reply is read on their connection. */
+  /** Messages sent with `askReliable`, which reads the response from the same connection. */
   readonly asked: SentMessage[] = [];
   readonly joins: PendingJoin[] = [];
-  /** State handed to single members, waiting for their answers. */
+  /** Calls to `sendState`, which the test completes by calling `settled`. */
   readonly states: HandedState[] = [];
   readonly leaves: ((outcome: { readonly timedOut: boolean }) => void)[] = [];
-  /** How long each of them may take. */
+  /** The timeout passed to each `leave` call. */
   readonly leaveTimeoutsMs: number[] = [];
   readonly localMember: Member;
   readonly keyring: Keyring | undefined;
   readonly healthScore = 0;
   readonly broadcastBytesLimit: number;
   readonly memberStates = new Map<string, Member["state"]>();
-  /** Members alive or suspect, as SWIM counts. */
+  /** Number of alive or suspect members. */
   memberCount = 1;
   estimatedSize = 1;
-  /** Whether every member is known to pass news on at once. */
+  /** Whether every member is known to be an eager peer. */
   isEveryonePrompt = false;
   streamFailure: StreamFailure | undefined;
-  /** Whether pings are answered. Either way they end at once. */
+  /** Whether pings succeed or time out. Both outcomes are reported synchronously. */
   answersPings = true;
 
   constructor(options: SerfOptions) {

@@ -1,14 +1,14 @@
-/** Events with serials, and a member that hears of them. */
+/** Fixtures for user events that have event IDs, and a member that receives them. */
 import type { RunPosition } from "../../src/serf-context.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import type { SessionReport } from "../../src/wire/session-codec.ts";
 import { SerfParts, type SerfPartsSetup } from "./serf-parts.ts";
 
-/** The ids of two runs. */
+/** The IDs of two sender sessions. */
 export const A = 0xa;
 export const B = 0xb;
 
-/** Its name is `a1` for the first event of run A. */
+/** Creates an event named after its ID, for example `a1` for the first event of session A. */
 export function event(
   run: number,
   number: number,
@@ -19,14 +19,17 @@ export function event(
   return { kind: "user-event", lamportTime, name, payload: undefined, coalesce: false, serial };
 }
 
-/** The events of run A from one number to another, both included. */
+/** Creates the events of session A from `first` to `last` inclusive. */
 export function series(first: number, last: number): UserEventMessage[] {
   return Array.from({ length: last - first + 1 }, (_, index) => event(A, first + index));
 }
 
-/** A member with one neighbour. Its clock is not at 0, where a moment and an age look alike. */
+/**
+ * A receiving member with one peer. Its clock starts well above 0, so that tests catch code that
+ * confuses a timestamp with an age.
+ */
 export class Listener extends SerfParts {
-  /** What it has given to its snapshot. */
+  /** The session positions that the member has written to its snapshot. */
   readonly positions: readonly RunPosition[];
 
   constructor({ environment, options = {} }: SerfPartsSetup = {}) {
@@ -39,13 +42,13 @@ export class Listener extends SerfParts {
     this.advance(10_000_000).joined("bar").events.length = 0;
   }
 
-  /** These events come by gossip. */
+  /** Receives events as if by gossip. */
   hear(...events: readonly UserEventMessage[]): this {
     for (const one of events) this.receive(one);
     return this;
   }
 
-  /** Another member says what it knows of run A. */
+  /** Applies a peer's report about session A. */
   learn(told: Partial<SessionReport>): this {
     const numbers = { begin: 1, first: 1, next: 1, end: 1, goneBelow: 1 };
     const times = { beganAgeMs: 0, lastAgeMs: 0, lastTime: 0n, skippedAgeMs: Infinity };
@@ -61,7 +64,7 @@ export class Listener extends SerfParts {
     return this.settle();
   }
 
-  /** What it says of run A to a member that came so long ago. */
+  /** Returns this member's report about session A for a peer that joined `ageMs` ago. */
   tell(ageMs: number = 0): SessionReport | undefined {
     return this.userEvents.runs.find(A)?.report(this.nowMs - ageMs, this.nowMs);
   }
@@ -73,7 +76,7 @@ export class Listener extends SerfParts {
       .join();
   }
 
-  /** The counts in its reports of lost events; `3+` if there may be more. */
+  /** The cause and count of each `events-lost` report. A trailing `+` marks a lower bound. */
   get losses(): string {
     return this.settle()
       .reports.flatMap((one) =>

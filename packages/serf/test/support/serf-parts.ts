@@ -28,13 +28,13 @@ import { ScriptedSwim, swimMember } from "./scripted-swim.ts";
 
 export interface SerfPartsSetup {
   readonly options?: Partial<SerfOptionsInput>;
-  /** Of a snapshot it needs only the calls that the test watches. */
+  /** Environment overrides. `snapshot` needs only the methods that the test observes. */
   readonly environment?: Partial<Omit<SerfEnvironment, "snapshot">> & {
     readonly snapshot?: Partial<SnapshotRecorder>;
   };
 }
 
-/** A linear congruential generator: the same numbers in every run. */
+/** Creates a deterministic random source (a linear congruential generator). */
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -108,7 +108,7 @@ export class SerfParts {
     return this.context.nowMs;
   }
 
-  /** Collects what was told. */
+  /** Drains the outbox into `events` and `reports`. */
   settle(): this {
     for (const directive of this.context.outbox.take()) {
       if (directive.kind === "emit") this.events.push(directive.event);
@@ -117,7 +117,7 @@ export class SerfParts {
     return this;
   }
 
-  /** Lets time pass and everything happen that is due. */
+  /** Advances the clock and runs the timers that become due. */
   advance(byMs: number): this {
     const endMs = this.context.nowMs + byMs;
     for (let calls = 0; calls < 10_000; calls += 1) {
@@ -147,13 +147,13 @@ export class SerfParts {
     return this.settle();
   }
 
-  /** A message arrives from the network. */
+  /** Handles a message as if it had arrived from the network. */
   receive(message: SerfMessage): this {
     this.dispatcher.handle(encodeSerfMessage(message), this.nowMs);
     return this.settle();
   }
 
-  /** A push/pull of the reference arrives, which has only these events. */
+  /** Merges a push/pull state in HashiCorp Serf's format that contains only the given events. */
   mergeEvents(events: readonly UserEventMessage[]): this {
     const state = encodeSerfMessage({
       kind: "push-pull",
@@ -187,12 +187,12 @@ export class SerfParts {
     return this.context.registry.find(name)?.statusTime;
   }
 
-  /** What the next packet would carry, decoded. */
+  /** Takes the broadcasts for the next packet from the queues, and decodes them. */
   packet(limitBytes: number = 1_395): SerfMessage[] {
     return this.context.queues.take(3, limitBytes).map(decodeSerfMessage);
   }
 
-  /** Messages sent straight to somebody, decoded, and forgotten here. */
+  /** Returns the decoded unicast messages sent since the last call. */
   takeSent(): { readonly to: string; readonly message: SerfMessage }[] {
     return this.swim.sent.splice(0).map(({ recipient, payload }) => ({
       to: recipient.name ?? `${recipient.endpoint.address}:${recipient.endpoint.port}`,
@@ -200,7 +200,7 @@ export class SerfParts {
     }));
   }
 
-  /** `kind name,name` of every event so far, in order. */
+  /** Formats every event so far as `kind name,name`, in order. */
   story(): string[] {
     return this.events.map((event) =>
       "members" in event

@@ -1,4 +1,4 @@
-/** Members with instances, for tests of the catalogue. */
+/** Fixtures for catalogue tests: members that announce service instances. */
 import {
   type AnnouncedInstance,
   announcement,
@@ -9,12 +9,14 @@ import {
 } from "@x/serf/services";
 import { hashedDocument } from "@x/serf/services/node";
 
-/** An instance that passes, unless `state` says otherwise. `undefined` is a position that is gone. */
+/**
+ * An instance to announce, passing by default. `undefined` marks the slot of a removed instance.
+ */
 export type Offer = (InstanceFieldsInput & Partial<Omit<AnnouncedInstance, "fields">>) | undefined;
 
-/** What a member with these instances sends. */
+/** The tags and service document that a member publishes for its instances. */
 export interface Offering {
-  /** With the other tags. */
+  /** The service tags, merged with the member's other tags. */
   readonly tags: TaggedMember["tags"];
   readonly document: HashedDocument;
 }

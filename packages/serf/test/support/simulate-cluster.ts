@@ -1,8 +1,8 @@
 /**
- * A cluster of whole members in virtual time, watched at every step.
+ * A simulated cluster whose invariants are checked after every step.
  *
- * `cluster.ts` holds the members, `@x/simulator` the network and its faults; here are the checkers
- * none of them may offend, and a snapshot for each member.
+ * `cluster.ts` provides the members, and `@x/simulator` provides the network and its faults. This
+ * file adds the invariant checkers and a snapshot for each member.
  */
 import type { FaultTarget, LinkRule, Outage } from "@x/simulator";
 import type { SerfEvent } from "@x/serf";
@@ -21,7 +21,7 @@ import { noLostTimers } from "../simulation/checkers/no-lost-timers.ts";
 import { Cluster, type ClusterSetup } from "./cluster.ts";
 import { MemorySnapshot } from "./memory-snapshot.ts";
 
-/** The watchers of one cluster. */
+/** The checkers and snapshots of one cluster. */
 class Watch {
   readonly deliveredOnce: DeliveredOnce = new DeliveredOnce();
   readonly leftIsNotFailed: LeftIsNotFailed = new LeftIsNotFailed();
@@ -36,7 +36,7 @@ class Watch {
     return snapshot;
   }
 
-  /** A snapshot for one life, which sees events before they are coalesced. */
+  /** Opens a snapshot recorder that also shows events to the checker before they are coalesced. */
   openSnapshot(name: string): SnapshotRecorder {
     const port = this.snapshotOf(name).open();
     return {
@@ -81,7 +81,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     return this.simulation.nowMs;
   }
 
-  /** Deliveries of events and queries watched, and departures. */
+  /** The numbers of event and query deliveries, and of leaves, that the checkers have observed. */
   get sightings(): { readonly deliveries: number; readonly departures: number } {
     const { deliveredOnce, leftIsNotFailed } = this.#watch;
     return { deliveries: deliveredOnce.deliveryCount, departures: leftIsNotFailed.departureCount };
@@ -91,7 +91,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     this.simulation.runFor(durationMs);
   }
 
-  /** @returns how long it took, in virtual ms. */
+  /** Runs until the predicate holds, and returns the elapsed virtual time in milliseconds. */
   runUntil(
     predicate: (cluster: this) => boolean,
     { withinMs = 60_000 }: { readonly withinMs?: number } = {},
@@ -133,7 +133,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     this.simulation.crash(name, scope);
   }
 
-  /** A new life with what the old one wrote down. */
+  /** Restarts a member from its snapshot. */
   override restart(name: string): void {
     this.#watch.leftIsNotFailed.restarted(name);
     this.#watch.coalescers.restarted(name);
@@ -141,7 +141,10 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     super.restart(name, { recovered: this.#watch.snapshotOf(name).recover() });
   }
 
-  /** What is wrong, a little later: lost in a coalescer, not told by an event, or not in a snapshot. */
+  /**
+   * Waits for the next snapshot clock write, then checks a settled cluster for events lost in a
+   * coalescer, member changes without an event, and state missing from a snapshot.
+   */
   quietProblems(): readonly string[] {
     const living = this.running().filter((name) => this.core(name).state !== "shutdown");
     const times = living.map((name) => this.core(name).lamportTimes.member);
@@ -158,12 +161,12 @@ export class WatchedCluster extends Cluster implements FaultTarget {
   }
 }
 
-/** A cluster whose members are still alone; `form()` joins them. */
+/** Creates a cluster of unconnected members. Call `form()` to join them. */
 export function simulateCluster(setup: ClusterSetup): WatchedCluster {
   return new WatchedCluster(setup);
 }
 
-/** Every running member lists exactly the running ones as alive. */
+/** Returns whether every running member lists exactly the running members as alive. */
 export function converged(cluster: Cluster): boolean {
   return cluster.agreesOn(cluster.running());
 }

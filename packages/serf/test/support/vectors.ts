@@ -1,4 +1,4 @@
-/** The vectors recorded from the reference, and their values in our shapes. */
+/** Loads the test vectors recorded from HashiCorp Serf, and converts them to our types. */
 import { readFileSync } from "node:fs";
 import type { QueryFilter } from "../../src/wire/filter-codec.ts";
 import type { ConflictMember, RecentUserEvents, SerfMessage } from "../../src/wire/message.ts";
@@ -40,7 +40,7 @@ export function record(value: Json | undefined): JsonRecord {
   return value as JsonRecord;
 }
 
-/** A byte string of a vector: hex, null for nil, or a description. */
+/** Decodes a vector's bytes, given as hex, as null (Go's nil) or as `{ repeat, times }`. */
 export function bytesOf(value: Json | undefined): Uint8Array | undefined {
   if (value === null || value === undefined) return undefined;
   if (typeof value === "string") return fromHex(value);
@@ -48,7 +48,7 @@ export function bytesOf(value: Json | undefined): Uint8Array | undefined {
   return new Uint8Array(Buffer.from(String(repeat).repeat(Number(times)), "utf8"));
 }
 
-/** A text of a vector; one that is not UTF-8 is given as hex. */
+/** Decodes a vector's string. Strings that are not valid UTF-8 are given as `{ hex }`. */
 export function textOf(value: Json | undefined): string {
   if (value === undefined) return "";
   if (typeof value === "string") return value;
@@ -78,14 +78,14 @@ function time(value: Json | undefined): bigint {
   return BigInt(String(value ?? 0));
 }
 
-/** As `decodeSerfMessage`, and decodes the status times of a state too. */
+/** Like `decodeSerfMessage`, but also decodes a push/pull's status times into a `Map`. */
 export function decodeWhole(encoded: Uint8Array): SerfMessage {
   const message = decodeSerfMessage(encoded);
   if (message.kind !== "push-pull" || message.statusTimes === undefined) return message;
   return { ...message, statusTimes: new Map(message.statusTimes) };
 }
 
-/** A message from the body of a vector. */
+/** Builds a message from the JSON body of a vector. */
 export function messageOf(type: string, json: Json): SerfMessage {
   const body = type === "conflictResponse" || type === "member" ? {} : record(json);
   switch (type) {
@@ -191,7 +191,7 @@ function memberOf(body: JsonRecord): ConflictMember {
   };
 }
 
-/** A relay from its header, around bytes already encoded. */
+/** Builds a relay message from a vector's header and an encoded inner message. */
 export function relayOf(header: JsonRecord, inner: Uint8Array): SerfMessage {
   const address = record(header["DestAddr"]);
   return {

@@ -23,7 +23,7 @@ const relay = fc.record({
 });
 const message = fc.oneof({ weight: 5, arbitrary: simpleMessage }, relay);
 
-/** Bytes that look like a message until somewhere they do not. */
+/** Generates a valid message, then truncates it and overwrites one byte. */
 const damagedMessage = fc
   .tuple(message.map(encodeSerfMessage), fc.nat(), fc.nat(255), fc.nat())
   .map(([encoded, index, byte, cut]) => {
@@ -51,7 +51,7 @@ describe("the message codec", () => {
     );
   });
 
-  it("ignores what follows a message, save behind a relay", () => {
+  it("ignores trailing bytes after any message except a relay", () => {
     fc.assert(
       fc.property(simpleMessage, bytes(), (value, garbage) => {
         const encoded = new Uint8Array([...encodeSerfMessage(value), ...garbage]);
@@ -70,7 +70,7 @@ describe("the message codec", () => {
     ["a key-response", (encoded: Uint8Array) => decodeMessageOf("key-response", encoded)],
     ["decodeFilter", decodeFilter],
     ["decodePingPayload", decodePingPayload],
-  ] as const)("%s understands every byte string or throws WireError", (_name, decode) => {
+  ] as const)("%s either decodes arbitrary bytes or throws WireError", (_name, decode) => {
     fc.assert(
       fc.property(anyBytes, (encoded) => {
         expect(outcomeOf(() => decode(encoded))).toMatch(/^(understood|WireError)$/);
@@ -79,7 +79,7 @@ describe("the message codec", () => {
     );
   });
 
-  it("never hands out memory of the packet it read, save the inner bytes of a relay", () => {
+  it("returns no views into the input buffer, except for the inner bytes of a relay", () => {
     fc.assert(
       fc.property(simpleMessage, (value) => {
         const encoded = encodeSerfMessage(value);
@@ -132,7 +132,7 @@ describe("the tag codec", () => {
     );
   });
 
-  it("reads the tags before the damage, as written", () => {
+  it("decodes only intact tags from truncated metadata", () => {
     fc.assert(
       fc.property(tags, fc.nat(), (value, cut) => {
         const encoded = encodeTags(value, 5);

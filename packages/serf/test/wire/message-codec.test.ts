@@ -25,7 +25,7 @@ function codeOf(decode: () => unknown): WireErrorCode | undefined {
   }
 }
 
-/** A record of type `type` with one field, a list of `count` elements that are each one byte. */
+/** Encodes a message whose only field is an array of `count` single-byte elements. */
 function withList(type: number, field: string, count: number, element: number): Uint8Array {
   const writer = new MsgpackWriter();
   writer.writeByte(type);
@@ -58,32 +58,32 @@ const relay: RelayMessage = {
 };
 
 describe("decodeSerfMessage", () => {
-  it("refuses a message of no bytes", () => {
+  it("rejects an empty message", () => {
     expect(codeOf(() => decodeSerfMessage(new Uint8Array()))).toBe("empty");
   });
 
-  it("refuses type bytes that name nothing", () => {
+  it("rejects unknown message types", () => {
     expect(codeOf(() => decodeSerfMessage(new Uint8Array([10, 0x80])))).toBe("unknown-type");
     expect(codeOf(() => decodeSerfMessage(new Uint8Array([255, 0x80])))).toBe("unknown-type");
   });
 
-  it("reads a relay whose inner message begins right behind its header (§3.10)", () => {
+  it("decodes a relay whose inner message directly follows the header (§3.10)", () => {
     expect(decodeSerfMessage(encodeSerfMessage(relay))).toEqual(relay);
   });
 
-  it("refuses a relay inside a relay (§20 item 21)", () => {
+  it("rejects a nested relay (§20 item 21)", () => {
     const nested = encodeSerfMessage({ ...relay, inner: encodeSerfMessage(relay) });
 
     expect(codeOf(() => decodeSerfMessage(nested))).toBe("too-deep");
   });
 
-  it("refuses a relay of nothing", () => {
+  it("rejects a relay without an inner message", () => {
     const empty = encodeSerfMessage({ ...relay, inner: new Uint8Array() });
 
     expect(codeOf(() => decodeSerfMessage(empty))).toBe("empty");
   });
 
-  it("refuses a relay to a port that is none", () => {
+  it("rejects a relay to an out-of-range port", () => {
     const toMinusOne = fromHex("0981a8446573744164647281a4506f7274ff" + "00");
     const to65536 = fromHex("0981a8446573744164647281a4506f7274ce00010000" + "00");
 
@@ -96,7 +96,7 @@ describe("decodeSerfMessage", () => {
     ["left members of a state", 2, "LeftMembers", pushPullStateLimits.memberCount],
     ["event slots of a state", 2, "Events", pushPullStateLimits.slotCount],
     ["keys of a response", 8, "Keys", KEY_COUNT_LIMIT],
-  ] as const)("takes %s up to the limit, and not one more", (_what, type, field, limit) => {
+  ] as const)("limits the number of %s", (_what, type, field, limit) => {
     const empty = 0xc0;
 
     expect(codeOf(() => decodeSerfMessage(withList(type, field, limit, empty)))).toBeUndefined();
@@ -108,12 +108,12 @@ describe("decodeSerfMessage", () => {
   it.each([
     ["status times of a state", 2, "StatusLTimes", pushPullStateLimits.memberCount],
     ["tags of a member", 6, "Tags", TAG_COUNT_LIMIT],
-  ] as const)("takes %s up to the limit, and not one more", (_what, type, field, limit) => {
+  ] as const)("limits the number of %s", (_what, type, field, limit) => {
     expect(codeOf(() => decodeSerfMessage(withMap(type, field, limit)))).toBeUndefined();
     expect(codeOf(() => decodeSerfMessage(withMap(type, field, limit + 1)))).toBe("too-many");
   });
 
-  it("takes events of a state up to the limit, counted over all slots", () => {
+  it("limits the total number of events across all slots of a push/pull state", () => {
     const half = pushPullStateLimits.eventCount / 2;
     const stateWith = (secondCount: number): Uint8Array => {
       const writer = new MsgpackWriter();
@@ -135,18 +135,18 @@ describe("decodeSerfMessage", () => {
   });
 });
 
-describe("decodeArrivingMessage", () => {
-  it.each([2, 6, 7, 8])("refuses type %i, which never comes as a user message (§3)", (type) => {
+describe("decodeInboundMessage", () => {
+  it.each([2, 6, 7, 8])("rejects type %i, which is never sent as a user message (§3)", (type) => {
     expect(codeOf(() => decodeInboundMessage(new Uint8Array([type, 0xc0])))).toBe("misplaced-type");
   });
 });
 
 describe("decodeMessageOf, for a key request", () => {
-  it("refuses an empty payload, on which the reference crashes (§20 item 19)", () => {
+  it("rejects an empty payload, which crashes HashiCorp Serf (§20 item 19)", () => {
     expect(codeOf(() => decodeMessageOf("key-request", new Uint8Array()))).toBe("empty");
   });
 
-  it("refuses another type byte, which the reference never looks at (§20 item 19)", () => {
+  it("rejects a wrong type byte, which HashiCorp Serf does not check (§20 item 19)", () => {
     expect(codeOf(() => decodeMessageOf("key-request", fromHex("0881a34b6579a0")))).toBe(
       "misplaced-type",
     );
@@ -154,22 +154,22 @@ describe("decodeMessageOf, for a key request", () => {
 });
 
 describe("decodeFilter", () => {
-  it("refuses an empty filter, on which the reference crashes (§20 item 19)", () => {
+  it("rejects an empty filter, which crashes HashiCorp Serf (§20 item 19)", () => {
     expect(codeOf(() => decodeFilter(new Uint8Array()))).toBe("empty");
   });
 
-  it("refuses a type it does not know", () => {
+  it("rejects an unknown filter type", () => {
     expect(codeOf(() => decodeFilter(fromHex("0290")))).toBe("unknown-type");
   });
 });
 
 describe("decodePingPayload", () => {
-  it("refuses another version (§16 rule 4)", () => {
+  it("rejects an unknown version (§16 rule 4)", () => {
     expect(codeOf(() => decodePingPayload(fromHex("0280")))).toBe("unknown-type");
     expect(codeOf(() => decodePingPayload(new Uint8Array()))).toBe("empty");
   });
 
-  it("takes dimensions up to the limit, and not one more", () => {
+  it("limits the number of dimensions", () => {
     const withDimensions = (count: number): Uint8Array => withList(1, "Vec", count, 0);
 
     expect(decodePingPayload(withDimensions(COORDINATE_DIMENSION_LIMIT)).vector).toHaveLength(

@@ -23,15 +23,15 @@ const ofType = (type: string): readonly VectorCase[] =>
   cases.filter(({ input }) => input["type"] === type);
 const plainCases = cases.filter(({ input }) => !special.has(String(input["type"])));
 
-describe("messages of the reference", () => {
-  it("are all looked at", () => {
+describe("messages encoded by HashiCorp Serf", () => {
+  it("are all covered", () => {
     const specialCount = [...special].reduce((sum, type) => sum + ofType(type).length, 0);
     expect(cases).toHaveLength(137);
     expect(plainCases.length + specialCount).toBe(137);
   });
 
   it.each(plainCases.map((vector) => [vector.name, vector] as const))(
-    "%s is written byte for byte and understood",
+    "%s encodes to the recorded bytes and decodes back",
     (_name, { input, bytes }) => {
       const message = messageOf(String(input["type"]), input["body"] ?? null);
 
@@ -41,7 +41,7 @@ describe("messages of the reference", () => {
   );
 
   it.each(ofType("relay").map((vector) => [vector.name, vector] as const))(
-    "%s is written byte for byte and understood",
+    "%s encodes to the recorded bytes and decodes back",
     (_name, { input, bytes }) => {
       const inner = encodeSerfMessage(
         messageOf(String(input["innerType"]), input["inner"] ?? null),
@@ -54,7 +54,7 @@ describe("messages of the reference", () => {
   );
 
   it.each(ofType("filter").map((vector) => [vector.name, vector] as const))(
-    "%s is written byte for byte and understood",
+    "%s encodes to the recorded bytes and decodes back",
     (_name, { input, bytes }) => {
       const filter = filterOf(input["filterType"], input["body"] ?? null);
 
@@ -77,7 +77,7 @@ describe("messages of the reference", () => {
   });
 
   it.each(ofType("nodeMeta").map((vector) => [vector.name, vector] as const))(
-    "%s is written byte for byte and understood",
+    "%s encodes to the recorded bytes and decodes back",
     (_name, { input, bytes }) => {
       const tags = (input["tags"] ?? {}) as Readonly<Record<string, string>>;
       const protocolVersion = Number(input["protocolVersion"]);
@@ -89,7 +89,7 @@ describe("messages of the reference", () => {
   );
 
   it.each(ofType("pingPayload").map((vector) => [vector.name, vector] as const))(
-    "%s is written byte for byte and understood",
+    "%s encodes to the recorded bytes and decodes back",
     (_name, { input, bytes }) => {
       const { Vec, Error, Adjustment, Height } = record(input["coordinate"]);
       const coordinate = {
@@ -105,7 +105,7 @@ describe("messages of the reference", () => {
   );
 });
 
-describe("bytes the reference only reads", () => {
+describe("decode-only vectors from HashiCorp Serf", () => {
   const decodeCases = readVectors("serf-decode.json");
   const typeByteOf: Readonly<Record<string, number>> = {
     leave: 0,
@@ -120,7 +120,7 @@ describe("bytes the reference only reads", () => {
     keyResponse: 8,
   };
 
-  it("are all looked at, here or with the query filters", () => {
+  it("are all covered, here or in the query filter tests", () => {
     const ops = decodeCases.map(({ op }) => op);
     expect(decodeCases).toHaveLength(47);
     expect(new Set(ops)).toEqual(new Set(["decodeBody", "decodeTags", "shouldProcessQuery"]));
@@ -139,7 +139,7 @@ describe("bytes the reference only reads", () => {
     bodyCases
       .filter(({ error, bytes }) => error === null && bytes !== "c0")
       .map((vector) => [vector.name, vector] as const),
-  )("%s is read as the reference reads it", (_name, vector) => {
+  )("%s decodes as in HashiCorp Serf", (_name, vector) => {
     expect(decodeWhole(encodedOf(vector))).toEqual(
       messageOf(String(vector.input["type"]), vector.output ?? null),
     );
@@ -147,7 +147,7 @@ describe("bytes the reference only reads", () => {
 
   it.each(
     bodyCases.filter(({ bytes }) => bytes === "c0").map((vector) => [vector.name, vector] as const),
-  )("%s, a record of zeros to the reference, means that the name is unknown", (_name, vector) => {
+  )("%s decodes as an unknown member, where HashiCorp Serf gets a zero value", (_name, vector) => {
     expect(decodeWhole(encodedOf(vector))).toEqual({
       kind: "conflict-response",
       member: undefined,
@@ -156,7 +156,7 @@ describe("bytes the reference only reads", () => {
 
   it.each(
     bodyCases.filter(({ error }) => error !== null).map((vector) => [vector.name, vector] as const),
-  )("%s is refused as the reference refuses it", (_name, vector) => {
+  )("%s is rejected as in HashiCorp Serf", (_name, vector) => {
     expect(() => decodeWhole(encodedOf(vector))).toThrow(WireError);
   });
 
@@ -164,7 +164,7 @@ describe("bytes the reference only reads", () => {
     decodeCases
       .filter(({ input }) => input["type"] === "relayHeader")
       .map((vector) => [vector.name, vector] as const),
-  )("%s is read as the reference reads it", (_name, { output, bytes }) => {
+  )("%s decodes as in HashiCorp Serf", (_name, { output, bytes }) => {
     const inner = encodeSerfMessage({ kind: "join", lamportTime: 1n, node: "a" });
     const encoded = new Uint8Array([9, ...fromHex(bytes), ...inner]);
 
@@ -175,7 +175,7 @@ describe("bytes the reference only reads", () => {
     decodeCases
       .filter(({ input }) => String(input["type"]).startsWith("filter"))
       .map((vector) => [vector.name, vector] as const),
-  )("%s is read as the reference reads it", (_name, { input, output, bytes }) => {
+  )("%s decodes as in HashiCorp Serf", (_name, { input, output, bytes }) => {
     const type = input["type"] === "filterNode" ? 0 : 1;
 
     expect(decodeFilter(withType(type, bytes))).toEqual(filterOf(type, output ?? null));
@@ -185,7 +185,7 @@ describe("bytes the reference only reads", () => {
     decodeCases
       .filter(({ op }) => op === "decodeTags")
       .map((vector) => [vector.name, vector] as const),
-  )("%s is read as the reference reads it", (_name, { output, bytes }) => {
+  )("%s decodes as in HashiCorp Serf", (_name, { output, bytes }) => {
     const tags = Object.entries(record(output ?? {})).map(([tag, value]) => [tag, textOf(value)]);
 
     expect(Object.entries(decodeTags(fromHex(bytes)))).toEqual(tags);

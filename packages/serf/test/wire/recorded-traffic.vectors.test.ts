@@ -79,13 +79,13 @@ const streams = readVectors("serf-streams.json").map((vector) => [vector.name, v
 
 const noKey = new Uint8Array();
 
-describe("packets between agents of the reference", () => {
-  it("are 175, with 121 Serf messages", () => {
+describe("packets recorded between HashiCorp Serf agents", () => {
+  it("comprise 175 packets with 121 Serf messages", () => {
     expect(packets).toHaveLength(175);
     expect(packets.flatMap(([, { decoded }]) => recordsWith("serf", decoded))).toHaveLength(121);
   });
 
-  it.each(packets)("%s carries Serf messages we read, and write byte for byte", (_name, vector) => {
+  it.each(packets)("%s round-trips its Serf messages byte for byte", (_name, vector) => {
     const { userPayloads, ackPayloads, metas } = open(vector);
     const messages = recordsWith("serf", vector.decoded).map(({ serf }) =>
       messageOfSerf(record(serf)),
@@ -102,7 +102,7 @@ describe("packets between agents of the reference", () => {
     expect(metas.map((meta) => ({ ...decodeTags(meta) }))).toEqual(tags);
   });
 
-  it("carry the requests and answers of internal queries, which we read and write too", () => {
+  it("contain internal query requests and responses that round-trip", () => {
     const payloads = packets
       .flatMap(([, { decoded }]) => recordsWith("payload", decoded))
       .filter(({ type }) => type !== "ackResp");
@@ -110,7 +110,7 @@ describe("packets between agents of the reference", () => {
     for (const { body, payload } of payloads) {
       const { type, body: inner } = record(payload);
       const recorded = messageOf(String(type), inner ?? null);
-      // The recording does not tell the empty key of a list request from nil.
+      // The recording does not distinguish the empty key of a list request from nil.
       const message =
         recorded.kind === "key-request" ? { ...recorded, key: recorded.key ?? noKey } : recorded;
       const bytes = String(record(body)["Payload"]);
@@ -122,8 +122,8 @@ describe("packets between agents of the reference", () => {
   });
 });
 
-describe("state exchanges between agents of the reference", () => {
-  it.each(streams)("%s carries states we read, and write byte for byte", (_name, vector) => {
+describe("push/pulls recorded between HashiCorp Serf agents", () => {
+  it.each(streams)("%s round-trips its states byte for byte", (_name, vector) => {
     const bytes = vector.bytes as unknown as { readonly client: string; readonly server: string };
     const decoded = record(vector.decoded);
     const sides = [

@@ -12,7 +12,7 @@ const FIELDS: Readonly<Record<string, (writer: MsgpackWriter) => void>> = {
   Unknown: (writer) => writer.writeString("skipped"),
 };
 
-it("reads an event with its fields in any order, missing ones, and unknown ones", () => {
+it("decodes an event with reordered, missing or unknown fields", () => {
   const names = Object.keys(FIELDS);
   fc.assert(
     fc.property(fc.oneof(fc.subarray(names), fc.shuffledSubarray(names)), (keys) => {

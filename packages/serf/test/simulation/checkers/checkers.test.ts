@@ -1,4 +1,4 @@
-/** Checkers have teeth: each is shown the fault it is there for. */
+/** Verifies that each invariant checker detects the violation that it was written for. */
 import type { Checker, Step } from "@x/simulator";
 import type { RecoveredState, Serf } from "@x/serf";
 import { Keyring } from "@x/swim";
@@ -13,7 +13,7 @@ import { limitsHold } from "./limits-hold.ts";
 import { snapshotDifferences } from "./snapshot-round-trip.ts";
 import { noLostTimers } from "./no-lost-timers.ts";
 
-/** A core that answers what it is told to answer. */
+/** A stub of `Serf` whose state the test sets directly. */
 class LyingCore {
   state = "alive";
   lamportTimes = { member: 5n, event: 5n, query: 5n };
@@ -51,7 +51,7 @@ function differences(recovered: Partial<RecoveredState>): readonly string[] {
 }
 
 describe("checkers", () => {
-  it("see rings of different keys, or of another primary", () => {
+  it("detect keyrings with different keys or a different primary key", () => {
     const [one, two] = [new Uint8Array(16).fill(1), new Uint8Array(16).fill(2)];
     const ring = (keys: readonly Uint8Array[]): Keyring => Keyring.create(keys, keys[0]);
     const beside = (other: Keyring): readonly string[] =>
@@ -69,16 +69,19 @@ describe("checkers", () => {
     expect(beside(ring([one]))).toHaveLength(1);
   });
 
-  it.each(["member", "event", "query"] as const)("see the %s clock go back", (clock) => {
-    const checker = monotonicClocks();
-    const core = new LyingCore();
-    expect(show(checker, core)).toBeUndefined();
-    core.lamportTimes = { ...core.lamportTimes, [clock]: 4n };
+  it.each(["member", "event", "query"] as const)(
+    "detect the %s clock moving backwards",
+    (clock) => {
+      const checker = monotonicClocks();
+      const core = new LyingCore();
+      expect(show(checker, core)).toBeUndefined();
+      core.lamportTimes = { ...core.lamportTimes, [clock]: 4n };
 
-    expect(show(checker, core)).toBe(`${clock} clock of m0 went from 5 to 4`);
-  });
+      expect(show(checker, core)).toBe(`${clock} clock of m0 went from 5 to 4`);
+    },
+  );
 
-  it("see an event delivered twice, and not two of one name", () => {
+  it("detect a duplicate delivery, but allow two events with the same name", () => {
     const checker = new DeliveredOnce();
     for (const time of [1n, 2n]) checker.hear("m0", userEvent("deploy", time));
     checker.hear("m1", userEvent("deploy", 1n));
@@ -89,7 +92,7 @@ describe("checkers", () => {
     expect(checker.deliveryCount).toBe(3);
   });
 
-  it("see a departed member reported failed, unless it came back", () => {
+  it("detect a failure reported after a leave, unless the member rejoined", () => {
     const checker = new LeftIsNotFailed();
     for (const kind of ["member-leave", "member-join", "member-failed", "member-leave"] as const) {
       checker.hear("m0", memberEvent(kind, member("m1")));
@@ -101,14 +104,14 @@ describe("checkers", () => {
     expect(checker.departureCount).toBe(2);
   });
 
-  it("see a queue above its limit", () => {
+  it("detect a queue above its limit", () => {
     const core = new LyingCore();
     core.depth = 5;
 
     expect(show(limitsHold(), core)).toMatch("queue of m0 holds 5");
   });
 
-  it("see a core that does not want to be woken", () => {
+  it("detect a running core with no timer scheduled", () => {
     const core = new LyingCore();
     core.deadlineMs = Infinity;
 
@@ -127,7 +130,7 @@ describe("checkers", () => {
     ).toBeUndefined();
   });
 
-  it("see what a coalescer lost or invented, and not what it may leave out", () => {
+  it("detect events that a coalescer lost or invented, but allow superseded events", () => {
     const checker = new CoalescersLoseNothing();
     checker.happened("m0", memberEvent("member-join", member("m1")));
     checker.happened("m0", memberEvent("member-failed", member("m1")));
@@ -145,7 +148,7 @@ describe("checkers", () => {
     expect(checker.missing("m0")).toEqual(["invented rumour at 4 ()"]);
   });
 
-  it("see tags that were never told", () => {
+  it("detect a tag change that was never delivered", () => {
     const checker = new CoalescersLoseNothing();
     const [old, fresh] = [member("m1", { tags: { v: "1" } }), member("m1", { tags: { v: "2" } })];
     for (const learn of [checker.happened.bind(checker), checker.hear.bind(checker)]) {
@@ -158,7 +161,7 @@ describe("checkers", () => {
     ]);
   });
 
-  it("see what a snapshot does not remember, and what it makes up", () => {
+  it("detect missing or impossible state in a snapshot", () => {
     expect(differences({})).toEqual([]);
     expect(differences({ alive: new Map() })).toHaveLength(1);
     expect(differences({ lamportTime: 3n })).toEqual(["member clock 5, remembered 3"]);

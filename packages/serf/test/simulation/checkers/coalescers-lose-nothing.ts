@@ -1,16 +1,17 @@
 /**
- * What a user is told at last is what happened at last.
+ * Invariant: coalescing never hides the final state from the application.
  *
- * Of member events the last change of each member and its newest tags, of user events that allow
- * it the newest of each name, of all other events every one; and nothing that did not happen.
+ * The application must receive each member's last status change and latest tags, the newest
+ * coalescable user event of each name, and every other user event. It must not receive an event
+ * that never happened.
  *
  * Source: Serf specification §13.
  */
 import type { Member, SerfEvent, UserEvent } from "@x/serf";
 
-/** What one member's user knows, by what it was told. */
+/** The state that an application can derive from a stream of events. */
 class Knowledge {
-  /** Member → last change and newest tags. */
+  /** Maps each member name to its last status change and latest tags. */
   readonly members = new Map<string, string>();
   readonly newest = new Map<string, { readonly time: bigint; readonly keys: Set<string> }>();
   readonly single = new Set<string>();
@@ -42,7 +43,7 @@ class Knowledge {
       this.members.delete(member.name);
       return;
     }
-    // Of those that are gone the tags say nothing.
+    // Ignore the tags of members that have failed or left.
     const tags = change === "member-join" ? JSON.stringify(Object.entries(member.tags).sort()) : "";
     this.members.set(member.name, `${change} ${tags}`);
   }
@@ -53,23 +54,25 @@ export class CoalescersLoseNothing {
   readonly #happened = new Map<string, Knowledge>();
   readonly #told = new Map<string, Knowledge>();
 
-  /** Before the coalescers. */
+  /** Records an event before coalescing. */
   happened(name: string, event: SerfEvent): void {
     knowledgeOf(this.#happened, name).learn(event);
   }
 
-  /** After them. */
+  /** Records an event delivered after coalescing. */
   hear(name: string, event: SerfEvent): void {
     knowledgeOf(this.#told, name).learn(event);
   }
 
-  /** A process that ends takes with it what it had gathered. */
+  /**
+   * Resets a member's records, because a restart discards the events buffered in its coalescers.
+   */
   restarted(name: string): void {
     this.#happened.delete(name);
     this.#told.delete(name);
   }
 
-  /** What the user of a member does not know, once every window is closed. */
+  /** Lists a member's lost or invented events. Call it after all coalescers have flushed. */
   missing(name: string): readonly string[] {
     const [happened, told] = [knowledgeOf(this.#happened, name), knowledgeOf(this.#told, name)];
     const members = [...happened.members]

@@ -1,5 +1,6 @@
 /**
- * A user event or query reaches a member at most once, over all its lives with a snapshot.
+ * Invariant: a member delivers each user event or query at most once, even across restarts from a
+ * snapshot.
  *
  * Source: Serf specification §9, §10, §6.1.
  */
@@ -24,7 +25,7 @@ export class DeliveredOnce implements Checker<Serf> {
     return this.#violation;
   }
 
-  /** How many deliveries were watched: a story without any proves nothing. */
+  /** Number of deliveries observed. Tests use it to rule out a vacuous pass. */
   get deliveryCount(): number {
     return this.#seen.size;
   }

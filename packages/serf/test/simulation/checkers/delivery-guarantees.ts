@@ -1,45 +1,47 @@
 /**
- * Judges a history by the promise about user events in the README. It sees only what a user sees: calls, events,
- * reports and lists of members.
+ * Checks a history against the event delivery guarantees in the README. This is a black-box
+ * checker: it sees only API calls, events, reports and member lists.
  */
 import type { SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
 
-/** Many events have this name, and the same payload. They can only be counted. */
+/**
+ * The name of deliberately identical events. The checker can count them but not tell them apart.
+ */
 export const EQUAL = "invalidate";
-/** Others remember an event for 60 s. */
+/** How long members retain an event for anti-entropy. */
 const REMEMBERED_MS = 60_000;
-/** Two members that are connected for this long have exchanged their events. */
+/** Time that two connected members need to exchange their events. */
 const EXCHANGE_MS = 8_000;
-/** A sender holds its events for this long at most, and a leave tries for as long. */
+/** Maximum time that a sender holds back its events, or spends on the handoff when it leaves. */
 const WAIT_MS = 5_000;
 
-/** Members that have found each other before the others. */
+/** A group of members that formed a separate cluster before merging with the main cluster. */
 export interface Island {
   mergedMs: number;
-  /** The one that was told from its start to join the others. */
+  /** The member, if any, that has been trying to join the main cluster since it started. */
   head?: Life;
 }
 
-/** One start of a member. */
+/** The lifetime of one member process, from start to exit. */
 export interface Life {
   readonly name: string;
   readonly title: string;
   readonly reader: Reader;
   readonly startMs: number;
   island?: Island;
-  /** When it first listed another member, and when its join had succeeded. */
+  /** Time at which the process first listed a peer. `joinedMs` is when its own join succeeded. */
   metMs: number;
   joinedMs: number;
   leaveMs: number;
   endMs: number;
   unsentCount: number;
   readonly sent: Sent[];
-  /** For each other life: the times in which both were connected. */
+  /** The intervals during which this process was connected to each other process. */
   readonly links: Map<Life, { fromMs: number; untilMs: number }[]>;
 }
 
-/** The lives that share a snapshot. */
+/** One logical receiver: the successive processes that share a snapshot. */
 interface Reader {
   readonly lives: Life[];
   readonly got: Set<Sent>;
@@ -55,23 +57,29 @@ interface Sent {
   readonly sender: Life;
   readonly index: number;
   readonly acceptedMs: number;
-  /** Who has delivered it, and when. */
+  /** The processes that delivered the event, with their delivery times. */
   readonly holders: Map<Life, number>;
 }
 
 export class DeliveryGuaranteeChecker {
-  /** What the history has put to the test. */
+  /** Coverage counters: how often each situation occurred in the history. */
   readonly counts = new Map<string, number>();
-  /** A plain member passes on old events. Its copies have no number, so a count of losses may include them. */
+  /**
+   * Whether the cluster has a standard-gossip peer. Such a peer forwards old events, and its copies
+   * have no event ID, so a delivered copy may still be counted as lost.
+   */
   hasPlainMember = false;
-  /** A poor network may need longer than `EXCHANGE_MS`. */
+  /** Time allowed for exchanging events. Histories with a permanent network fault raise it. */
   exchangeMs = EXCHANGE_MS;
-  /** The names of the events that the plain member has got. It passes them on as the reference does. */
+  /**
+   * Names of the events that the standard-gossip peer received. It forwards them like HashiCorp
+   * Serf.
+   */
   readonly atPlainMember = new Set<string>();
   #queryCount = 0;
   readonly #lives: Life[] = [];
   readonly #byName = new Map<string, Sent>();
-  /** Cuts, and members that were down. */
+  /** The intervals during which the network was partitioned or a member was down. */
   readonly #disturbances: { readonly fromMs: number; readonly untilMs: number }[] = [];
   readonly #problems: string[] = [];
 
@@ -111,7 +119,7 @@ export class DeliveryGuaranteeChecker {
     this.#disturbances.push({ fromMs, untilMs });
   }
 
-  /** @returns the name for the event. */
+  /** Registers an event that is about to be sent, and returns the name to use for it. */
   send(sender: Life, isEqual: boolean, acceptedMs: number): string {
     const index = sender.sent.length;
     const name = isEqual ? EQUAL : `${sender.title}/${index}`;
@@ -121,7 +129,7 @@ export class DeliveryGuaranteeChecker {
     return name;
   }
 
-  /** @returns the name for a direct query. */
+  /** Returns a unique name for a direct query. */
   ask({ title }: Life): string {
     return `${title}?${(this.#queryCount += 1)}`;
   }
@@ -169,7 +177,7 @@ export class DeliveryGuaranteeChecker {
     }
   }
 
-  /** Call it when the cluster is at rest. */
+  /** Returns all violations. Call it after the cluster has settled. */
   problems(): readonly string[] {
     const all = this.#lives.flatMap(({ sent }) => sent);
     const survivors = this.#lives.filter(({ endMs }) => endMs === Infinity);
@@ -184,7 +192,9 @@ export class DeliveryGuaranteeChecker {
     return this.#problems;
   }
 
-  /** Sentences 1 and 2, and: a newcomer gets no old events. */
+  /**
+   * Checks that a member received every event it could reach, and no events from before it joined.
+   */
   #judgeReach({ reader, title }: Life, all: readonly Sent[]): void {
     for (const sent of all.filter(({ name }) => name !== EQUAL)) {
       const isGot = reader.got.has(sent);
@@ -197,7 +207,7 @@ export class DeliveryGuaranteeChecker {
     }
   }
 
-  /** Sentence 4. */
+  /** Checks that a leaving member either handed off its events or reported them as unsent. */
   #judgeLeave(life: Life): void {
     const { leaveMs, sent, title, unsentCount } = life;
     const stayers = this.#lives.filter(
@@ -212,13 +222,14 @@ export class DeliveryGuaranteeChecker {
       this.#problems.push(`${title} hands ${unsentCount} events not over, for no reason`);
     }
     this.count(unsentCount > 0 ? "leaves that failed to hand over" : "leaves");
-    // Whoever has confirmed may have stopped before it delivered, or have joined after the events.
+    // Count only suitable peers as witnesses. A peer that acknowledged the handoff may have stopped
+    // before delivering the events, or may have joined after they were sent.
     const witnesses = stayers.filter((other) => other.links.has(life) || isCalm);
     const nowhere = sent.filter(
       (one) =>
         one.name !== EQUAL &&
         !this.atPlainMember.has(one.name) &&
-        // An older one is forgotten, and the others count it as lost.
+        // Older events have already been evicted, and the peers report them as lost.
         sentMs(one) + REMEMBERED_MS > life.endMs &&
         witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && isSentToAll(one)) &&
         [...one.holders.keys()].every((holder) => holder === life),
@@ -230,10 +241,14 @@ export class DeliveryGuaranteeChecker {
     }
   }
 
-  /** Sentence 5. @param company - the members that it is connected with in the end. */
+  /**
+   * Checks that a member's reported loss count matches the events that it missed.
+   *
+   * @param company - the members that it is connected to at the end of the history.
+   */
   #judgeLoss({ reader, title }: Life, all: readonly Sent[], company: readonly Life[]): void {
-    // Of a member that has crashed, only the events up to the last one that somebody has got are known to exist.
-    // A plain copy does not tell of earlier events.
+    // After a sender crashes, the cluster only knows of its events up to the last one that some
+    // member received. A standard-gossip copy has no event ID, so it reveals no earlier events.
     const isKnown = ({ index, sender }: Sent): boolean =>
       (!this.hasPlainMember || company.includes(sender)) &&
       company.some(
@@ -265,8 +280,10 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Either must be reported. A holder other than the sender may have only the copy of a plain member, which has no
-   * number to ask for, and is passed on for only 512 Lamport times.
+   * Returns whether a missing event is one of two tolerated losses, both of which must be reported.
+   * Either the receiver had the wrong time for a cluster merge, or the reachable peers may have
+   * held only a standard-gossip copy. Such a copy has no event ID to request, and is forwarded for
+   * only 512 Lamport times.
    */
   #isAllowedLoss(reader: Reader, sent: Sent): boolean {
     const hasWrongDate = this.#hasMissedMerger(reader, sent) || this.#hasMergedAgain(reader, sent);
@@ -277,7 +294,10 @@ export class DeliveryGuaranteeChecker {
     return mayBePlain && reader.lostCount > 0;
   }
 
-  /** Whether the reader was down during a merger and this event. Its loss may then have no number. */
+  /**
+   * Returns whether the receiver was down both during a cluster merge and when the event was sent.
+   * The receiver may then be unable to count the loss.
+   */
   #hasMissedMerger(reader: Reader, sent: Sent): boolean {
     const mergersMs = this.#lives.flatMap(({ island }) => island?.mergedMs ?? []);
     return reader.lives.some(({ joinedMs }, index) => {
@@ -287,7 +307,10 @@ export class DeliveryGuaranteeChecker {
     });
   }
 
-  /** Whether a cut hid a merger and this event from the reader, and it first met the other cluster within that cut. */
+  /**
+   * Returns whether a partition hid both a cluster merge and the event from the receiver, and the
+   * receiver first met the other cluster during that partition.
+   */
   #hasMergedAgain({ lives }: Reader, sent: Sent): boolean {
     const { island } = sent.sender;
     const meetingsMs = lives.flatMap((life) =>
@@ -306,12 +329,18 @@ export class DeliveryGuaranteeChecker {
     );
   }
 
-  /** A plain member can disturb the order after a cut. */
+  /**
+   * Returns whether FIFO order is required. A standard-gossip peer can reorder events after a
+   * fault.
+   */
   #keepsOrder(nowMs: number): boolean {
     return !this.hasPlainMember || this.isCalm(-Infinity, nowMs);
   }
 
-  /** A newcomer stands where its seed stands, and that may have yet to catch up. */
+  /**
+   * Returns whether the event predates the receiver's join and must not be delivered. Joins near a
+   * fault are exempt, because a new member takes its start offsets from a seed that may be behind.
+   */
   #isOldFor({ lives: [first] }: Reader, sent: Sent): boolean {
     if (first === undefined || this.hasPlainMember) return false;
     const { acceptedMs, sender } = sent;
@@ -325,7 +354,9 @@ export class DeliveryGuaranteeChecker {
     return this.isCalm(metMs - WAIT_MS, Math.max(metMs, first.joinedMs));
   }
 
-  /** Whether no fault was in this time, or so shortly before it that members may still be apart. */
+  /**
+   * Returns whether the interval overlaps neither a fault nor the recovery period after a fault.
+   */
   isCalm(fromMs: number, untilMs: number): boolean {
     return this.#disturbances.every(
       (one) => one.fromMs > untilMs || one.untilMs + 2 * REMEMBERED_MS < fromMs,
@@ -343,7 +374,10 @@ export class DeliveryGuaranteeChecker {
   }
 }
 
-/** An event from before the sender's first join counts as sent at that join. In a chain only one of the last minute. */
+/**
+ * Returns the effective send time. An event from before the sender's first join counts as sent at
+ * that join. For the head of an island, the last minute of events counts as sent at the merge.
+ */
 function sentMs({ acceptedMs, sender }: Sent): number {
   const leftMs = Math.max(acceptedMs, sender.metMs);
   const { head, mergedMs = Infinity } = sender.island ?? {};
@@ -352,13 +386,16 @@ function sentMs({ acceptedMs, sender }: Sent): number {
   return isEarly ? mergedMs : leftMs;
 }
 
-/** Whether a life continues that of a sender after over an hour. It cannot say when its last events were sent. */
+/**
+ * Returns whether the process belongs to a sender that restarted after more than an hour. Such a
+ * process no longer knows when its last events were sent.
+ */
 function isLateReturn({ reader }: Life, sender: Life): boolean {
   const next = reader.lives[reader.lives.indexOf(sender) + 1];
   return reader === sender.reader && next !== undefined && next.startMs - sender.endMs > 3_600_000;
 }
 
-/** Not if it has stayed with its sender, or on its island. */
+/** Returns false if the sender never met a peer, or sent the event only to its island. */
 function isSentToAll(sent: Sent): boolean {
   return (sent.sender.island?.mergedMs ?? 0) <= sentMs(sent) && sentMs(sent) < Infinity;
 }
@@ -367,7 +404,9 @@ function isMeantFor({ lives }: Reader, sent: Sent): boolean {
   return (lives[0]?.joinedMs ?? Infinity) <= sentMs(sent) && isSentToAll(sent);
 }
 
-/** Whether the reader was connected for long enough with a member that had the event, and still remembered it. */
+/**
+ * Returns whether the receiver was connected for `exchangeMs` to a peer that retained the event.
+ */
 function isWithinReach({ lives }: Reader, sent: Sent, exchangeMs: number): boolean {
   return [...sent.holders].some(([holder, gotMs]) =>
     lives.some((life) =>

@@ -1,11 +1,11 @@
 /**
- * Key rings converge: in the end every member holds the same keys and writes with the same one.
+ * Invariant: all members eventually have the same keys and the same primary key.
  *
  * Source: Serf specification §12.
  */
 import type { Keyring } from "@x/swim";
 
-/** @returns how members' rings differ from the first one's; nothing if they do not. */
+/** Describes each keyring that differs from the first member's keyring. */
 export function keyRingDifferences(rings: ReadonlyMap<string, Keyring>): readonly string[] {
   const [first, ...others] = [...rings].map(([name, ring]) => ({ name, keys: keysOf(ring) }));
   return others.flatMap(({ name, keys }) =>
@@ -13,7 +13,7 @@ export function keyRingDifferences(rings: ReadonlyMap<string, Keyring>): readonl
   );
 }
 
-/** The primary first, the others in any order. */
+/** Formats a keyring with the primary key first and the remaining keys sorted. */
 function keysOf(ring: Keyring): string {
   const [primary = "none", ...others] = ring.keys.map((key) => `key ${key[0]}`);
   return [`${primary} (primary)`, ...others.toSorted()].join(", ");

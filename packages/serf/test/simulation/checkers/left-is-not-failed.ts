@@ -1,5 +1,7 @@
 /**
- * Who has left is not reported failed until it has come back. Source: Serf specification §5.1.
+ * Invariant: a member that has left is not reported as failed unless it has rejoined.
+ *
+ * Source: Serf specification §5.1.
  */
 import type { Checker } from "@x/simulator";
 import type { Serf, SerfEvent } from "@x/serf";
@@ -24,7 +26,7 @@ export class LeftIsNotFailed implements Checker<Serf> {
     }
   }
 
-  /** A new life begins with an empty table. */
+  /** Clears an observer's records, because a restarted member begins with an empty member list. */
   restarted(name: string): void {
     for (const key of this.#left) if (key.startsWith(`${name} about `)) this.#left.delete(key);
   }
@@ -33,7 +35,7 @@ export class LeftIsNotFailed implements Checker<Serf> {
     return this.#violation;
   }
 
-  /** How many departures were watched. */
+  /** Number of leave events observed. */
   get departureCount(): number {
     return this.#departureCount;
   }

@@ -1,4 +1,8 @@
-/** Everything that can grow stays within its named limit. Source: Serf specification §7, §17. */
+/**
+ * Invariant: no broadcast queue exceeds `maxQueueDepth`.
+ *
+ * Source: Serf specification §7, §17.
+ */
 import type { Checker } from "@x/simulator";
 import type { Serf } from "@x/serf";
 

@@ -1,4 +1,4 @@
-/** A list that is built only from member events ends equal to `members`. */
+/** Invariant: a member list rebuilt from member events eventually equals `members()`. */
 import type { Member, Serf, SerfEvent } from "@x/serf";
 
 export class MemberListFromEvents {
@@ -18,7 +18,7 @@ export class MemberListFromEvents {
     this.#lists.delete(name);
   }
 
-  /** Call it when the cluster is at rest. */
+  /** Compares the rebuilt list with the real list. Call it after the cluster has settled. */
   differences(core: Serf): readonly string[] {
     const built = textOf([...(this.#lists.get(core.name)?.values() ?? [])]);
     const real = textOf(core.members());
@@ -26,7 +26,10 @@ export class MemberListFromEvents {
   }
 }
 
-/** Of a member that is gone, only that counts: a late intent or tags may still change its record. */
+/**
+ * Formats a member list for comparison. The tags of failed and left members are omitted, because a
+ * late intent or tag update may still change their records.
+ */
 function textOf(members: readonly Member[]): string {
   const lines = members.map(({ name, status, tags }) =>
     status === "failed" || status === "left"

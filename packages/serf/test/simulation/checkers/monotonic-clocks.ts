@@ -1,4 +1,8 @@
-/** A Lamport clock never goes back while its member lives. Source: Serf specification §4. */
+/**
+ * Invariant: the Lamport clocks of a process never move backwards.
+ *
+ * Source: Serf specification §4.
+ */
 import type { Checker } from "@x/simulator";
 import type { Serf } from "@x/serf";
 

@@ -1,11 +1,14 @@
-/** No timer is lost: a member that lives asks to be woken at least once per probe interval. */
+/** Invariant: a running member always has a timer due within one probe interval. */
 import type { Checker } from "@x/simulator";
 import type { Serf } from "@x/serf";
 
-/** Rounding of doubles. */
+/** Allows for floating-point rounding. */
 const TOLERANCE_MS = 0.001;
 
-/** @param hasDrifted - some member's clock is not the cluster's: waits cannot be compared. */
+/**
+ * @param hasDrifted - whether clock drift was injected. Drift disables the check, because deadlines
+ * are then not comparable with simulation time.
+ */
 export function noLostTimers(hasDrifted: () => boolean): Checker<Serf> {
   return {
     name: "timers are kept",

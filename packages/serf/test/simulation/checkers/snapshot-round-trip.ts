@@ -1,5 +1,5 @@
 /**
- * A snapshot replays to the members its writer holds alive, and to clocks that lose nothing.
+ * Invariant: replaying a snapshot restores its member's alive list and Lamport clocks.
  *
  * Source: Serf specification §14.
  */
@@ -9,9 +9,10 @@ import type { RecoveredState, Serf } from "@x/serf";
 export const CLOCK_WRITTEN_EVERY_MS = 500;
 
 /**
- * What a new life would believe otherwise than the present one; for quiet moments.
+ * Lists the differences between a member's state and the state recovered from its snapshot. Call it
+ * only after the cluster has settled.
  *
- * @param settledMemberTime - the member clock some time ago, longer than it takes to be written.
+ * @param settledMemberTime - a value of the member clock that is old enough to have been written.
  */
 export function snapshotDifferences(
   core: Serf,
@@ -27,7 +28,7 @@ export function snapshotDifferences(
   if (alive.toSorted().join() !== remembered.toSorted().join()) {
     differences.push(`alive ${alive.join()}, remembered ${remembered.join()}`);
   }
-  // A clock shows the next time to be used, a snapshot the last one that was.
+  // Subtract 1 because a clock holds the next time to use, while a snapshot holds the last used.
   if (recovered.lamportTime < settledMemberTime - 1n) {
     differences.push(`member clock ${settledMemberTime}, remembered ${recovered.lamportTime}`);
   }

@@ -1,4 +1,7 @@
-/** What the README promises about user events: complete, each once, and in order without faults. */
+/**
+ * Checks the README's guarantees for user events: no loss, no duplicates, and FIFO order per sender
+ * when there are no faults.
+ */
 import type { SerfEvent } from "@x/serf";
 
 /** The events of one sender at one receiver. */
@@ -9,7 +12,7 @@ interface Received {
   repeatedCount: number;
 }
 
-/** Names the events of a story, and watches who gets them. */
+/** Assigns sequential names to a scenario's events, and tracks which members receive them. */
 export class StreamDeliveryChecker {
   readonly #sentCounts = new Map<string, number>();
   readonly #received = new Map<string, Received>();
@@ -32,7 +35,7 @@ export class StreamDeliveryChecker {
     received.highest = Math.max(received.highest, number);
   }
 
-  /** Which of these members lack events that these members have sent. */
+  /** Lists the members that lack events sent by any member of the same group. */
   missing(members: readonly string[]): string[] {
     return this.#problems(
       members,
@@ -42,13 +45,13 @@ export class StreamDeliveryChecker {
     );
   }
 
-  /** Which of these members have got an event twice. */
+  /** Lists the members that received an event twice. */
   repeated(members: readonly string[]): string[] {
     const senders = [...this.#sentCounts.keys()];
     return this.#problems(members, senders, "repeats", ({ repeatedCount }) => repeatedCount);
   }
 
-  /** Which of these members have got an event after a later one of the same sender. */
+  /** Lists the members that received a sender's events out of order. */
   outOfOrder(members: readonly string[]): string[] {
     return this.#problems(members, members, "reorders", ({ lateCount }) => lateCount);
   }

@@ -1,8 +1,10 @@
 /**
- * A member that treats intents and states as HashiCorp's Serf does, with its weaknesses: it believes every list of
- * left members, raises their times at each exchange, and forgets a death after 30 s.
+ * A model of how HashiCorp Serf handles intents and push/pull state, including its weaknesses. It
+ * trusts every list of left members, increments their Lamport times on each push/pull, and forgets
+ * a dead member after 30 s.
  *
- * It knows only membership. Below it runs our SWIM, with every deviation switched off that has a switch.
+ * The model covers membership only. It runs on our SWIM layer, with every optional deviation
+ * disabled.
  *
  * Source: Serf specification §5, §6, §8.4, §8.5, §15.
  */
@@ -43,7 +45,7 @@ interface Entry {
   endpoint: Endpoint;
 }
 
-/** Its calls are those of `Serf`, so that a history can treat both alike. */
+/** Has the same methods as `Serf`, so that a history can drive either class. */
 export class HashiCorpMemberModel {
   readonly #name: string;
   readonly #swim: Swim;
@@ -113,7 +115,7 @@ export class HashiCorpMemberModel {
   leave(nowMs: number, settled: () => void): void {
     this.#isLeaving = true;
     const sent = this.#timers.waitFor(nowMs + BROADCAST_TIMEOUT_MS, () => {
-      // Timers tell the time, and these callbacks do not.
+      // These callbacks are not passed the current time, so get it from zero-delay timers.
       this.#timers.set(nowMs, (sentMs) =>
         this.#swim.leave({ timeoutMs: BROADCAST_TIMEOUT_MS }, sentMs, () =>
           this.#timers.set(sentMs, (leftMs) =>
@@ -189,7 +191,7 @@ export class HashiCorpMemberModel {
     return buffered && nowMs - buffered.atMs <= INTENT_TIMEOUT_MS ? buffered.intent : undefined;
   }
 
-  /** @returns whether it is passed on. */
+  /** Applies an intent, and returns whether to rebroadcast it. */
   #handle(intent: Intent, nowMs: number): boolean {
     const { lamportTime, node } = intent;
     if (lamportTime >= this.#clock) this.#clock = lamportTime + 1n;

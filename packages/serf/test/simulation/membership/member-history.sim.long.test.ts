@@ -1,4 +1,7 @@
-/** A share of the histories of `member-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+/**
+ * Runs a subset of the seeds of `member-history.sim.nightly.test.ts`, and verifies that the checker
+ * detects an injected bug.
+ */
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
 import { PrunedMembers } from "../../../src/members/pruned-members.ts";
@@ -12,7 +15,7 @@ const campaign = new Campaign({
 
 afterEach(() => vi.restoreAllMocks());
 
-it("the promise about members holds in random histories", { timeout: 300_000 }, () => {
+it("the membership guarantees hold in random histories", { timeout: 300_000 }, () => {
   for (const batch of campaign.batches) {
     campaign.run(batch, (seed) => {
       for (const [what, count] of runMemberHistory(seed)) campaign.count(what, count);
@@ -35,7 +38,7 @@ it("the promise about members holds in random histories", { timeout: 300_000 }, 
   }
 });
 
-it("it is broken if a prune leaves no trace", { timeout: 300_000 }, () => {
+it("the checker fails if pruned members are not remembered", { timeout: 300_000 }, () => {
   vi.spyOn(PrunedMembers.prototype, "add").mockReturnValue();
 
   expect(() => {

@@ -9,7 +9,7 @@ const campaign = new Campaign({
 });
 
 it.each(campaign.batches)(
-  "the promise about members holds in a random history ($title)",
+  "the membership guarantees hold in a random history ($title)",
   (batch) => campaign.run(batch, runMemberHistory),
   600_000,
 );

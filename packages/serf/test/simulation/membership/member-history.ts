@@ -1,7 +1,8 @@
 /**
- * A whole history of membership, drawn at random. Members start, change their tags, leave, crash, restart and move,
- * and are forced to leave or pruned. Meanwhile others are paused, suspended or cut off, or get no datagrams. In a
- * third of the histories some members behave as HashiCorp's. `membership-guarantees.ts` judges it.
+ * Randomised fault injection for membership. Members start, change tags, leave, crash, restart,
+ * change address, and are force-left or pruned. Meanwhile, other members are paused, suspended or
+ * partitioned, or have UDP blocked. In a third of the histories, some members model HashiCorp Serf.
+ * `membership-guarantees.ts` checks the result.
  */
 import { resolveSerfOptions, Serf, type SerfEvent, type SerfReport } from "@x/serf";
 import { SeededRandom, Simulation } from "@x/simulator";
@@ -20,14 +21,17 @@ type Core = Serf | HashiCorpMemberModel;
 const ACTIONS = ["stop", "stop", "force", "away", "away", "away", "tags", "start"];
 const ACTION_COUNT = 8;
 const MOST_NAMES = 9;
-/** So many members always stay. */
+/** Minimum number of members that keep running. */
 const LEAST_RUNNING = 4;
-/** A start is known everywhere this long after its join. */
+/** Time allowed for every member to learn of a join. */
 const JOIN_MS = 5_000;
-/** The same for a member that gets the address or the name of a process that is not known to be gone yet. */
+/**
+ * Replaces `JOIN_MS` when a member reuses the name or address of a process whose exit may not have
+ * been detected yet.
+ */
 const SUCCESSION_MS = 100_000;
 
-/** A name, with two machines between which it may move. */
+/** A member name, and the two machines that the member can move between. */
 interface Host {
   readonly name: string;
   readonly isOurs: boolean;
@@ -38,7 +42,11 @@ interface Host {
   isPaused: boolean;
 }
 
-/** @returns what has happened, by kind. @throws {Error} if the promise is broken. */
+/**
+ * Runs one history, and returns how often each kind of action and check occurred.
+ *
+ * @throws {Error} if a membership guarantee is violated.
+ */
 export function runMemberHistory(seed: number): ReadonlyMap<string, number> {
   const history = new MemberHistory(seed);
   history.run();
@@ -55,7 +63,7 @@ class MemberHistory {
   readonly #hosts: Host[] = [];
   readonly #endpoints = new Map<string, Endpoint>();
   #lifeCount = 0;
-  /** When the last thing ends that has been planned. */
+  /** Time of the last scheduled action. */
   #busyUntilMs = 0;
 
   constructor(seed: number) {
@@ -102,7 +110,9 @@ class MemberHistory {
     this.judge.finish(this.#nowMs);
   }
 
-  /** All machines exist from the beginning, so that a cut holds for those that start during it. */
+  /**
+   * Creates both machines up front, so that a partition also applies to members started during it.
+   */
   #addHost(name: string, isOurs: boolean): void {
     const machines = [`${name}a`, `${name}b`] as const;
     const snapshot = new MemorySnapshot({ rejoinAfterLeave: true });
@@ -136,7 +146,8 @@ class MemberHistory {
     const { judge } = this;
     const earlier = host.life;
     if (earlier?.stoppedMs === Infinity) return;
-    // HashiCorp's agent would lose a vote against its own old address, and stop.
+    // Only our members move. A HashiCorp Serf agent would lose the name conflict vote against its
+    // old address and shut down.
     const moves = earlier !== undefined && host.isOurs && random.chance(0.3);
     if (moves) host.machine = host.machines[host.machine === host.machines[0] ? 1 : 0];
     if (random.chance(0.5)) host.snapshot = new MemorySnapshot({ rejoinAfterLeave: true });
@@ -171,7 +182,7 @@ class MemberHistory {
     return new Serf(options, { ...environment, ...files });
   }
 
-  /** As `retryJoin` does, with a member that has joined already. */
+  /** Joins through an established member, and retries on failure like `retryJoin`. */
   #join(host: Host, life: Life, settleMs: number): void {
     if (life.endMs < Infinity) return;
     const again = (): void => this.#later(2_000, () => this.#join(host, life, settleMs));
@@ -185,7 +196,7 @@ class MemberHistory {
       core.join([target], { ignoreOldEvents: true }, nowMs, ({ joinedCount }) => {
         if (joinedCount === 0) return again();
         this.#note(`${life.title} has joined ${seed.name}`);
-        // A seed that has missed news hands on a list that is wrong.
+        // A seed that has missed updates passes on a stale member list, so allow more time.
         const isSeedRight =
           this.#nowMs > (seed.life?.settledMs ?? 0) &&
           !this.judge.isDisturbed(seed.name, this.#nowMs);
@@ -214,7 +225,10 @@ class MemberHistory {
     this.#simulation.call(machine, (core, nowMs) => core.leave(nowMs, () => this.#later(0, stop)));
   }
 
-  /** Mostly of a member that is shown as gone. But that one may only be cut off. */
+  /**
+   * Force-leaves a member, usually one that is not listed as alive. The target may still be running
+   * behind a partition.
+   */
   #force({ life: by, machine }: Host): void {
     const random = this.#random;
     const core = this.#simulation.core(machine);
@@ -267,7 +281,7 @@ class MemberHistory {
     for (const way of cut) simulation.impair({ ...way, ...loss }).forMs(forMs);
     const pause = /pause|suspend/.test(kind) ? simulation.pause(host.machine) : undefined;
     if (pause !== undefined) host.isPaused = true;
-    // The hardest news is what a member has missed.
+    // Schedule membership changes during the outage, because missed updates are the hardest case.
     for (const action of ["stop", "force"]) {
       if (random.chance(0.5)) this.#later(random.between(0, forMs / 2), () => this.#act(action));
     }
@@ -287,7 +301,7 @@ class MemberHistory {
     this.#simulation.after(delayMs, action);
   }
 
-  /** The hosts whose member runs, and has not begun to leave. */
+  /** Returns the hosts whose member is running and has not started to leave. */
   #running(): readonly Host[] {
     return this.#hosts.filter(({ life }) => life?.endMs === Infinity);
   }

@@ -1,19 +1,25 @@
 /**
- * Judges a history by the promise about members in the README. It knows what really happened to each process, and
- * what each of our members has shown.
+ * Checks a history against the membership guarantees in the README, by comparing what really
+ * happened to each process with the member lists of our members.
  */
 import type { Member, SerfEvent } from "@x/serf";
 
-/** News of a start or a stop has reached everybody after this time. */
+/** Time allowed for every member to learn that a process has started or stopped. */
 const NEWS_MS = 10_000;
-/** A member that misses the refutation of a force-leave waits `stuckLeavingMs`, and then for its reaper. */
+/**
+ * Time allowed to undo the force-leave of a live member. A member that misses the refutation waits
+ * for `stuckLeavingMs` and then for its next reaper pass.
+ */
 const REFUTATION_MS = 76_000;
-/** After a fault of the network: a reconnect, a suspicion that nobody confirms, and the hold of a flapping member. */
+/**
+ * Time allowed to recover from a network fault. It covers a reconnect, an unconfirmed suspicion and
+ * a flap damping hold.
+ */
 export const RECOVERY_MS = 150_000;
 
 type Status = Member["status"] | "absent";
 
-/** The events that may follow each other, for one member. */
+/** Maps each member event to the events that may follow it for the same member. */
 const NEXT_EVENTS: Readonly<Record<string, readonly string[]>> = {
   "member-reap": ["member-join"],
   "member-join": ["member-update", "member-failed", "member-leave"],
@@ -22,40 +28,40 @@ const NEXT_EVENTS: Readonly<Record<string, readonly string[]>> = {
   "member-leave": ["member-join", "member-reap"],
 };
 
-/** What one member shows of another one. */
+/** An observer's view of one member. */
 interface View {
   status: Status;
-  /** Address and tags. */
+  /** The member's address and tags, formatted by `recordOf`. */
   record: string;
   lastEvent: string;
-  /** The last lives that it has seen alive, and gone after their end. */
+  /** The latest process that the observer saw alive. `gone` is the latest that it saw end. */
   alive?: Life | undefined;
   gone?: Life | undefined;
-  /** The last life of which it has shown the leave. */
+  /** The latest process that the observer saw leave. */
   left?: Life | undefined;
 }
 
-/** One process. */
+/** The lifetime of one member process, from start to exit. */
 export class Life {
   readonly name: string;
   readonly title: string;
   readonly isOurs: boolean;
   readonly startMs: number;
-  /** Address and tags, as they are now. */
+  /** The current address and tags, formatted by `recordOf`. */
   record = "";
-  /** When it began to leave, or crashed. */
+  /** Time at which the process started to leave or crashed. */
   endMs = Infinity;
   stoppedMs = Infinity;
   end: "leave" | "crash" | undefined;
-  /** Before this time it may be shown wrongly, and may show others wrongly. */
+  /** Until this time, the process and its peers may have stale views of each other. */
   settledMs = Infinity;
-  /** The same, for the first only: somebody has said that it has left. */
+  /** Until this time, peers may list the process wrongly because of a force-leave. */
   refutedMs = 0;
-  /** The last force-leave after its end, by a member that showed it as gone. */
+  /** The last force-leave issued after the exit, by a member that knew the process was gone. */
   forced: { readonly prune: boolean; readonly by: Life } | undefined;
-  /** The senders of all force-leaves. */
+  /** Names of all members that issued a force-leave for this process. */
   readonly forcedBy: string[] = [];
-  /** Whether it was cut off at some time, or started during a cut. */
+  /** Whether the process was ever paused or partitioned, including at its start. */
   wasAway = false;
   readonly views = new Map<string, View>();
 
@@ -73,7 +79,7 @@ export class Life {
   }
 }
 
-/** Address and tags as one text. */
+/** Formats an address and tags as one string for comparison. */
 export function recordOf(address: string, tags: Member["tags"]): string {
   return `${address} ${JSON.stringify(tags)}`;
 }
@@ -81,10 +87,12 @@ export function recordOf(address: string, tags: Member["tags"]): string {
 export class MembershipGuaranteeChecker {
   readonly problems: string[] = [];
   readonly counts = new Map<string, number>();
-  /** The last life of each name. */
+  /** The latest process for each member name. */
   readonly lives = new Map<string, Life>();
   readonly #hasReference: boolean;
-  /** Until this time a member may have missed news: it was away, or gets datagrams late. */
+  /**
+   * For each member, the end of the outage during which it misses updates or receives them late.
+   */
   readonly #awayUntilMs = new Map<string, number>();
   readonly #earlier = new Map<Life, Life>();
 
@@ -103,7 +111,7 @@ export class MembershipGuaranteeChecker {
     life.wasAway = life.startMs < (this.#awayUntilMs.get(life.name) ?? 0);
   }
 
-  /** These members are paused or cut off until this time. */
+  /** Records that the named members are paused or partitioned until `untilMs`. */
   disturb(names: readonly string[], untilMs: number): void {
     for (const name of names) {
       const life = this.lives.get(name);
@@ -136,7 +144,7 @@ export class MembershipGuaranteeChecker {
     }
   }
 
-  /** Each change of a list, however short. */
+  /** Records and checks a change in the member list of `me`, even a transient change. */
   show(me: Life, name: string, member: Member | undefined, nowMs: number): void {
     const view = me.view(name);
     const life = this.lives.get(name);
@@ -145,9 +153,10 @@ export class MembershipGuaranteeChecker {
     view.record = member === undefined ? "" : recordOf(member.endpoint.address, member.tags);
     if (life === undefined || view.status === was || me.endMs < Infinity) return;
     if (view.status === "alive") {
-      // What waited during a pause is read after it.
+      // A member that has just resumed still processes stale packets queued during its pause.
       const isLate = nowMs - (this.#awayUntilMs.get(me.name) ?? -Infinity) < 1_000;
-      // If either was cut off, others may have later news of the life than this member had at its end.
+      // If either member was partitioned, peers may hold a newer alive message for the process than
+      // the observer had when the process ended.
       const isExcused = isLate || life.wasAway || me.wasAway;
       if (view.gone === life && nowMs > life.stoppedMs + NEWS_MS && !isExcused) {
         this.#fault(nowMs, `${me.title} shows ${life.title} as alive again, but it has ended`);
@@ -160,14 +169,14 @@ export class MembershipGuaranteeChecker {
     this.#checkLiving(me, life, nowMs);
   }
 
-  /** Call it every second. */
+  /** Checks that running members are listed as alive. Call it every second. */
   tick(nowMs: number): void {
     for (const me of this.#running()) {
       for (const life of this.lives.values()) this.#checkLiving(me, life, nowMs);
     }
   }
 
-  /** Call it when the cluster is at rest. */
+  /** Checks the final member lists. Call it after the cluster has settled. */
   finish(nowMs: number): void {
     for (const me of this.#running()) {
       for (const life of this.lives.values()) {
@@ -186,22 +195,22 @@ export class MembershipGuaranteeChecker {
   #checkLiving(me: Life, life: Life, nowMs: number): void {
     if (life.endMs < Infinity || nowMs < Math.max(me.settledMs, life.settledMs)) return;
     if (this.isDisturbed(me.name, nowMs) || this.isDisturbed(life.name, nowMs)) return;
-    // A force-leave waits while its sender is away.
+    // A force-leave from a paused or partitioned member may arrive late.
     if (nowMs < life.refutedMs || life.forcedBy.some((by) => this.isDisturbed(by, nowMs))) return;
     this.count("looks at living members");
     const { status } = me.view(life.name);
     if (status !== "alive") this.#fault(nowMs, `${me.title} shows ${life.title} as ${status}`);
   }
 
-  /** How a member may show a life that has ended. */
+  /** Returns the statuses that `me` may list for a process that has ended. */
   #endings(me: Life, life: Life): readonly Status[] {
     const { alive, status } = me.view(life.name);
     const { forced } = life;
-    // Whoever has missed the whole life may still show the end of the one before.
+    // An observer that never saw this process may still list the final status of its predecessor.
     if (alive !== life && (status === "absent" || this.#earlier.has(life))) {
       return ["absent", "failed", "left"];
     }
-    // It is known as long as its sender runs.
+    // A force-leave is only guaranteed to propagate while its sender keeps running.
     const isKnown = forced?.by.endMs === Infinity;
     if (isKnown && forced.prune && forced.by.isOurs) {
       this.count("prunes that were due");
@@ -211,7 +220,7 @@ export class MembershipGuaranteeChecker {
     if (life.forcedBy.length > 0) return ["absent", "failed", "left"];
     if (life.end === "crash") {
       this.count("crashes that were due");
-      // HashiCorp's members that have missed a life call its crash a leave.
+      // A HashiCorp Serf member that missed the restart can report this crash as a leave.
       return this.#hasReference && this.#earlier.has(life) ? ["failed", "left"] : ["failed"];
     }
     this.count("leaves that were due");
@@ -219,7 +228,7 @@ export class MembershipGuaranteeChecker {
     return isHeard ? ["left"] : ["left", "failed"];
   }
 
-  /** Our members that have not begun to leave. */
+  /** Returns our running members that have not started to leave. */
   #running(): readonly Life[] {
     return [...this.lives.values()].filter(({ endMs, isOurs }) => isOurs && endMs === Infinity);
   }
