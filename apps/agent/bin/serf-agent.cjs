@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 "use strict";
-// Loading takes some time, in which a signal to reload must not end the agent.
+// Ignore SIGHUP while the code loads, so that an early reload request does not kill the agent.
 process.on("SIGHUP", () => {});
 const { writeFileSync } = require("node:fs");
 const { loadBundle } = require("../dist/bundle/load-bundle.cjs");

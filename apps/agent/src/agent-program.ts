@@ -1,7 +1,9 @@
 /**
- * Runs `serf agent`, from the command line to the exit code.
+ * The lifecycle of `serf agent`: configuration, startup, signal handling and shutdown. The
+ * counterpart in HashiCorp Serf is `cmd/serf/command/agent/command.go`.
  *
- * All output goes to standard output, except the error line of the flag parser and the metrics.
+ * Flag parsing errors and the metrics dump go to standard error. Status messages and the log go to
+ * standard output.
  *
  * Source: agent specification §2 (order), §3 (start output), §7 (signals and exit codes).
  */
@@ -32,9 +34,9 @@ import { startupErrorAdvice } from "./startup-error-advice.ts";
 import { errorsWithOrigin } from "./preflight-checks.ts";
 
 /**
- * Runs an agent until it is told to stop.
+ * Runs an agent until it shuts down.
  *
- * @param words - after `agent`.
+ * @param words - the command-line arguments after `agent`.
  * @returns the exit code: 0 after a graceful leave, 1 otherwise.
  */
 export async function runAgentProgram(
@@ -67,7 +69,7 @@ export async function runAgentProgram(
   }
 }
 
-/** @returns the exit code. */
+/** Starts the agent, runs it until shutdown, and returns the exit code. */
 async function startAndRun(
   read: ReadConfig,
   world: AgentWorld,
@@ -99,8 +101,8 @@ async function startAndRun(
   } catch (error) {
     signals.close();
     if (!(error instanceof AgentError)) throw error;
-    // Deviation: the reference does not show the log lines from before a failed start. The reason
-    // comes last, where it is seen.
+    // Deviation: HashiCorp Serf discards the buffered log lines when startup fails. We print them,
+    // followed by the error, which is easiest to spot on the last line.
     log.openGate();
     log.close();
     const place = error.field === undefined ? "" : origin(error.field);
@@ -113,7 +115,7 @@ async function startAndRun(
   return program.run();
 }
 
-/** What a process adds to its node. */
+/** The process-level dependencies of `AgentProgram`. */
 interface ProgramParts {
   readonly world: AgentWorld;
   readonly output: ProgramOutput;
@@ -145,7 +147,11 @@ class AgentProgram {
     this.#systemd = new SystemdNotifier(process.env, (text) => log.log("WARN", "agent", text));
   }
 
-  /** Joins, prints the log, and handles signals until the end. @returns the exit code. */
+  /**
+   * Joins the cluster, streams the log and handles signals until shutdown.
+   *
+   * @returns the exit code.
+   */
   async run(): Promise<number> {
     const { config } = this.#agent;
     this.#output.write(banner(config, this.#agent.network, this.#agent.rpcAddress, this.#node));
@@ -153,14 +159,14 @@ class AgentProgram {
     for (const text of unwritableFileWarnings(config, process.env)) logFault("WARN", text);
     const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));
     const stopSampling = startSampling(this.#metrics, (text) => logFault("WARN", text));
-    // First answer programs that wait for the RPC port.
+    // Defer this work, so that clients waiting for the RPC port are served first.
     setImmediate(() => {
       tuneV8();
       this.#agent.prepareEncryption();
     });
     let gate: NodeJS.Timeout | undefined;
     try {
-      // A join may take long. A signal to stop during that time ends the agent.
+      // Joining can be slow, so SIGINT and SIGTERM must be able to interrupt it.
       const hasJoined = await this.#signals.untilSignal(this.#join());
       if (hasJoined !== true) return await this.#end(1);
       this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
@@ -196,7 +202,7 @@ class AgentProgram {
   }
 
   /**
-   * Waits until something ends the program; handles reloads and metrics meanwhile.
+   * Handles signals and node events until one of them shuts the agent down.
    *
    * @returns the exit code.
    */
@@ -213,7 +219,7 @@ class AgentProgram {
               "for its address. Stop that member, or choose a unique -node name.",
             "ERR",
           );
-          // Deviation: the reference ends with 0, so a supervisor does not restart it.
+          // Deviation: HashiCorp Serf exits with 0 here, so its supervisor does not restart it.
           return 1;
         case "retry-exhausted":
           return 1;
@@ -238,11 +244,11 @@ class AgentProgram {
     return signal === "SIGTERM" && config.leaveOnTerminate;
   }
 
-  /** @returns 0 after a complete leave; 1 after a second signal, or if the leave takes too long. */
+  /** @returns 0 if the leave completes, or 1 after a second signal or a timeout. */
   async #leaveGracefully(): Promise<number> {
     this.#output.printStatus("Gracefully shutting down agent...");
-    // Deviation: the reference stops waiting after 3 s, although a leave may take longer (agent
-    // specification §7). Here the limit includes both broadcasts and the pause after them.
+    // Deviation: HashiCorp Serf times out after 3 s, although a leave can take longer (agent
+    // specification §7). Our timeout covers both leave broadcasts and the propagation delay.
     const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
     const giveUp = this.#waitForForcedStop().then(() => 1);
     const left = this.#agent.leave().then(
@@ -260,13 +266,13 @@ class AgentProgram {
     return exitCode;
   }
 
-  /** Resolves at a further signal during the stop. Then no events wait for their scripts either. */
+  /** Waits for another signal during shutdown, then abandons the pending event handlers. */
   async #waitForForcedStop(): Promise<void> {
     await this.#signals.secondSignal();
     this.#agent.abandonHandlers();
   }
 
-  /** For the signal and for `serf reload`. */
+  /** Reloads the configuration, in response to SIGHUP or `serf reload`. */
   async reload(): Promise<ReloadOutcome> {
     void this.#systemd.notify("reloading");
     try {
@@ -283,7 +289,7 @@ class AgentProgram {
     try {
       await this.#node.close();
     } catch (error) {
-      // For example a full disk, on which the last lines of the snapshot are missing.
+      // Closing fails if, for example, the disk is too full to flush the snapshot.
       this.#output.printStatus(`Error shutting down: ${errnoText(error)}`, "ERR");
       hasClosed = false;
     }
@@ -292,10 +298,10 @@ class AgentProgram {
   }
 }
 
-/** Delays the first log lines, so that programs that wait for the RPC port are answered before. */
+/** Log output starts after this delay, so that waiting RPC clients are served first. */
 const LOG_GATE_DELAY_MS = 30;
 
-/** Time for the pause after the two broadcasts of a leave, with a reserve. */
+/** Added to the leave timeout to cover the propagation delay, plus a safety margin. */
 const LEAVE_MARGIN_MS = 3_000;
 
 function signalText(signal: NodeJS.Signals): string {

@@ -2,25 +2,31 @@ import type { WithPriority } from "@x/agent/formats/internal";
 
 /** The process facilities that the agent program depends on. */
 export interface AgentWorld {
+  /** Writes to standard output. */
   writeOut(text: string): void;
+  /** Writes to standard error. */
   writeErr(text: string): void;
   /** Adds journal priorities to text before it is written. @internal */
   readonly withPriority?: WithPriority;
-  /** The usage text for invalid arguments, without a newline at its end. */
+  /** The usage message to print for invalid arguments, without a trailing newline. */
   readonly usage: string;
-  /** Calls the handler on INT, TERM, HUP and USR1. @returns a function that stops this. */
+  /**
+   * Registers a handler for SIGINT, SIGTERM, SIGHUP and SIGUSR1.
+   *
+   * @returns a function that removes the handler.
+   */
   onSignal(handler: (signal: NodeJS.Signals) => void): () => void;
   /**
    * Keeps the process running after uncaught errors in background tasks, and reports those errors
    * and any lost output.
    *
-   * @returns a function that stops this.
+   * @returns a function that restores the default handling of uncaught errors.
    */
   onFault?(report: (text: string) => void): () => void;
   /**
-   * Reports the warnings of the runtime, which then does not print them itself.
+   * Passes runtime warnings to `report` instead of letting the runtime print them.
    *
-   * @returns a function that stops this.
+   * @returns a function that restores the default behaviour.
    */
   onWarning?(report: (text: string) => void): () => void;
 }

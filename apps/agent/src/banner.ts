@@ -1,5 +1,5 @@
 /**
- * The text that an agent prints after its start.
+ * The startup banner ("Serf agent running!"), in the same layout as HashiCorp Serf's.
  *
  * Source: agent specification §3.
  */
@@ -7,7 +7,7 @@ import type { AgentNetwork, CompleteAgentConfig } from "@x/agent";
 import { joinHostPort } from "@x/agent/formats";
 import type { RunningNode } from "@x/gateway/node";
 
-/** The colon after each label is the 32nd character of its line. */
+/** Labels are right-aligned, so that every colon is in column 32. */
 const LABEL_WIDTH = 31;
 
 function line(label: string, value: string): string {
@@ -15,9 +15,11 @@ function line(label: string, value: string): string {
 }
 
 /**
- * @param network - the resolved bind address, and the address that the member announces.
- * @param rpcAddress - absent if there is no RPC server.
- * @param gateway - absent if there is none.
+ * Formats the startup banner.
+ *
+ * @param network - the resolved bind and advertise addresses.
+ * @param rpcAddress - `undefined` if the RPC server is disabled.
+ * @param gateway - the URLs of the HTTP and Consul APIs, if they are enabled.
  */
 export function banner(
   config: CompleteAgentConfig,

@@ -1,14 +1,14 @@
 /**
- * Writes the agent's standard output or standard error.
+ * A bounded write buffer for the agent's standard output or standard error.
  *
- * Node keeps in memory what a pipe or a socket does not take, so a pager or a log collector that
- * hangs needs a limit. Files and terminals are written synchronously: no text waits for them, but a
- * terminal that was stopped with Ctrl-S stops the agent too.
+ * Node buffers writes to a pipe or socket in memory, so a stalled pager or log collector would
+ * cause unbounded growth. Files and terminals are written synchronously and need no buffer, but
+ * pausing a terminal with Ctrl-S also blocks the agent.
  *
  * Source: Node's documentation, "A note on process I/O".
  */
 
-/** How much may wait for the reader. Further lines are dropped and counted. */
+/** The maximum amount of buffered output. Lines beyond this limit are dropped and counted. */
 export const OUTPUT_BYTES_LIMIT: number = 4 * 1024 * 1024;
 
 /** The part of `process.stdout` and `process.stderr` that is used here. */
@@ -17,7 +17,7 @@ export interface OutputStream {
   on(event: "error", listener: () => void): unknown;
 }
 
-/** Writes whole lines to a stream. If its reader hangs or has ended, the agent continues. */
+/** Writes lines to a stream, and keeps the agent running if the reader stalls or exits. */
 export class BoundedOutput {
   readonly #stream: OutputStream;
   readonly #onLoss: (lineCount: number) => void;
@@ -25,7 +25,7 @@ export class BoundedOutput {
   #waitingLength = 0;
   #droppedCount = 0;
 
-  /** @param onLoss - called when the reader has caught up, if lines were dropped. */
+  /** @param onLoss - receives the number of dropped lines once the reader has caught up. */
   constructor(stream: OutputStream, onLoss: (lineCount: number) => void) {
     this.#stream = stream;
     this.#onLoss = onLoss;
@@ -33,15 +33,15 @@ export class BoundedOutput {
   }
 
   /**
-   * Writes at the end of this turn of the event loop, with all other text of the turn. The lines
-   * about 10,000 new members take 5 ms of processor time in one write, and 115 ms one by one.
+   * Batches all output of the current event loop iteration into one write. Logging 10,000 new
+   * members takes 5 ms of CPU time as a batch, compared with 115 ms line by line.
    */
   write(text: string): void {
     if (this.#batch === "") setImmediate(() => this.flush());
     this.#batch += text;
   }
 
-  /** Writes the text of this turn now. */
+  /** Writes the current batch immediately. */
   flush(): void {
     const text = this.#batch;
     this.#batch = "";
@@ -58,7 +58,7 @@ export class BoundedOutput {
     });
   }
 
-  /** Resolves when the reader has taken everything, or after `limitMs`. */
+  /** Resolves when all buffered output has been written, or after `limitMs` at the latest. */
   written(limitMs: number): Promise<void> {
     this.flush();
     return new Promise((resolve) => {

@@ -1,24 +1,24 @@
 /**
- * Gives memory back to the system after a large join.
+ * Idle-time garbage collection, which returns memory to the operating system after a large join.
  *
- * V8 collects garbage only while a program allocates memory. An agent that has received the state of
- * ten thousand members and then rests allocates almost nothing, so that forty megabytes of garbage
- * would stay for hours. Therefore a heap that has grown much and no longer changes is collected. This
- * is done twice, because V8 only marks the pages as free the first time. Each time takes 10 to 40 ms.
+ * V8 collects garbage only while a program allocates. An idle agent allocates almost nothing, so
+ * the 40 MB of garbage from joining 10,000 members would stay for hours. We therefore force a
+ * collection when the heap has grown substantially and then stabilised. Two passes of 10 to 40 ms
+ * each are needed, because the first pass only marks pages as free.
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** If the heap has grown by less, a collection is not worth the pause. */
+/** The minimum heap growth that justifies a garbage collection pause. */
 const MIN_GROWTH_BYTES = 16 * 1_048_576;
-/** If the heap has changed by no more between two checks, it counts as unchanged. */
+/** The heap counts as stable if two consecutive samples differ by at most this many bytes. */
 const IDLE_TOLERANCE_BYTES = 4 * 1_048_576;
 
-/** Checks the size of the heap from time to time, and decides when to collect garbage. */
+/** Decides when to force a garbage collection, based on periodic samples of the heap size. */
 export class IdleGc {
   readonly #collect: () => void;
   #lastBytes = Infinity;
-  /** The size of the heap after the last collection, or at the first check. */
+  /** The heap size after the last collection. Initially, the first sample. */
   #baselineBytes: number | undefined;
   #needsSecondPass = false;
 
@@ -27,14 +27,14 @@ export class IdleGc {
     this.#collect = collect;
   }
 
-  /** @param heapBytes - the size of all pages of the heap, including unused ones. */
+  /** @param heapBytes - the total heap size, including unused pages. */
   observe(heapBytes: number): void {
     const isStill = Math.abs(heapBytes - this.#lastBytes) <= IDLE_TOLERANCE_BYTES;
     this.#lastBytes = heapBytes;
     if (this.#needsSecondPass) {
       this.#needsSecondPass = false;
       this.#collect();
-      // Measured at the next check, since pages are returned to the system meanwhile.
+      // Use the next sample as the new baseline, because releasing the pages takes time.
       this.#baselineBytes = undefined;
       return;
     }
@@ -45,9 +45,9 @@ export class IdleGc {
   }
 }
 
-/** Returns a function that collects all garbage; `undefined` if the engine does not allow it. */
+/** Returns a function that forces a full garbage collection, or `undefined` on Bun. */
 export function garbageCollector(): (() => void) | undefined {
-  // Bun has another heap, which returns memory by itself.
+  // Bun does not use V8, and releases unused memory automatically.
   if (process.versions["bun"] !== undefined) return undefined;
   return () => {
     setFlagsFromString("--expose-gc");

@@ -1,5 +1,5 @@
 /**
- * The agent program as a function. `serf agent` and `serf-agent` both run it.
+ * Runs the agent program, for both `serf agent` and `serf-agent`.
  *
  * @packageDocumentation
  */

@@ -1,11 +1,13 @@
-/** `serf-agent`: an agent as a separate program, for process managers. */
+/** The entry point of `serf-agent`, an agent-only executable for process managers. */
 import { agentFlags, exactWords, flagHelp, hideSecrets } from "@x/agent/flags/internal";
 import { runAgentProgram } from "./agent-program.ts";
 import { processWorld } from "./process-world.ts";
 
 /**
- * @param words - the arguments, without the name of the program.
- * @param version - returns the version. Only called to print it.
+ * Runs the agent, or prints the help or the version.
+ *
+ * @param words - the command-line arguments, without the program name.
+ * @param version - returns the version. Called only if the version is requested.
  */
 export function main(words: readonly string[], version: () => string): void {
   const usage = (): string =>
@@ -16,7 +18,7 @@ export function main(words: readonly string[], version: () => string): void {
   } else if (words.some((word) => ["-v", "-version", "--version"].includes(word))) {
     process.stdout.write(`${version()}\n`);
   } else {
-    // Read before they are hidden.
+    // Read the raw arguments before `hideSecrets` overwrites them.
     const given = exactWords(words);
     hideSecrets();
     const world = processWorld(usage);

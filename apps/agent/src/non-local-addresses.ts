@@ -1,6 +1,7 @@
 /**
- * Finds addresses to listen on that this machine does not have. A start fails with them here. They are
- * still no faults of a configuration, which may be meant for another machine.
+ * Detects listen addresses that do not belong to this machine. The agent cannot start here with
+ * such an address, but the configuration may be meant for another machine, so the result is a
+ * warning instead of an error.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -8,12 +9,13 @@ import { isIPv6 } from "node:net";
 import { type AgentConfig, defaultAgentConfig, NetworkError, resolveNetwork } from "@x/agent";
 import type { ExaminedConfig } from "@x/agent/internal";
 
-/** The errors of `bind` that are about the address. Source: bind(2), ipv6(7). */
+/** The `bind` errors that indicate an unusable address. Source: bind(2), ipv6(7). */
 const NON_LOCAL_ERROR_CODES = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT", "EINVAL", "ENODEV"]);
 
 /**
- * @param faults - found so far. An address that has one gets no warning.
- * @returns a warning for each, with the flag, or the key and file, of its value.
+ * Returns a warning for each non-local listen address, saying where the address was set.
+ *
+ * @param faults - the errors found so far. Addresses that already have an error are skipped.
  */
 export async function nonLocalAddressWarnings(
   { config, origin }: ExaminedConfig,
@@ -40,7 +42,7 @@ export async function nonLocalAddressWarnings(
   return warnings;
 }
 
-/** Asks the system, which also knows whether it lets programs use addresses that it does not have. */
+/** Tests the address with a real `bind`, because the system may permit non-local binds. */
 async function isBindable(text: string): Promise<boolean> {
   let address: string;
   try {
@@ -53,7 +55,7 @@ async function isBindable(text: string): Promise<boolean> {
   const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
   try {
     const listening = once(socket, "listening");
-    // Any free port, since the agent may have its own.
+    // Use an ephemeral port, because a running agent may hold the configured port.
     socket.bind(0, address);
     await listening;
     return true;

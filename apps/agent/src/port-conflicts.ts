@@ -1,4 +1,4 @@
-/** Finds two listeners of one agent that want the same port. Each of them listens on TCP. */
+/** Detects listeners of one agent that are configured to use the same TCP port. */
 import { isIPv4 } from "node:net";
 import {
   type CompleteAgentConfig,
@@ -25,7 +25,7 @@ interface Listener extends ResolvedAddress {
   readonly field: Field;
 }
 
-/** @returns a fault for each listener whose port an earlier one has taken. */
+/** Returns an error message for each listener that conflicts with an earlier listener. */
 export async function findPortConflicts({
   config,
   origin,
@@ -41,7 +41,10 @@ export async function findPortConflicts({
   });
 }
 
-/** @returns nothing if it is off, has a port that the system chooses, or has a fault of its own. */
+/**
+ * Resolves the address of a listener. Returns an empty array if the listener is disabled, uses an
+ * ephemeral port or has an invalid address.
+ */
 async function listenerOf(config: CompleteAgentConfig, field: Field): Promise<Listener[]> {
   const isOff =
     field === "rpcAddress"
@@ -68,7 +71,7 @@ function isConflict(a: Listener, b: Listener): boolean {
 }
 
 function covers({ address, field }: Listener, other: string): boolean {
-  // Only the member's own wildcard of IPv4 listens on IPv6 too.
+  // The gossip listener treats 0.0.0.0 as dual-stack. For other listeners, it covers only IPv4.
   if (address === "0.0.0.0") return field === "bind" || isIPv4(other);
   return address === "::" || address === other;
 }

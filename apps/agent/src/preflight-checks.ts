@@ -1,9 +1,9 @@
 /**
- * What a start would find wrong beyond the values themselves: files, addresses, and settings that
- * only their own part understands.
+ * Preflight checks find the startup errors that parsing the configuration does not reveal:
+ * unreadable files, invalid addresses, and settings that a subsystem validates.
  *
- * `serf validate` and a reload run all of these checks. A check may read files and resolve names. It
- * opens no port, writes nothing and runs no script.
+ * Both `serf validate` and a reload run all of these checks. A check may read files and resolve
+ * host names, but it must not open ports, write files or run scripts.
  */
 import {
   type AgentConfig,
@@ -21,22 +21,26 @@ import {
   readServicesToken,
 } from "@x/gateway/node/internal";
 
-/** One check of a configuration. */
+/** A check that validates part of a configuration without side effects. */
 export interface PreflightCheck {
-  /** The setting that is named beside a fault, unless the error has a `field` of its own. */
+  /** The setting to cite in the error message, unless the thrown error has a `field`. */
   readonly field?: keyof AgentConfig;
-  /** It is about keys that a reload applies, so it must also pass beside the other keys of the running agent. */
+  /**
+   * Whether the check covers reloadable settings. If so, a reload also runs the check on the
+   * running configuration with the new values of the reloadable settings merged in.
+   */
   readonly isForReload?: true;
   /**
-   * @returns anything, also a promise.
-   * @throws the fault, with the text for the operator; an `AggregateError` for several.
+   * Runs the check. A returned promise is awaited, and the result is ignored.
+   *
+   * @throws an error with a message for the operator, or an `AggregateError` of such errors.
    */
   readonly run: (config: CompleteAgentConfig) => unknown;
 }
 
-/** In the order of a start. */
+/** All preflight checks, in startup order. */
 export const preflightChecks: readonly PreflightCheck[] = [
-  // Each by itself, since the first fault of an address would hide the others.
+  // Check each address separately, because `openNetwork` stops at the first error.
   { run: ({ bind, interfaceName }) => openNetwork({ ...defaultAgentConfig, bind, interfaceName }) },
   { run: ({ advertise }) => openNetwork({ ...defaultAgentConfig, advertise }) },
   { run: ({ mdnsInterface }) => openNetwork({ ...defaultAgentConfig, mdnsInterface }) },
@@ -52,7 +56,7 @@ export const preflightChecks: readonly PreflightCheck[] = [
   { field: "consulDatacenter", run: ofGateway(["consulAddress", "dnsAddress"], "datacenter") },
 ];
 
-/** The gateway is loaded only if it is used. */
+/** Wraps a gateway check, so that the gateway is loaded only if one of `addresses` is set. */
 function ofGateway(
   addresses: readonly GatewayField[],
   check: keyof typeof gatewayChecks,
@@ -63,7 +67,7 @@ function ofGateway(
   };
 }
 
-/** @returns every fault, each with the flag, or the key and file, of its value. */
+/** Runs the checks and returns all error messages, each saying where the bad value was set. */
 export async function runChecks(
   checks: readonly PreflightCheck[],
   { config, origin }: ExaminedConfig,
@@ -80,9 +84,10 @@ export async function runChecks(
 }
 
 /**
- * @param error - one fault, or an `AggregateError` of several.
- * @param field - the setting that is at fault, unless the error knows better.
- * @returns the text of each, with the flag, or the key and file, of its value.
+ * Converts an error to messages that cite the responsible flag, or setting and file.
+ *
+ * @param error - a single error or an `AggregateError`.
+ * @param field - the setting to cite if the error does not specify a setting.
  */
 export function errorsWithOrigin(
   error: unknown,
@@ -91,7 +96,7 @@ export function errorsWithOrigin(
 ): readonly string[] {
   const errors = (error instanceof AggregateError ? error.errors : [error]) as readonly Error[];
   return errors.map((each) => {
-    // Each entry of `services` may come from another file.
+    // Look up the origin per entry, because services can be defined in different files.
     if ("entry" in each) return each.message + origin("services", each.entry);
     const faulty = (each instanceof AgentError ? each.field : undefined) ?? field;
     return each.message + (faulty === undefined ? "" : origin(faulty));

@@ -1,5 +1,5 @@
 /**
- * Metrics about this process, with the reference's names.
+ * Reports process metrics under the names that HashiCorp Serf uses for its Go runtime metrics.
  *
  * Source: agent specification §12.
  */
@@ -7,18 +7,19 @@ import type { Metrics } from "@x/agent";
 import { errnoText } from "@x/agent/internal";
 import { garbageCollector, IdleGc } from "./idle-gc.ts";
 
-/** The same interval as in the reference, for daemons that draw curves. */
+/** The sampling interval when a metrics sink is configured. Matches HashiCorp Serf. */
 const SINK_INTERVAL_MS = 1_000;
-/** The length of an interval of the dump. */
+/** The aggregation interval of the SIGUSR1 metrics dump. */
 const DUMP_INTERVAL_MS = 10_000;
 
 /**
- * Measures the process as long as the agent runs: every second if a daemon receives the metrics,
- * otherwise once per interval of the dump. Waking an idle agent every second would cause a tenth of
- * its work. Unused memory is also returned to the system here.
+ * Samples the process metrics periodically, and feeds the heap size to the idle GC.
  *
- * @param warn - called when measuring begins to fail.
- * @returns a function that stops this.
+ * Samples are taken every second only if a metrics sink is configured, because that rate would
+ * account for a tenth of an idle agent's work. Otherwise, they are taken once per dump interval.
+ *
+ * @param warn - called for the first of a series of sampling failures.
+ * @returns a function that stops the sampling.
  */
 export function startSampling(metrics: Metrics, warn: (text: string) => void): () => void {
   const collect = garbageCollector();
@@ -37,17 +38,17 @@ export function startSampling(metrics: Metrics, warn: (text: string) => void): (
   return () => clearInterval(timer);
 }
 
-/** The memory of the process, or why it is unknown. */
+/** The memory usage of the process, or an error message if sampling failed. */
 export interface ProcessSample {
   readonly memory?: NodeJS.MemoryUsage;
   readonly failure?: string;
 }
 
-/** Measures the process once. If that fails, the gauges keep their last values. */
+/** Updates the process gauges. If sampling fails, the gauges keep their previous values. */
 export function sampleProcess(metrics: Metrics): ProcessSample {
   let memory: NodeJS.MemoryUsage;
   try {
-    // This reads a file of /proc, and so needs a free file descriptor.
+    // This call reads from /proc, so it throws if the process is out of file descriptors.
     memory = process.memoryUsage();
   } catch (error) {
     return { failure: errnoText(error) };

@@ -1,28 +1,31 @@
-/** Connects the agent program to this process. */
+/** Implements `AgentWorld` with the streams and signals of the current process. */
 import { journalPriorities } from "@x/agent/formats/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { BoundedOutput } from "./bounded-output.ts";
 import { redirectWarnings, surviveUncaughtErrors } from "./uncaught-errors.ts";
 
-/** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
+/** The signal that dumps the metrics. Windows has no SIGUSR1. Source: agent specification §7. */
 const dumpSignal = process.platform === "win32" ? "SIGBREAK" : "SIGUSR1";
 const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP", dumpSignal];
-/** They do not mean "stop", but Node would end at the first, and open its debugger at the second. */
+/**
+ * These signals always need a listener. By default, Node exits on SIGHUP and starts its debugger on
+ * SIGUSR1.
+ */
 const NON_TERMINATING_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", dumpSignal];
 
-/** How long an agent that ends waits for the reader of its output. */
+/** The maximum time to wait for buffered output to be written before exiting. */
 const FLUSH_TIMEOUT_MS = 5_000;
 
-/** The process, with a way to wait for its output. */
+/** An `AgentWorld` whose output can be flushed before the process exits. */
 export interface ProcessWorld extends AgentWorld {
-  /** Resolves when all output has been written, or its reader seems to hang. */
+  /** Resolves when standard output has been flushed, or after 5 s if its reader has stalled. */
   written(): Promise<void>;
 }
 
 /**
- * The output, signals and host name of this process, for `runAgentProgram`.
+ * Creates an `AgentWorld` that uses the output streams and signals of the current process.
  *
- * @param usage - returns the help text for invalid arguments. Only called to print it.
+ * @param usage - returns the usage message. Called only if the arguments are invalid.
  */
 export function processWorld(usage: () => string): ProcessWorld {
   let reportFault: ((text: string) => void) | undefined;
@@ -32,14 +35,14 @@ export function processWorld(usage: () => string): ProcessWorld {
       reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`),
     ));
   process.on("exit", () => opened.stdout?.flush());
-  // One that comes during the start waits until the program listens.
+  // Record signals that arrive during startup, and replay them when a handler is registered.
   const early = new Set<NodeJS.Signals>();
   for (const signal of NON_TERMINATING_SIGNALS) process.on(signal, () => early.add(signal));
   return {
     writeOut: (text) => open("stdout").write(text),
     written: () => open("stdout").written(FLUSH_TIMEOUT_MS),
     writeErr(text) {
-      // On a terminal, an error stands below the text that came before it.
+      // Flush standard output first, so that a terminal shows both streams in order.
       opened.stdout?.flush();
       open("stderr").write(text);
       open("stderr").flush();
@@ -55,7 +58,7 @@ export function processWorld(usage: () => string): ProcessWorld {
     onWarning: redirectWarnings,
     onSignal(handler) {
       const listeners = SIGNALS.map((signal) => {
-        // The handler gets the same name for this signal on every system.
+        // Report SIGBREAK on Windows as SIGUSR1, so that the handler is platform-independent.
         const listener = (): void => handler(signal === dumpSignal ? "SIGUSR1" : signal);
         process.on(signal, listener);
         if (early.has(signal)) listener();

@@ -1,6 +1,6 @@
 /**
- * What the program prints besides its log: for people as the reference does, or, with `log_format`
- * `json`, as log records.
+ * Prints the agent's status messages and other output that is not part of the log. The format is
+ * HashiCorp Serf's plain text, or JSON log records if `log_format` is `json`.
  *
  * Source: agent specification §3.
  */
@@ -20,19 +20,19 @@ export class ProgramOutput {
     this.isJson = logFormat === "json";
   }
 
-  /** One step or fault of the program: `==> text`. */
+  /** Prints a progress or error message, prefixed with `==>`. */
   printStatus(text: string, level: LogLevel = "INFO"): void {
     this.write(`==> ${text}\n`, level);
   }
 
-  /** Text with its own layout. As JSON it is one record, without arrow and indentation. */
+  /** Prints preformatted text. In JSON mode, prints one record without `==>` or indentation. */
   write(text: string, level: LogLevel = "INFO"): void {
     const message = text.trim().replace(/^==> /, "").replaceAll(/\n +/g, "\n");
     const formatted = this.isJson ? recordOf(message, level) : text;
     this.#world.writeOut(this.#world.withPriority?.("stdout", level, formatted) ?? formatted);
   }
 
-  /** Writes to standard error. As JSON, each line is a record. */
+  /** Writes to standard error. In JSON mode, each line becomes a separate record. */
   writeErr(text: string, level: LogLevel): void {
     const lines = text.split("\n").filter((line) => line !== "");
     const formatted = this.isJson ? lines.map((line) => recordOf(line, level)).join("") : text;
@@ -40,7 +40,7 @@ export class ProgramOutput {
   }
 }
 
-/** The format that a command line asks for, if it has a fault that keeps it from being read. */
+/** Extracts `-log-format` from the raw arguments, for use when flag parsing has failed. */
 export function logFormatFromArgs(words: readonly string[]): string {
   return (
     [...words.join("\0").matchAll(/(?:^|\0)--?log-format[=\0]([^\0]*)/g)].at(-1)?.[1] ?? "text"

@@ -1,15 +1,18 @@
-/** Reads the configuration of a command line, with the key that `-encrypt` points to. */
+/** Loads the configuration, including an `-encrypt` key from a file or standard input. */
 import { hostname } from "node:os";
 import { examineConfig, type ExaminedFiles } from "@x/agent/internal";
 import { readEncryptWord } from "@x/agent/flags/internal";
 
-/** A configuration that may have faults. */
+/** A loaded configuration and any errors found in it. */
 export interface ReadConfig extends ExaminedFiles {
-  /** The command line with the key itself. A reload uses it, since standard input comes only once. */
+  /**
+   * The command-line arguments with the encryption key inlined. Reloads reuse these arguments,
+   * because standard input can be read only once.
+   */
   readonly words: readonly string[];
 }
 
-/** @throws {FlagError} if the words are not valid flags. */
+/** @throws {FlagError} if the arguments are not valid flags. */
 export async function readConfig(given: readonly string[]): Promise<ReadConfig> {
   let words: readonly string[];
   const faults: string[] = [];
@@ -17,7 +20,7 @@ export async function readConfig(given: readonly string[]): Promise<ReadConfig> 
     words = await readEncryptWord(given);
   } catch (error) {
     faults.push(`Error reading the encryption key: ${(error as Error).message}`);
-    // The last value of a flag wins, and an empty one is ignored.
+    // Continue without a key by appending an empty `-encrypt`, which overrides the earlier flag.
     words = [...given, "-encrypt="];
   }
   const examined = examineConfig(words, hostname);

@@ -1,9 +1,9 @@
 /**
- * Reads the configuration again and applies it to a running agent.
+ * Reloads the configuration of a running agent.
  *
- * Each setting says whether a reload applies it, and it applies all of those or none. Every other
- * key that has changed is named as needing a restart, and is checked too: what a running agent
- * accepts, its next start accepts.
+ * A reload is atomic: it applies all reloadable settings or none. Changes to other settings are
+ * reported as requiring a restart. Those changes are validated too, so that a reload never accepts
+ * a change that would break the next startup.
  *
  * Source: agent specification §7.
  */
@@ -24,24 +24,24 @@ import { findPortConflicts } from "./port-conflicts.ts";
 import type { ProgramOutput } from "./program-output.ts";
 import { errorsWithOrigin, runChecks, preflightChecks } from "./preflight-checks.ts";
 
-/** The parts that a reload changes. */
+/** The components that a reload updates, and the output for its messages. */
 export interface ReloadedParts extends NodeParts {
   readonly output: ProgramOutput;
 }
 
-/** Reloads one agent, and prints what it has done. */
+/** Reloads an agent's configuration and prints the outcome. */
 export class Reloader {
   readonly #args: readonly string[];
   readonly #parts: ReloadedParts;
   #last: Promise<unknown> = Promise.resolve();
 
-  /** @param words - the command line of the agent. */
+  /** @param words - the agent's command-line arguments. */
   constructor(words: readonly string[], parts: ReloadedParts) {
     this.#args = words;
     this.#parts = parts;
   }
 
-  /** Applies nothing of a configuration that has a fault. Reloads run one after the other. */
+  /** Applies the configuration if it is valid. Concurrent reloads are serialised. */
   reload(): Promise<ReloadOutcome> {
     const reloaded = this.#last.then(async () => {
       const { agent, output } = this.#parts;
@@ -62,7 +62,7 @@ export class Reloader {
   async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
     const { agent, log } = this.#parts;
     const examined = examineConfig(this.#args, hostname);
-    // As in the reference, an unknown log level is the one fault that lets all else be applied.
+    // As in HashiCorp Serf, an invalid log level does not block the rest of the reload.
     const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
     const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
     const config = reloadedConfig(agent.config, next);
@@ -75,11 +75,12 @@ export class Reloader {
     const ofStart = (await preflightErrors({ ...examined, config: next })).filter(
       (text) => !ofNow.includes(text),
     );
-    // A full disk or a token's file that is gone has not come with this change, and must not block it.
+    // Errors that also affect the running configuration, such as a full disk or a deleted token
+    // file, were not caused by this change. They become warnings and do not block the reload.
     const old =
       ofStart.length > 0 ? await preflightErrors({ ...examined, config: agent.config }) : [];
     const faults = [...ofNow, ...ofStart.filter((text) => !old.includes(text))];
-    // An agent starts with a seed that is no address, so a reload must not fail for it.
+    // An invalid `retry_join` address does not prevent startup, so it is only a warning here.
     const warnings = [
       ...ofStart.filter((text) => old.includes(text)),
       ...joinAddressErrors(examined, ["retryJoin"]),
@@ -118,7 +119,7 @@ export class Reloader {
   }
 }
 
-/** What `serf validate` finds beyond the values themselves, and a start would stop at. */
+/** Returns the preflight, port and join address errors that would prevent startup. */
 async function preflightErrors(examined: ExaminedConfig): Promise<readonly string[]> {
   const found = [
     ...(await runChecks(preflightChecks, examined)),

@@ -1,31 +1,31 @@
-/** Handles signals and other causes for an action of the agent, one after the other. */
+/** Queues signals and shutdown events, so that the agent's main loop handles one at a time. */
 import type { NodeEnd } from "@x/gateway/node";
 import type { AgentWorld } from "./agent-world.ts";
 
-/** The causes that the program must handle. */
+/** A signal, or a notification that the node has stopped or must stop. */
 export type LoopEvent =
   | { readonly kind: "signal"; readonly signal: NodeJS.Signals }
   | { readonly kind: NodeEnd };
 
-/** How many causes may wait while another one is handled. Further ones are dropped. */
+/** The maximum number of queued events. Further events are dropped. */
 export const QUEUE_LIMIT = 64;
 
 type Signals = readonly NodeJS.Signals[];
 
-/** A queue of causes with one reader. */
+/** A single-consumer queue of signals and shutdown events. */
 export class SignalLoop {
   readonly #queue: LoopEvent[] = [];
   readonly #world: Pick<AgentWorld, "onSignal">;
   #stopListening: (() => void) | undefined;
   #wake: (() => void) | undefined;
-  /** Who waits for one of these signals, which then is no cause. */
+  /** A pending wait for specific signals. A matching signal resolves it and is not queued. */
   #waiter: { readonly signals: Signals; readonly resolve: () => void } | undefined;
 
   constructor(world: Pick<AgentWorld, "onSignal">) {
     this.#world = world;
   }
 
-  /** Until this call, a signal has its usual effect on the process. */
+  /** Installs the signal handlers. Until then, signals have their default effect. */
   listen(): void {
     this.#stopListening = this.#world.onSignal((signal) => {
       if (this.#waiter?.signals.includes(signal) === true) this.#waiter.resolve();
@@ -37,7 +37,7 @@ export class SignalLoop {
     this.#push({ kind });
   }
 
-  /** Waits for the next cause. */
+  /** Waits for the next event and removes it from the queue. */
   async next(): Promise<LoopEvent> {
     for (;;) {
       const cause = this.#queue.shift();
@@ -48,15 +48,15 @@ export class SignalLoop {
     }
   }
 
-  /** Resolves at the next signal during a graceful leave, which means that it must end at once. */
+  /** Resolves on the next SIGINT, SIGTERM or SIGHUP. Used to abort a graceful leave. */
   secondSignal(): Promise<void> {
     return this.#nextOf(["SIGINT", "SIGTERM", "SIGHUP"]);
   }
 
   /**
-   * For a step of the start. A signal to reload waits in the queue.
+   * Waits for a startup step that SIGINT or SIGTERM can interrupt. SIGHUP is queued for later.
    *
-   * @returns the result of the work, or `undefined` as soon as a signal to stop comes.
+   * @returns the result of `work`, or `undefined` if the wait was interrupted.
    */
   async untilSignal<Result>(work: Promise<Result>): Promise<Result | undefined> {
     const signalled = this.#nextOf(["SIGINT", "SIGTERM"]).then(() => undefined);
@@ -71,7 +71,7 @@ export class SignalLoop {
     this.#stopListening?.();
   }
 
-  /** A signal that is still in the queue counts too. */
+  /** Resolves when one of `signals` arrives, or immediately if such a signal is already queued. */
   #nextOf(signals: Signals): Promise<void> {
     if (this.#queue.some((cause) => cause.kind === "signal" && signals.includes(cause.signal))) {
       return Promise.resolve();

@@ -1,8 +1,8 @@
-/** What to do after a failed start. It follows the reference's text, on the same line. */
+/** Suggests fixes for startup errors. Hints are appended, to keep HashiCorp Serf's wording. */
 import type { AgentConfig, AgentError } from "@x/agent";
 import { writablePathAdvice } from "./unwritable-file-warnings.ts";
 
-/** @returns a sentence that follows the error and where its value was set; empty if there is none. */
+/** Returns a hint to append to the error message, or an empty string if there is no hint. */
 export function startupErrorAdvice({ cause, field }: AgentError, config: AgentConfig): string {
   const code = (cause as { readonly code?: unknown } | undefined)?.code;
   const isSocketFile = field === "rpcAddress" && config.rpcAddress.startsWith("unix:");

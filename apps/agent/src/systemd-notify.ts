@@ -1,8 +1,8 @@
 /**
- * Tells systemd when the agent is ready, reloads its configuration, and stops.
+ * Notifies systemd when the agent is ready, reloading or stopping (the sd_notify protocol).
  *
- * Node cannot open datagram sockets with a path, so `systemd-notify` sends the messages. It exists
- * on every machine with systemd, and waits until the message was read.
+ * Node does not support Unix datagram sockets, so we send each message by running `systemd-notify`.
+ * That tool ships with systemd, and exits only after the message has been read.
  *
  * Source: sd_notify(3), systemd-notify(1), systemd.service(5) under `Type=`.
  */
@@ -11,7 +11,7 @@ import type { Agent } from "@x/agent";
 
 type StartingAgent = Pick<Agent, "config" | "readiness" | "subscribeReadiness">;
 
-/** The states that systemd can be told. */
+/** The service states that the agent reports to systemd. */
 export type SystemdState = "ready" | "reloading" | "stopping";
 
 const MESSAGES: Readonly<Record<SystemdState, string>> = {
@@ -19,24 +19,22 @@ const MESSAGES: Readonly<Record<SystemdState, string>> = {
   reloading: "RELOADING=1",
   stopping: "STOPPING=1",
 };
-/** Time for an agent on a busy machine to say that it has waited long enough. */
+/** Added to systemd's start timeout, because a busy machine can delay the ready notification. */
 const START_MARGIN_MS = 30_000;
 const NANOSECONDS_PER_MICROSECOND = 1_000n;
 
-/** The connection to systemd, if it has started this process. */
+/** Sends state notifications to systemd, if systemd started this process. */
 export class SystemdNotifier {
   readonly #socket: string | undefined;
   readonly #onError: (text: string) => void;
-  /**
-   * Messages are sent one after the other, so that `ready` after a reload comes after `reloading`.
-   */
+  /** Serialises the notifications, so that `ready` cannot overtake `reloading`. */
   #lastSend: Promise<void> = Promise.resolve();
   #isStarting = false;
 
   /**
-   * @param environment - of this process. `NOTIFY_SOCKET` is removed from it, so that the agent's
-   *   scripts cannot send messages in its name.
-   * @param onFault - called if a message could not be sent.
+   * @param environment - the process environment. `NOTIFY_SOCKET` is deleted from it, so that the
+   *   agent's scripts cannot send notifications on the agent's behalf.
+   * @param onFault - called if a notification cannot be sent.
    */
   constructor(environment: NodeJS.ProcessEnv, onFault: (text: string) => void) {
     this.#socket = environment["NOTIFY_SOCKET"];
@@ -45,8 +43,8 @@ export class SystemdNotifier {
   }
 
   /**
-   * Says `ready` as soon as the agent is. An agent that finds nobody is ready after its
-   * `ready_timeout`, so systemd is asked to wait that long, whatever the unit's time limit is.
+   * Sends `READY=1` when the agent becomes ready. An agent that reaches no peers becomes ready only
+   * after `ready_timeout`, so this method also extends systemd's start timeout accordingly.
    */
   notifyWhenReady(agent: StartingAgent): void {
     if (agent.readiness.isReady) return void this.notify("ready");
@@ -61,11 +59,10 @@ export class SystemdNotifier {
     });
   }
 
-  /**
-   * Resolves when systemd has the message or cannot be reached. Without systemd it does nothing.
-   */
+  /** Reports a state, and resolves when the send succeeds or fails. A no-op without systemd. */
   notify(state: SystemdState): Promise<void> {
-    // systemd would take the end of a reload for the end of the start.
+    // Do not report reloads during startup: systemd would treat their `READY=1` as a completed
+    // start.
     if (this.#isStarting && state !== "stopping") return this.#lastSend;
     const words = [MESSAGES[state]];
     if (state === "reloading") {

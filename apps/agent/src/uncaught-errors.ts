@@ -1,17 +1,17 @@
 /**
- * Keeps the member alive when a side job throws where nobody catches it: in a timer, a socket's
- * callback or a promise, also in a library. The job may be broken then, and the log says so.
+ * Keeps the agent running after an uncaught exception or unhandled rejection in a background task,
+ * including library code. The task may no longer work, so the error is logged.
  *
- * A fault of the protocol itself still ends the process. The member's state cannot be trusted after
- * it, and a supervisor starts a new one.
+ * An error in the protocol core still terminates the process, because the member's state may be
+ * corrupt. A supervisor is expected to restart the agent.
  */
 import { inspect } from "node:util";
 import { journalPriorities } from "@x/agent/formats/internal";
 import { isCoreError } from "@x/swim/internal";
 
-/** @returns a function after which uncaught errors end the process again. */
+/** Installs the uncaught error handler, and returns a function that removes it. */
 export function surviveUncaughtErrors(report: (text: string) => void): () => void {
-  // Node also passes rejections that nobody handles to this listener.
+  // Node also passes unhandled promise rejections to this listener.
   const listener = (error: unknown): void => {
     if (isCoreError(error)) {
       process.stderr.write(journalPriorities()("stderr", "ERR", `${inspect(error)}\n`));
@@ -27,12 +27,13 @@ export function surviveUncaughtErrors(report: (text: string) => void): () => voi
 }
 
 /**
- * Takes over the warnings that Node would print as plain text.
+ * Redirects Node's process warnings to `report`, so that they are not printed as plain text.
  *
- * @returns a function after which Node prints them again.
+ * @returns a function that restores the default behaviour.
  */
 export function redirectWarnings(report: (text: string) => void): () => void {
-  // Node prints them with a listener of its own, which `--no-warnings` leaves out.
+  // Node prints warnings from a default listener. With `--no-warnings`, that listener is absent, so
+  // we stay silent too.
   const printers = process.listeners("warning");
   const listener = ({ name, message, code }: NodeJS.ErrnoException): void => {
     if (printers.length > 0) report(`${code === undefined ? "" : `[${code}] `}${name}: ${message}`);

@@ -1,21 +1,22 @@
 /**
- * Notices files that this account cannot write, and says where it can.
+ * Warns at startup about state files that the agent's user cannot write, and suggests a fix.
  *
- * This is usual after a move from a service that ran as root. A keyring or a tags file is written
- * only at its next change, which may be months after the start.
+ * Such files are common after migrating from a service that ran as root. The problem could
+ * otherwise go unnoticed for months, because the keyring and tags files are written only on a
+ * change.
  */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { AgentConfig } from "@x/agent";
 import { errnoText } from "@x/agent/internal";
 
-/** systemd names the folders that it has made for a service. Source: systemd.exec(5). */
+/** The variables in which systemd passes a service's directories. Source: systemd.exec(5). */
 const SYSTEMD_DIRECTORY_VARIABLES = {
   file: "STATE_DIRECTORY",
   socket: "RUNTIME_DIRECTORY",
 } as const;
 
-/** @returns a sentence that follows an error about a path that cannot be written. */
+/** Returns a hint to append to an error message about an unwritable path. */
 export function writablePathAdvice(
   kind: "file" | "socket",
   environment: NodeJS.ProcessEnv,
@@ -27,7 +28,7 @@ export function writablePathAdvice(
     : `. This service can use unix:${folder}/serf.sock instead`;
 }
 
-/** @returns a warning for each file whose next change would fail. */
+/** Checks the keyring file and the tags file, and returns a warning for each unwritable file. */
 export function unwritableFileWarnings(
   { keyringFile, tagsFile }: Pick<AgentConfig, "keyringFile" | "tagsFile">,
   environment: NodeJS.ProcessEnv,

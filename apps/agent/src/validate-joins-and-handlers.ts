@@ -1,20 +1,20 @@
 /**
- * Finds entries of lists that can never work. An agent starts with most of them, and only logs a
- * failure when it uses one.
+ * Detects invalid join addresses and missing event handler scripts. Most of these mistakes do not
+ * prevent startup, and would otherwise be logged only when the entry is used.
  */
 import { existsSync } from "node:fs";
 import type { ExaminedConfig } from "@x/agent/internal";
 import { parseJoinAddress } from "@x/swim/core/internal";
 import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/internal";
 
-/** An entry of `retry_join` that is read for addresses. `file:7946` is a host called `file`. */
+/** Matches `file:` and `exec:` seed sources, but not a host and port such as `file:7946`. */
 const SOURCE = /^(?:file|exec):(?!\d*$)/;
-/** The first word of a handler's script, if it is a path that the shell takes as it is. */
+/** Captures the command of an event handler, if it is a literal path with no shell expansion. */
 const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 
 type JoinField = "startJoin" | "retryJoin";
 
-/** @returns a fault for each entry of these lists that is no address. */
+/** Returns an error message for each invalid join address in the given settings. */
 export function joinAddressErrors(
   { config, origin }: ExaminedConfig,
   fields: readonly JoinField[],
@@ -39,13 +39,13 @@ function addressAdvice(entry: string): string | undefined {
     if (!(error instanceof TypeError)) throw error;
     return "each entry must be one HOST, HOST:PORT or [IPV6]:PORT";
   }
-  // Any default but 0 will do: only a port that the entry names is judged.
+  // Pass a non-zero default port, so that only an explicit port 0 is rejected.
   const { host, port } = parseJoinAddress(entry, 1);
   if (port === 0) return "the port must not be 0";
   return isMalformedIpv4(host) ? malformedIpv4Advice : undefined;
 }
 
-/** @returns a warning for each handler whose script is a path that this machine does not have. */
+/** Returns a warning for each event handler whose script does not exist on this machine. */
 export function handlerWarnings({ config, origin }: ExaminedConfig): readonly string[] {
   return config.eventHandlers.flatMap((spec) => {
     const path = SCRIPT_PATH.exec(spec)?.[1];

@@ -1,4 +1,4 @@
-/** Finds every fault that would keep an agent from starting or joining, and starts nothing. */
+/** Finds configuration errors that would prevent startup or joining, without running an agent. */
 import { savedFileWarnings, serviceWarnings } from "@x/agent/internal";
 import { nonLocalAddressWarnings } from "./non-local-addresses.ts";
 import { handlerWarnings, joinAddressErrors } from "./validate-joins-and-handlers.ts";
@@ -21,11 +21,11 @@ export interface Validation {
 }
 
 /**
- * Reads the agent's files and resolves its addresses. It does not try whether its ports are free, so
- * it can run beside the agent that has them.
+ * Validates a configuration, which includes reading its files and resolving its addresses. Does not
+ * test whether the ports are free, so it can be used while the agent is running.
  *
  * @param words - the flags of `serf agent`.
- * @throws {FlagError} if the words are not valid flags.
+ * @throws {FlagError} if the arguments are not valid flags.
  */
 export async function validateConfig(
   words: readonly string[],
@@ -35,7 +35,7 @@ export async function validateConfig(
   } = {},
 ): Promise<Validation> {
   const read = await readConfig(words);
-  // A check may find again what the values alone have shown.
+  // Deduplicate, because a preflight check may repeat an error that parsing has already found.
   const faults = [...new Set([...read.faults, ...(await runChecks(preflightChecks, read))])];
   const foreign = await nonLocalAddressWarnings(read, faults);
   const ofServices = (await serviceWarnings(read.config)).map(

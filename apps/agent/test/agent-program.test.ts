@@ -31,7 +31,7 @@ async function refused(...more: string[]): Promise<FakeWorld> {
 }
 
 describe("runAgentProgram", () => {
-  it("says so and returns 1 when the disk is full at the end", async () => {
+  it("prints an error and exits with 1 if the disk is full during shutdown", async () => {
     const close = Reflect.get(Agent.prototype, "close") as (this: Agent) => Promise<void>;
     const spy = vi.spyOn(Agent.prototype, "close").mockImplementation(async function (
       this: Agent,
@@ -50,7 +50,7 @@ describe("runAgentProgram", () => {
     expect(world.stdout).toContain("==> Error shutting down: no space left on device\n");
   });
 
-  it("prints the start as recorded, then leaves on INT and returns 0 (agent specification §3, §7)", async () => {
+  it("prints the recorded startup output, and leaves with exit code 0 on SIGINT (agent specification §3, §7)", async () => {
     const world = new FakeWorld();
     const running = runAgentProgram(words, world);
     await world.prints("EventMemberJoin: foo");
@@ -90,7 +90,7 @@ describe("runAgentProgram", () => {
     ]);
   });
 
-  it("ends at once with 1 on TERM, and on a second signal", async () => {
+  it("exits immediately with 1 on SIGTERM or on a second signal", async () => {
     const first = new FakeWorld();
     const terminated = runAgentProgram(words, first);
     await first.prints("EventMemberJoin: foo");
@@ -111,7 +111,7 @@ describe("runAgentProgram", () => {
     expect(second.stdout).not.toContain("Caught signal: terminated");
   });
 
-  it("reloads on HUP, keeps a level it knows, and keeps running after a bad file", async () => {
+  it("reloads on SIGHUP, and survives an invalid log level or configuration file", async () => {
     const path = file("a.json", '{"log_level": "DEBUG"}');
     const world = new FakeWorld();
     const running = runAgentProgram([...words, `-config-file=${path}`], world);
@@ -127,14 +127,14 @@ describe("runAgentProgram", () => {
     await world.prints("serf-agent.serf.member.join");
     world.send("SIGTERM");
 
-    // The first reload was applied but for the level.
+    // Exit code 0 shows that `leave_on_terminate` was applied despite the invalid log level.
     expect(await running).toBe(0);
     expect(world.stdout).toContain(
       "==> Caught signal: hangup\n==> Reloading configuration...\n==> Invalid log level: LOUD.",
     );
   });
 
-  it("tells bad flags on standard error and everything else on standard output (§2)", async () => {
+  it("prints flag errors to standard error and other errors to standard output (§2)", async () => {
     const flag = await refused("-bogus");
     const misspelt = await refused("-bnd=127.0.0.1");
     const faults = await refused("-profile=x", "-log-level=y");
@@ -151,7 +151,7 @@ describe("runAgentProgram", () => {
     ]);
   });
 
-  it("shows what was logged before a start that failed", async () => {
+  it("prints the buffered log when startup fails", async () => {
     const join = await refused("-join=127.0.0.1:1");
     const ring = await refused(`-keyring-file=${file("ring.json", "[]")}`);
 
@@ -162,8 +162,8 @@ describe("runAgentProgram", () => {
     );
   });
 
-  it("can be ended while it still joins", async () => {
-    // Takes connections and never says a word.
+  it("can be interrupted during the initial join", async () => {
+    // This server accepts connections but never responds.
     const silent = createServer((socket) => socket.on("error", () => {}));
     await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
     const { port } = silent.address() as AddressInfo;
@@ -178,7 +178,7 @@ describe("runAgentProgram", () => {
     silent.close();
   });
 
-  it("opens no door for a token file that is missing or empty", async () => {
+  it("fails to start if the token file is missing or empty", async () => {
     const empty = file("token", "\n");
     const withEmpty = file("a.json", JSON.stringify({ rpc_auth_file: empty }));
     const missing = join(folder, "missing");
@@ -192,7 +192,7 @@ describe("runAgentProgram", () => {
   });
 
   it.each(["-config-file", "-tags-file", "-keyring-file", "-rpc-auth-file"])(
-    "reads no file for %s that is far too large",
+    "rejects an oversized file for %s",
     async (flag) => {
       const path = file("large", "");
       truncateSync(path, 600 * 2 ** 20);
@@ -203,7 +203,7 @@ describe("runAgentProgram", () => {
     },
   );
 
-  it("names key and file of a value that only the start can judge", async () => {
+  it("reports where a value was set if it causes a startup error", async () => {
     const path = file("a.json", '{"protocol": 9}');
     const missing = join(folder, "no", "snap");
 
@@ -236,7 +236,7 @@ describe("runAgentProgram", () => {
     expect(world.stdout).not.toContain("maximum retry join attempts made");
   });
 
-  it("says what to do when it loses its name", async () => {
+  it("suggests a fix after losing a name conflict", async () => {
     const port = await freePort();
     const [first, old, renewed] = [new FakeWorld(), new FakeWorld(), new FakeWorld()];
     const join = `-join=127.0.0.1:${port}`;
@@ -253,7 +253,7 @@ describe("runAgentProgram", () => {
     expect(renewed.stdout).toContain("Stop that member, or choose a unique -node name");
   });
 
-  it("ends with 1 when its retries are used up", async () => {
+  it("exits with 1 when the join retries are exhausted", async () => {
     const world = await refused("-retry-join=127.0.0.1:1", "-retry-interval=1s", "-retry-max=1");
 
     expect(world.stdout).toContain("[ERR] agent: maximum retry join attempts made, exiting");

@@ -9,7 +9,7 @@ function config(change: Partial<CompleteAgentConfig>): CompleteAgentConfig {
 }
 
 describe("banner (agent specification §3)", () => {
-  it("is the recorded one", () => {
+  it("matches the recorded output", () => {
     expect(banner(config({}), network, "127.0.0.1:21073")).toBe(
       `==> Serf agent running!
                       Node name: 'foo'
@@ -23,7 +23,7 @@ describe("banner (agent specification §3)", () => {
     );
   });
 
-  it("puts every colon in one column, the 32nd", () => {
+  it("aligns every colon in column 32", () => {
     const lines = banner(config({ discover: "clus" }), network, "127.0.0.1:1")
       .trimEnd()
       .split("\n")
@@ -33,7 +33,7 @@ describe("banner (agent specification §3)", () => {
     expect(lines.at(-1)).toBe("                   mDNS cluster: clus");
   });
 
-  it("shows the advertised address out of line, IPv6 in brackets, and the RPC address as given", () => {
+  it("leaves the advertise address unaligned, brackets IPv6, and prints the RPC address as given", () => {
     const text = banner(
       config({ rpcAddress: ":21073", snapshotPath: "/x", keyringFile: "/k", profile: "wan" }),
       { bind: { address: "::1", port: 0 }, advertise: { address: "10.1.2.3", port: 7946 } },
@@ -49,7 +49,7 @@ describe("banner (agent specification §3)", () => {
     ]);
   });
 
-  it("says that there is no RPC server", () => {
+  it("shows that the RPC server is disabled", () => {
     expect(banner(config({ disableRpc: true }), network, undefined)).toContain(
       "                       RPC addr: off\n",
     );

@@ -7,7 +7,7 @@ import { BoundedOutput, OUTPUT_BYTES_LIMIT } from "../src/bounded-output.ts";
 const line = `${"x".repeat(1_023)}\n`;
 
 describe("BoundedOutput", () => {
-  it("writes the text of one turn together: at its end, or when it is flushed", async () => {
+  it("batches writes until the end of the event loop iteration or an explicit flush", async () => {
     const stream = new PassThrough({ objectMode: true });
     const output = new BoundedOutput(stream, () => {});
 
@@ -22,7 +22,7 @@ describe("BoundedOutput", () => {
     expect(await stream.end().toArray()).toEqual(["one\ntwo\n", "three\n", "four\n"]);
   });
 
-  it("drops lines while its reader hangs, and then says how many", async () => {
+  it("drops lines while the reader is stalled, and then reports the count", async () => {
     const stream = new PassThrough();
     const losses: number[] = [];
     const output = new BoundedOutput(stream, (count) => losses.push(count));
@@ -40,7 +40,7 @@ describe("BoundedOutput", () => {
     expect(losses).toEqual([10_000 - readBytes / line.length]);
   });
 
-  it("does not wait for ever for a reader that hangs", async () => {
+  it("times out when waiting for a stalled reader", async () => {
     const stream = new PassThrough();
     const output = new BoundedOutput(stream, () => {});
     output.write(line.repeat(1_000));

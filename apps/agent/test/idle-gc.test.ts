@@ -3,7 +3,7 @@ import { garbageCollector, IdleGc } from "../src/idle-gc.ts";
 
 const mebibyte = 1_048_576;
 
-/** Looks at one size after the other. @returns how often it was collected after each look. */
+/** Feeds heap sizes to an `IdleGc`, and returns the total number of collections after each. */
 function looks(...sizesMib: readonly number[]): number[] {
   let count = 0;
   const heap = new IdleGc(() => {
@@ -15,37 +15,38 @@ function looks(...sizesMib: readonly number[]): number[] {
   });
 }
 
-describe("SpareHeap", () => {
-  it("collects twice, once, after a heap has grown by much and lies still", () => {
+describe("IdleGc", () => {
+  it("runs exactly two collections after the heap has grown and stabilised", () => {
     expect(looks(12, 60, 60, 61, 22, 22, 22)).toEqual([0, 0, 1, 2, 2, 2, 2]);
   });
 
-  it("leaves a heap alone that grows, shrinks and grows", () => {
+  it("does not collect while the heap size fluctuates", () => {
     expect(looks(12, 60, 50, 64, 48, 70)).toEqual([0, 0, 0, 0, 0, 0]);
   });
 
-  it("leaves a heap alone that has grown by little", () => {
+  it("does not collect after minor growth", () => {
     expect(looks(12, 27, 27, 27)).toEqual([0, 0, 0, 0]);
   });
 
-  it("accepts that a heap is as large as what it holds", () => {
+  it("uses the heap size after a collection as the new baseline", () => {
     expect(looks(12, 60, 60, 60, 58, 58, 58, 75, 75, 75, 60)).toEqual([
       0, 0, 1, 2, 2, 2, 2, 2, 3, 4, 4,
     ]);
   });
 });
 
-/** Made in a function of its own, whose registers are gone once it has returned. */
+/** Allocates in a separate function, so that the test's stack frame cannot retain the object. */
 function heldByNobody(): WeakRef<object> {
   return new WeakRef({});
 }
 
 describe("garbageCollector", () => {
-  it("collects what nobody holds any more", async () => {
+  it("collects unreachable objects", async () => {
     const collect = garbageCollector();
     const dropped = heldByNobody();
 
-    // A weak reference holds what it was made for until the turn ends, a failed claim for longer.
+    // Retry, because a WeakRef retains its target until the current task ends. Assert on a boolean,
+    // because a failed assertion on the object would retain it even longer.
     await vi.waitFor(() => {
       collect?.();
       expect(dropped.deref() === undefined).toBe(true);

@@ -44,7 +44,7 @@ async function start(config: object, authKey = "", more: readonly string[] = [])
   return { world, client, address };
 }
 
-/** The level and message of each line. @throws for a line that is not JSON. */
+/** Returns the level and message of each output line. Throws if a line is not JSON. */
 function records(world: FakeWorld): string[] {
   return (world.stdout + world.stderr)
     .trimEnd()
@@ -54,7 +54,7 @@ function records(world: FakeWorld): string[] {
 }
 
 describe("a reload", () => {
-  it("applies what it can, and names the keys that need a restart until they are back", async () => {
+  it("applies reloadable settings, and reports restart-only changes until they are reverted", async () => {
     const { client, world } = await start({ tags: { v: "1" } });
 
     file("a.json", { tags: { v: "2" }, rpc_auth: "new", packet_size: 1_200 });
@@ -85,7 +85,7 @@ describe("a reload", () => {
     expect(await client.reload()).toMatchObject({ restartKeys: [] });
   });
 
-  it("applies nothing of a configuration with faults, and names them all", async () => {
+  it("rejects an invalid configuration entirely, and reports every error", async () => {
     const { client } = await start({ tags: { v: "1" } });
 
     file("a.json", { tags: { v: "2" }, bnid: "x", services: ["web:none"] });
@@ -106,17 +106,20 @@ describe("a reload", () => {
     [{ encrypt_key: "c2hvcnQ=" }, "key size"],
     [{ start_join: ["127.0.0.1:0"] }, "Invalid join address"],
     [{ protocol: 2, services: ["web:80"] }, "Services require tags"],
-  ])("applies nothing beside %j, which the next start would refuse", async (keys, text) => {
-    const { client } = await start({ tags: { v: "1" } });
+  ])(
+    "rejects a configuration containing %j, which would break the next startup",
+    async (keys, text) => {
+      const { client } = await start({ tags: { v: "1" } });
 
-    file("a.json", { tags: { v: "2" }, ...keys });
+      file("a.json", { tags: { v: "2" }, ...keys });
 
-    expect((await client.reload())?.faults).toEqual([
-      expect.stringContaining(text),
-      "Failed to reload configs",
-    ]);
-    expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
-  });
+      expect((await client.reload())?.faults).toEqual([
+        expect.stringContaining(text),
+        "Failed to reload configs",
+      ]);
+      expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
+    },
+  );
 
   it("that failed is reported by the doctor until a reload succeeds", async () => {
     const { client, world } = await start({});
@@ -133,7 +136,7 @@ describe("a reload", () => {
     expect(await kinds()).not.toContain("failed-reload");
   });
 
-  it("only warns of a fault that the running configuration has too", async () => {
+  it("only warns about an error that also affects the running configuration", async () => {
     const config = { rpc_auth_file: file("token", "old") };
     const { client } = await start(config, "old");
     rmSync(config.rpc_auth_file);
@@ -147,7 +150,7 @@ describe("a reload", () => {
     });
   });
 
-  it("warns of a seed that is no address, and applies the rest", async () => {
+  it("warns about an invalid seed address, and applies the other settings", async () => {
     const { client } = await start({});
 
     file("a.json", { tags: { v: "2" }, retry_join: ["127.0.0.1:1,127.0.0.1:2"] });
@@ -159,7 +162,7 @@ describe("a reload", () => {
     expect(await client.members()).toMatchObject([{ tags: { v: "2" } }]);
   });
 
-  it("tells its caller of the tags that it discards, and prints that once", async () => {
+  it("reports discarded tags to the caller, and logs them once", async () => {
     const { client, world } = await start({});
     await client.updateTags({ set: { canary: "yes" } });
 
@@ -170,7 +173,7 @@ describe("a reload", () => {
     expect(world.stdout.split(text)).toHaveLength(2);
   });
 
-  it("names a token that has changed inside its file", async () => {
+  it("reports that a changed token file requires a restart", async () => {
     const { client } = await start({ rpc_auth_file: file("token", "old\n") }, "old");
 
     file("token", "old\r\n");
@@ -179,7 +182,7 @@ describe("a reload", () => {
     expect(await client.reload()).toMatchObject({ restartKeys: ["rpc_auth_file"] });
   });
 
-  it("names a keyring file that somebody else has changed", async () => {
+  it("reports that an externally modified keyring file requires a restart", async () => {
     const [a = "", b = "", c = ""] = [1, 2, 3].map((byte) =>
       Buffer.alloc(32, byte).toString("base64"),
     );
@@ -199,7 +202,7 @@ describe("a reload", () => {
     }
   });
 
-  it("fails for a typing error in the file of a check, with which a start goes on", async () => {
+  it("fails on a syntax error in a check definition, although startup tolerates the error", async () => {
     const flag = `-config-dir=${join(folder, "consul.d")}`;
     mkdirSync(join(folder, "consul.d"));
     const writeCheck = (end: string): string =>
@@ -229,7 +232,7 @@ describe("a reload", () => {
 });
 
 describe("log_format json", () => {
-  it("covers the start, signals, the metrics and a failed reload", async () => {
+  it("applies to startup, signal, metrics and reload output", async () => {
     const { world } = await start({ log_format: "json", role: "web" });
 
     file("a.json", "{");
@@ -264,7 +267,7 @@ describe("log_format json", () => {
       "ERR Error reading the encryption key",
     ],
     ["a failed join", () => ["-log-format=json", "-join=127.0.0.1:1"], "ERR 1 error occurred"],
-  ])("covers a start that ends with %s", async (_, more, expected) => {
+  ])("applies to a startup failure caused by %s", async (_, more, expected) => {
     const world = new FakeWorld();
 
     expect(await runAgentProgram([...words, ...more()], world)).toBe(1);
@@ -273,7 +276,7 @@ describe("log_format json", () => {
 });
 
 describe("validateConfig", () => {
-  it("names every fault at once, each once and with its key", async () => {
+  it("reports every error exactly once, with the responsible setting", async () => {
     mkdirSync(join(folder, "folder"));
     const faulty = {
       profile: "lann",
@@ -308,7 +311,7 @@ describe("validateConfig", () => {
     ).toEqual(Object.keys(faulty).sort());
   });
 
-  it("warns of each address to listen on that this machine does not have", async () => {
+  it("warns about each listen address that does not belong to this machine", async () => {
     const foreign = {
       bind: "192.0.2.1",
       rpc_addr: "[2001:db8::1]:7373",
@@ -335,13 +338,16 @@ describe("validateConfig", () => {
     expect(await validateConfig(["-bind=192.0.2.1:99999"])).toMatchObject({ notices: [] });
   });
 
-  it.each(["0.0.0.0", "[::]:7946", ":7947"])("refuses to advertise %s", async (address) => {
-    expect((await validateConfig([`-advertise=${address}`])).faults).toEqual([
-      `Invalid advertise address "${address}": specify the address at which other members can reach this machine (flag -advertise)`,
-    ]);
-  });
+  it.each(["0.0.0.0", "[::]:7946", ":7947"])(
+    "rejects the advertise address %s",
+    async (address) => {
+      expect((await validateConfig([`-advertise=${address}`])).faults).toEqual([
+        `Invalid advertise address "${address}": specify the address at which other members can reach this machine (flag -advertise)`,
+      ]);
+    },
+  );
 
-  it("names each entry that can never be joined, though an agent starts with it", async () => {
+  it("reports invalid join addresses, even if they do not prevent startup", async () => {
     const bad = [
       "[fd00:1::182",
       "fd00:1::182]:7946",
@@ -373,7 +379,7 @@ describe("validateConfig", () => {
     [{ http_addr: "127.0.0.2:7373" }, undefined],
     [{ http_addr: "[::1]:8653", dns_addr: "0.0.0.0" }, undefined],
     [{ http_addr: "127.0.0.1:0", rpc_addr: "127.0.0.1:0" }, undefined],
-  ])("finds two listeners on one port: %j", async (config, fault) => {
+  ])("checks for port conflicts in %j", async (config, fault) => {
     const { faults } = await validateConfig([`-config-file=${file("a.json", config)}`]);
 
     expect(faults.map((each) => /^(.*?): .* \(key /.exec(each)?.[1] ?? each)).toEqual(
@@ -381,7 +387,7 @@ describe("validateConfig", () => {
     );
   });
 
-  it("warns of a handler whose script is a path that does not exist", async () => {
+  it("warns about a missing event handler script", async () => {
     const there = file("there.sh", "");
     const quiet = [there, `user=${there} a=/no`, "echo /no", "$HOME/no.sh", "user=A=/no true"];
     const missing = [`${folder}/no.sh`, `user:deploy=${folder}/no.sh --fast`];
@@ -397,7 +403,7 @@ describe("validateConfig", () => {
     });
   });
 
-  it("names the file of each faulty service, as the start does", async () => {
+  it("reports the file of each invalid service, as startup does", async () => {
     const check = { tcp: ":81", interval: 10 };
     const broken = file("10-broken.json", { services: [{ name: "billing", port: 81, check }] });
     const ofConsul = file("20-consul.json", { service: { name: "mail", port: "25" } });
@@ -413,7 +419,7 @@ describe("validateConfig", () => {
     expect(filesIn(world.stdout)).toEqual([broken, ofConsul]);
   });
 
-  it("warns of a check whose script does not exist, and names its file", async () => {
+  it("warns about a missing check script, and reports the file that defines the check", async () => {
     const job = (name: string, script: string): string =>
       file(`${name}.json`, { services: [{ name, port: 80, check: { script } }] });
     const missing = job("a", `${folder}/none.sh --fast`);
@@ -427,7 +433,7 @@ describe("validateConfig", () => {
     });
   });
 
-  it.each(["", "{"])("warns of a file of drains with %j", async (text) => {
+  it.each(["", "{"])("warns about a corrupt drain file containing %j", async (text) => {
     file("state.drain", text);
     const flags = [`-snapshot=${folder}/state`, "-service=web:80"];
 
@@ -443,7 +449,7 @@ describe("validateConfig", () => {
     }
   });
 
-  it("warns of a saved drain whose reason no longer fits", async () => {
+  it("warns if the reason of a saved drain no longer fits in the tags", async () => {
     const [drain, long] = [{ "serf.drain": "r".repeat(200) }, "x".repeat(330)];
     file("state.drain", drain);
     const ofSnapshot = [`-snapshot=${folder}/state`, `-tag=long=${long}`];
@@ -456,7 +462,7 @@ describe("validateConfig", () => {
     }
   });
 
-  it("warns of a key that stands twice in one object", async () => {
+  it("warns about duplicate JSON keys", async () => {
     const path = file(
       "a.json",
       '{"retry_join": ["a"], "tags": {"profile": "1", "v": "1", "\\u0076": "2"}, "profile": "lan", "retry_join": ["b"]}',
@@ -470,7 +476,7 @@ describe("validateConfig", () => {
     });
   });
 
-  it("names a fault of the certificate, and no missing token because of it", async () => {
+  it("reports a certificate error without a spurious error about a missing token", async () => {
     const [good, old] = [writeCertificate(folder, "good"), writeCertificate(folder, "old", -1)];
     const faultsOf = async (cert: string, key: string, token: string): Promise<unknown> => {
       const files = [`-http-cert-file=${cert}`, `-http-key-file=${key}`];
@@ -489,7 +495,7 @@ describe("validateConfig", () => {
     ]);
   });
 
-  it("reads the files of tags and keys", async () => {
+  it("validates the tags file and the keyring file", async () => {
     const { faults } = await validateConfig([
       `-tags-file=${file("tags", "[")}`,
       `-keyring-file=${file("keys", [])}`,
@@ -501,7 +507,7 @@ describe("validateConfig", () => {
     ]);
   });
 
-  it("passes beside the running agent, and writes and runs nothing", async () => {
+  it("succeeds while the agent is running, without writing files or running scripts", async () => {
     const { address: rpcAddress } = await start({});
     const script = `touch ${folder}/ran`;
     const config = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SignalLoop, QUEUE_LIMIT } from "../src/signal-loop.ts";
 
-/** Signals as a test sends them. */
+/** Creates a listening `SignalLoop` and a function that sends fake signals to it. */
 function start() {
   let handler: (signal: NodeJS.Signals) => void = () => {};
   let isListening = true;
@@ -18,7 +18,7 @@ function start() {
 }
 
 describe("SignalLoop (agent specification §7)", () => {
-  it("gives causes in the order they came, before and after somebody waits", async () => {
+  it("delivers events in order, whether or not a consumer is already waiting", async () => {
     const { loop, send } = start();
     send("SIGHUP");
     loop.noteEnd("retry-exhausted");
@@ -33,7 +33,7 @@ describe("SignalLoop (agent specification §7)", () => {
   });
 
   it.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)(
-    "takes %s during a leave as: at once, and not as a cause of its own",
+    "treats %s during a leave as a forced stop, and does not queue it",
     async (signal) => {
       const { loop, send } = start();
       const second = loop.secondSignal();
@@ -46,7 +46,7 @@ describe("SignalLoop (agent specification §7)", () => {
     },
   );
 
-  it("counts a second signal that came before the first was looked at", async () => {
+  it("detects a second signal that arrived before the first signal was handled", async () => {
     const { loop, send } = start();
     send("SIGINT");
     send("SIGINT");
@@ -66,7 +66,7 @@ describe("SignalLoop (agent specification §7)", () => {
     expect(await loop.next()).toEqual({ kind: "signal", signal: "SIGUSR1" });
   });
 
-  it("keeps no more causes than its limit", async () => {
+  it("drops events beyond the queue limit", async () => {
     const { loop, send } = start();
     for (let count = 0; count < QUEUE_LIMIT + 10; count += 1) send("SIGHUP");
     for (let count = 0; count < QUEUE_LIMIT; count += 1) await loop.next();
@@ -77,7 +77,7 @@ describe("SignalLoop (agent specification §7)", () => {
     expect(await next).toEqual({ kind: "signal", signal: "SIGTERM" });
   });
 
-  it("waits for work unless a signal comes, and counts signals as causes again afterwards", async () => {
+  it("lets a signal interrupt a startup step, and queues later signals as usual", async () => {
     const { loop, send } = start();
 
     const done = await loop.untilSignal(Promise.resolve("done"));
@@ -89,7 +89,7 @@ describe("SignalLoop (agent specification §7)", () => {
     expect(await loop.next()).toEqual({ kind: "signal", signal: "SIGTERM" });
   });
 
-  it("lets a signal to reload wait for the work, whenever it comes", async () => {
+  it("defers a SIGHUP that arrives before or during a startup step", async () => {
     const { loop, send } = start();
     send("SIGHUP");
 

@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { SystemdNotifier } from "../src/systemd-notify.ts";
 
-describe("ServiceNotifier", () => {
+describe("SystemdNotifier", () => {
   let folder: string;
   const said = (): string[] => readFileSync(join(folder, "said"), "utf8").trim().split("\n");
   beforeEach(() => {
@@ -15,7 +15,7 @@ describe("ServiceNotifier", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** A `systemd-notify` that writes down what it is given. */
+  /** Puts a fake `systemd-notify` on the PATH, with `body` as its shell script. */
   function standIn(body: string): void {
     const file = join(folder, "systemd-notify");
     writeFileSync(file, `#!/bin/sh\n${body}\n`);
@@ -23,7 +23,7 @@ describe("ServiceNotifier", () => {
     vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
   }
 
-  it("says everything in order, to the socket it was given, and keeps that from others", async () => {
+  it("sends notifications in order to NOTIFY_SOCKET, and unsets the variable", async () => {
     standIn(`echo "$NOTIFY_SOCKET $*" >>"${folder}/said"`);
     const environment: NodeJS.ProcessEnv = { NOTIFY_SOCKET: "/run/notify" };
     const onFault = vi.fn<(text: string) => void>();
@@ -44,7 +44,7 @@ describe("ServiceNotifier", () => {
     expect(onFault).not.toHaveBeenCalled();
   });
 
-  it("reports what went wrong, and goes on", async () => {
+  it("reports a failed notification, and still sends later notifications", async () => {
     standIn(`[ "$1" = READY=1 ] && exit 3; echo "$1" >>"${folder}/said"`);
     const onFault = vi.fn<(text: string) => void>();
     const notifier = new SystemdNotifier({ NOTIFY_SOCKET: "/run/notify" }, onFault);
@@ -58,7 +58,7 @@ describe("ServiceNotifier", () => {
     expect(said()).toEqual(["STOPPING=1"]);
   });
 
-  it("does nothing when no manager asked", async () => {
+  it("does nothing if NOTIFY_SOCKET is unset", async () => {
     const onFault = vi.fn<(text: string) => void>();
 
     await new SystemdNotifier({}, onFault).notify("ready");

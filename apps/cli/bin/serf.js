@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 "use strict";
-// Loading takes some time, in which a signal to reload must not end an agent.
+// Ignore SIGHUP while the code loads, so that an early reload request does not kill the agent.
 if (process.argv[2] === "agent") process.on("SIGHUP", () => {});
 const { existsSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
@@ -19,7 +19,8 @@ else startFromSources();
 function start(folder) {
   const { loadBundle } = require(join(folder, "load-bundle.cjs"));
   const words = process.argv.slice(2);
-  // The start of an agent does not need the code of the commands. Only they print help and version.
+  // `serf agent` loads only the agent bundle. Printing the help or the version needs the CLI
+  // bundle.
   if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test(word))) {
     loadBundle("agent.cjs").main(words.slice(1));
   } else {
@@ -27,7 +28,7 @@ function start(folder) {
   }
 }
 
-/** Without bundles, for example after an installation from the git URL. */
+/** Builds the missing bundles before starting, for example after installation from a git URL. */
 function startFromSources() {
   const { bundleFolder } = require("../../../tools/run/first-use.cjs");
   bundleFolder(built).then(start, (error) => {

@@ -1,6 +1,6 @@
 /**
- * `serf agent` as a separate bundle. The `serf` program loads only this to run an agent. The
- * commands load it if they have to run one.
+ * The entry point of the agent bundle. `serf agent` loads this bundle instead of the CLI bundle,
+ * and the CLI bundle loads it on demand when a command needs the agent's code.
  */
 import { exactWords } from "@x/agent/flags/internal";
 import { processWorld, runAgentProgram } from "@x/agent-app";

@@ -1,19 +1,20 @@
 /** The command `serf agent`. */
 import type { Command } from "@x/cli";
-// Not from the index, which would make the bundle of the agent prepare for all other commands.
+// Avoid the package index here, because it would pull the other commands into the agent bundle.
 import { usage } from "@x/cli/usage/internal";
 import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
 import type { processWorld, runAgentProgram } from "@x/agent-app";
 
-/** The agent program, as exported by its package. */
+/** The exports of `@x/agent-app` that the command needs. */
 export interface AgentApp {
   readonly processWorld: typeof processWorld;
   readonly runAgentProgram: typeof runAgentProgram;
 }
 
 /**
- * @param load - loads the agent program. Only called to run it, so that other commands start
- * faster.
+ * Creates the `serf agent` command.
+ *
+ * @param load - loads the agent program. Loading is lazy, so that other commands start faster.
  */
 export function agentCommand(load: () => AgentApp | Promise<AgentApp>): Command {
   const command: Command = {

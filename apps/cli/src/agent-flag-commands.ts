@@ -1,11 +1,11 @@
 /**
- * The commands that take the agent's flags. They are a bundle of their own, so that other commands
- * do not build the table of all settings.
+ * The commands that accept the agent's flags. They are bundled separately, so that other commands
+ * avoid the cost of building the settings table.
  */
 import type { Command } from "@x/cli";
 import { agentCommand } from "./agent-command.ts";
 
 export { validateCommand } from "./validate-command.ts";
 
-/** `serf agent`, which loads the agent program only to run it. */
+/** The `serf agent` command, with the agent program loaded on demand. */
 export const lazyAgentCommand: Command = agentCommand(() => import("@x/agent-app"));

@@ -1,4 +1,4 @@
-/** The `serf` program: the commands of `@x/cli` and `agent`. */
+/** The entry point of `serf`, which adds `agent` and `validate` to the commands of `@x/cli`. */
 import { exactWords } from "@x/agent/flags/internal";
 import { type CommandEntry, runCli } from "@x/cli";
 import { processTerminal } from "./process-terminal.ts";

@@ -1,19 +1,17 @@
-/** Connects the commands to this process. */
+/** Implements `Terminal` with the streams and signals of the current process. */
 import { fstatSync, readFileSync, statSync } from "node:fs";
 import { hideSecrets } from "@x/agent/flags/internal";
 import { journalPriorities, readInputFile } from "@x/agent/formats/internal";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
 
-/** The process, with a way to end it. */
+/** A `Terminal` that can also exit the process. */
 export interface ProcessTerminal extends Terminal {
-  /** Ends the process after all output was written. */
+  /** Flushes all output and exits the process. */
   end(exitCode: number): void;
 }
 
-/**
- * If the program that reads the output ends, this one ends too, without an error message.
- */
+/** Creates a `Terminal` for the current process. A broken pipe exits the process silently. */
 export function processTerminal(): ProcessTerminal {
   let interrupt: AbortSignal | undefined;
   let quit: AbortSignal | undefined;
@@ -22,10 +20,10 @@ export function processTerminal(): ProcessTerminal {
   const write = (stream: NodeJS.WriteStream, text: string): void => {
     if (!opened.has(stream)) {
       opened.add(stream);
-      // The reader has ended, as in `serf members | head`.
+      // Exit silently on a broken pipe, as in `serf members | head`.
       stream.on("error", () => process.exit(1));
     }
-    // Written as bytes, since names and answers may contain bytes that are not valid UTF-8.
+    // Write raw bytes, because member names and query responses may not be valid UTF-8.
     stream.write(encodeText(text));
   };
   return {
@@ -43,14 +41,14 @@ export function processTerminal(): ProcessTerminal {
       const { rdev } = fstatSync(2);
       return rdev !== 0 && rdev === statSync(process.getBuiltinModule("node:os").devNull).rdev;
     },
-    // Read each time, since the size of the window may change.
+    // The dimensions are getters, because the window can be resized.
     get columns(): number {
       return process.stdout.columns ?? 80;
     },
     get rows(): number {
       return process.stdout.rows ?? 24;
     },
-    // Ctrl-C is only handled differently if a command uses this.
+    // Install the handler lazily, so that Ctrl-C still kills commands that do not use `interrupt`.
     get interrupt(): AbortSignal {
       interrupt ??= abortOn("SIGINT");
       return interrupt;
@@ -70,7 +68,7 @@ export function processTerminal(): ProcessTerminal {
     hideWords: hideSecrets,
     end(exitCode) {
       process.exitCode = exitCode;
-      // The output may still be on its way to a pipe.
+      // Writes to a pipe can be asynchronous, so flush each stream before exiting.
       const streams = [...opened];
       const endNext = (): void => {
         const stream = streams.pop();
@@ -88,12 +86,15 @@ function abortOn(...signals: readonly NodeJS.Signals[]): AbortSignal {
   return controller.signal;
 }
 
-/** Without waiting for Enter. Node gives the terminal its usual mode back at the end. */
+/**
+ * Returns a signal that aborts when the user presses q or Ctrl-C. Raw mode delivers the key without
+ * waiting for Enter, and Node restores the terminal mode on exit.
+ */
 function abortOnQuitKey(stdin: NodeJS.ReadStream): AbortSignal {
   const controller = new AbortController();
   if (!stdin.isTTY) return controller.signal;
   stdin.setRawMode(true);
-  // In this mode Ctrl-C arrives as a character.
+  // In raw mode, Ctrl-C arrives as a character instead of raising SIGINT.
   stdin.on("data", (keys: Buffer) => {
     if (["q", "Q", "\u0003"].some((key) => keys.includes(key))) controller.abort();
   });

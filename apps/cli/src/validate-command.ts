@@ -1,10 +1,10 @@
-/** The command `serf validate`. The reference does not have it. */
+/** Validates a configuration without starting an agent. HashiCorp Serf has no such command. */
 import type { LogLevel } from "@x/agent";
 import type { Command } from "@x/cli";
 import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
 import { harmless } from "@x/agent/formats/internal";
 
-/** It loads the agent program, so that both judge a configuration alike. */
+/** `serf validate`. Uses the agent's validation code, so that it applies the same rules. */
 export const validateCommand: Command = {
   name: "validate",
   usageWords: "[options]",
@@ -21,7 +21,8 @@ export const validateCommand: Command = {
       terminal.writeOut(terminal.withPriority?.("stdout", level, line) ?? line);
     };
     if (positional.length > 0) {
-      // The agent ignores the argument and all later flags. It is not shown, because it may be a key.
+      // The agent would ignore this positional argument and all flags after it. Print only the
+      // argument's position, because its value may be an encryption key.
       const position = words.length - positional.length + 1;
       say(
         "ERR",

@@ -8,7 +8,7 @@ import { condaProgram } from "../../../tools/interop/src/conda-programs.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
 const { words } = ourProgram();
-// The program as one file has no script, and no such cache.
+// The standalone binary, which runs without a script argument, has no compile cache.
 const hasCache = words.length > 0;
 const NODES = [process.execPath, condaProgram("node") ?? []].flat();
 const DAY_S = 86_400;
@@ -27,7 +27,7 @@ function filesIn(home: string): string[] {
     .filter((path) => fs.statSync(path).isFile());
 }
 
-/** Runs a command, which must work in any case. @returns the files that are then in `home`. */
+/** Runs `serf version`, asserts that it succeeds, and returns the files in `home`. */
 function filesAfterCommand(home: string, more: NodeJS.ProcessEnv = {}): string[] {
   const options = { env: { HOME: home, ...more }, encoding: "utf8", timeout: 60_000 } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, [...words, "version"], options);
@@ -36,7 +36,7 @@ function filesAfterCommand(home: string, more: NodeJS.ProcessEnv = {}): string[]
   return filesIn(home);
 }
 
-/** Starts an agent, and ends it with this signal as soon as it has started and `isReady` holds. */
+/** Starts an agent, waits until it is running and `isReady` is true, and then sends `signal`. */
 async function runAgent(
   { home, node }: { readonly home: string; readonly node: string },
   signal: NodeJS.Signals,
@@ -54,8 +54,8 @@ async function runAgent(
   await once(agent, "exit");
 }
 
-describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled code", () => {
-  it("is in a folder that only its owner can enter", () => {
+describe.runIf(hasCache && process.platform !== "win32")("the compile cache", () => {
+  it("is in a directory that only its owner can access", () => {
     const home = emptyHome();
     const [file = ""] = filesAfterCommand(home);
 
@@ -73,8 +73,8 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(filesAfterCommand(emptyHome(), { NODE_OPTIONS: `--require "${preload}"` })).toEqual([]);
   });
 
-  // A file that is not written again was accepted by V8.
-  it.each(NODES)("serves the next start of an agent that was killed: %s", async (node) => {
+  // An unchanged inode shows that V8 accepted the cache, because a rejected cache is rewritten.
+  it.each(NODES)("is reused after the agent was killed: %s", async (node) => {
     const home = emptyHome();
     const saved = (): string[] => filesIn(home).filter((path) => path.endsWith(".code"));
     await runAgent({ home, node }, "SIGKILL", () => saved().length > 0);
@@ -87,9 +87,9 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
 
   it.each([
     ["empty", () => Buffer.alloc(0)],
-    ["cut short", (bytes: Buffer) => bytes.subarray(0, 100)],
-    ["changed in its code", (bytes: Buffer) => Buffer.from(bytes).fill(255, 5_000, 9_000)],
-  ])("is written again if it is %s", (_, damage) => {
+    ["truncated", (bytes: Buffer) => bytes.subarray(0, 100)],
+    ["corrupt", (bytes: Buffer) => Buffer.from(bytes).fill(255, 5_000, 9_000)],
+  ])("is rewritten if it is %s", (_, damage) => {
     const home = emptyHome();
     const [file = ""] = filesAfterCommand(home);
     const damaged = damage(fs.readFileSync(file));
@@ -99,7 +99,7 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(fs.readFileSync(file).equals(damaged)).toBe(false);
   });
 
-  it("does not run the code of another build of the same length", () => {
+  it("is invalidated when the bundle changes but keeps its length", () => {
     const [home, program] = [emptyHome(), emptyHome()];
     const built = join(words[0] ?? "", "..", "..");
     for (const part of ["bin", "dist/bundle"]) {
@@ -119,7 +119,7 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(version()).toContain("Other Protocol");
   });
 
-  it("replaces a folder in the place of its file", () => {
+  it("replaces a directory at the path of the cache file", () => {
     const home = emptyHome();
     const [file = ""] = filesAfterCommand(home);
     fs.rmSync(file);
@@ -128,7 +128,7 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(filesAfterCommand(home)).toEqual([file]);
   });
 
-  it("removes old files, those of Node's own cache, and the oldest of many", () => {
+  it("evicts expired files, Node's built-in cache, and the oldest files above the limit", () => {
     const home = emptyHome();
     const folder = join(home, ".cache", "serf-ts", "compiled");
     fs.mkdirSync(join(folder, "v22.20.0-x64"), { recursive: true, mode: 0o700 });
@@ -164,14 +164,14 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(filesAfterCommand(emptyHome(), { NODE_DISABLE_COMPILE_CACHE: "1" })).toEqual([]);
   });
 
-  it("is not needed by a user whose home does not exist", () => {
+  it("is skipped if the user's cache directory does not exist", () => {
     const home = emptyHome();
 
     expect(filesAfterCommand(home, { XDG_CACHE_HOME: join(home, "no", "folder") })).toEqual([]);
   });
 
   it.each([".cache", ".cache/serf-ts", ".cache/serf-ts/compiled"])(
-    "is not used if others can write to %s",
+    "is not used if other users can write to %s",
     (name) => {
       const home = emptyHome();
       fs.mkdirSync(join(home, name), { recursive: true });
@@ -181,7 +181,7 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     },
   );
 
-  it("is not used if its folder is a link", () => {
+  it("is not used if its directory is a symbolic link", () => {
     const home = emptyHome();
     for (const name of [".cache", "elsewhere"]) fs.mkdirSync(join(home, name));
     fs.symlinkSync(join(home, "elsewhere"), join(home, ".cache", "serf-ts"));
@@ -189,7 +189,7 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(filesAfterCommand(home)).toEqual([]);
   });
 
-  it("leaves nothing in the home of another user, or in a read-only one", () => {
+  it("is not written to a home directory that is read-only or owned by another user", () => {
     const home = emptyHome();
     if (process.getuid?.() === 0) fs.chownSync(home, NOBODY, NOBODY);
     else fs.chmodSync(home, 0o555);

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { AgentProcess } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
-it("the program brings its dashboard along, also as one file", async () => {
+it("the built program includes the dashboard, even as a standalone binary", async () => {
   const httpPort = await freePort();
   const agent = await AgentProcess.launch(ourProgram(), {
     node: "one",

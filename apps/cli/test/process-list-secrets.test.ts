@@ -33,7 +33,7 @@ describe("process lists do not show", () => {
     ["a key that is installed", ["keys", "-install", secret]],
     ["a key that is removed", ["keys", `-remove=${secret}`]],
   ])("%s", async (_, words) => {
-    // An agent that never answers, so that the command stays.
+    // This fake agent never responds, which keeps the command running.
     const agent = createServer().listen(0, "127.0.0.1");
     await once(agent, "listening");
     const { port } = agent.address() as AddressInfo;
@@ -47,7 +47,7 @@ describe("process lists do not show", () => {
     }
   });
 
-  it("the key of an agent", async () => {
+  it("the agent's encryption key", async () => {
     const agent = start([
       "agent",
       `-encrypt=${secret}`,

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** The files of which the bundler takes some code for these, without what is loaded on demand. */
+/** Lists the source files that are bundled with the entry points, excluding dynamic imports. */
 async function loadedWith(...entryPoints: string[]): Promise<string[]> {
   const { metafile } = await build({
     absWorkingDir: root,
@@ -36,7 +36,7 @@ describe("serf members", async () => {
   const loaded = await loadedWith("apps/cli/src/main.ts", "packages/cli/src/commands/members.ts");
   const matching = (pattern: RegExp): string[] => loaded.filter((path) => pattern.test(path));
 
-  it("loads nothing of the protocol, of the agent itself, or of the registry", () => {
+  it("does not load the gossip protocol, the agent runtime or third-party packages", () => {
     expect(matching(/^packages\/(serf|vivaldi|gossip-broadcast)|node_modules/)).toEqual([]);
     expect(
       matching(
@@ -49,13 +49,13 @@ describe("serf members", async () => {
     expect(matching(/load-config|agent-flags|rpc\/server/)).toEqual([]);
   });
 
-  it("loads its own command and no other", () => {
+  it("does not load other commands", () => {
     expect(matching(/^packages\/cli\/src\/commands\//)).toEqual([
       "packages/cli/src/commands/members.ts",
     ]);
   });
 
-  it("takes nothing but MessagePack and text from the protocol's bytes", () => {
+  it("loads the MessagePack reader but not the gossip packet codecs", () => {
     const taken = matching(/\/swim\//).map((path) => basename(path, ".ts"));
 
     expect(taken).toContain("msgpack-reader");

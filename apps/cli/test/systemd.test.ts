@@ -26,7 +26,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Runs `serf` with both output streams in a file that stands in for the journal. */
+/** Runs `serf` with both output streams redirected to a file that simulates the journal. */
 function start(words: readonly string[], { isRedirected = false } = {}) {
   const path = join(folder, `${stops.length}.log`);
   const descriptor = openSync(path, "a");

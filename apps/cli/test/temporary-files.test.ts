@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
-/** What lies in the system's temporary folder, other accounts may have put there. */
+/** The system's temporary directory cannot be trusted, because other users can write to it. */
 it.each([
   ["a command", ["members", "-rpc-addr=127.0.0.1:1"]],
   ["an agent", ["agent", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-join=127.0.0.1:1"]],
-])("%s keeps no code or anything else in the temporary folder", (_, given) => {
+])("%s leaves no files in the temporary directory", (_, given) => {
   const folder = mkdtempSync(join(tmpdir(), "serf-temporary-"));
   try {
     const { executable, words } = ourProgram();

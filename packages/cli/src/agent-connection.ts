@@ -1,5 +1,5 @@
 /**
- * Connects commands to their agent, and prints errors.
+ * RPC connection setup and error reporting, shared by all commands that talk to an agent.
  *
  * Source: CLI specification §3.
  */
@@ -43,13 +43,13 @@ export const connectionFlags: readonly FlagSpec[] = [
 ];
 
 /**
- * Prints an error: to standard output, as scripts written for the reference expect, or to standard
- * error with `SERF_ERRORS=stderr`.
+ * Prints an error message. Errors go to standard output for compatibility with HashiCorp Serf,
+ * unless `SERF_ERRORS=stderr` is set.
  *
- * @returns the exit code for a failure.
+ * @returns the failure exit code.
  */
 export function fail(terminal: Terminal, text: string): number {
-  // An agent's error may quote other members.
+  // The message is sanitised, because it may contain untrusted strings from other members.
   if (terminal.environment["SERF_ERRORS"] === "stderr") {
     const isInteractive = terminal.isErrInteractive === true;
     writeLog(terminal, "ERR", sanitiseText({ isInteractive }, text));
@@ -58,9 +58,10 @@ export function fail(terminal: Terminal, text: string): number {
 }
 
 /**
- * Like `fail`, for a request that the agent may have rejected because it had no token.
+ * Like `fail`, but adds a hint if the agent rejected the request for lack of a token.
  *
- * Deviation: HashiCorp Serf prints no hint, so its commands print ours only to a terminal.
+ * Deviation: HashiCorp Serf prints no hint. To keep scripts working, commands that also exist in
+ * HashiCorp Serf print the hint only if standard error is a terminal.
  */
 export function failRequest({ command, terminal }: Invocation, text: string): number {
   fail(terminal, text);
@@ -69,16 +70,16 @@ export function failRequest({ command, terminal }: Invocation, text: string): nu
   return exitFailure;
 }
 
-/** The text of any thrown value. */
+/** Returns the error message for any thrown value. */
 export function errorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
 /**
- * Connects, runs the body, and closes the connection.
+ * Connects to the agent, runs `body`, and closes the connection.
  *
- * @param failure - the beginning of the text if the body throws, such as `Error leaving`.
- * @returns the result of the body, or 1 if it has thrown or there is no connection.
+ * @param failure - the prefix of the error message if `body` throws, such as `Error leaving`.
+ * @returns the exit code from `body`, or 1 if `body` throws or the connection fails.
  */
 export async function withAgent(
   invocation: Invocation,
@@ -103,22 +104,22 @@ export async function withAgent(
 }
 
 /**
- * The agent's address and token, from the flags or the environment. An agent gives its own to
- * its checks and handlers, in `SERF_SELF_RPC_ADDR` and `SERF_SELF_RPC_AUTH`.
+ * Reads the RPC address and token from the flags or the environment. Health check and event handler
+ * scripts inherit both from their agent, as `SERF_SELF_RPC_ADDR` and `SERF_SELF_RPC_AUTH`.
  *
- * @throws if the token's file is empty or cannot be read.
+ * @throws if the token file is empty or unreadable.
  */
 export async function agentAddress(
   invocation: Invocation,
 ): Promise<{ readonly address: string; readonly authKey: string }> {
   const { flags, terminal } = invocation;
-  // Done first, so that the token is visible in process lists only for a short time.
+  // Hide the token first, to minimise the time for which process lists show it.
   if (flags.values.has("rpc-auth")) terminal.hideWords();
   const address = rpcAddress(invocation);
   return { address, authKey: await rpcToken(invocation, address) };
 }
 
-/** The address from the flag, else from the environment. */
+/** Returns the RPC address from `-rpc-addr`, the environment or the default, in that order. */
 export function rpcAddress({ flags, terminal }: Invocation): string {
   const given = flags.values.get("rpc-addr");
   if (typeof given === "string") return given;
@@ -126,7 +127,7 @@ export function rpcAddress({ flags, terminal }: Invocation): string {
   return SERF_RPC_ADDR || SERF_SELF_RPC_ADDR || DEFAULT_RPC_ADDRESS;
 }
 
-/** @returns a line that says what to do, or nothing. */
+/** Returns a hint to append to a connection error, or an empty string if there is no hint. */
 function connectionAdvice(error: unknown, address: string): string {
   if (!(error instanceof RpcError)) return "";
   if (error.code === "protocol" || error.code === "client-closed") {
@@ -148,12 +149,12 @@ function connectionAdvice(error: unknown, address: string): string {
       "or as a member of the agent's group if the RPC address ends in ,mode=0660."
     );
   }
-  // A socket file does not exist before its agent has started.
+  // ENOENT also means that no agent is running, because the agent creates its Unix socket file.
   if (error.code !== "dial-failed" || (code !== "ECONNREFUSED" && code !== "ENOENT")) return "";
   return "\nNo agent is running there. Start one with `serf agent`, or specify another address with -rpc-addr or SERF_RPC_ADDR.";
 }
 
-/** The token from the flag, else from the file, else from the environment. */
+/** Returns the token from `-rpc-auth`, `-rpc-auth-file` or the environment, in that order. */
 async function rpcToken({ flags, terminal }: Invocation, address: string): Promise<string> {
   const given = textFlag(flags, "rpc-auth");
   if (given !== "") return given;

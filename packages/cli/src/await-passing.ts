@@ -1,4 +1,4 @@
-/** What the checks say of instances that were just registered. */
+/** Polls the health of newly registered instances for `serf register`. */
 import { setTimeout as delay } from "node:timers/promises";
 import { harmless } from "@x/agent/formats/internal";
 import type { OwnInstance, ServiceCalls } from "@x/agent/services";
@@ -6,16 +6,20 @@ import { covers, quoteIfNeeded } from "@x/agent/services/internal";
 
 const POLL_MS = 200;
 
-/** One instance, as its own agent sees it. */
+/** The health of an instance, as reported by the agent that hosts it. */
 export interface InstanceState {
   readonly id: string;
   readonly state: OwnInstance["state"] | "no longer registered";
   readonly isDrained: boolean;
-  /** Of the checks that do not pass. */
+  /** The output of each health check that is not passing. */
   readonly outputs: readonly string[];
 }
 
-/** @returns the states when all instances pass, when one is gone, or when the time is over. */
+/**
+ * Polls until all instances are passing, an instance is deregistered, or `waitMs` elapses.
+ *
+ * @returns the latest state of each instance.
+ */
 export async function awaitPassing(
   services: ServiceCalls,
   ids: readonly string[],
@@ -33,7 +37,7 @@ export async function awaitPassing(
   }
 }
 
-/** Such as `green is critical: connection refused`. */
+/** Formats an instance's state, for example `green is critical: connection refused`. */
 export function stateLine({ id, state, isDrained, outputs }: InstanceState): string {
   const why = outputs.length === 0 ? "" : `: ${outputs.join("; ").replaceAll(/\s+/g, " ")}`;
   return harmless(`${quoteIfNeeded(id)} is ${state}${isDrained ? " and drained" : ""}${why}`);

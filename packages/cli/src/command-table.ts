@@ -1,7 +1,7 @@
 /**
- * All commands except `agent`.
+ * The registry of client commands. The `serf` executable adds `agent` and `validate`.
  *
- * Each command is loaded only when it is used, so that scripts that call `serf` often stay fast.
+ * Commands are loaded lazily, because startup time matters to scripts that call `serf` often.
  */
 import type { CommandEntry } from "./command.ts";
 

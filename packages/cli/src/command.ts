@@ -1,13 +1,13 @@
 /**
- * The interface of a command of the `serf` program.
+ * The interface that `serf` subcommands implement, and accessors for their parsed flags.
  *
- * A command writes everything to standard output, including errors. Its exit code shows whether it
- * succeeded. Source: CLI specification §1.
+ * As in HashiCorp Serf, commands print both results and errors to standard output, and indicate
+ * failure through the exit code. Source: CLI specification §1.
  */
 import { type FlagSpec, type ParsedFlags, valueFlag } from "@x/agent/flags";
 import type { Terminal } from "./terminal.ts";
 
-/** One command, with its arguments and flags. */
+/** A subcommand of `serf`, with its help text and flags. */
 export interface Command {
   readonly name: string;
   /** The text after the name in the usage line, such as `[options] name payload`. */
@@ -15,23 +15,23 @@ export interface Command {
   /** A few sentences for the help text. */
   readonly description: string;
   readonly flags: readonly FlagSpec[];
-  /** Its arguments are names of members, so a shell can complete them. */
+  /** Whether shell completion offers member names as arguments. Default `false`. */
   readonly takesMemberNames?: boolean;
-  /** The command parses its own arguments, without the table of flags. */
+  /** Whether to skip flag parsing, so that the command can parse `words`. Default `false`. */
   readonly takesRawWords?: boolean;
-  /** @returns the exit code. */
+  /** Runs the command and returns its exit code. */
   run(invocation: Invocation): Promise<number>;
 }
 
-/** A command in the help text, and how to load it. */
+/** An entry in the command table, which loads its command on demand. */
 export interface CommandEntry {
   readonly name: string;
-  /** One line for the help text; absent = not listed there. */
+  /** A one-line summary for the command list. Commands without a summary are not listed. */
   readonly synopsis?: string;
   readonly load: () => Promise<Command>;
 }
 
-/** One call of a command. */
+/** The arguments, parsed flags and terminal that a command runs with. */
 export interface Invocation {
   readonly command: Command;
   readonly terminal: Terminal;
@@ -41,12 +41,12 @@ export interface Invocation {
   readonly words: readonly string[];
 }
 
-/** For every error after the command was found. Source: CLI specification §7. */
+/** The exit code of a command that fails. Source: CLI specification §7. */
 export const exitFailure = 1;
-/** For a missing or unknown command. */
+/** The exit code for a missing or unknown command. */
 export const exitNoCommand = 127;
 
-/** The flag of all commands with output for people and programs. */
+/** The `-format` flag, for commands that support both text and JSON output. */
 export const formatFlag: FlagSpec = valueFlag("text", "format", "format", "Output format.", {
   shownDefault: "text",
   choices: ["text", "json"],
@@ -58,13 +58,13 @@ export function textFlag(flags: ParsedFlags, name: string): string {
   return typeof value === "string" ? value : "";
 }
 
-/** Whether a boolean flag was set. */
+/** Returns the value of a boolean flag, or `fallback` if the flag is absent. */
 export function booleanFlag(flags: ParsedFlags, name: string, fallback = false): boolean {
   const value = flags.values.get(name);
   return typeof value === "boolean" ? value : fallback;
 }
 
-/** The value of a number flag (durations in milliseconds), or the fallback. */
+/** Returns the value of a numeric flag, or `fallback` if absent. Durations are in milliseconds. */
 export function numberFlag(flags: ParsedFlags, name: string, fallback: number): number {
   const value = flags.values.get(name);
   return typeof value === "number" ? value : fallback;

@@ -1,8 +1,9 @@
 /**
- * Asks members whether they show a drain, again and again until all do or the time is over.
+ * Polls members with exponential backoff until they all confirm a drain or a timeout expires.
  *
- * A member is asked whatever the own agent thinks of it: one that counts as failed may answer. A member
- * that has never answered, but acknowledges, runs a program that cannot say what it shows.
+ * Members are queried regardless of their status, because a member marked as failed may still
+ * respond. A member that repeatedly acks the query but never responds is assumed not to support
+ * drain confirmation.
  */
 import {
   CONFIRM_QUERY,
@@ -15,23 +16,32 @@ import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
 import { quoteIfNeeded } from "@x/agent/services/internal";
 import { formatNameList } from "./warnings.ts";
 
-/** A member that gives no sign for so long has not confirmed. */
+/** How long to wait for a member that sends neither an ack nor a response. */
 const SILENCE_TIMEOUT_MS = 15_000;
-/** One that answers gets longer: if gossip has missed it, the next push/pull brings the drain. */
+/**
+ * How long to wait for a responsive member to apply the drain. This is long enough for the next
+ * push/pull to deliver a drain that gossip missed.
+ */
 const CONVERGENCE_TIMEOUT_MS = 40_000;
-/** The time for answers. It doubles while somebody is silent, since gossip is slow in a large cluster. */
+/**
+ * The initial query timeout. It doubles after each round in which a member stays silent, because
+ * gossip takes longer in a large cluster.
+ */
 const FIRST_TIMEOUT_MS = 1_000;
 const MAX_TIMEOUT_MS = 8_000;
-/** From the start of one round to the next. It doubles too. */
+/** The initial interval between the starts of two query rounds. It doubles after every round. */
 const FIRST_ROUND_MS = 100;
 const MAX_ROUND_MS = 2_000;
-/** One ack without an answer may only mean that the answer was lost. */
+/**
+ * After this many acks without a response, a member is assumed not to support confirmation. A
+ * single ack is not enough, because the response may have been lost.
+ */
 const ACK_COUNT = 3;
-/** Our agent sends a query with so many names straight to them. */
+/** Our agent sends a query directly, instead of gossiping it, to at most this many members. */
 const NAMES_PER_QUERY = 8;
-/** What a query has room for: its names, its question, and the name of its sender. */
+/** The size budget for a query's target names, payload and sender name combined. */
 const QUERY_BYTES = 800;
-/** More members than this are asked by their tag, with one query. */
+/** A tag group with more pending members than this is queried by tag instead of by name. */
 const NAMED_LIMIT = 32;
 
 const NO_ANSWER = "no response from";
@@ -40,38 +50,42 @@ const SILENCE_ADVICE =
   "permanently gone, remove it from -confirm-node. If it matches -confirm-tag, have an " +
   "operator run 'serf force-leave NAME'.";
 
-/** Members to ask, and the tag by which they were chosen. */
+/** The members to query, and the tag filter that selected them, if any. */
 export interface ConfirmerGroup {
   readonly names: readonly string[];
   readonly tag?: readonly [key: string, expression: string];
 }
 
-/** The agent and the clock. */
+/** The agent and clock dependencies of `awaitConfirmations`, injected for testing. */
 export interface ConfirmationPorts {
-  /** Leaving the loop over its answers ends the query. */
+  /** Sends a query. Breaking out of the iteration cancels the query. */
   readonly ask: (query: RpcQuery) => AsyncIterable<RpcAnswer>;
   readonly statusOf: (name: string) => string;
   readonly nowMs: () => number;
   readonly pause: (ms: number) => Promise<void>;
 }
 
-/** The names of those who count, and a sentence for each kind of those who do not. */
+/** The members that confirmed, the members that only acked, and errors for all other members. */
 export interface Confirmation {
   readonly confirmed: readonly string[];
   readonly acknowledged: readonly string[];
   readonly faults: readonly string[];
 }
 
-/** What has come from one member. */
+/** The ack count and the latest response of one member. */
 interface MemberProgress {
   ackCount: number;
   answer?: ConfirmResponse;
 }
 
-/** One query, and the members whose answers it waits for. */
+/** The filters of one query, and the members that are expected to respond. */
 type Batch = Pick<RpcQuery, "filterNodes" | "filterTags"> & { readonly names: readonly string[] };
 
-/** @throws what `ask` or its answers throw. */
+/**
+ * Queries the members in `groups` until they confirm the drain or a timeout expires.
+ *
+ * @throws if a query fails.
+ */
 export async function awaitConfirmations(
   question: ConfirmRequest,
   groups: readonly ConfirmerGroup[],
@@ -114,7 +128,7 @@ function isPending(heard: MemberProgress): boolean {
   return faultOf(heard) !== undefined;
 }
 
-/** Why a member does not count as confirmed, as the start of a sentence that ends with names. */
+/** Returns the reason why a member is still pending, as a prefix for a list of member names. */
 function faultOf({ answer, ackCount }: MemberProgress): string | undefined {
   if (answer !== undefined) return unconfirmedReason(answer);
   if (ackCount === 0) return NO_ANSWER;
@@ -127,7 +141,7 @@ function isSilent({ answer, ackCount }: MemberProgress): boolean {
   return answer === undefined && ackCount === 0;
 }
 
-/** Why an answer is no confirmation, as the start of a sentence that ends with names. */
+/** Returns the reason why a response does not confirm the drain, as a prefix for member names. */
 function unconfirmedReason({
   hasList,
   showsDrain,
@@ -156,7 +170,11 @@ function batches(groups: readonly ConfirmerGroup[], open: Set<string>, room: num
   return [...byTag, ...lists.map((names) => ({ names, filterNodes: names }))];
 }
 
-/** Ends as soon as all have answered. @returns how many have given no sign. */
+/**
+ * Records the acks and responses of one query, and stops early once all members have responded.
+ *
+ * @returns the number of members that sent neither an ack nor a response.
+ */
 async function collect(
   answers: AsyncIterable<RpcAnswer>,
   names: readonly string[],
@@ -166,7 +184,7 @@ async function collect(
   for await (const record of answers) {
     const member = heard.get(record.from);
     if (member === undefined || !waiting.has(record.from)) continue;
-    // An answer in another form comes from a handler for all queries, and is as good as an ack.
+    // Count any first message as an ack, even an unrelated response from a catch-all query handler.
     if (silent.delete(record.from)) member.ackCount += 1;
     const answer = record.kind === "response" ? parseConfirmResponse(record.payload) : undefined;
     if (answer === undefined) continue;

@@ -1,4 +1,7 @@
-/** Which members must confirm a drain: `-confirm-node` and `-confirm-tag`. Each flag adds members. */
+/**
+ * Selects the members that must confirm a drain: the union of all `-confirm-node` and
+ * `-confirm-tag` flags.
+ */
 import type { ParsedFlags } from "@x/agent/flags";
 import { parseTag } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
@@ -6,20 +9,23 @@ import { compileMembersFilter } from "@x/agent/readers/internal";
 import type { CatalogueView, TaggedMember } from "@x/services/internal";
 import type { ConfirmerGroup } from "./drain-confirmation.ts";
 
-/** What the flags say. */
+/** The parsed `-confirm-node` and `-confirm-tag` flags. */
 export interface Confirmers {
   readonly names: readonly string[];
   readonly tags: readonly (readonly [key: string, expression: string])[];
 }
 
 /**
+ * Parses `-confirm-node` and `-confirm-tag`.
+ *
  * @returns `undefined` if neither flag is given.
- * @throws with the text for the operator if a flag is empty, no tag, or no expression.
+ * @throws a user-facing error for an empty value, a malformed tag or an invalid regular expression.
  */
 export function readConfirmers({ lists }: ParsedFlags): Confirmers | undefined {
   const names = lists.get("confirm-node") ?? [];
   const tags = (lists.get("confirm-tag") ?? []).map(parseTag);
-  // An empty variable in a script would ask the members without that tag.
+  // Reject empty values, which usually come from an unset shell variable. An empty tag expression
+  // would select the members that do not have the tag.
   if (names.includes("")) throw new RangeError("-confirm-node must not be empty");
   for (const [key, expression] of tags) {
     if (expression === "") throw new RangeError(`-confirm-tag=${key}= has no expression`);
@@ -29,9 +35,10 @@ export function readConfirmers({ lists }: ParsedFlags): Confirmers | undefined {
 }
 
 /**
- * Failed and missing members count, since a balancer runs on without its agent.
+ * Resolves the flags to groups of members. Failed and missing members are included, because a load
+ * balancer keeps sending traffic while its agent is down.
  *
- * @returns a fault for each tag that nobody has.
+ * @returns the groups to query, and an error message for each tag filter that matches no member.
  */
 export function chooseMembers(
   { names, tags }: Confirmers,
@@ -48,7 +55,7 @@ export function chooseMembers(
   return { asked: [...tagged, { names }], faults };
 }
 
-/** Advice for each name that the agent does not know, if it looks like a mistake. */
+/** Suggests corrections for `-confirm-node` values that match no known member. */
 export function spellingHints({ names }: Confirmers, catalogue: CatalogueView): string[] {
   const known = catalogue.members().map(({ name }) => name);
   return names.flatMap((name) => {
@@ -60,14 +67,14 @@ export function spellingHints({ names }: Confirmers, catalogue: CatalogueView): 
   });
 }
 
-/** A member's status as the own agent sees it, for people. */
+/** Describes a member's status as seen by the local agent, for use in error messages. */
 export function statusIn(catalogue: CatalogueView, name: string): string {
   if (catalogue.missing?.has(name) === true) return "missing";
   if (catalogue.suspects.has(name)) return "suspected";
   return catalogue.member(name)?.status ?? "unknown to this agent";
 }
 
-/** The whole value must match, as for `serf members -tag`. */
+/** Compiles a tag filter. As in `serf members -tag`, the expression must match the whole value. */
 function tagFilter(key: string, expression: string): (member: TaggedMember) => boolean {
   return compileMembersFilter({ Tags: { [key]: expression }, Status: "", Name: "" });
 }

@@ -18,7 +18,10 @@ export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () =>
   return () => hasEnded || isUndrained(catalogue, target);
 }
 
-/** Deregistration also removes a drain, but an instance that no longer exists gets no traffic. */
+/**
+ * Returns whether the target can receive traffic. A deregistered instance loses its drain, but does
+ * not count as undrained because it receives no traffic.
+ */
 function isUndrained(catalogue: CatalogueView, target: DrainTarget): boolean {
   const member = catalogue.member(catalogue.self);
   if (member?.status !== "alive") return false;

@@ -1,11 +1,11 @@
-/** The common part of the commands that run a gateway for an agent. */
+/** Connection setup shared by the gateway commands: `serf ui`, `serf dns` and `serf render`. */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
 import type { RemoteAgent } from "@x/gateway";
 import { agentAddress, errorText, failRequest } from "./agent-connection.ts";
 import type { Invocation } from "./command.ts";
 import { writeLog } from "./terminal.ts";
 
-/** For the commands that name a datacenter as Consul does. */
+/** The `-consul-datacenter` flag, for commands that serve Consul clients. */
 export const datacenterFlag: FlagSpec = valueFlag(
   "text",
   "consul-datacenter",
@@ -14,28 +14,29 @@ export const datacenterFlag: FlagSpec = valueFlag(
   { shownDefault: "dc1" },
 );
 
-/** What `withGatewayAgent` passes to a command. */
+/** The agent connection that `withGatewayAgent` passes to a command. */
 export interface GatewaySession {
-  /** Reconnects automatically. */
+  /** The agent client, which reconnects automatically. */
   readonly agent: RemoteAgent;
   /** The address of the agent's RPC server. */
   readonly address: string;
   readonly authKey: string;
-  /** Prints an error that does not end the command. */
+  /** Logs a non-fatal error. */
   readonly onFault: (text: string) => void;
 }
 
 /**
- * Connects to the agent, which may also start later, runs the body, and closes everything.
+ * Opens a reconnecting client, runs `body`, and closes the client. The agent does not have to be
+ * running yet.
  *
- * @returns the result of the body, or 1 if it failed or the agent refuses the token.
+ * @returns the exit code from `body`, or 1 if `body` throws or the agent rejects the token.
  */
 export async function withGatewayAgent(
   invocation: Invocation,
   body: (session: GatewaySession) => Promise<number>,
 ): Promise<number> {
   const { terminal } = invocation;
-  // Loaded only here, since the other commands do not need it.
+  // Load the gateway lazily, because most commands do not need it.
   const gateway = await import("@x/gateway");
   let agent: RemoteAgent | undefined;
   try {
@@ -59,7 +60,7 @@ export async function withGatewayAgent(
   }
 }
 
-/** Resolves when the user presses Ctrl-C. */
+/** Resolves when `signal` aborts, typically because the user pressed Ctrl-C. */
 export function untilInterrupt(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();

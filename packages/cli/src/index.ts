@@ -1,8 +1,8 @@
 /**
- * The `serf` command. It controls any Serf agent, this project's or HashiCorp's.
+ * The `serf` command-line client, which works with both our agent and HashiCorp Serf's.
  *
- * Read the sources in this order: `main.ts` (selects the command), `command.ts` (the interface of a
- * command), `commands/`.
+ * Read the sources in this order: `main.ts` (command dispatch), `command.ts` (the command
+ * interface), `commands/`.
  *
  * @packageDocumentation
  */

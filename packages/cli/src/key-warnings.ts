@@ -1,14 +1,15 @@
-/** Finds the members that a change of keys would lock out. */
+/** Warns about members that a key rotation would lock out of the cluster. */
 import { fetchPrograms } from "@x/agent/doctor";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { formatNameList } from "./warnings.ts";
 
-/** An autoscaled cluster may list hundreds of members that have left. */
+/** Limits the names in a warning, because autoscaling can leave hundreds of departed members. */
 const LEFT_NAME_LIMIT = 10;
 
 /**
- * Asks all members whether they keep changed keys across a restart. HashiCorp's agents and earlier
- * releases do not say, so they are not named.
+ * Warns about members that do not respond, or that would lose key changes on restart because they
+ * have no keyring file. HashiCorp Serf and earlier releases do not report whether they have a
+ * keyring file, so they are assumed to have one.
  */
 export async function keyringWarnings(client: RpcClient): Promise<string[]> {
   const names = (await client.membersFiltered({ status: "alive" })).map(({ name }) => name);
@@ -24,16 +25,19 @@ export async function keyringWarnings(client: RpcClient): Promise<string[]> {
   ].filter((text) => text !== false);
 }
 
-/** A member that was away while a key was installed cannot read the others once they use it. */
+/**
+ * Warns if some members lack `key`, for example because they were offline during its installation.
+ * Those members could not decrypt messages once the key becomes primary.
+ */
 export async function missingKeyWarnings(client: RpcClient, key: string): Promise<string[]> {
   const { keys, memberCount } = await client.listKeys();
   const count = Object.hasOwn(keys, key) ? (keys[key] ?? 0) : 0;
-  // The change itself fails for a key that nobody has, and says why.
+  // If no member has the key, `-use` will fail with a clear error anyway.
   if (count === 0 || count >= memberCount) return [];
   return [`only ${count} of ${memberCount} members have this key. Run 'serf keys -install' again.`];
 }
 
-/** A machine that was shut down gracefully has left, and will return with the keys that it had. */
+/** Warns about members that have left, because they may restart later with outdated keys. */
 export async function leftMemberWarnings(client: RpcClient): Promise<string[]> {
   const left = (await client.membersFiltered({ status: "left" })).map(({ name }) => name).sort();
   if (left.length === 0) return [];

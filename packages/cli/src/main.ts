@@ -1,5 +1,5 @@
 /**
- * Selects and runs the command that a command line names.
+ * Parses the command line and dispatches to a subcommand.
  *
  * Source: CLI specification §1.
  */
@@ -28,17 +28,17 @@ export interface CliOptions {
 }
 
 /**
- * Runs one command line.
+ * Parses a command line and runs the selected command.
  *
- * @param words - without the name of the program.
- * @returns the exit code: 0, 1, or 127 if the command does not exist.
+ * @param words - the command-line arguments, without the program name.
+ * @returns the exit code: 0 on success, 1 on failure, or 127 if the command does not exist.
  */
 export async function runCli(
   words: readonly string[],
   terminal: Terminal,
   options: CliOptions = {},
 ): Promise<number> {
-  // Deviation: the reference has no command `help`. Here it is another way to write `--help`.
+  // Deviation: `help` is an alias for `--help`. HashiCorp Serf has no `help` command.
   if (words[0] === "help") return runCli([...words.slice(1), "--help"], terminal, options);
   const entries = allCommands(options);
   if (words.includes("-v") || words.includes("--version")) {
@@ -79,7 +79,7 @@ function adviseCommand(terminal: Terminal, name: string, entries: readonly Comma
   terminal.writeErr(`There is no command "${word}".${didYouMean(name, names)}\n`);
 }
 
-/** In the order of the help text. `completion` is not listed there. */
+/** Returns all commands sorted by name, including the hidden `completion` command. */
 function allCommands(options: CliOptions): readonly CommandEntry[] {
   const entries: readonly CommandEntry[] = [
     ...commandTable,
@@ -99,7 +99,6 @@ async function run(
 ): Promise<number> {
   let invocation: Invocation;
   try {
-    // The command parses its own arguments.
     const flags = command.takesRawWords === true ? NO_FLAGS : parseFlags(words, command.flags);
     invocation = { command, terminal, flags, positional: flags.positional, words };
   } catch (error) {
@@ -110,7 +109,7 @@ async function run(
     return exitFailure;
   }
   const [extra] = invocation.positional;
-  // The reference ignores such a word, so scripts may have it.
+  // HashiCorp Serf ignores extra arguments and scripts may rely on that, so only print a notice.
   if (
     extra !== undefined &&
     terminal.isInteractive &&

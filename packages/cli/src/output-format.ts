@@ -1,8 +1,8 @@
-/** Reads the flag `-format` of the commands that the reference does not have. */
+/** Validates `-format` for the commands that do not exist in HashiCorp Serf. */
 import { fail } from "./agent-connection.ts";
 import { type Invocation, textFlag } from "./command.ts";
 
-/** Runs the body with the chosen format. @returns its exit code, or 1 for an unknown format. */
+/** Runs `body` with the selected format. Returns its exit code, or 1 for an unknown format. */
 export async function withFormat(
   { flags, terminal }: Invocation,
   body: (format: "text" | "json") => Promise<number>,

@@ -1,7 +1,7 @@
 /**
- * The name and payload of `serf event` and `serf query`.
+ * Reads the name and payload for `serf event` and `serf query`.
  *
- * A payload may contain any bytes. It is an argument exactly as typed, a file, or standard input.
+ * Payloads are binary-safe, and can come from an argument, a file or standard input.
  */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
 import { encodeText } from "@x/agent/rpc-client";
@@ -10,7 +10,7 @@ import { type Command, type Invocation, textFlag } from "./command.ts";
 import { readInput } from "./terminal.ts";
 import { usage } from "./usage.ts";
 
-/** The flag of both commands. */
+/** The `-payload-file` flag of `serf event` and `serf query`. */
 export const payloadFlag: FlagSpec = valueFlag(
   "text",
   "payload-file",
@@ -18,10 +18,10 @@ export const payloadFlag: FlagSpec = valueFlag(
   "Read the payload from this file; use - for standard input.",
 );
 
-/** Agents accept much less. This limit only detects a wrong file early. */
+/** A sanity limit that catches a wrong file early. Agents enforce a much lower limit. */
 const PAYLOAD_LIMIT_BYTES = 64 * 1024;
 
-/** The name and payload, or the reason why they are invalid. */
+/** The name and payload, or an error message if the arguments are invalid. */
 export type NamedPayload =
   | { readonly name: string; readonly payload?: Uint8Array; readonly fault?: undefined }
   | { readonly fault: string };

@@ -1,7 +1,7 @@
-/** The flag with which `serf check` and `serf register` name a service without a file. */
+/** Lets `serf check` and `serf register` define a service on the command line. */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
 
-/** `-service`. */
+/** The repeatable `-service` flag. */
 export const serviceFlag: FlagSpec = valueFlag(
   "list",
   "service",

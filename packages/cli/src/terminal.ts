@@ -1,7 +1,6 @@
 /**
- * Everything that a command uses of its process: output streams, the environment, and Ctrl-C.
- *
- * Commands take it as an argument, so that tests run them without a process.
+ * Abstracts the output streams, environment and signals of the process, so that tests can run
+ * commands without spawning a process.
  */
 
 import type { LogLevel } from "@x/agent";
@@ -10,40 +9,48 @@ import { encodeText } from "@x/agent/rpc-client";
 
 /** The process I/O and signals available to commands. */
 export interface Terminal {
-  /** For all output of commands, including errors. Source: CLI specification §1. */
+  /** Writes to standard output, which carries results and errors. Source: CLI specification §1. */
   writeOut(text: string): void;
-  /** Only for the list of commands, help, and errors of the flag parser. */
+  /** Writes to standard error, which carries help, flag parsing errors, warnings and logs. */
   writeErr(text: string): void;
   /** Adds journal priorities to text before it is written. @internal */
   readonly withPriority?: WithPriority;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Whether the output is a terminal. Only then are there colours and updated lines. */
+  /** Whether standard output is a terminal, which enables colours and live updates. */
   readonly isInteractive: boolean;
-  /** Whether standard error is a terminal; absent = no. */
+  /** Whether standard error is a terminal. Default `false`. */
   readonly isErrInteractive?: boolean;
-  /** Whether standard error is discarded (`2>/dev/null`); absent = no. */
+  /** Whether standard error is discarded (`2>/dev/null`). Default `false`. */
   readonly isErrDiscarded?: boolean;
   readonly columns: number;
   readonly rows: number;
   /** Aborted when the user presses Ctrl-C. */
   readonly interrupt: AbortSignal;
-  /** Aborted when the user presses q or Ctrl-C; absent = only Ctrl-C. */
+  /** Aborted when the user presses q or Ctrl-C. If absent, `interrupt` is used. */
   readonly quit?: AbortSignal;
-  /** Aborted by Ctrl-C or SIGTERM, as a supervisor sends it; absent = only Ctrl-C. */
+  /** Aborted on Ctrl-C or SIGTERM. If absent, `interrupt` is used. */
   readonly stop?: AbortSignal;
-  /** Calls the listener for every SIGHUP, which then no longer ends the process. */
+  /** Registers a SIGHUP listener, which also prevents SIGHUP from terminating the process. */
   onHangUp?(listener: () => void): void;
-  /** Random bytes for new keys. @throws if the system has none. */
+  /**
+   * Generates random bytes for a new encryption key.
+   *
+   * @throws if the system's random source is unavailable.
+   */
   randomBytes(length: number): Uint8Array;
-  /** Reads a small file that a flag names. @throws the system's error. */
+  /**
+   * Reads a small text file.
+   *
+   * @throws if the file cannot be read.
+   */
   readFile(path: string): string;
   /**
-   * Reads any bytes; the path `-` means standard input. If absent, `readFile` is used.
+   * Reads a binary file, or standard input if `path` is `-`. If absent, `readFile` is used.
    *
-   * @throws the system's error, or one that names the limit.
+   * @throws if the input cannot be read or exceeds `limitBytes`.
    */
   readBytes?(path: string, limitBytes: number): Promise<Uint8Array>;
-  /** Hides the command line of this process in process lists, as far as the system allows it. */
+  /** Hides command-line secrets from process lists, where the platform supports it. */
   hideWords(): void;
 }
 
@@ -60,9 +67,9 @@ export function writeLog(
 }
 
 /**
- * Reads the file that a flag names; `-` means standard input.
+ * Reads a file, or standard input if `path` is `-`.
  *
- * @throws if it is too long or cannot be read.
+ * @throws if the input cannot be read or exceeds `limitBytes`.
  */
 export async function readInput(
   terminal: Terminal,

@@ -1,10 +1,13 @@
-/** The parser of flags stops at the first argument, but people also write `serf services web -format=json`. */
+/**
+ * Supports flags after a positional argument, as in `serf services web -format=json`. The flag
+ * parser normally stops at the first positional argument.
+ */
 import { FlagError, parseFlags } from "@x/agent/flags";
 import { fail } from "./agent-connection.ts";
 import type { Command, Invocation } from "./command.ts";
 import { usage } from "./usage.ts";
 
-/** A `run` that also takes flags after the first argument. */
+/** Wraps a command's `run` function to accept flags after the first positional argument. */
 export function withTrailingFlags(run: Command["run"]): Command["run"] {
   return async (invocation) => {
     const { words, positional, command, terminal } = invocation;

@@ -1,12 +1,12 @@
-/** Hints on what to do next. They follow the reference's texts, which scripts match. */
+/** Help and hints for interactive users. Scripts still get HashiCorp Serf's exact output. */
 import { parseTag, TagError } from "@x/agent/formats";
 import type { Invocation } from "./command.ts";
 import type { Terminal } from "./terminal.ts";
 
 /**
- * Prints help that the user asked for. The reference writes it to standard error, so `serf agent -h
- * | less` shows nothing. Here it goes to standard output if that is piped or standard error is
- * discarded.
+ * Prints explicitly requested help. HashiCorp Serf always writes help to standard error, so piping
+ * it to a pager shows nothing. We use standard output instead if an interactive user pipes the
+ * output, or if standard error is discarded.
  */
 export function writeHelp(terminal: Terminal, text: string): void {
   const isPassedOn = !terminal.isInteractive && terminal.isErrInteractive === true;
@@ -15,11 +15,11 @@ export function writeHelp(terminal: Terminal, text: string): void {
 }
 
 /**
- * Reads the flags of a command that are tags.
+ * Parses the values of a repeatable `key=value` flag as tags.
  *
- * @param value - what the part after `=` is called in the hint. Scripts compare the reference's
- *   text, so only people get the hint.
- * @returns the text of the error if one of them is no tag.
+ * @param value - the placeholder to show after `key=` in the usage hint. The hint appears only on a
+ *   terminal, because scripts may match HashiCorp Serf's exact error message.
+ * @returns the tags, or an error message if a tag is malformed.
  */
 export function readTags(
   { terminal, flags }: Invocation,

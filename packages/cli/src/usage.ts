@@ -1,5 +1,5 @@
 /**
- * Creates help texts from the tables of flags.
+ * Generates help output from the command and flag definitions.
  *
  * Source: CLI specification §1, §2.
  */
@@ -8,7 +8,7 @@ import type { Command, CommandEntry } from "./command.ts";
 
 const OVERVIEW_NAME_WIDTH = 16;
 
-/** The commands of the reference's program. Source: CLI specification §1. */
+/** The commands that also exist in HashiCorp Serf. Source: CLI specification §1. */
 const REFERENCE_COMMANDS: ReadonlySet<string> = new Set([
   "agent",
   "event",
@@ -28,9 +28,9 @@ const REFERENCE_COMMANDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The list of commands, which is printed if no command is given. It ends with an empty line.
+ * Formats the command list that is printed when no command is given. Ends with an empty line.
  *
- * Programs parse the reference's part of it, so our own commands are in a separate list below.
+ * Our additional commands are listed separately, because scripts parse HashiCorp Serf's list.
  */
 export function overview(commands: readonly CommandEntry[]): string {
   const shown = commands.filter((command) => command.synopsis !== undefined);
@@ -45,7 +45,7 @@ export function overview(commands: readonly CommandEntry[]): string {
   );
 }
 
-/** The help text of one command, without a newline at its end. */
+/** Formats the help text of a command, without a trailing newline. */
 export function usage(command: Command): string {
   const words = command.usageWords === "" ? "" : ` ${command.usageWords}`;
   const description = wrapText(command.description, 2).map((line) => `  ${line}\n`);

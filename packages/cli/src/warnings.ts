@@ -1,8 +1,8 @@
 /**
- * What a command says beside its success, when its agent knows that the success is not complete.
+ * Warnings for commands that succeed locally but may not have reached every member.
  *
- * Deviation: the reference says nothing. Warnings go to standard error, and change no exit code unless
- * `-strict` is given.
+ * Deviation: HashiCorp Serf prints no such warnings. They go to standard error, and affect the exit
+ * code only with `-strict`.
  */
 import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import type { FlagSpec } from "@x/agent/flags";
@@ -10,33 +10,34 @@ import { harmless } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { type Terminal, writeLog } from "./terminal.ts";
 
-/** A warning names at most so many members. */
+/** The maximum number of member names to list in a warning. */
 const NAME_LIMIT = 20;
 
-/** The flag with which scripts make a warning a failure. */
+/** Creates the `-strict` flag, which treats warnings as errors. */
 export function strictFlag(help: string): FlagSpec {
   return { name: "strict", kind: "boolean", help };
 }
 
-/** Prints each text as a line of its own. It may quote other members. */
+/** Prints warnings to standard error, escaped because they may contain untrusted strings. */
 export function warn(terminal: Terminal, warnings: readonly string[]): void {
   for (const text of warnings) writeLog(terminal, "WARN", `Warning: ${harmless(text)}`);
 }
 
-/** `a, b and 4 more`. */
+/** Formats a sorted list of names and truncates it if necessary, as in `a, b and 4 more`. */
 export function formatNameList(names: readonly string[]): string {
   const listed = names.toSorted().slice(0, NAME_LIMIT).join(", ");
   return names.length > NAME_LIMIT ? `${listed} and ${names.length - NAME_LIMIT} more` : listed;
 }
 
 /**
- * Whom the agent does not reach: members that have failed, are suspected, or are missing since its
- * restart; or its whole cluster.
+ * Describes the members that are failed, suspected, or missing since the agent restarted. Also
+ * detects an agent that has not reached its cluster at all.
  *
- * @returns a text such as `lb-1 (failed), lb-2 (suspected)`; `undefined` if it reaches all.
+ * @returns a string such as `lb-1 (failed), lb-2 (suspected)`, or `undefined` if all members are
+ *   reachable.
  */
 export async function findUnreachable(client: RpcClient): Promise<string | undefined> {
-  // A member may go from suspected to failed between the two answers, so they come in this order.
+  // Fetch the suspects first, so that a suspect that fails between the two calls is not missed.
   const readiness = await client.readiness();
   const failed = await client.membersFiltered({ status: "failed" });
   const states = new Map([
@@ -50,15 +51,16 @@ export async function findUnreachable(client: RpcClient): Promise<string | undef
 }
 
 /**
- * As `findUnreached`, for commands that scripts run very often. While the agent has company and no
- * member has failed, it takes one small request, and does not notice suspected and missing members.
+ * A cheaper `findUnreachable` for commands that scripts run frequently. If the agent has peers and
+ * none has failed, this makes only one small request, and so overlooks suspected and missing
+ * members.
  */
 export async function findUnreachableQuickly(client: RpcClient): Promise<string | undefined> {
   const { members, failed = "0" } = (await client.stats())["serf"] ?? {};
   return members === "1" || failed !== "0" ? findUnreachable(client) : undefined;
 }
 
-/** The warning for a change that these members have not heard of; none if all are reached. */
+/** Returns a warning that `change` may not have propagated, if any member is unreachable. */
 export function unreachableWarnings(unreached: string | undefined, change: string): string[] {
   if (unreached === undefined) return [];
   return [`the agent cannot reach ${unreached}, so ${change} may not have propagated there.`];

@@ -20,8 +20,8 @@ async function start(name: string, authKey = ""): Promise<FakeAgent> {
   return agent;
 }
 
-describe("the connection of a command (CLI specification §3)", () => {
-  it("goes to the flag's address before the environment's; an empty variable is unset", async () => {
+describe("the RPC connection (CLI specification §3)", () => {
+  it("prefers -rpc-addr to SERF_RPC_ADDR, and treats an empty variable as unset", async () => {
     const one = await start("one");
     const two = await start("two");
 
@@ -36,7 +36,7 @@ describe("the connection of a command (CLI specification §3)", () => {
     expect(unset.stdout).toMatch(/^two /);
   });
 
-  it("goes to a script's own agent unless another is named, which does not get its token", async () => {
+  it("defaults to a script's parent agent, and never sends that agent's token elsewhere", async () => {
     const [own, other] = [await start("own", "token"), await start("other", "token")];
     const self = { SERF_SELF_RPC_ADDR: own.address, SERF_SELF_RPC_AUTH: "token" };
 
@@ -53,7 +53,7 @@ describe("the connection of a command (CLI specification §3)", () => {
       "127.0.0.1",
       "dial tcp: address 127.0.0.1: missing port in address\nSpecify the address as HOST:PORT, such as 127.0.0.1:7373.",
     ],
-  ])("says what is wrong with the address %j", async (address, why) => {
+  ])("explains why the address %j is invalid", async (address, why) => {
     const terminal = new FakeTerminal();
 
     const exitCode = await runCli(["members", `-rpc-addr=${address}`], terminal);
@@ -62,7 +62,7 @@ describe("the connection of a command (CLI specification §3)", () => {
   });
 
   it.each(["HTTP/1.1 400 Bad Request\r\n\r\n", ""])(
-    "says that a port which answers %j is not the agent's",
+    "reports that a server responding with %j is not an agent",
     async (answer) => {
       const server = createServer((socket) =>
         socket
@@ -85,7 +85,7 @@ describe("the connection of a command (CLI specification §3)", () => {
     },
   );
 
-  it("says that no agent runs there, then what to do", async () => {
+  it("suggests a fix if no agent is listening", async () => {
     const port = await freePort();
     const terminal = new FakeTerminal();
 
@@ -100,7 +100,7 @@ describe("the connection of a command (CLI specification §3)", () => {
     expect(terminal.stderr).toBe("");
   });
 
-  it("shows the token by flag, file or environment, the flag first, and hides the flag", async () => {
+  it("reads the token from a flag, file or variable, and both prefers and hides the flag", async () => {
     const agent = await start("one", "secret");
     const folder = mkdtempSync(join(tmpdir(), "cli-auth-"));
     const file = join(folder, "token");
@@ -112,7 +112,7 @@ describe("the connection of a command (CLI specification §3)", () => {
       const byEnvironment = await agent.serf(["members"], {
         environment: { SERF_RPC_AUTH: "secret" },
       });
-      // As PowerShell's `>` writes it.
+      // PowerShell's `>` writes UTF-16 with a byte order mark.
       writeFileSync(file, Buffer.from("\ufeffsecret\r\n", "utf16le"));
       const byUtf16File = await agent.serf(["members", "-rpc-auth-file", file]);
 
@@ -146,7 +146,7 @@ describe("the connection of a command (CLI specification §3)", () => {
     expect(results.at(-1)?.stdout).toMatch(/missing.* \(SERF_RPC_AUTH_FILE\)\n$/);
   });
 
-  it("distinguishes a wrong token from a missing one, and names a missing token file", async () => {
+  it("distinguishes a wrong token, a missing token and a missing token file", async () => {
     const agent = await start("one", "secret");
 
     const wrong = await agent.serf(["members", "-rpc-auth=x"]);
@@ -158,7 +158,7 @@ describe("the connection of a command (CLI specification §3)", () => {
     expect(noFile.stdout).toMatch(/^Error connecting to Serf agent: .*\/nonexistent\/token/);
   });
 
-  it("sends errors to standard error with SERF_ERRORS=stderr, and results where they were", async () => {
+  it("sends errors, but not results, to standard error with SERF_ERRORS=stderr", async () => {
     const agent = await start("one");
     const environment = { SERF_ERRORS: "stderr" };
 

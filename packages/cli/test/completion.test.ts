@@ -27,11 +27,11 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.skipIf(!has("bash"))("serf completion bash", () => {
-  /** What bash offers for the words typed so far; the last one is being completed. */
+  /** Returns bash's completions for the last of the given arguments. */
   function offers(...words: string[]): string[] {
     const program = [
       `source '${join(folder, "bash")}'`,
-      // Outside of a completion this builtin only complains.
+      // Stub `compopt`, which prints an error outside a real completion.
       "compopt() { :; }",
       `COMP_WORDS=(serf "$@")`,
       `COMP_CWORD=$#`,
@@ -63,7 +63,7 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
     expect(offers("members", "-format", "=")).toEqual(["text", "json"]);
   });
 
-  it("offers the names of members, and never runs text in them as a command", () => {
+  it("completes member names without executing commands embedded in them", () => {
     const trap = `al$(touch ${join(folder, "trapped")})`;
     const program = `#!/bin/sh\n[ "$*" = "completion members" ] && printf '%s\\n' alpha beta '${trap}'\n`;
     writeFileSync(join(folder, "serf"), program, { mode: 0o755 });
@@ -75,7 +75,7 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
     expect(existsSync(join(folder, "trapped"))).toBe(false);
   });
 
-  it("completes files elsewhere, also with blanks in their names", () => {
+  it("falls back to file names, including names with spaces", () => {
     writeFileSync(join(folder, "to ken"), "");
 
     expect(offers("members", "-rpc-auth-file", "=", "to")).toEqual(["to ken"]);
@@ -83,7 +83,7 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
 });
 
 describe.skipIf(!has("zsh"))("serf completion zsh", () => {
-  it("is a program zsh understands", () => {
+  it("is valid zsh syntax", () => {
     expect(spawnSync("zsh", ["-n", join(folder, "zsh")], { encoding: "utf8" })).toMatchObject({
       status: 0,
       stderr: "",
@@ -92,13 +92,13 @@ describe.skipIf(!has("zsh"))("serf completion zsh", () => {
 });
 
 describe.skipIf(!has("fish"))("serf completion fish", () => {
-  it("is a program fish understands", () => {
+  it("is valid fish syntax", () => {
     expect(
       spawnSync("fish", ["--no-execute", join(folder, "fish")], { encoding: "utf8" }),
     ).toMatchObject({ status: 0, stderr: "" });
   });
 
-  it("offers no files beside the choices of a flag", () => {
+  it("does not offer file names for a flag with fixed choices", () => {
     const line = "function serf; end; source fish; complete -C 'serf members -status='";
     const { stdout } = spawnSync("fish", ["-c", line], { cwd: folder, encoding: "utf8" });
 
@@ -107,7 +107,7 @@ describe.skipIf(!has("fish"))("serf completion fish", () => {
 });
 
 describe("serf completion", () => {
-  it("says the same things to all three shells", async () => {
+  it("includes descriptions and flag choices in the zsh and fish scripts", async () => {
     const zsh = await script("zsh");
     const fish = await script("fish");
 

@@ -8,7 +8,7 @@ import {
 
 const SHOWN = { hasList: true, showsDrain: true, emptyServices: [] };
 
-/** What comes back from a member at a time: nothing, an ack, or also an answer. */
+/** A simulated load balancer. Returning an object sends both an ack and that response. */
 type Balancer = (nowMs: number) => "silent" | "ack" | object;
 
 interface Outcome extends Confirmation {
@@ -16,7 +16,7 @@ interface Outcome extends Confirmation {
   readonly queries: readonly RpcQuery[];
 }
 
-/** Asks in virtual time. A query that is not ended early takes its whole timeout. */
+/** Runs `awaitConfirmations` in virtual time. Unless cancelled, a query takes its full timeout. */
 async function ask(
   balancers: Readonly<Record<string, Balancer>>,
   groups: readonly ConfirmerGroup[] = [{ names: Object.keys(balancers) }],
@@ -45,15 +45,15 @@ function hostName(number: number): string {
   return `ip-10-0-${number >> 8}-${number & 255}.eu-west-1.compute.internal`;
 }
 
-describe("asking members to confirm a drain", () => {
-  it("takes one query and no wait if all show it", async () => {
+describe("awaitConfirmations", () => {
+  it("finishes after one query if every member has applied the drain", async () => {
     const outcome = await ask({ a: () => SHOWN, b: () => SHOWN });
 
     expect(outcome).toMatchObject({ confirmed: ["a", "b"], faults: [], tookMs: 0 });
     expect(outcome.queries).toHaveLength(1);
   });
 
-  it("waits for a member that learns of it only by a push/pull", async () => {
+  it("waits for a member that receives the drain only through push/pull", async () => {
     const outcome = await ask({ a: (nowMs) => ({ ...SHOWN, showsDrain: nowMs > 31_000 }) });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
@@ -70,14 +70,14 @@ describe("asking members to confirm a drain", () => {
     [{ showsDrain: false }, "the drain is not applied on b."],
     [{ hasList: false }, "files are not updated, because the service list is unknown on b."],
     [{ emptyServices: ["web"] }, "no usable instance of web is left on b."],
-  ])("fails for the answer %j", async (change, fault) => {
+  ])("fails for the response %j", async (change, fault) => {
     const outcome = await ask({ a: () => SHOWN, b: () => ({ ...SHOWN, ...change }) });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], faults: [fault] });
     expect(outcome.tookMs).toBeLessThan(60_000);
   });
 
-  it("names a silent member with its status, and asks the others only once", async () => {
+  it("reports a silent member with its status, and queries confirmed members only once", async () => {
     const { faults, tookMs, queries } = await ask({ a: () => SHOWN, dead: () => "silent" });
 
     expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
@@ -85,7 +85,7 @@ describe("asking members to confirm a drain", () => {
     expect(queries.filter(({ filterNodes }) => filterNodes?.includes("a"))).toHaveLength(1);
   });
 
-  it("counts the ack of a member that cannot say, and the output of its handler as no more", async () => {
+  it("counts a member as acknowledged if it only acks or sends unrelated handler output", async () => {
     const outcome = await ask({ old: () => "ack", handler: () => ({ load: 3 }) });
 
     expect(outcome).toMatchObject({ confirmed: [], acknowledged: ["old", "handler"], faults: [] });
@@ -101,7 +101,7 @@ describe("asking members to confirm a drain", () => {
     });
   });
 
-  it("does not take a lost answer for a member that cannot say", async () => {
+  it("does not mistake lost responses for a lack of confirmation support", async () => {
     let count = 0;
     const lossy: Balancer = () => (++count === 3 ? { ...SHOWN, showsDrain: false } : "ack");
 
@@ -111,7 +111,7 @@ describe("asking members to confirm a drain", () => {
     });
   });
 
-  it("asks a thousand members by their tag, and the few that are left by name", async () => {
+  it("queries 1,000 members by tag, and retries the stragglers by name", async () => {
     const names = Array.from({ length: 1_000 }, (_, number) => hostName(number));
     const late: Balancer = (nowMs) => (nowMs === 0 ? "silent" : SHOWN);
     const balancers = names.map((name, number) => [name, number % 50 === 0 ? late : () => SHOWN]);
@@ -127,7 +127,7 @@ describe("asking members to confirm a drain", () => {
     ]);
   });
 
-  it("keeps a query with long names within HashiCorp's limit", async () => {
+  it("splits a query with long names to fit HashiCorp Serf's size limit", async () => {
     const names = Array.from({ length: 8 }, (_, number) => String(number).repeat(128));
 
     const { queries } = await ask(Object.fromEntries(names.map((name) => [name, () => SHOWN])));

@@ -4,7 +4,7 @@ import { watchDrain } from "../src/drain-watch.ts";
 
 const WEB = { "service.web": "80:passing" };
 
-/** Starts watching at the first set of the local member's tags, and then applies the later sets. */
+/** Starts watching with the tags `first`, applies each `later` tag set, and returns the result. */
 function hasEnded(
   target: DrainTarget,
   first: Record<string, string>,
@@ -24,7 +24,7 @@ describe.each<DrainTarget>([{}, { service: "web" }, { id: "web" }])(
   (target) => {
     const drained = { ...WEB, ...startDrain({ service: target.service ?? target.id }).set };
 
-    it("reports no end for a drain that lasts, even if it appears late", () => {
+    it("does not report an active drain as ended, even if it appears late", () => {
       expect(hasEnded(target, drained, { ...drained, zone: "a" })).toBe(false);
       expect(hasEnded(target, WEB, { ...WEB, zone: "a" }, drained)).toBe(false);
     });

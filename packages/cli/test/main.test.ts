@@ -38,7 +38,7 @@ async function serf(...words: string[]) {
 
 const nothing = { stdout: "", stderr: "" };
 
-describe("the program level (CLI specification §1)", () => {
+describe("runCli (CLI specification §1)", () => {
   it.each([
     [[], ""],
     [[""], ""],
@@ -59,7 +59,7 @@ describe("the program level (CLI specification §1)", () => {
     expect(await serf(word)).toEqual({ exitCode: 0, stdout: "", stderr: golden("overview") });
   });
 
-  it("takes `help` for another way to ask for it", async () => {
+  it("treats `help` as an alias for --help", async () => {
     expect(await serf("help")).toEqual(await serf("--help"));
   });
 
@@ -77,19 +77,19 @@ describe("the program level (CLI specification §1)", () => {
     });
   });
 
-  it("takes a help word after -- as an argument", async () => {
+  it("treats -h after -- as a positional argument", async () => {
     const result = await serf("event", "--", "-h", "b", "c");
 
     expect(result).toMatchObject({ exitCode: 1, stderr: "" });
     expect(result.stdout).toMatch(/^Too many command line arguments\./);
   });
 
-  it("answers help for version with one empty line", async () => {
+  it("prints an empty line for `version -h`", async () => {
     expect(await serf("version", "-h")).toEqual({ ...nothing, exitCode: 0, stderr: "\n" });
   });
 
   it.each([[["-v"]], [["--version"]], [["event", "foo", "-v"]], [["event", "--", "-v"]]])(
-    "prints the version wherever the word for it stands: %j",
+    "prints the version for a version flag in any position: %j",
     async (words) => {
       expect(await serf(...words)).toEqual({
         ...nothing,
@@ -99,7 +99,7 @@ describe("the program level (CLI specification §1)", () => {
     },
   );
 
-  it("refuses flags before the command, with its help", async () => {
+  it("rejects flags before the command, and prints the command's help", async () => {
     expect(await serf("-foo", "members")).toEqual({
       exitCode: 1,
       stdout: "",
@@ -110,7 +110,7 @@ describe("the program level (CLI specification §1)", () => {
     });
   });
 
-  it("tells a bad flag on standard error and the usage on standard output", async () => {
+  it("prints a flag error to standard error and the usage to standard output", async () => {
     expect(await serf("members", "-bogus")).toEqual({
       exitCode: 1,
       stdout: golden("usage-members"),
@@ -118,7 +118,7 @@ describe("the program level (CLI specification §1)", () => {
     });
   });
 
-  it("hands a command of raw words its words and returns its code", async () => {
+  it("passes raw arguments to a takesRawWords command, and returns its exit code", async () => {
     expect(await serf("agent", "-x", "--", "y")).toEqual({
       exitCode: 7,
       stdout: "-x|--|y",
@@ -127,9 +127,9 @@ describe("the program level (CLI specification §1)", () => {
   });
 });
 
-describe("usage texts (CLI specification §2)", () => {
+describe("the usage message (CLI specification §2)", () => {
   it.each(commandTable.map((entry) => [entry.name, entry] as const))(
-    "of %s stands as written down, and lists every flag with its default",
+    "of %s matches its golden file and lists every flag",
     async (name, entry) => {
       const command = await entry.load();
       const text = usage(command);

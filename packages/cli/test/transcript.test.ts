@@ -6,8 +6,8 @@ import { runCli } from "../src/main.ts";
 
 const transcript = readFileSync(new URL("golden/transcript.txt", import.meta.url), "utf8");
 
-describe("a session", () => {
-  it("reads as recorded (CLI specification §6)", async () => {
+describe("a CLI session", () => {
+  it("matches the recorded transcript (CLI specification §6)", async () => {
     const agent = await FakeAgent.start();
     const { address } = agent;
     agent.statsGroups = { agent: { name: "foo" } };
@@ -23,13 +23,13 @@ describe("a session", () => {
     }
 
     expect(said.replaceAll(address, "127.0.0.1:21073")).toBe(
-      // Our program adds what to do to the last line, which says that nobody listens any more.
+      // The transcript ends with a connection error, to which our CLI adds a hint.
       `${transcript}No agent is running there. Start one with \`serf agent\`, or specify another address with -rpc-addr or SERF_RPC_ADDR.\n`,
     );
   });
 });
 
-/** Waits until nobody listens there any more. */
+/** Waits until connections to `address` are refused. */
 async function untilGone(address: string): Promise<void> {
   const deadline = performance.now() + 20_000;
   while (performance.now() < deadline) {

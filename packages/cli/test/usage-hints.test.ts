@@ -9,8 +9,8 @@ async function serf(words: readonly string[], options: FakeTerminalOptions) {
   return { exitCode, stdout: terminal.stdout, stderr: terminal.stderr };
 }
 
-describe("advice", () => {
-  it("names the wrong command and the one that was meant, after the reference's words", async () => {
+describe("a spelling hint", () => {
+  it("suggests the closest command, after HashiCorp Serf's usual output", async () => {
     const { exitCode, stderr } = await serf(["memebrs"], {});
 
     expect(exitCode).toBe(127);
@@ -19,7 +19,7 @@ describe("advice", () => {
     );
   });
 
-  it("names the wrong flag and the one that was meant", async () => {
+  it("suggests the closest flag", async () => {
     const { stderr } = await serf(["members", "-statsu=left"], {});
 
     expect(stderr).toBe(
@@ -28,8 +28,8 @@ describe("advice", () => {
   });
 });
 
-describe("a word that the command does not take", () => {
-  it("is named to people, and ignored for scripts as in the reference", async () => {
+describe("an unexpected argument", () => {
+  it("is reported on a terminal, and silently ignored in scripts as in HashiCorp Serf", async () => {
     const agent = await FakeAgent.start();
     agent.memberList = [member("a")];
     try {
@@ -44,7 +44,7 @@ describe("a word that the command does not take", () => {
   });
 });
 
-describe("help that was asked for", () => {
+describe("explicitly requested help", () => {
   it("goes to standard output if it is piped, as in `serf event -h | less`", async () => {
     const passedOn = await serf(["event", "-h"], { isErrInteractive: true });
     const script = await serf(["event", "-h"], {});
@@ -56,7 +56,7 @@ describe("help that was asked for", () => {
   });
 });
 
-describe("a status no member can have", () => {
+describe("a -status filter", () => {
   let agent: FakeAgent;
   beforeAll(async () => {
     agent = await FakeAgent.start();
@@ -64,7 +64,7 @@ describe("a status no member can have", () => {
   });
   afterAll(() => agent.close());
 
-  it("causes a warning, but no other output", async () => {
+  it("prints only a warning if it matches no valid status", async () => {
     expect(await agent.serf(["members", "-status=faild"])).toEqual({
       exitCode: 0,
       stdout: "\n",
@@ -73,9 +73,12 @@ describe("a status no member can have", () => {
     });
   });
 
-  it.each(["failed", "(left|failed)", "f.*", "(?i)FAILED"])("is not %s", async (status) => {
-    const { stdout, stderr } = await agent.serf(["members", `-status=${status}`]);
+  it.each(["failed", "(left|failed)", "f.*", "(?i)FAILED"])(
+    "prints no warning for the valid pattern %s",
+    async (status) => {
+      const { stdout, stderr } = await agent.serf(["members", `-status=${status}`]);
 
-    expect([stdout, stderr]).toEqual(["\n", ""]);
-  });
+      expect([stdout, stderr]).toEqual(["\n", ""]);
+    },
+  );
 });

@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => agent.close());
 
-describe("a command that changes something while a member has failed", () => {
+describe("a command in a cluster with a failed member", () => {
   it.each([
     [["event", "deploy"]],
     [["tags", "-set=role=web"]],
@@ -19,7 +19,7 @@ describe("a command that changes something while a member has failed", () => {
     [["drain", "-off"]],
     [["keys", "-list"]],
     [["leave"]],
-  ])("names it, and keeps its exit code: %j", async (words) => {
+  ])("warns about the member and still succeeds: %j", async (words) => {
     const { exitCode, stdout, stderr } = await agent.serf(words);
 
     expect(exitCode).toBe(0);
@@ -40,13 +40,13 @@ describe("a command that changes something while a member has failed", () => {
     expect(agent.asked.filter(([method]) => method === "keys")).toEqual([]);
   });
 
-  it("names only so many of a crowd", async () => {
+  it("truncates a long list of failed members", async () => {
     agent.memberList = Array.from({ length: 25 }, (_, n) => member(`m${n}`, { status: "failed" }));
 
     expect((await agent.serf(["event", "deploy"])).stderr).toContain("(failed) and 5 more, so");
   });
 
-  it("says it only once for a drain that waits", async () => {
+  it("does not repeat the warning after a drain's wait", async () => {
     const { stderr } = await agent.serf(["drain", "-wait=1ms"]);
 
     expect(stderr.match(/cannot reach/g)).toHaveLength(1);
@@ -67,7 +67,7 @@ describe("serf drain", () => {
 });
 
 describe("serf join", () => {
-  it("says how many addresses have answered, if not all have", async () => {
+  it("warns if only some addresses responded", async () => {
     agent.joinedCount = 1;
 
     expect(await agent.serf(["join", "10.0.0.1", "[fd00::2]:7946"])).toMatchObject({

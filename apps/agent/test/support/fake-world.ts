@@ -1,6 +1,6 @@
 import type { AgentWorld } from "../../src/agent-world.ts";
 
-/** A process that remembers what it printed, and gets the signals a test sends. */
+/** An `AgentWorld` that captures output and lets tests send signals. */
 export class FakeWorld implements AgentWorld {
   readonly usage = "Usage: serf agent [options]";
   stdout = "";

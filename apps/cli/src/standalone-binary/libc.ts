@@ -1,10 +1,10 @@
 /**
- * Functions of the system's C library, for tasks that Bun does not support otherwise.
+ * FFI bindings to the C library, for operations that Bun has no API for.
  *
  * Source: Bun's documentation, "FFI".
  */
 
-/** The parameters and the result of a function, with Bun's names for C types. */
+/** A C function signature, using Bun's names for C types. */
 interface Signature {
   readonly args: readonly string[];
   readonly returns: string;
@@ -23,17 +23,21 @@ const SIGNATURES = {
   memcpy: { args: ["u64", "ptr", "u64"], returns: "u64" },
 };
 
-/** The functions that the program calls. */
+/** The C library functions that the standalone binary calls. */
 export interface Libc {
   /** Copies bytes to an address in this process. @returns the address. */
   memcpy(target: bigint, source: Uint8Array, byteCount: number): bigint;
-  /** @returns 0, or -1 if the system refuses. */
+  /** @returns 0 on success, or -1 on failure. */
   madvise(start: bigint, byteCount: bigint, advice: number): number;
 }
 
 let opened: Libc | undefined;
 
-/** @throws outside Bun, and on systems other than Linux with the GNU C library. */
+/**
+ * Loads the C library on first use.
+ *
+ * @throws unless the process runs in Bun on Linux with glibc.
+ */
 export function libc(): Libc {
   opened ??= open();
   return opened;

@@ -1,20 +1,21 @@
 /**
- * Changes what process lists show about the one-file program. In Bun, a new `process.title` is only
- * visible inside the process, so all users of the machine could still read the command line,
- * including tokens and keys.
+ * Sets the process title of the standalone binary by overwriting `argv` in memory. In Bun,
+ * assigning to `process.title` has no effect outside the process, so tokens and keys on the command
+ * line would stay visible to all users of the machine.
  *
  * Source: proc(5), `cmdline`, and `arg_start` and `arg_end` of `stat`.
  */
 import { readFileSync } from "node:fs";
 import { libc } from "./libc.ts";
 
-/** Index of `arg_start` in `/proc/self/stat`, counted after the name of the program. */
+/** The index of `arg_start` among the `/proc/self/stat` fields that follow the process name. */
 const ARG_START_INDEX = 45;
 
 /**
- * Finds where the system stores the command line.
+ * Returns the address range that holds the command line.
  *
- * @param stat - the text of `/proc/self/stat`. The name in it may contain any character, also `)`.
+ * @param stat - the contents of `/proc/self/stat`. The process name may contain any character,
+ *   including `)`.
  */
 export function argvRange(stat: string): { readonly start: bigint; readonly byteCount: number } {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
@@ -22,7 +23,7 @@ export function argvRange(stat: string): { readonly start: bigint; readonly byte
   return { start: BigInt(start), byteCount: Number(BigInt(end) - BigInt(start)) };
 }
 
-/** Replaces the command line by a title. Does nothing if the system or Bun does not allow it. */
+/** Overwrites the command line with `title`. Does nothing on unsupported platforms. */
 export function showTitle(title: string): void {
   try {
     const { start, byteCount } = argvRange(readFileSync("/proc/self/stat", "latin1"));
@@ -30,6 +31,6 @@ export function showTitle(title: string): void {
     shown.write(title, 0, byteCount - 1);
     libc().memcpy(start, shown, byteCount);
   } catch {
-    // Not Linux, or another C library. The command line stays visible, as the documentation says.
+    // Without Linux and glibc, the command line stays visible. This is a documented limitation.
   }
 }

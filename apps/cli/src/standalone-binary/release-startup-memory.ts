@@ -1,30 +1,30 @@
 /**
- * Returns the memory of program code that only the start needs.
+ * Reduces resident memory by releasing the code pages that were needed only during startup.
  *
- * The one-file program has 110 MiB. The kernel maps the code that runs, sixteen pages at a time.
- * After the start of an agent 35 MiB of the file are resident, but an idle agent needs only a third
- * of them. So they are unmapped. If a page is needed again, that costs a page fault but no reading,
- * since the file stays in the kernel's cache.
+ * The standalone binary is 110 MiB, and the kernel maps its code on demand, 16 pages at a time.
+ * After startup, 35 MiB of the binary are resident, although an idle agent needs only a third of
+ * that. Accessing a released page again costs a page fault but no disk read, because the binary
+ * stays in the page cache.
  *
  * Source: madvise(2), `MADV_DONTNEED`; proc(5), `smaps`.
  */
 import { readFileSync, readlinkSync } from "node:fs";
 import { libc } from "./libc.ts";
 
-/** A part of the address space. */
+/** A range of virtual memory addresses. */
 export interface AddressRange {
   readonly start: bigint;
   readonly byteCount: bigint;
 }
 
-/** The value on Linux, on all processors that Bun supports. */
+/** On Linux, this value is the same for every architecture that Bun supports. */
 const MADV_DONTNEED = 4;
 
 /**
- * Finds where a file is mapped read-only and unchanged. Only pages there may be dropped, since the
- * kernel can load them again.
+ * Finds the read-only, unmodified mappings of a file. Only these pages are safe to drop, because
+ * the kernel can reload them from the file.
  *
- * @param smaps - the text of `/proc/self/smaps`.
+ * @param smaps - the contents of `/proc/self/smaps`.
  */
 export function droppableRanges(smaps: string, file: string): AddressRange[] {
   const ranges: AddressRange[] = [];
@@ -37,7 +37,7 @@ export function droppableRanges(smaps: string, file: string): AddressRange[] {
   return ranges;
 }
 
-/** Does nothing if the system or Bun does not allow it. */
+/** Releases the binary's read-only pages. Does nothing on unsupported platforms. */
 export function giveBackStartPages(): void {
   try {
     const ranges = droppableRanges(
@@ -47,7 +47,6 @@ export function giveBackStartPages(): void {
     const system = libc();
     for (const { start, byteCount } of ranges) system.madvise(start, byteCount, MADV_DONTNEED);
   } catch {
-    // Not Linux, another C library, or a system that forbids generated code. The pages stay in
-    // memory.
+    // The pages stay resident if the system is not Linux with glibc, or forbids generated code.
   }
 }

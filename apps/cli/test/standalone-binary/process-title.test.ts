@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { showTitle, argvRange } from "../../src/standalone-binary/process-title.ts";
 
-describe("wordsRange", () => {
-  it("is found whatever the program is called", () => {
+describe("argvRange", () => {
+  it("handles a process name that contains spaces and parentheses", () => {
     const numbers = Array.from({ length: 50 }, (_, index) => String(index + 4));
 
     expect(argvRange(`42 (a) S b) S ${numbers.join(" ")}`)).toEqual({ start: 48n, byteCount: 1 });

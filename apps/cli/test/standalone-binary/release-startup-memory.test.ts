@@ -18,14 +18,14 @@ const smaps = [
 ].join("");
 
 describe("droppableRanges", () => {
-  it("are where the file is read or run, unchanged, and nowhere else", () => {
+  it("returns only the read-only, unmodified mappings of the file", () => {
     expect(droppableRanges(smaps, "/opt/serf one")).toEqual([
       { start: 0x200000n, byteCount: 0x1839000n },
       { start: 0x1a40000n, byteCount: 0x4e0a000n },
     ]);
   });
 
-  it("are none of a file that is not mapped", () => {
+  it("returns no ranges for a file that is not mapped", () => {
     expect(droppableRanges(smaps, "/opt/serf")).toEqual([]);
     expect(droppableRanges("", "/opt/serf")).toEqual([]);
   });

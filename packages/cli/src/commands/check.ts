@@ -1,4 +1,4 @@
-/** Runs the checks of services beside an agent that cannot run them itself. */
+/** Runs health checks as a sidecar for an agent that has no built-in checks. */
 import type { LogLevel } from "@x/agent";
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";

@@ -1,6 +1,6 @@
 /**
- * Prints a script for the completion of commands and flags in a shell. The reference does not have
- * this command, so it is not in the list of commands.
+ * Prints a shell completion script. HashiCorp Serf has no such command, so it is omitted from the
+ * command list.
  */
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, CommandEntry, Invocation } from "../command.ts";
@@ -11,7 +11,7 @@ import {
   zshCompletion,
 } from "../format/completion-script.ts";
 
-/** @param entries - all commands of the program. */
+/** Creates the `serf completion` command, which completes the commands in `entries`. */
 export function completionCommand(entries: readonly CommandEntry[]): Command {
   return {
     name: "completion",
@@ -39,7 +39,7 @@ export function completionCommand(entries: readonly CommandEntry[]): Command {
   };
 }
 
-/** Names with control characters, such as line breaks, cannot be completed and are left out. */
+/** Prints the member names. Skips names with control characters, which cannot be completed. */
 function printNames(invocation: Invocation): Promise<number> {
   const { terminal } = invocation;
   return withAgent(invocation, "Error retrieving members", async (client) => {

@@ -1,4 +1,4 @@
-/** Prints the configuration of a running agent. The reference does not have this command. */
+/** Prints the configuration of a running agent. HashiCorp Serf has no such command. */
 import { unicodeJson } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";

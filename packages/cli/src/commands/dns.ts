@@ -54,7 +54,7 @@ export const dnsCommand: Command = {
         onFault,
         onWarning: (text) => writeLog(terminal, "WARN", `Warning: ${text}`),
       });
-      // Supervisors send it for a reload, and it would end the process.
+      // Supervisors send SIGHUP to request a reload. Without a handler, it would kill the process.
       terminal.onHangUp?.(() =>
         terminal.writeOut("SIGHUP is ignored: there is nothing to reload\n"),
       );

@@ -1,4 +1,4 @@
-/** Finds problems of the cluster and their solutions. The reference does not have this command. */
+/** Diagnoses cluster problems and suggests fixes. HashiCorp Serf has no such command. */
 import { jsonText } from "@x/agent/formats";
 import type { Diagnosis, Finding } from "@x/agent/doctor";
 import { agentAddress, connectionFlags, withAgent } from "../agent-connection.ts";

@@ -1,4 +1,4 @@
-/** Takes the agent's member, one of its services or one instance out of use and back. */
+/** Starts or ends connection draining for the local member, a service or a single instance. */
 import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { valueFlag } from "@x/agent/flags";
@@ -31,7 +31,7 @@ import {
 
 const DEFAULT_WAIT_MS = 10_000;
 const MAX_WAIT_MS = 24 * 3_600_000;
-/** How long the documents of other members may delay the warning about a last instance. */
+/** How long to wait for service documents before checking that a usable instance remains. */
 const DOCUMENT_WAIT_MS = 2_000;
 const STRICT_STOP = "Error: -strict treats warnings as errors.";
 const ENDED =
@@ -105,7 +105,7 @@ export const drainCommand: Command = {
 
 function flagError(flags: Invocation["flags"]): string | undefined {
   const { values, lists } = flags;
-  // An empty variable in a script must not drain the whole member.
+  // Reject empty values, so that an unset shell variable cannot drain the whole member.
   const empty = ["service", "id"].find((name) => values.get(name) === "");
   if (empty !== undefined) return `-${empty} must not be empty`;
   if (values.has("service") && values.has("id")) return "specify -service or -id, not both";
@@ -132,10 +132,11 @@ async function start(
   const isStrict = booleanFlag(flags, "strict");
   const expiryMs = performance.now() + numberFlag(flags, "for", Infinity);
   await announce(client, target, invocation);
-  // Who has named the members that matter does not want to hear of the others.
+  // If the user has selected members to confirm the drain, skip the cluster-wide warnings unless
+  // -strict is set.
   const mindsAll = confirmers === undefined || isStrict;
   const warnings = mindsAll ? unreachableWarnings(await findUnreachable(client), "this drain") : [];
-  // The drain comes first, since reading the services may take some time.
+  // Loading the catalogue can be slow, so it happens after the drain has been announced.
   await using services = await followServices(client, {
     waitMs: DOCUMENT_WAIT_MS,
     makesTries: false,
@@ -145,7 +146,8 @@ async function start(
   if (isStrict && warnings.length > 0)
     return fail(terminal, `${STRICT_STOP} ${stillActiveNotice(target)}`);
   const hasSeenEnd = watchDrain(services, target);
-  // The catalogue lags slightly behind the agent, so it would miss a -for that is as long as -wait.
+  // Check the expiry time too. The catalogue lags slightly behind the agent, so it would miss a
+  // drain that expires just as the wait ends (when -for equals -wait).
   const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
   if (confirmers !== undefined) {
     const faults = await confirm(client, { services, target, confirmers }, terminal);
@@ -160,7 +162,7 @@ async function start(
     if (confirmers !== undefined || isStrict) return fail(terminal, `Error: ${ENDED}`);
     warn(terminal, [ENDED]);
   }
-  // The other instances may have died meanwhile, or been drained by another deployment.
+  // Check again, because other instances may have failed or been drained during the wait.
   const emptied = confirmers === undefined ? [] : knownToBeEmpty(services, target);
   if (emptied.length > 0) return stop(terminal, target, emptied);
   if (!mindsAll) return 0;
@@ -196,14 +198,14 @@ async function announce(
   warn(terminal, warnings);
 }
 
-/** A drain that has been announced, and who must confirm it. */
+/** An announced drain and the members that must confirm it. */
 interface DrainToConfirm {
   readonly services: FollowedServices;
   readonly target: DrainTarget;
   readonly confirmers: Confirmers;
 }
 
-/** @returns why the deployment must not go on; nothing if it may. */
+/** Waits for the confirmations. Returns error messages, or an empty array on success. */
 async function confirm(
   client: RpcClient,
   { services, target, confirmers }: DrainToConfirm,
@@ -244,7 +246,7 @@ async function end(
   return isStopped ? fail(terminal, `${STRICT_STOP} The drain has ended`) : 0;
 }
 
-/** The agent takes some seconds to notice a cut, so it is asked again. */
+/** Checks again for unreachable members, because detecting a partition takes several seconds. */
 async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   try {
     return unreachableWarnings(await findUnreachable(client), "this drain");
@@ -253,7 +255,10 @@ async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   }
 }
 
-/** A list that is not complete may lack the other instances. The balancers know better then. */
+/**
+ * Returns a message for each drained service that has no usable instance left. Skips the check if
+ * the local catalogue is incomplete, because the load balancers may know of more instances.
+ */
 function knownToBeEmpty(services: FollowedServices, target: DrainTarget): string[] {
   return services.incomplete === "" ? lastInstanceWarnings(services, target) : [];
 }
@@ -270,12 +275,12 @@ function lastInstanceWarnings(services: FollowedServices, target: DrainTarget): 
   );
 }
 
-/** The person behind `sudo`, or else the account that runs the command. */
+/** Returns the user who invoked `sudo`, or otherwise the current user. */
 function userName({ environment }: Terminal): string | undefined {
   try {
     return environment["SUDO_USER"] || userInfo().username;
   } catch {
-    // A container may run with a number that has no name.
+    // A container may run under a UID that has no user name.
     return process.getuid?.().toString();
   }
 }

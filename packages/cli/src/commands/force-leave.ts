@@ -1,4 +1,4 @@
-/** Declares that a failed member has left. Source: CLI specification §5.4. */
+/** Marks a failed member as left. Source: CLI specification §5.4. */
 import type { RpcClient } from "@x/agent/rpc-client";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command } from "../command.ts";
@@ -33,7 +33,7 @@ export const forceLeaveCommand: Command = {
   },
 };
 
-/** Why the command will change nothing, for people: scripts get no output. */
+/** Returns a notice if the member is unknown or alive, in which case the command has no effect. */
 async function noEffectReason(client: RpcClient, name: string): Promise<string> {
   const member = (await client.membersFiltered({})).find((each) => each.name === name);
   if (member === undefined) return `No member has the name ${JSON.stringify(name)}.\n`;

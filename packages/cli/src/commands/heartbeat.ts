@@ -1,4 +1,4 @@
-/** Reports to the `ttl` check of an instance. */
+/** Sends a heartbeat to the TTL check of a service instance. */
 import { valueFlag } from "@x/agent/flags";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, textFlag } from "../command.ts";
@@ -8,7 +8,7 @@ import { warn } from "../warnings.ts";
 
 const STATES = ["passing", "warning", "critical"] as const;
 
-/** `serf heartbeat`. It prints nothing if it works, since cron mails every output. */
+/** `serf heartbeat`. Prints nothing on success, because cron emails any output. */
 export const heartbeatCommand: Command = {
   name: "heartbeat",
   usageWords: "id [options]",
@@ -38,7 +38,7 @@ export const heartbeatCommand: Command = {
         `Exactly one instance ID must be specified.\n\n${usage(heartbeatCommand)}`,
       );
     }
-    // An empty variable in a script must not report that all is well.
+    // Reject an empty -state, so that an unset shell variable is not reported as passing.
     const state = STATES.find((each) => each === (flags.values.get("state") ?? "passing"));
     if (state === undefined) {
       return fail(terminal, "Error: -state must be passing, warning or critical");

@@ -26,7 +26,7 @@ export const joinCommand: Command = {
     return withAgent(invocation, "Error joining the cluster", async (client) => {
       const count = await client.join(positional, { replay: booleanFlag(flags, "replay") });
       terminal.writeOut(`Successfully joined cluster by contacting ${count} nodes.\n`);
-      // A name may have several addresses, so a higher count does not show that all have answered.
+      // This check can miss failures, because one host name may resolve to several members.
       if (count < positional.length) {
         warn(terminal, [`only ${count} of the ${positional.length} addresses responded.`]);
       }

@@ -111,7 +111,7 @@ export const keysCommand: Command = {
       if (isStrict && warnings.length > 0) {
         return fail(terminal, `${failure}: -strict treats warnings as errors. Nothing was changed`);
       }
-      // Most members that leave never return, so `-strict` does not fail for them.
+      // Warnings about members that have left do not fail `-strict`, because most never return.
       const locksOut = action.flag === "use" || action.flag === "remove";
       const ofLeft = locksOut ? await leftMemberWarnings(client) : [];
       const outcome = await action.run(client, key);
@@ -122,13 +122,16 @@ export const keysCommand: Command = {
   },
 };
 
-/** A plain list changes nothing, so it does not ask the members about their files. */
+/**
+ * Returns warnings about unreachable members and members without a keyring file. `-list` is
+ * read-only, so it skips the keyring file check unless `-strict` is set.
+ */
 async function findWarnings(
   client: RpcClient,
   { flag }: KeyAction,
   { isStrict }: { readonly isStrict: boolean },
 ): Promise<string[]> {
-  // Without encryption the action itself fails, and says why.
+  // If encryption is disabled, the key operation will fail with a clear error anyway.
   if ((await client.stats())["serf"]?.["encrypted"] !== "true") return [];
   const unreached = await findUnreachable(client);
   const outcome =
@@ -141,7 +144,7 @@ async function findWarnings(
   ];
 }
 
-/** Prints the same object as `/v1/keys` of the gateway, also if members have failed. */
+/** Prints the result in the format of the gateway's `/v1/keys`, even if some members failed. */
 function showJson(terminal: Terminal, { flag }: KeyAction, outcome: RpcKeyOutcome): number {
   const { error, memberCount, responseCount, errorCount, messages, keys } = outcome;
   const fields = {
@@ -166,15 +169,15 @@ function show(terminal: Terminal, action: KeyAction, outcome: RpcKeyOutcome): nu
   terminal.writeOut(`==> ${action.last}\n`);
   if (action.flag !== "list") return 0;
   const rows = Object.entries(sortedKeys(outcome.keys)).map(([key, count]) => [
-    // A member may answer any text, and no real key has control characters.
+    // Always escape keys: they come from other members, and valid keys have no control characters.
     harmless(key),
     `[${count}/${outcome.memberCount}]`,
   ]);
   terminal.writeOut(`\n${formatColumns(rows)}\n`);
-  // A member of the reference with more than 18 keys lists only some of them, and says so in its
-  // message.
+  // A HashiCorp Serf member with more than 18 keys truncates its list and reports the truncation in
+  // a message.
   for (const [name, text] of messages) {
-    // Standard error is usually a terminal, even if the output is not.
+    // Always escape, because standard error is usually a terminal even when the output is piped.
     const line = sanitiseValue({ isInteractive: true }, `Keys may be missing: ${name}: ${text}`);
     terminal.writeErr(`${line}\n`);
   }

@@ -16,7 +16,8 @@ export const leaveCommand: Command = {
   async run(invocation) {
     const { terminal, positional } = invocation;
     const [name] = positional;
-    // Deviation: the reference ignores the name, and its own agent leaves. Scripts may rely on it.
+    // Deviation: HashiCorp Serf ignores a member name here and makes the local agent leave. Scripts
+    // may rely on that behaviour, so we reject the name only on a terminal.
     if (name !== undefined && terminal.isInteractive) {
       return fail(
         terminal,
@@ -28,8 +29,7 @@ export const leaveCommand: Command = {
       try {
         await client.leave();
       } catch (error) {
-        // An agent of the reference may stop before it has sent its answer. It has left
-        // nevertheless.
+        // A HashiCorp Serf agent may exit before it responds. Treat that as a successful leave.
         const isLost = error instanceof RpcError && error.code === "client-closed";
         if (!isLost || !(await hasExited(invocation))) throw error;
       }
@@ -40,7 +40,7 @@ export const leaveCommand: Command = {
   },
 };
 
-/** Whether no program listens at the agent's address any more. */
+/** Polls the RPC address, and returns whether the agent stops listening within about 2 s. */
 async function hasExited(invocation: Invocation): Promise<boolean> {
   const address = rpcAddress(invocation);
   for (let attempt = 0; attempt < EXIT_POLL_ATTEMPTS; attempt += 1) {

@@ -94,8 +94,7 @@ async function list(
   const status = filter.status ?? "";
   if (members.length > 0) return 0;
   if (!canMatchStatus(status)) {
-    // Written to standard error for scripts too. Otherwise a typing error would look like an empty
-    // cluster.
+    // Warn even in scripts, because a misspelt status would otherwise look like an empty cluster.
     const advice = `no member can have the status "${status}": use alive, leaving, left or failed.`;
     terminal.writeErr(`Warning: ${advice}${didYouMean(status, STATUSES)}\n`);
   } else if (terminal.isInteractive && format === "text") {
@@ -104,7 +103,7 @@ async function list(
   return 0;
 }
 
-/** Names the flag whose pattern the agent quotes in its error. */
+/** Returns a suffix such as ` (flag -name)` that identifies the flag behind a regex error. */
 function invalidFlag(text: string, flags: ParsedFlags): string {
   const quoted = /^Failed to compile regex: .*`(.+)`$/s.exec(text)?.[1];
   if (quoted === undefined) return "";
@@ -117,7 +116,10 @@ function invalidFlag(text: string, flags: ParsedFlags): string {
   return found === undefined ? "" : ` (flag -${found.name})`;
 }
 
-/** Patterns that JavaScript cannot compile are left to the agent. */
+/**
+ * Returns whether the pattern matches any valid status. A pattern that JavaScript cannot compile is
+ * assumed to match, because the agent uses RE2 syntax.
+ */
 function canMatchStatus(pattern: string): boolean {
   if (pattern === "") return true;
   try {
@@ -148,7 +150,7 @@ async function watch(
     ]);
   };
   try {
-    // It subscribes first, so that no change falls between the list and the events.
+    // Subscribe before fetching the member list, so that no change is missed in between.
     const changes = client.events(events, { signal: terminal.interrupt });
     await show();
     for await (const _ of changes) {

@@ -1,4 +1,4 @@
-/** Shows new events and log lines of an agent. Source: CLI specification §5.13. */
+/** Streams an agent's events and log. Source: CLI specification §5.13. */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import {
@@ -106,7 +106,7 @@ function goEvent(event: RpcEvent): Readonly<Record<string, GoValue>> {
   return { Event: event.kind, Members: event.members.map(goMember) };
 }
 
-/** For an empty payload, the agents of both implementations send nil. */
+/** Maps an empty payload to nil, which is what both HashiCorp Serf and our agent send. */
 function goPayload(payload: Uint8Array): GoValue {
   return payload.length === 0 ? null : payload;
 }
@@ -118,7 +118,7 @@ function eventText(event: RpcEvent): string {
   return `Event Info:\n${lines.join("")}`;
 }
 
-/** One object on one line, so that programs can split the output at newlines. */
+/** Formats a value as one line of newline-delimited JSON. */
 function formatLine(value: Parameters<typeof jsonText>[0]): string {
   return jsonText(value).replaceAll(/\n\s*/g, "");
 }

@@ -1,4 +1,4 @@
-/** Sends a query to the cluster, and collects the answers. Source: CLI specification §5.6. */
+/** Sends a query and prints the acks and responses. Source: CLI specification §5.6. */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
@@ -113,7 +113,7 @@ async function runQuery(
   } catch (error) {
     live.clear();
     if (terminal.interrupt.aborted) return exitFailure;
-    // After the query was sent, the answers so far are printed even if the connection is lost.
+    // If the query has already been sent, print the partial results before reporting the error.
     if (!isDispatched) throw error;
     failure = `${FAILURE}: ${errorText(error)}`;
   }
@@ -147,7 +147,7 @@ function totals(tally: Tally, wantsAcks: boolean): string {
   return `${acks}Total Responses: ${tally.responses.length}\n`;
 }
 
-/** A later answer of a member replaces the earlier one. */
+/** Formats the results as JSON. If a member responded more than once, its last response wins. */
 function tallyJson(tally: Tally, isBase64: boolean): string {
   const responses = tally.responses.map(({ from, payload }): [string, string] => [
     from,

@@ -1,4 +1,4 @@
-/** Adds instances to a running agent. */
+/** Registers service instances with a running agent. */
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
 import { parseShorthand, readDefinitionFiles, quoteIfNeeded } from "@x/agent/services/internal";

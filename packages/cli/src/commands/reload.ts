@@ -1,4 +1,4 @@
-/** Makes an agent read its configuration again. The reference does not have this command. */
+/** Reloads an agent's configuration over RPC. HashiCorp Serf has no such command. */
 import { jsonText } from "@x/agent/formats";
 import type { ReloadOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";

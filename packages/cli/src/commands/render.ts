@@ -61,7 +61,7 @@ export const renderCommand: Command = {
       return fail(terminal, `At least one -template must be specified.\n\n${usage(renderCommand)}`);
     }
     const isFollowing = !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
-    // Connecting may take seconds, and SIGHUP must not end the command meanwhile.
+    // Handle SIGHUP now, so that it cannot kill the process during a slow connection attempt.
     const hangUps = isFollowing ? new SighupLatch(terminal) : undefined;
     let wait: Wait;
     let jobs: readonly TemplateJob[];
@@ -85,7 +85,7 @@ interface Wait {
   readonly maxMs: number;
 }
 
-/** Parses `MIN:MAX`. Without MAX it is four times MIN. */
+/** Parses `MIN:MAX`. MAX defaults to four times MIN. */
 function parseWait(text: string): Wait {
   const [min = "", max] = text.split(":");
   try {
@@ -98,7 +98,7 @@ function parseWait(text: string): Wait {
   throw new RangeError(`invalid -wait=${text}: expected MIN:MAX, such as ${DEFAULT_WAIT}`);
 }
 
-/** Reads all templates before a file is written. */
+/** Loads all templates up front, before any output file is written. */
 async function openJobs(
   { terminal, flags }: Invocation,
   texts: readonly string[],
@@ -129,7 +129,7 @@ async function printAll(
   return 0;
 }
 
-/** @param hangUps - `undefined` = write the files once, and do not follow the members. */
+/** Renders the files and keeps them up to date. Renders only once if `hangUps` is `undefined`. */
 async function writeAll(
   terminal: Terminal,
   options: TemplateRunnerOptions,
@@ -163,7 +163,7 @@ function refuse(terminal: Terminal, { link }: GatewayAgent): number {
   return fail(terminal, `Error: files were not updated: ${link.fault}`);
 }
 
-/** Keeps a SIGHUP until somebody listens. */
+/** Records an early SIGHUP and delivers it when a listener is registered. */
 class SighupLatch {
   #isPending = false;
   #listener: (() => void) | undefined;

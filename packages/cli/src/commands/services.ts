@@ -1,4 +1,4 @@
-/** Lists the services of a cluster, or the instances of one. */
+/** Lists the services of a cluster, or the instances of one service. */
 import { jsonText } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
@@ -22,9 +22,9 @@ import { type Terminal, writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
 import { formatNameList, strictFlag } from "../warnings.ts";
 
-/** How long members have to send their documents, in milliseconds. */
+/** How long to wait for service documents from other members. */
 const DOCUMENT_TIMEOUT_MS = 5_000;
-/** How many missing members a warning names. */
+/** The maximum number of missing members to list in a warning. */
 const NAMED_LIMIT = 10;
 
 /** `serf services`. */
@@ -62,7 +62,7 @@ export const servicesCommand: Command = {
   }),
 };
 
-/** The catalogue as it is now. Warnings say what it may lack. */
+/** Fetches a snapshot of the catalogue, and prints warnings if it may be incomplete. */
 async function readCatalogue(
   client: RpcClient,
   terminal: Terminal,
@@ -135,12 +135,12 @@ async function listInstances(
   }
   const error = booleanFlag(flags, "strict") ? strictError(name, instances) : undefined;
   if (error === undefined) return 0;
-  // Standard output holds the listing, which may be JSON.
+  // Write the error to standard error, so that it cannot corrupt a JSON listing.
   writeLog(terminal, "ERR", `Error: ${lineText(error)}`);
   return exitFailure;
 }
 
-/** Why `-strict` fails for these instances, or `undefined` if it succeeds. */
+/** Returns an error message if the instances fail the `-strict` check. */
 function strictError(service: string, instances: readonly InstanceJson[]): string | undefined {
   const active = instances.filter((each) => !["left", "standby"].includes(shownState(each)));
   if (active.length === 0) {

@@ -1,4 +1,4 @@
-/** Shows an overview of the cluster in a terminal, and updates it. */
+/** Shows a live overview of the cluster in the terminal. */
 import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/formats";
@@ -14,12 +14,12 @@ import { tagsText } from "../format/member-table.ts";
 import { ServiceOverview } from "../format/service-overview.ts";
 import { sanitiseText } from "../format/sanitise.ts";
 
-/** How often values that cause no events are read, in milliseconds. */
+/** The interval between screen refreshes. Polling is needed because some changes emit no event. */
 const REFRESH_MS = 2_000;
-/** How long the first screen waits for the documents of members, in milliseconds. */
+/** How long to wait for service documents before the first render. */
 const DOCUMENT_TIMEOUT_MS = 2_000;
 const EVENT_COUNT = 5;
-/** For how many members round-trip times are shown, since each needs a call. */
+/** The maximum number of members whose RTT is shown. Each RTT costs one RPC call. */
 const RTT_COUNT = 100;
 
 /** `serf top`. */
@@ -35,13 +35,13 @@ export const topCommand: Command = {
     withAgent(invocation, "Error querying agent", (client) => watch(client, invocation)),
 };
 
-/** The data on the screen. */
+/** The cluster state that `serf top` displays. */
 export interface ClusterOverview {
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly members: readonly RpcMember[];
-  /** `undefined` if the agent cannot say, as HashiCorp's. */
+  /** `undefined` if the agent does not report readiness, as is the case for HashiCorp Serf. */
   readonly readiness: Readiness | undefined;
-  /** Round-trip times from the agent's own member in milliseconds, by name. */
+  /** Estimated round-trip times from the local member in milliseconds, keyed by member name. */
   readonly rttMs: ReadonlyMap<string, number>;
   readonly events: readonly string[];
 }
@@ -120,13 +120,13 @@ async function readOverview(
 
 const SEVERITY_ORDER = ["failed", "leaving", "alive", "left"];
 
-/** Members with problems come first. Otherwise the order is by name. */
+/** Orders members by status, with failed members first, and then by name. */
 function bySeverity(left: RpcMember, right: RpcMember): number {
   const difference = SEVERITY_ORDER.indexOf(left.status) - SEVERITY_ORDER.indexOf(right.status);
   return difference === 0 ? (left.name < right.name ? -1 : 1) : difference;
 }
 
-/** The lines of the screen. */
+/** Formats the overview as lines for the terminal. */
 export function overviewLines(
   { stats, members, readiness, rttMs, events }: ClusterOverview,
   { terminal }: Pick<Invocation, "terminal">,
@@ -169,7 +169,7 @@ export function overviewLines(
   ];
 }
 
-/** Why the screen may not show the cluster as it is. */
+/** Returns a warning if the agent's view of the cluster may be stale or incomplete. */
 function staleViewWarning(
   readiness: Readiness | undefined,
   healthScore: number,

@@ -108,7 +108,8 @@ async function serve(invocation: Invocation, session: GatewaySession): Promise<n
       onFault(`Failed to reload, so nothing has changed: ${errorText(error)}`);
     }
   };
-  // Without files to read, SIGHUP ends the command, as closing its terminal should.
+  // Handle SIGHUP only if there are files to reload. Otherwise, keep the default behaviour, so that
+  // closing the terminal stops the command.
   if (sources.httpReadTokenFile !== "" || sources.httpCertFile !== "") {
     let reloads = Promise.resolve();
     terminal.onHangUp?.(() => {

@@ -1,4 +1,4 @@
-/** Shows the program and version of each member. The reference does not have this command. */
+/** Shows each member's implementation and version. HashiCorp Serf has no such command. */
 import { fetchPrograms, type MemberProgram } from "@x/agent/doctor";
 import { joinHostPort, jsonText } from "@x/agent/formats";
 import type { RpcMember } from "@x/agent/rpc-client";
@@ -8,7 +8,7 @@ import { formatColumns } from "../format/columns.ts";
 import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 import { withFormat } from "../output-format.ts";
 
-/** One member. `null` stands for what is not known. */
+/** The output row for one member. Unknown values are `null`. */
 interface Row {
   readonly name: string;
   readonly addr: string;
@@ -19,7 +19,7 @@ interface Row {
   readonly build: string | null;
 }
 
-/** For a member that got the query, and did not name its program. */
+/** The label for a member that received the query but did not report its implementation. */
 const OTHER_PROGRAM = "HashiCorp Serf or other";
 const OTHER_NOTE =
   `\n"${OTHER_PROGRAM}" may also be an older release of this implementation, or an ` +
@@ -64,7 +64,7 @@ function rowOf({ name, address, port, status }: RpcMember, said: MemberProgram |
   };
 }
 
-/** A line for each member, and how many run each version. */
+/** Formats a table of members, followed by the number of members on each version. */
 function rowsText(rows: readonly Row[]): string {
   const counts = new Map<string, number>();
   const cells = rows.map(({ name, addr, status, program, runtime, ...row }) => {

@@ -1,5 +1,6 @@
 /**
- * `@x/cli/usage`, as it was released. Our own packages use `@x/cli/usage/internal`.
+ * The deprecated `@x/cli/usage` entry point, kept for backward compatibility. Packages in this
+ * repository use `@x/cli/usage/internal`.
  *
  * @packageDocumentation
  */

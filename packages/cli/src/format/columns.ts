@@ -7,7 +7,7 @@ import { escapeLineBreaks } from "./sanitise.ts";
 
 const GAP = "  ";
 
-/** The width in code points. Like the reference, it does not count wide characters as two. */
+/** Counts code points. As in HashiCorp Serf, a double-width character counts as one column. */
 function width(text: string): number {
   let count = 0;
   for (const _ of text) count += 1;
@@ -15,11 +15,11 @@ function width(text: string): number {
 }
 
 /**
- * Trims all cells, and pads them to the longest cell of their column, except the last cell of a
- * row.
+ * Formats rows as a table. Each cell is trimmed and, unless it is the last in its row, padded to
+ * the column width.
  *
- * Deviation: a `|` inside a cell is printed. The reference starts a new column there (CLI
- * specification §4). Line breaks inside a cell are escaped, so that each row is one line.
+ * Deviation: a `|` inside a cell is printed literally, whereas HashiCorp Serf treats it as a column
+ * separator (CLI specification §4). Line breaks are escaped to keep each row on one line.
  *
  * @example
  * formatColumns([["a", "x"], ["bcd", "y"]]); // => "a    x\nbcd  y"

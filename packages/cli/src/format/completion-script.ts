@@ -1,16 +1,16 @@
-/** Creates completion scripts from the tables of commands and flags. */
+/** Generates bash, zsh and fish completion scripts from the command and flag definitions. */
 import type { FlagSpec } from "@x/agent/flags";
 
-/** A command, as far as its completion needs it. */
+/** The properties of a command that shell completion needs. */
 export interface CompletedCommand {
   readonly name: string;
   readonly synopsis: string;
   readonly flags: readonly FlagSpec[];
-  /** Its arguments are names of members. */
+  /** Whether the command's positional arguments are member names. */
   readonly takesMemberNames: boolean;
 }
 
-/** Prints names, one per line; prints nothing if there is no agent. */
+/** A shell command that prints one member name per line, or nothing if no agent is running. */
 const LIST_MEMBERS_COMMAND = "SERF_ERRORS=stderr serf completion members 2>/dev/null";
 /** Flags whose value is the name of a member. */
 const MEMBER_FLAGS: ReadonlySet<string> = new Set(["node"]);
@@ -31,7 +31,7 @@ function choiceLines(
     .join("");
 }
 
-/** The script for `source <(serf completion bash)`. */
+/** Generates the script for `source <(serf completion bash)`. */
 export function bashCompletion(commands: readonly CompletedCommand[]): string {
   const names = commands.map((command) => command.name).join(" ");
   const cases = commands.map((command) => {
@@ -89,7 +89,7 @@ function zshText(text: string): string {
   return text.replaceAll("'", "'\\''").replaceAll(/[[\]:]/g, "\\$&");
 }
 
-/** The script for `source <(serf completion zsh)`. */
+/** Generates the script for `source <(serf completion zsh)`. */
 export function zshCompletion(commands: readonly CompletedCommand[]): string {
   const names = commands.map(
     (command) => `    '${zshText(command.name)}:${zshText(command.synopsis)}'\n`,
@@ -135,7 +135,11 @@ function fishText(text: string): string {
   return text.replaceAll("\\", "\\\\").replaceAll("'", "\\'");
 }
 
-/** The script for `serf completion fish | source`. */
+/**
+ * Generates the script for `serf completion fish
+ *
+ * source`.
+ */
 export function fishCompletion(commands: readonly CompletedCommand[]): string {
   const lines = ["complete -c serf -f\n"];
   for (const command of commands) {

@@ -1,11 +1,11 @@
 /**
- * Formats values in the notation of the reference's `serf monitor` (Go's `%#v`).
+ * Emulates Go's `%#v` format, which HashiCorp Serf uses to print events in `serf monitor`.
  *
  * Source: CLI specification §5.13.
  */
 import { goQuote } from "@x/agent/formats/internal";
 
-/** A value of an event record. */
+/** The value of a field in an event record. */
 export type GoValue =
   | null
   | boolean
@@ -16,7 +16,7 @@ export type GoValue =
   | readonly GoValue[]
   | { readonly [key: string]: GoValue };
 
-/** The reference decodes integers up to this as signed, and larger ones as unsigned. */
+/** HashiCorp Serf decodes larger integers as unsigned, which Go prints in hexadecimal. */
 const LARGEST_SIGNED = 127n;
 
 function hexByte(byte: number): string {
@@ -24,7 +24,10 @@ function hexByte(byte: number): string {
 }
 
 /**
- * @param isNested - bytes inside a list or map have another type name.
+ * Formats a value like Go's `%#v`.
+ *
+ * @param isNested - whether the value is inside a slice or map, where Go prints byte slices and nil
+ *   differently.
  *
  * @example
  * goSyntax("deploy"); // => "\"deploy\""

@@ -1,16 +1,16 @@
 /**
- * Lines at the end of a terminal that are replaced when something changes. If the output is not a
- * terminal, nothing is printed, so scripts are not affected.
+ * Redraws lines in place with ANSI escape sequences, for progress messages and live views. Nothing
+ * is drawn unless the output is a terminal, so scripts are unaffected.
  */
 import type { Terminal } from "../terminal.ts";
 
 const ERASE_BELOW = "\u001b[J";
 const RESET_COLOUR = "\u001b[0m";
-/** The smallest assumed width, for terminals that report less. */
+/** Terminals that report a smaller width are treated as having this width. */
 const MIN_COLUMNS = 20;
 const MIN_ROWS = 4;
 
-/** Colours a text by its meaning. There are no colours if NO_COLOR is set. */
+/** Applies an ANSI colour, unless the output is not a terminal or `NO_COLOR` is set. */
 export function paint(
   terminal: Terminal,
   colour: "good" | "bad" | "gone" | "faint",
@@ -21,17 +21,16 @@ export function paint(
   return `\u001b[${code}m${text}${RESET_COLOUR}`;
 }
 
-/** Characters that take two columns: ideographs, syllables and pictures. */
+/** Matches double-width characters: CJK characters, full-width forms and emoji. */
 const WIDE_PATTERN =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]/u;
-// oxlint-disable-next-line no-control-regex -- finds colours, which have no width
+// oxlint-disable-next-line no-control-regex -- matches ANSI colour codes
 const PIECE_PATTERN = /\u001b\[\d+m|[\s\S]/gu;
 
 /**
- * Shortens a text to one line of the screen, and ends its colour.
+ * Truncates a line to the screen width, and resets the colour if a coloured line is cut off.
  *
- * @param columns - the width of the screen. Colours have no width, wide characters have two
- *   columns.
+ * @param columns - the screen width. Colour codes take no columns, and wide characters take two.
  */
 export function truncateToWidth(line: string, columns: number): string {
   let kept = "";
@@ -48,7 +47,7 @@ export function truncateToWidth(line: string, columns: number): string {
   return kept;
 }
 
-/** Stores how many lines it has printed, so that it can erase them. */
+/** A block of terminal lines that can be redrawn or erased. */
 export class LiveDisplay {
   readonly #terminal: Terminal;
   #printedLineCount = 0;
@@ -58,8 +57,8 @@ export class LiveDisplay {
   }
 
   /**
-   * Replaces the lines shown before. Text that does not fit on the screen could not be erased, so
-   * it is left out: the ends of lines, and lines before the last one.
+   * Replaces the displayed lines. The content is truncated to the screen size, because wrapped or
+   * scrolled text could not be erased later. The last line is always shown.
    */
   show(lines: readonly string[]): void {
     if (!this.#terminal.isInteractive) return;
@@ -69,7 +68,7 @@ export class LiveDisplay {
     this.#printedLineCount = fitting.length;
   }
 
-  /** Erases the lines. The next output takes their place. */
+  /** Erases the displayed lines and moves the cursor back to where they started. */
   clear(): void {
     if (!this.#terminal.isInteractive || this.#printedLineCount === 0) return;
     this.#terminal.writeOut(this.#eraser());
@@ -77,7 +76,7 @@ export class LiveDisplay {
   }
 
   #fit(lines: readonly string[]): readonly string[] {
-    // One row stays free for the cursor.
+    // Reserve one row for the cursor.
     const rows = Math.max(MIN_ROWS, this.#terminal.rows) - 1;
     if (lines.length <= rows) return lines;
     const shownCount = rows - 2;

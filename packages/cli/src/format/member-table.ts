@@ -8,18 +8,18 @@ import { sortedKeys } from "@x/agent/formats/internal";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { formatColumns } from "./columns.ts";
 
-/** `dc=eu,role=web`. */
+/** Formats tags in key order, for example `dc=eu,role=web`. */
 export function tagsText(tags: Readonly<Record<string, string>>): string {
   const entries = Object.entries(sortedKeys(tags));
   return entries.map(([name, value]) => `${name}=${value}`).join(",");
 }
 
-/** Sorts by name in byte order, so that the order is always the same. */
+/** Sorts members by name, independently of the locale, so that the output is deterministic. */
 export function sortMembers(members: readonly RpcMember[]): readonly RpcMember[] {
   return members.toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-/** Rows of name, address, status and tags. With `isDetailed`, also the protocol versions. */
+/** Formats each member's name, address, status and tags. `isDetailed` adds protocol versions. */
 export function memberTable(members: readonly RpcMember[], isDetailed: boolean): string {
   const rows = members.map(({ name, address, port, status, tags, versions }) => {
     const row = [name, joinHostPort(address, port), status, tagsText(tags)];

@@ -1,19 +1,18 @@
 /**
- * Makes text from other members safe to print.
+ * Escapes untrusted strings to prevent terminal escape injection and forged output lines.
  *
- * Any member can choose names, tags and answers. Control characters in them would control a
- * terminal, and a line break would add a false line to a list. Programs get the exact text from
- * `-format=json`.
+ * Any member can put control characters or line breaks in its name, tags and query responses.
+ * Programs that need the exact strings can use `-format=json`.
  */
 import { harmless } from "@x/agent/formats/internal";
 import type { Terminal } from "../terminal.ts";
 
 type Output = Pick<Terminal, "isInteractive">;
 
-/** Everything that some reader of lines takes for the end of one. */
+/** The characters that a line-oriented parser might treat as a line terminator. */
 const LINE_BREAKS = /[\n\v\f\r\u0085\u2028\u2029]/g;
 
-/** JSON escapes the other control characters itself. */
+/** DEL and the C1 control characters, which JSON encoding leaves unescaped. */
 const HIGH_CONTROLS = /[\u007f-\u009f]/g;
 
 function unicodeEscape(character: string): string {
@@ -21,10 +20,10 @@ function unicodeEscape(character: string): string {
 }
 
 /**
- * Escapes line breaks, for terminals and programs alike.
+ * Escapes line breaks, whether or not the output is a terminal.
  *
  * @example
- * withoutLineBreaks("a\r\nb"); // => "a\\x0d\\nb"
+ * escapeLineBreaks("a\r\nb"); // => "a\\x0d\\nb"
  */
 export function escapeLineBreaks(text: string): string {
   return text.replaceAll(LINE_BREAKS, (found) => {
@@ -33,17 +32,17 @@ export function escapeLineBreaks(text: string): string {
   });
 }
 
-/** A text that may have several lines. Control characters are escaped only for terminals. */
+/** Escapes control characters other than newlines and tabs, if the output is a terminal. */
 export function sanitiseText(terminal: Output, text: string): string {
   return terminal.isInteractive ? harmless(text) : text;
 }
 
-/** A name or value that stands within a line. */
+/** Like `sanitiseText`, but also escapes line breaks, for a value that must stay on one line. */
 export function sanitiseValue(terminal: Output, text: string): string {
   return sanitiseText(terminal, escapeLineBreaks(text));
 }
 
-/** A JSON text, which keeps its meaning. */
+/** Makes a JSON document safe to print to a terminal, without changing its parsed value. */
 export function sanitiseJson(terminal: Output, json: string): string {
   return terminal.isInteractive ? json.replaceAll(HIGH_CONTROLS, unicodeEscape) : json;
 }

@@ -1,4 +1,4 @@
-/** The services at the top of `serf top`, with the instances that do not pass. */
+/** Renders the services section of `serf top`, including the instances that are not passing. */
 import { type AskCluster, fetchInstanceDetails } from "@x/agent/readers/internal";
 import { instanceJson, type ShownDetails, shownState } from "@x/services/internal";
 import type { CatalogueService, Instance } from "@x/agent/services";
@@ -7,11 +7,11 @@ import { formatColumns } from "./columns.ts";
 import { paint } from "./live-display.ts";
 import { instanceCells, lastResortNote, lineText, usableText } from "./service-table.ts";
 
-/** So many instances are listed, since the members need room too. */
+/** The maximum number of instances to list, which leaves room for the member table. */
 const INSTANCE_COUNT = 8;
-/** A query is gossiped to all members, so details are not fetched for every screen. */
+/** How long instance details are cached. Fetching them gossips a query to the whole cluster. */
 const DETAILS_AGE_MS = 10_000;
-/** The states that are listed, in order. The table of members shows failed ones anyway. */
+/** The states to list, in order. `failed` ranks low, because the member table also shows it. */
 const LISTED_STATES: readonly string[] = [
   "critical",
   "held",
@@ -22,7 +22,7 @@ const LISTED_STATES: readonly string[] = [
 ];
 const INTENTIONAL_STATES: readonly string[] = ["draining", "standby"];
 
-/** Remembers what the members have said between two screens. */
+/** Renders the services section, and caches instance details between refreshes. */
 export class ServiceOverview {
   readonly #ask: AskCluster;
   #fetched: { key: string; atMs: number; details: readonly ShownDetails[] } | undefined;
@@ -31,7 +31,7 @@ export class ServiceOverview {
     this.#ask = ask;
   }
 
-  /** @returns no lines for a cluster without services. */
+  /** Returns the lines of the section, or an empty array if the cluster has no services. */
   async lines(
     services: readonly CatalogueService[],
     terminal: Terminal,

@@ -1,4 +1,4 @@
-/** How `serf services` and `serf top` show services and their instances. */
+/** Formats services and instances for `serf services` and `serf top`. */
 import { harmless } from "@x/agent/formats/internal";
 import {
   currentInstanceCount,
@@ -9,19 +9,22 @@ import {
 } from "@x/services/internal";
 import type { CatalogueService, Service } from "@x/agent/services";
 
-/** Usable and all instances: `2/3`. */
+/** Formats the usable and total instance counts, for example `2/3`. */
 export function usableText({ usableCount, instances }: Service): string {
   return `${usableCount}/${currentInstanceCount(instances)}`;
 }
 
-/** What a service's last resort is; nothing if it has none. */
+/** Describes the last resort (fallback) that a service is using, or returns an empty array. */
 export function lastResortNote({
   lastResort,
 }: Pick<CatalogueService, "lastResort">): readonly string[] {
   return lastResort === undefined ? [] : [`last resort: ${lastResortText(lastResort)}`];
 }
 
-/** Member, address and state, and then what is known of a drain, a hold and a check. */
+/**
+ * Returns the table cells for an instance: member, address, state, and any notes about draining,
+ * flap damping or health check output.
+ */
 export function instanceCells(instance: InstanceJson): readonly string[] {
   const { name, address, state, reason = "", output, drain = {}, held_until: heldUntil } = instance;
   const isUnanswered = output === undefined && (state === "warning" || state === "critical");
@@ -43,7 +46,7 @@ export function instanceCells(instance: InstanceJson): readonly string[] {
   return [name, address, shownState(instance), ...(note === "" ? [] : [note])].map(lineText);
 }
 
-/** Text from another member, as a part of one line. */
+/** Escapes an untrusted string and collapses it to a single line. */
 export function lineText(text: string): string {
   return harmless(text.replaceAll(/[\r\n\t]+/g, " "));
 }

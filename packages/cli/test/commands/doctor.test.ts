@@ -19,7 +19,7 @@ const unchecked = (): string =>
   HOST_NOTE;
 
 describe("serf doctor", () => {
-  it("says what it could not check in place of 'no problems', and exits with 0", async () => {
+  it("lists skipped checks instead of claiming 'no problems', and exits with 0", async () => {
     agent.answers = [ack("a")];
 
     expect(await agent.serf(["doctor"])).toEqual({
@@ -57,7 +57,7 @@ describe("serf doctor", () => {
     expect((await agent.serf(["doctor"])).stdout).toMatch(/^db {3}1\/1\nweb {2}1\/1\n\nAll checks/);
   });
 
-  it("refuses an unknown format, and says that no agent answers", async () => {
+  it("rejects an unknown format, and prints an error from the agent", async () => {
     expect((await agent.serf(["doctor", "-format=xml"])).stdout).toBe(
       "Invalid format: xml. Choose text or json\n",
     );

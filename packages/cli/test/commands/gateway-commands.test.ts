@@ -40,7 +40,7 @@ describe("serf top", () => {
     ]);
   });
 
-  it("does not call an agent healthy whose list cannot be trusted", () => {
+  it("does not show an agent as healthy if it is not ready", () => {
     const missingMembers = [{ name: "a", address: "10.0.0.1:7946" }];
     const readiness = { isReady: false, reason: "it has met nobody", missingMembers } as never;
     const overview = { stats: { agent: { name: "b" } }, members: [], rttMs: new Map(), events: [] };
@@ -53,7 +53,7 @@ describe("serf top", () => {
     ]);
   });
 
-  it("says which instance is held, and that it gets the traffic as a last resort", async () => {
+  it("shows that a held instance receives traffic as a last resort", async () => {
     const tags = { "service.web": "80:critical", "serf.withheld": "web:held" };
     agent.memberList = [member("b", { tags })];
 
@@ -64,7 +64,7 @@ describe("serf top", () => {
     expect(third).toMatch(/web {2}b {2}127.0.0.1:80 {2}held {2}gets traffic/);
   });
 
-  it("escapes control characters in names, and ends when the user wants", async () => {
+  it("escapes control characters in names, and exits on Ctrl-C", async () => {
     agent.memberList = [member("x\u001b[2J\ny")];
     const terminal = agent.terminal({ ...authorized, isInteractive: true });
 
@@ -78,7 +78,7 @@ describe("serf top", () => {
 });
 
 describe("serf ui and serf dns", () => {
-  it("print their address, require the agent's token, and end with Ctrl-C", async () => {
+  it("print their address, require the agent's token, and exit on Ctrl-C", async () => {
     const terminal = agent.terminal(authorized);
 
     const ends = runCli(["ui", "-http-addr=127.0.0.1:0"], terminal);
@@ -96,13 +96,13 @@ describe("serf ui and serf dns", () => {
   it.each([
     [["ui", "-http-addr=x:y"], "not a valid listen address"],
     [["dns", "-dns-addr=127.0.0.1:0", "-dns-domain=a..b"], "not a valid domain"],
-  ])("say what is wrong with %j", async (words, text) => {
+  ])("reject the invalid arguments %j", async (words, text) => {
     const { exitCode, stdout } = await agent.serf(words, authorized);
 
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining(text)]);
   });
 
-  it("do not start with a token the agent refuses", async () => {
+  it("fail to start if authentication with the agent fails", async () => {
     const { exitCode, stdout } = await agent.serf(["ui", "-http-addr=127.0.0.1:0"]);
 
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining("rejected the connection")]);
@@ -127,7 +127,7 @@ describe("serf render", () => {
     expect(readFileSync(join(folder, "log"), "utf8")).toBe("done\n");
   });
 
-  it("reads a template as PowerShell saves it", async () => {
+  it("reads a UTF-16 template, as saved by PowerShell", async () => {
     const text = Buffer.from("\ufeff{{ members.size }}", "utf16le");
     writeFileSync(source(), text);
 
@@ -136,7 +136,7 @@ describe("serf render", () => {
     expect((await agent.serf(words, authorized)).stdout).toBe(`> ${target()}\n2\n`);
   });
 
-  it("prints the text and changes nothing with -dry", async () => {
+  it("prints the rendered output and writes no file with -dry", async () => {
     const words = ["render", "-dry", `-template=${source()}:${target()}`];
 
     const { stdout } = await agent.serf(words, authorized);
@@ -150,13 +150,13 @@ describe("serf render", () => {
     [["-template=onlyone"], "expected IN:OUT"],
     [["-template=/nowhere/in:out"], "/nowhere/in"],
     [["-template=in:out", "-wait=5s:1s"], "-wait=5s:1s: expected MIN:MAX"],
-  ])("says what is wrong with %j", async (words, text) => {
+  ])("rejects the invalid arguments %j", async (words, text) => {
     const { exitCode, stdout } = await agent.serf(["render", ...words], authorized);
 
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining(text)]);
   });
 
-  it("leaves files as they are while no agent answers", async () => {
+  it("writes no file if the agent is unreachable", async () => {
     await agent.close();
 
     const { exitCode } = await agent.serf(["render", "-once", `-template=${source()}:${target()}`]);

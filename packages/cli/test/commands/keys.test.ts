@@ -16,7 +16,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     ["install", "Installing key on all members...", "Successfully installed key!"],
     ["use", "Changing primary key on all members...", "Successfully changed primary key!"],
     ["remove", "Removing key on all members...", "Successfully removed key!"],
-  ])("-%s names the beginning and the end", async (action, first, last) => {
+  ])("-%s prints a progress message and a success message", async (action, first, last) => {
     const result = await agent.serf(["keys", `-${action}`, key]);
 
     expect(result).toEqual({ exitCode: 0, stdout: `==> ${first}\n==> ${last}\n`, stderr: "" });
@@ -51,7 +51,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     );
   });
 
-  it("says on standard error which member left keys out", async () => {
+  it("warns on standard error if a member truncated its key list", async () => {
     const notice = "truncated key list response, showing first 17 of 60 keys";
     agent.keyOutcome = { keys: new Map([[key, 1]]), messages: new Map([["foo", notice]]) };
 
@@ -61,7 +61,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     });
   });
 
-  it("names every member that failed, then the error", async () => {
+  it("lists every member that failed, followed by the error", async () => {
     agent.keyOutcome = {
       error: "2/2 nodes reported failure",
       errorCount: 2,
@@ -86,7 +86,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     ["install", "Error installing key"],
     ["use", "Error changing primary key"],
     ["remove", "Error removing key"],
-  ])("-%s says why the agent refused", async (action, prefix) => {
+  ])("-%s prints an error from the agent", async (action, prefix) => {
     agent.failure = new Error("illegal base64 data at input byte 0");
 
     const { exitCode, stdout } = await agent.serf(["keys", `-${action}=foo`]);
@@ -99,7 +99,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     ]);
   });
 
-  it("-list says why the agent refused", async () => {
+  it("-list prints an error from the agent", async () => {
     agent.failure = new Error("no");
 
     expect((await agent.serf(["keys", "-list"])).stdout).toContain(
@@ -107,7 +107,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     );
   });
 
-  it("-format=json prints the gateway's object alone, with the exit code of the text", async () => {
+  it("-format=json prints only the gateway's JSON object, and keeps the exit code", async () => {
     agent.keyOutcome = { keys: new Map([[key, 2]]) };
     const list = await agent.serf(["keys", "-list", "-format=json"]);
     agent.keyOutcome = {
@@ -132,7 +132,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     });
   });
 
-  it("names the formats there are", async () => {
+  it("lists the valid formats if the format is unknown", async () => {
     expect(await agent.serf(["keys", "-list", "-format=xml"])).toMatchObject({
       exitCode: 1,
       stdout: "Invalid format: xml. Choose text or json\n",

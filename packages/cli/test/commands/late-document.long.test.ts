@@ -1,4 +1,4 @@
-/** A command that renders once must not give up because some answers were lost. */
+/** Tests that a one-shot render keeps waiting for a service document when responses are lost. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,11 +8,11 @@ import { until } from "@x/test-support";
 import { it } from "vitest";
 import { FakeAgent, member, response } from "../support/fake-agent.ts";
 
-/** The next question comes when the document is late. */
+/** After this many lost responses, the document is overdue by the time of the next retry. */
 const LOST_ANSWERS = 4;
 
 it.concurrent.for(["-dry", "-once"])(
-  "render %s waits for a document that is late",
+  "render %s waits for an overdue service document",
   async (flag, { expect, onTestFinished }) => {
     const agent = await FakeAgent.start();
     const folder = mkdtempSync(join(tmpdir(), "late-document-"));

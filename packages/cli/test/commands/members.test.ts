@@ -30,7 +30,7 @@ describe("serf members (CLI specification §5.1)", () => {
     });
   });
 
-  it("widens the status column, and shows an inner row's empty tags as blanks", async () => {
+  it("widens the status column, and pads rows that have no tags", async () => {
     agent.memberList = [
       member("a"),
       { ...bar, status: "failed" },
@@ -65,7 +65,7 @@ describe("serf members (CLI specification §5.1)", () => {
     );
   });
 
-  it("prints JSON with escaped tags, and null for nobody", async () => {
+  it("prints JSON with escaped tags, and null for an empty list", async () => {
     agent.memberList = [member("foo", { tags: { pipe: "x|y", html: "<&>", a: " x " } })];
 
     const { stdout } = await agent.serf(["members", "-format=json"]);
@@ -96,7 +96,7 @@ describe("serf members (CLI specification §5.1)", () => {
     expect(empty).toEqual({ exitCode: 0, stdout: '{\n  "members": null\n}\n', stderr: "" });
   });
 
-  it("shows IPv6 in brackets and a mapped address as the IPv4 address it is", async () => {
+  it("prints IPv6 addresses in brackets, and IPv4-mapped addresses as IPv4", async () => {
     const mapped = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 10, 0, 0, 1);
     const v6 = Uint8Array.of(0xfd, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1);
     agent.memberList = [
@@ -132,7 +132,7 @@ describe("serf members (CLI specification §5.1)", () => {
     );
   });
 
-  it("takes -role as a tag and warns, in JSON too", async () => {
+  it("treats -role as a tag filter and prints a deprecation warning, even with JSON", async () => {
     agent.memberList = [foo, baz];
 
     const { stdout } = await agent.serf(["members", "-role=web", "-format=json"]);
@@ -144,7 +144,7 @@ describe("serf members (CLI specification §5.1)", () => {
     expect(stdout).not.toContain('"foo"');
   });
 
-  it("refuses a bad tag before it connects, and a bad format after", async () => {
+  it("rejects an invalid tag before connecting, and an invalid format afterwards", async () => {
     const bad = await agent.serf(["members", "-tag", "bad", "-rpc-addr=127.0.0.1:1"]);
     const format = await agent.serf(["members", "-format=xml"]);
     const pattern = await agent.serf(["members", "-name=("]);
@@ -165,7 +165,7 @@ describe("serf members (CLI specification §5.1)", () => {
 });
 
 describe("serf members -watch", () => {
-  it("refuses without a terminal, and with a format for programs", async () => {
+  it("requires a terminal and the text format", async () => {
     const plain = await agent.serf(["members", "-watch"]);
     const json = await agent.serf(["members", "-watch", "-format=json"], { isInteractive: true });
 
@@ -178,7 +178,7 @@ describe("serf members -watch", () => {
     expect(json.exitCode).toBe(1);
   });
 
-  it("paints the list again after an event, and ends with 0 on Ctrl-C", async () => {
+  it("redraws the list after an event, and exits with 0 on Ctrl-C", async () => {
     agent.memberList = [foo];
     const terminal = agent.terminal({ isInteractive: true });
     const running = runCli(["members", "-watch"], terminal);
@@ -201,7 +201,7 @@ describe("serf members -watch", () => {
     );
   });
 
-  it("shows a change that happens while it paints its first picture", async () => {
+  it("shows a change that happens during the first render", async () => {
     agent.memberList = [foo];
     const terminal = agent.terminal({ isInteractive: true });
     vi.spyOn(terminal, "writeOut").mockImplementationOnce(() => {
@@ -216,7 +216,7 @@ describe("serf members -watch", () => {
     expect(await running).toBe(0);
   });
 
-  it("keeps the terminal plain with NO_COLOR, and ends with 1 when the agent goes", async () => {
+  it("respects NO_COLOR, and exits with 1 when the agent disconnects", async () => {
     agent.memberList = [foo];
     const terminal = agent.terminal({ isInteractive: true, environment: { NO_COLOR: "1" } });
     const running = runCli(["members", "-watch"], terminal);
@@ -228,7 +228,7 @@ describe("serf members -watch", () => {
     expect(terminal.stdout).toMatch(
       /^foo {2}127\.0\.0\.1:21000 {2}alive\n1 of 1 alive\. Press Ctrl-C to exit\.\n/,
     );
-    // oxlint-disable-next-line no-control-regex -- that there is no colour is the claim
+    // oxlint-disable-next-line no-control-regex -- matches ANSI colour codes
     expect(terminal.stdout).not.toMatch(/\u001b\[\d+m/);
   });
 });

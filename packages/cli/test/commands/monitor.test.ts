@@ -12,7 +12,7 @@ afterEach(() => agent.close());
 
 async function monitor(...flags: string[]): Promise<[FakeTerminal, Promise<number>]> {
   const terminal = agent.terminal();
-  // The handshake, the event stream and the monitor.
+  // The RPC commands are `handshake`, `monitor` and, unless events are disabled, `stream`.
   const commands = flags.includes("-no-events") ? 2 : 3;
   const before = agent.commandCount;
   const running = runCli(["monitor", ...flags], terminal);
@@ -33,7 +33,7 @@ const deploy = {
 } as const;
 
 describe("serf monitor (CLI specification §5.13)", () => {
-  it("prints the last lines, then events in the old notation and lines as they come", async () => {
+  it("prints recent log lines, then streams the log and Go-formatted events", async () => {
     agent.logLines = ["2026/11/23 21:04:24 [INFO] agent: Serf agent starting"];
     const [terminal, running] = await monitor();
 
@@ -67,7 +67,7 @@ describe("serf monitor (CLI specification §5.13)", () => {
     );
   });
 
-  it("prints an absent payload as the reference does", async () => {
+  it("prints an empty payload as <nil>, like HashiCorp Serf", async () => {
     const [terminal, running] = await monitor();
 
     agent.emit({ ...deploy, payload: new Uint8Array() });
@@ -104,7 +104,7 @@ describe("serf monitor (CLI specification §5.13)", () => {
     ]);
   });
 
-  it("leaves the events out with -no-events", async () => {
+  it("omits events with -no-events", async () => {
     const [terminal, running] = await monitor("-no-events");
 
     agent.emit(deploy);
@@ -116,7 +116,7 @@ describe("serf monitor (CLI specification §5.13)", () => {
     expect(terminal.stdout).toBe("2026/11/23 21:04:25 [INFO] agent: x\n");
   });
 
-  it("tells when the agent goes away, and refuses an unknown level or format", async () => {
+  it("reports a disconnect, and rejects an unknown log level or format", async () => {
     const level = await agent.serf(["monitor", "-log-level=BOGUS"]);
     const format = await agent.serf(["monitor", "-format=xml"]);
     const [terminal, running] = await monitor();

@@ -16,7 +16,7 @@ function failed(stdout: string) {
 }
 
 describe("serf query (CLI specification §5.6)", () => {
-  it("prints acks and responses as they come, less one newline, then the totals", async () => {
+  it("streams acks and responses, trims a trailing newline, and prints the totals", async () => {
     agent.answers = [ack("foo"), ack("bar"), ack("baz"), response("baz", "hi\nthere\n")];
 
     expect(await agent.serf(["query", "load"])).toEqual({
@@ -28,7 +28,7 @@ describe("serf query (CLI specification §5.6)", () => {
     });
   });
 
-  it("hands on name, payload, filters, relay factor and timeout", async () => {
+  it("passes the name, payload, filters, relay factor and timeout to the agent", async () => {
     const words = ["-node=a", "-node=b", "-tag=dc=east", "-timeout=1500ms", "-relay-factor=0x2"];
 
     await agent.serf(["query", "-no-ack", ...words, "load", "1"]);
@@ -44,7 +44,7 @@ describe("serf query (CLI specification §5.6)", () => {
     });
   });
 
-  it("leaves the acks out with -no-ack, and returns 0 when nobody answered", async () => {
+  it("omits acks with -no-ack, and exits with 0 if no member responds", async () => {
     expect(await agent.serf(["query", "-no-ack", "x"])).toEqual({
       exitCode: 0,
       stdout: "Query 'x' dispatched\nTotal Responses: 0\n",
@@ -52,7 +52,7 @@ describe("serf query (CLI specification §5.6)", () => {
     });
   });
 
-  it("prints JSON at the end; a member's later response replaces the earlier", async () => {
+  it("prints JSON at the end, with the last response of each member", async () => {
     agent.answers = [
       ack("foo"),
       ack("baz"),
@@ -77,7 +77,7 @@ describe("serf query (CLI specification §5.6)", () => {
     expect(empty.stdout).toBe('{\n  "Acks": null,\n  "Responses": {}\n}\n');
   });
 
-  it("keeps bytes that are no UTF-8 with -format=base64", async () => {
+  it("preserves invalid UTF-8 with -format=base64", async () => {
     agent.answers = [response("a", Uint8Array.of(0xff, 0x00))];
 
     expect((await agent.serf(["query", "-format=base64", "x"])).stdout).toContain('"a": "/wA="');
@@ -86,7 +86,7 @@ describe("serf query (CLI specification §5.6)", () => {
     );
   });
 
-  it("checks tags, words and relay factor before it connects, the format after", async () => {
+  it("validates tags, arguments and relay factor before connecting, and the format afterwards", async () => {
     const offline = "-rpc-addr=127.0.0.1:1";
 
     expect(await agent.serf(["query", offline, "-tag=bad"])).toEqual(
@@ -106,7 +106,7 @@ describe("serf query (CLI specification §5.6)", () => {
     );
   });
 
-  it("says why the agent refused", async () => {
+  it("prints an error from the agent", async () => {
     agent.failure = new Error("Queries cannot contain the '_serf_' prefix");
 
     expect(await agent.serf(["query", "_serf_foo"])).toEqual(
@@ -114,7 +114,7 @@ describe("serf query (CLI specification §5.6)", () => {
     );
   });
 
-  it("ends with 1 and without totals on Ctrl-C", async () => {
+  it("exits with 1 on Ctrl-C, without printing totals", async () => {
     agent.answers = [ack("foo")];
     agent.queryEnds = new Promise(() => {});
     const terminal = agent.terminal();
@@ -127,7 +127,7 @@ describe("serf query (CLI specification §5.6)", () => {
     expect(terminal.stdout).toBe("Query 'x' dispatched\nAck from 'foo'\n");
   });
 
-  it("prints the totals so far and ends with 1 when the agent goes away", async () => {
+  it("prints partial totals and exits with 1 when the agent disconnects", async () => {
     agent.answers = [ack("foo")];
     agent.queryEnds = new Promise(() => {});
     const terminal = agent.terminal();

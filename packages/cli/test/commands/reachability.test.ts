@@ -46,7 +46,7 @@ describe("serf reachability (CLI specification §5.7)", () => {
     });
   });
 
-  it("names missing members", async () => {
+  it("lists live members that did not ack", async () => {
     agent.memberList = [member("a"), member("b"), member("c", { status: "left" })];
     agent.answers = [ack("a")];
 
@@ -61,7 +61,7 @@ describe("serf reachability (CLI specification §5.7)", () => {
     });
   });
 
-  it("names members that acked although they are not alive", async () => {
+  it("lists members that acked although they are not alive", async () => {
     agent.memberList = [member("a"), member("b", { status: "failed" })];
     agent.answers = [ack("a"), ack("b")];
 
@@ -75,7 +75,7 @@ describe("serf reachability (CLI specification §5.7)", () => {
     );
   });
 
-  it("reports duplicates at once and at the end, and returns 1", async () => {
+  it("reports duplicate acks immediately and in the summary, and exits with 1", async () => {
     agent.memberList = [member("a"), member("b")];
     agent.answers = [ack("a"), ack("a")];
 
@@ -90,7 +90,7 @@ describe("serf reachability (CLI specification §5.7)", () => {
     });
   });
 
-  it("says what went wrong, and that it was interrupted", async () => {
+  it("reports a failed or interrupted query", async () => {
     agent.failure = new Error("no");
     const refused = await agent.serf(["reachability"]);
     agent.failure = undefined;

@@ -19,12 +19,12 @@ describe("serf services", () => {
     agent.answers = [response("b\nc", "critical: one\ntwo\u001b[2J"), response("d", "a handler")];
   });
 
-  it("counts usable and all instances, without a query", async () => {
+  it("counts usable and total instances without sending a query", async () => {
     expect((await agent.serf(["services"])).stdout).toBe("db   1/1\nweb  1/4\n");
     expect(agent.asked).toEqual([]);
   });
 
-  it("shows each instance on one line, whatever its member calls itself or answers", async () => {
+  it("keeps each instance on one line, even if a name or response has line breaks", async () => {
     expect((await agent.serf(["services", "WEB"])).stdout.split("\n")).toEqual([
       "a    127.0.0.1:80  passing",
       "b c  127.0.0.1:80  critical  one two\\x1b[2J",
@@ -34,7 +34,7 @@ describe("serf services", () => {
     ]);
   });
 
-  it("takes flags after the name too, and has no complaint on a terminal", async () => {
+  it("accepts flags after the service name without a warning", async () => {
     const { stdout, stderr } = await agent.serf(["services", "db", "-format=json"], {
       isInteractive: true,
     });
@@ -70,7 +70,7 @@ describe("serf services", () => {
       ["warning", 0, ""],
       ["critical", 1, 'Error: "web" has unusable instances: a (critical).\n'],
     ])(
-      "ignores standbys and departed members beside a %s instance",
+      "ignores standbys and departed members when the active instance is %s",
       async (state, exitCode, stderr) => {
         agent.memberList = [member("a", { tags: web(state) }), ...ignored];
 
@@ -91,7 +91,7 @@ describe("serf services", () => {
     );
   });
 
-  it("fails for a service that nobody has", async () => {
+  it("fails for an unknown service", async () => {
     expect(await agent.serf(["services", "wep"])).toMatchObject({
       exitCode: 1,
       stdout: 'No member has a service "wep". Did you mean "web"?\n',
@@ -114,7 +114,7 @@ describe("serf drain", () => {
     [["-confirm-tag=role=(lb"], "Failed to compile regex"],
     [["-off", "-confirm-node=lb-1"], "-off cannot be combined with -confirm-node"],
     [["-for=2h"], "is not supported by this agent"],
-  ])("changes nothing for %j", async (words, text) => {
+  ])("rejects %j without changing any tags", async (words, text) => {
     agent.statsGroups = { tags: { "service.web": "80:passing" } };
 
     const { exitCode, stdout } = await agent.serf(["drain", ...words]);
@@ -147,7 +147,7 @@ describe("serf drain", () => {
   });
 });
 
-describe("the commands for an agent's own instances", () => {
+describe("serf register, deregister and heartbeat", () => {
   it.each([
     [["register"], "A file or -service must be specified"],
     [["register", "-id=a"], "-id requires exactly one -service"],

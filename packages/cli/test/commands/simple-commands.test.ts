@@ -23,7 +23,7 @@ function said(stdout: string, exitCode = 0) {
 }
 
 describe("serf join (CLI specification §5.2)", () => {
-  it("counts the addresses contacted, always as nodes", async () => {
+  it("prints the number of nodes contacted, always in the plural", async () => {
     expect(await agent.serf(["join", "127.0.0.1:21001"])).toEqual(
       said("Successfully joined cluster by contacting 1 nodes.\n"),
     );
@@ -35,7 +35,7 @@ describe("serf join (CLI specification §5.2)", () => {
     ]);
   });
 
-  it("passes the agent's list of errors on, with its two newlines", async () => {
+  it("prints the agent's error list verbatim, including trailing newlines", async () => {
     agent.failure = new Error(
       "1 error occurred:\n\t* Failed to join 127.0.0.1:21999: dial tcp 127.0.0.1:21999: connect: connection refused\n\n",
     );
@@ -49,7 +49,7 @@ describe("serf join (CLI specification §5.2)", () => {
     );
   });
 
-  it("wants an address", async () => {
+  it("requires an address", async () => {
     expect(await agent.serf(["join"])).toEqual(
       said(`At least one address to join must be specified.\n\n${usage(joinCommand)}\n`, 1),
     );
@@ -57,28 +57,28 @@ describe("serf join (CLI specification §5.2)", () => {
 });
 
 describe("serf leave (CLI specification §5.3)", () => {
-  it("says that it is done, whatever words follow", async () => {
+  it("reports success and ignores extra arguments", async () => {
     expect(await agent.serf(["leave", "now"])).toEqual(said("Graceful leave complete\n"));
   });
 
-  it("says why not", async () => {
+  it("prints an error from the agent", async () => {
     agent.failure = new Error("leave timed out");
 
     expect(await agent.serf(["leave"])).toEqual(said("Error leaving: leave timed out\n", 1));
   });
 });
 
-describe("people who name a member", () => {
+describe("a member name argument on a terminal", () => {
   const isInteractive = true;
 
-  it("do not make their own agent leave", async () => {
+  it("is rejected by leave, so the local agent keeps running", async () => {
     const { exitCode, stdout } = await agent.serf(["leave", "ben"], { isInteractive });
 
     expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^leave takes no member name: /)]);
     expect(agent.asked).toEqual([]);
   });
 
-  it("learn why force-leave changes nothing", async () => {
+  it("makes force-leave print a notice if the member is unknown or alive", async () => {
     agent.memberList = [member("ben")];
 
     expect(await agent.serf(["force-leave", "bem"], { isInteractive })).toMatchObject({
@@ -102,13 +102,13 @@ describe("serf force-leave (CLI specification §5.4)", () => {
     ]);
   });
 
-  it.each([[[]], [["a", "b"]]])("wants exactly one name, not %j", async (words) => {
+  it.each([[[]], [["a", "b"]]])("requires exactly one name, and rejects %j", async (words) => {
     expect(await agent.serf(["force-leave", ...words])).toEqual(
       said(`A node name must be specified to force leave.\n\n${usage(forceLeaveCommand)}\n`, 1),
     );
   });
 
-  it("says why not", async () => {
+  it("prints an error from the agent", async () => {
     agent.failure = new Error("timed out broadcasting node removal");
 
     expect((await agent.serf(["force-leave", "bar"])).stdout).toBe(
@@ -118,7 +118,7 @@ describe("serf force-leave (CLI specification §5.4)", () => {
 });
 
 describe("serf event (CLI specification §5.5)", () => {
-  it("sends name and payload, coalescing unless told otherwise", async () => {
+  it("sends the name and payload, and coalesces by default", async () => {
     expect(await agent.serf(["event", "deploy", "abc"])).toEqual(
       said("Event 'deploy' dispatched! Coalescing enabled: true\n"),
     );
@@ -136,7 +136,7 @@ describe("serf event (CLI specification §5.5)", () => {
     ]);
   });
 
-  it("checks its words before it connects", async () => {
+  it("validates its arguments before connecting", async () => {
     const none = await agent.serf(["event", "-rpc-addr=127.0.0.1:1"]);
     const many = await agent.serf(["event", "-rpc-addr=127.0.0.1:1", "a", "b", "c"]);
 
@@ -149,7 +149,7 @@ describe("serf event (CLI specification §5.5)", () => {
     );
   });
 
-  it("says why not", async () => {
+  it("prints an error from the agent", async () => {
     agent.failure = new Error("user event exceeds configured limit of 512 bytes before encoding");
 
     expect(await agent.serf(["event", "x"])).toEqual(
@@ -164,7 +164,7 @@ describe("serf event (CLI specification §5.5)", () => {
 describe("payloads of serf event and serf query", () => {
   const bytes = Uint8Array.of(0x00, 0xff, 0x0a);
 
-  it("come from standard input or a file, byte by byte, with -payload-file", async () => {
+  it("are read unmodified from standard input or a file with -payload-file", async () => {
     const folder = mkdtempSync(join(tmpdir(), "payload-"));
     const path = join(folder, "payload");
     writeFileSync(path, bytes);
@@ -183,7 +183,7 @@ describe("payloads of serf event and serf query", () => {
     ]);
   });
 
-  it("are refused when given twice, missing or too long", async () => {
+  it("are rejected if given twice, missing or too long", async () => {
     const twice = await agent.serf(["query", "-payload-file=-", "x", "y"]);
     const missing = await agent.serf(["event", "-payload-file=/nosuch", "x"]);
     const long = await agent.serf(["event", "-payload-file=-", "x"], {
@@ -203,7 +203,7 @@ describe("payloads of serf event and serf query", () => {
 describe("serf rtt (CLI specification §5.8)", () => {
   const at = (...vector: number[]) => ({ vector, error: 0.5, adjustment: 0, height: 0.00001 });
 
-  it("estimates between two members, and between one and the agent's own", async () => {
+  it("estimates the RTT between two members, and defaults to the local member", async () => {
     agent.statsGroups = { agent: { name: "foo" } };
     agent.coordinates.set("foo", at(0, 0, 0, 0, 0, 0, 0, 0));
     agent.coordinates.set("baz", at(0.000641, 0, 0, 0, 0, 0, 0, 0));
@@ -214,7 +214,7 @@ describe("serf rtt (CLI specification §5.8)", () => {
     );
   });
 
-  it("quotes an unknown member, and wants one or two names", async () => {
+  it("reports an unknown member in quotes, and requires one or two names", async () => {
     expect(await agent.serf(["rtt", 'no"pe', "x"])).toEqual(
       said('Could not find a coordinate for node "no\\"pe"\n', 1),
     );
@@ -225,7 +225,7 @@ describe("serf rtt (CLI specification §5.8)", () => {
     }
   });
 
-  it("says that the agent could not be asked", async () => {
+  it("prints an error from the agent", async () => {
     agent.failure = new Error("no");
 
     expect((await agent.serf(["rtt", "a"])).stdout).toMatch(/^Error querying agent: /);
@@ -233,7 +233,7 @@ describe("serf rtt (CLI specification §5.8)", () => {
 });
 
 describe("serf tags (CLI specification §5.9)", () => {
-  it("sets and deletes; values may be empty or hold =", async () => {
+  it("sets and deletes tags, and accepts values that are empty or contain =", async () => {
     expect(
       await agent.serf(["tags", "-set", "b=3", "-set=c=", "-set=d=x=y", "-delete", "a"]),
     ).toEqual(said("Successfully updated agent tags\n"));
@@ -243,7 +243,7 @@ describe("serf tags (CLI specification §5.9)", () => {
     ]);
   });
 
-  it("shows its usage for nothing, names a bad pair, and says why not", async () => {
+  it("reports missing flags, a malformed tag and an error from the agent", async () => {
     expect(await agent.serf(["tags"])).toEqual(said(`${usage(tagsCommand)}\n`, 1));
     expect(await agent.serf(["tags", "-set=bad"])).toEqual(said("Error: Invalid tag: 'bad'\n", 1));
     agent.failure = new Error("Encoded length of tags exceeds limit of 512 bytes");
@@ -282,7 +282,7 @@ describe("serf info (CLI specification §5.10)", () => {
     );
   });
 
-  it("refuses another format", async () => {
+  it("rejects an unknown format", async () => {
     expect(await agent.serf(["info", "-format=xml"])).toEqual(
       said('Encoding error: Invalid output format "xml"\n', 1),
     );
@@ -290,7 +290,7 @@ describe("serf info (CLI specification §5.10)", () => {
 });
 
 describe("serf keygen (CLI specification §5.12)", () => {
-  it("prints 32 bytes in base64, and ignores words and flags", async () => {
+  it("prints 32 bytes in base64, and ignores arguments and flags", async () => {
     const terminal = new FakeTerminal();
 
     expect(await runCli(["keygen", "-x", "y"], terminal)).toBe(0);
@@ -298,7 +298,7 @@ describe("serf keygen (CLI specification §5.12)", () => {
     expect(terminal.stdout).toBe("AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n");
   });
 
-  it("says that the system has no random bytes", async () => {
+  it("reports a failure of the random source", async () => {
     const terminal = new FakeTerminal();
     terminal.randomFailure = new Error("none left");
 

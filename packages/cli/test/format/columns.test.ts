@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { formatColumns } from "../../src/format/columns.ts";
 
 describe("formatColumns (CLI specification §4)", () => {
-  it("pads to the longest of a column, but not the last cell of a row", () => {
+  it("pads every cell to the column width, except the last cell of a row", () => {
     expect(
       formatColumns([
         ["foo", "127.0.0.1:21000", "alive", ""],
@@ -23,11 +23,11 @@ describe("formatColumns (CLI specification §4)", () => {
     ).toBe("ñodé  x\n日本    y\n😀     z");
   });
 
-  it("leaves a | where it is", () => {
+  it("does not treat | as a column separator", () => {
     expect(formatColumns([["pipe=x|y", "z"]])).toBe("pipe=x|y  z");
   });
 
-  it("law: every row stays one line, and cells of a column begin at one place", () => {
+  it("always prints one line per row, with aligned columns", () => {
     const cell = fc.stringMatching(/^[a-z]{0,6}$/);
     fc.assert(
       fc.property(fc.array(fc.tuple(cell, cell), { minLength: 1, maxLength: 8 }), (rows) => {

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { truncateToWidth, LiveDisplay, paint } from "../../src/format/live-display.ts";
 import { FakeTerminal } from "../support/fake-terminal.ts";
 
-describe("LiveLines", () => {
-  it("replaces the lines that it has shown, and erases them", () => {
+describe("LiveDisplay", () => {
+  it("redraws and erases the displayed lines", () => {
     const terminal = new FakeTerminal({ isInteractive: true });
     const lines = new LiveDisplay(terminal);
 
@@ -25,7 +25,7 @@ describe("LiveLines", () => {
     expect(terminal.stdout).toBe("");
   });
 
-  it("shows no more than the screen holds, the last line always", () => {
+  it("truncates to the screen height, and always keeps the last line", () => {
     const terminal = new FakeTerminal({ isInteractive: true, rows: 6 });
     const list = Array.from({ length: 100 }, (_, index) => `member ${index}`);
 
@@ -37,8 +37,8 @@ describe("LiveLines", () => {
   });
 });
 
-describe("cutToWidth", () => {
-  it("counts wide characters twice, colours not at all, and ends a colour it cut", () => {
+describe("truncateToWidth", () => {
+  it("counts wide characters twice, skips colour codes, and resets a truncated colour", () => {
     expect(truncateToWidth("abcdef", 3)).toBe("abc");
     expect(truncateToWidth("日本語", 5)).toBe("日本");
     expect(truncateToWidth("\u001b[32mabcdef\u001b[0m", 3)).toBe("\u001b[32mabc\u001b[0m");
@@ -47,7 +47,7 @@ describe("cutToWidth", () => {
 });
 
 describe("paint", () => {
-  it("colours only for people, and not for those who set NO_COLOR", () => {
+  it("applies colours only on a terminal without NO_COLOR", () => {
     const person = new FakeTerminal({ isInteractive: true });
     const plain = new FakeTerminal({ isInteractive: true, environment: { NO_COLOR: "1" } });
 

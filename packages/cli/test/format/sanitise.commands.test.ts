@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ack, FakeAgent, member, response } from "../support/fake-agent.ts";
 
 const HOSTILE = "a\u001b[2J\u009b\r\nforged  10.0.0.9:7946  alive";
-// oxlint-disable-next-line no-control-regex -- control characters are what is looked for
+// oxlint-disable-next-line no-control-regex -- the tests search for control characters
 const CONTROL = /[\u001b\u009b\r]/;
 
 let agent: FakeAgent;
@@ -17,8 +17,8 @@ afterEach(() => agent.close());
 
 const TEXTS = ["members", "info", "query load", "reachability -verbose", "keys -list"];
 
-describe("text that other members have chosen", () => {
-  it.each(TEXTS)("adds no line to serf %s, also for programs", async (line) => {
+describe("an untrusted string from another member", () => {
+  it.each(TEXTS)("cannot forge a line in serf %s, even if the output is piped", async (line) => {
     const { stdout, stderr } = await agent.serf(line.split(" "));
 
     expect(stdout).toContain("\\x0d\\nforged");
@@ -26,7 +26,7 @@ describe("text that other members have chosen", () => {
   });
 
   it.each([...TEXTS, "members -format=json", "info -format=json", "keys -list -format=json"])(
-    "does not control the terminal of serf %s",
+    "cannot inject terminal escapes into serf %s",
     async (line) => {
       const { stdout, stderr } = await agent.serf(line.split(" "), {
         isInteractive: true,
@@ -34,12 +34,12 @@ describe("text that other members have chosen", () => {
       });
 
       expect(stdout).toContain("forged");
-      // The progress line is erased with these.
+      // Ignore the escape sequence that the CLI uses to erase its progress line.
       expect(stdout.replaceAll("\u001b[1A\r\u001b[J", "") + stderr).not.toMatch(CONTROL);
     },
   );
 
-  it("does not control the terminal through an error of the agent", async () => {
+  it("cannot inject terminal escapes through an error from the agent", async () => {
     agent.failure = new Error(HOSTILE);
 
     const { stdout } = await agent.serf(["join", "a"], { isInteractive: true });
@@ -48,7 +48,7 @@ describe("text that other members have chosen", () => {
     expect(stdout).not.toMatch(CONTROL);
   });
 
-  it("is exact in JSON, also on a terminal", async () => {
+  it("round-trips through JSON output, even on a terminal", async () => {
     const { stdout } = await agent.serf(["info", "-format=json"], { isInteractive: true });
 
     expect(JSON.parse(stdout)).toEqual({ tags: { role: HOSTILE } });

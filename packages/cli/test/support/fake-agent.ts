@@ -15,16 +15,16 @@ type Query = ReturnType<ScriptedBackend["query"]>;
 type Answer = Query extends AsyncIterable<infer Item> ? Item : never;
 type KeyOutcome = ReturnType<typeof keyOutcome>;
 
-/** An agent without a cluster, behind a real RPC server; it answers as its fields say. */
+/** A stub agent behind a real RPC server. Tests set its fields to control the responses. */
 export class FakeAgent {
   coordinates = new Map<string, ReturnType<ScriptedBackend["coordinate"]>>();
   answers: readonly Answer[] = [];
-  /** When set, a query goes on until this resolves. */
+  /** Queries stay open until this promise resolves. */
   queryEnds: Promise<void> = Promise.resolve();
   keyOutcome: Partial<KeyOutcome> = {};
-  /** How many addresses answer a join; absent = all. */
+  /** The number of addresses that a join reports as contacted. Defaults to all addresses. */
   joinedCount: number | undefined;
-  /** What the next calls fail with. */
+  /** If set, subsequent calls fail with this error. */
   failure: Error | undefined;
   readonly #backend = new ScriptedBackend();
   #server: RpcServer | undefined;
@@ -55,7 +55,7 @@ export class FakeAgent {
     return { exitCode, stdout: terminal.stdout, stderr: terminal.stderr };
   }
 
-  /** A terminal whose environment names this agent. */
+  /** Creates a terminal whose `SERF_RPC_ADDR` points to this agent. */
   terminal(options: FakeTerminalOptions = {}): FakeTerminal {
     const environment = { SERF_RPC_ADDR: this.address, ...options.environment };
     return new FakeTerminal({ ...options, environment });
@@ -73,12 +73,12 @@ export class FakeAgent {
     this.#backend.logRing = lines;
   }
 
-  /** Commands that arrived, handshakes included. */
+  /** The number of RPC commands received, including handshakes. */
   get commandCount(): number {
     return this.#backend.counted.filter((metric) => metric === "agent.ipc.command").length;
   }
 
-  /** What was asked of the agent: the method and its arguments; coordinates are not told. */
+  /** The recorded backend calls with their arguments, excluding coordinate lookups. */
   get asked(): readonly BackendCall[] {
     return this.#backend.calls.filter(([method]) => method !== "coordinate");
   }

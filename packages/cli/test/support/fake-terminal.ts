@@ -12,7 +12,7 @@ export interface FakeTerminalOptions {
   readonly input?: Uint8Array;
 }
 
-/** A terminal that remembers what was written to it. */
+/** A `Terminal` that captures its output. */
 export class FakeTerminal implements Terminal {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly isInteractive: boolean;
@@ -23,7 +23,7 @@ export class FakeTerminal implements Terminal {
   stdout = "";
   stderr = "";
   hiddenCount = 0;
-  /** What the next call for random bytes fails with. */
+  /** If set, `randomBytes` throws this error. */
   randomFailure: Error | undefined;
   readonly #input: Uint8Array;
   readonly #interrupt = new AbortController();
@@ -67,7 +67,7 @@ export class FakeTerminal implements Terminal {
     return readFileSync(path, "utf8");
   }
 
-  /** Standard input is what the options say. */
+  /** Reads a file, or returns the `input` option if `path` is `-`. */
   async readBytes(path: string, limitBytes: number): Promise<Uint8Array> {
     const bytes = path === "-" ? this.#input : await readFile(path);
     if (bytes.length > limitBytes)
