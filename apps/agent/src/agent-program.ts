@@ -105,9 +105,9 @@ async function startAndRun(
     // followed by the error, which is easiest to spot on the last line.
     log.openGate();
     log.close();
-    const place = error.field === undefined ? "" : origin(error.field);
+    const source = error.field === undefined ? "" : origin(error.field);
     output.printStatus(
-      `${startText(error, origin)}${place}${startupErrorAdvice(error, config)}`,
+      `${startupErrorMessage(error, origin)}${source}${startupErrorAdvice(error, config)}`,
       "ERR",
     );
     return 1;
@@ -155,10 +155,10 @@ class AgentProgram {
   async run(): Promise<number> {
     const { config } = this.#agent;
     this.#output.write(banner(config, this.#agent.network, this.#agent.rpcAddress, this.#node));
-    const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
-    for (const text of unwritableFileWarnings(config, process.env)) logFault("WARN", text);
-    const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));
-    const stopSampling = startSampling(this.#metrics, (text) => logFault("WARN", text));
+    const logLimited = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
+    for (const text of unwritableFileWarnings(config, process.env)) logLimited("WARN", text);
+    const removeErrorHandler = this.#world.onFault?.((text) => logLimited("ERR", text));
+    const stopSampling = startSampling(this.#metrics, (text) => logLimited("WARN", text));
     // Defer this work, so that clients waiting for the RPC port are served first.
     setImmediate(() => {
       tuneV8();
@@ -177,7 +177,7 @@ class AgentProgram {
       clearTimeout(gate);
       this.#log.openGate();
       stopSampling();
-      stopSurviving?.();
+      removeErrorHandler?.();
       this.#signals.close();
       this.#log.close();
     }
@@ -250,7 +250,7 @@ class AgentProgram {
     // Deviation: HashiCorp Serf times out after 3 s, although a leave can take longer (agent
     // specification §7). Our timeout covers both leave broadcasts and the propagation delay.
     const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
-    const giveUp = this.#waitForForcedStop().then(() => 1);
+    const forcedStop = this.#waitForForcedStop().then(() => 1);
     const left = this.#agent.leave().then(
       () => 0,
       (error: unknown) => {
@@ -259,9 +259,9 @@ class AgentProgram {
       },
     );
     const timer = new AbortController();
-    const late = longDelay(limitMs, timer.signal).then(() => 1);
-    const outcome = await Promise.race([giveUp, left, late]);
-    const exitCode = outcome ?? (await Promise.race([giveUp, late]));
+    const timedOut = longDelay(limitMs, timer.signal).then(() => 1);
+    const outcome = await Promise.race([forcedStop, left, timedOut]);
+    const exitCode = outcome ?? (await Promise.race([forcedStop, timedOut]));
     timer.abort();
     return exitCode;
   }
@@ -283,7 +283,7 @@ class AgentProgram {
   }
 
   async #end(exitCode: number): Promise<number> {
-    const told = this.#systemd.notify("stopping");
+    const notified = this.#systemd.notify("stopping");
     void this.#waitForForcedStop();
     let hasClosed = true;
     try {
@@ -293,7 +293,7 @@ class AgentProgram {
       this.#output.printStatus(`Error shutting down: ${errnoText(error)}`, "ERR");
       hasClosed = false;
     }
-    await told;
+    await notified;
     return hasClosed ? exitCode : 1;
   }
 }
@@ -313,12 +313,12 @@ function signalText(signal: NodeJS.Signals): string {
   return words[signal] ?? signal;
 }
 
-function startText(error: AgentError, origin: ReadConfig["origin"]): string {
+function startupErrorMessage(error: AgentError, origin: ReadConfig["origin"]): string {
   if (error instanceof SettingError) return error.message;
   if (error.code === "setup-failed") {
     const { cause, message } = error;
-    const faults = cause instanceof AggregateError ? errorsWithOrigin(cause, origin) : [message];
-    return `Failed to setup the Serf agent: ${faults.join("\n")}`;
+    const messages = cause instanceof AggregateError ? errorsWithOrigin(cause, origin) : [message];
+    return `Failed to setup the Serf agent: ${messages.join("\n")}`;
   }
   if (error.code !== "start-failed") return error.message;
   return `Failed to start the Serf agent: Error creating Serf: ${error.message}`;

@@ -29,7 +29,7 @@ export class IdleGc {
 
   /** @param heapBytes - the total heap size, including unused pages. */
   observe(heapBytes: number): void {
-    const isStill = Math.abs(heapBytes - this.#lastBytes) <= IDLE_TOLERANCE_BYTES;
+    const isStable = Math.abs(heapBytes - this.#lastBytes) <= IDLE_TOLERANCE_BYTES;
     this.#lastBytes = heapBytes;
     if (this.#needsSecondPass) {
       this.#needsSecondPass = false;
@@ -39,7 +39,7 @@ export class IdleGc {
       return;
     }
     this.#baselineBytes ??= heapBytes;
-    if (!isStill || heapBytes < this.#baselineBytes + MIN_GROWTH_BYTES) return;
+    if (!isStable || heapBytes < this.#baselineBytes + MIN_GROWTH_BYTES) return;
     this.#collect();
     this.#needsSecondPass = true;
   }

@@ -15,11 +15,11 @@ const NON_LOCAL_ERROR_CODES = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT", "EINVAL"
 /**
  * Returns a warning for each non-local listen address, saying where the address was set.
  *
- * @param faults - the errors found so far. Addresses that already have an error are skipped.
+ * @param errors - the errors found so far. Addresses that already have an error are skipped.
  */
 export async function nonLocalAddressWarnings(
   { config, origin }: ExaminedConfig,
-  faults: readonly string[],
+  errors: readonly string[],
 ): Promise<readonly string[]> {
   const hasRpcPort = !config.disableRpc && !config.rpcAddress.startsWith("unix:");
   const fields = [
@@ -31,12 +31,12 @@ export async function nonLocalAddressWarnings(
   ] as const satisfies readonly (keyof AgentConfig)[];
   const warnings: string[] = [];
   for (const field of fields) {
-    const [text, place] = [config[field].trim(), origin(field)];
-    if (text === defaultAgentConfig[field] || faults.some((fault) => fault.endsWith(place)))
+    const [text, source] = [config[field].trim(), origin(field)];
+    if (text === defaultAgentConfig[field] || errors.some((message) => message.endsWith(source)))
       continue;
     if (await isBindable(text)) continue;
     warnings.push(
-      `Warning: '${text}' is not an address of this machine, so the agent would not start here${place}`,
+      `Warning: '${text}' is not an address of this machine, so the agent would not start here${source}`,
     );
   }
   return warnings;

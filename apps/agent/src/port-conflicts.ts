@@ -36,8 +36,8 @@ export async function findPortConflicts({
     const first = listeners.slice(0, index).find((each) => isConflict(each, later));
     if (first === undefined) return [];
     const keys = `${KEYS[first.field]} and ${KEYS[later.field]}`;
-    const place = origin(later.field) || origin(first.field);
-    return [`${keys} both use port ${later.port}: change one of the ports${place}`];
+    const source = origin(later.field) || origin(first.field);
+    return [`${keys} both use port ${later.port}: change one of the ports${source}`];
   });
 }
 

@@ -48,16 +48,20 @@ export const preflightChecks: readonly PreflightCheck[] = [
   { run: readAuthKey },
   { run: readServicesToken },
   { isForReload: true, run: checkServices },
-  { isForReload: true, run: ofGateway(["httpAddress", "consulAddress"], "httpFiles") },
-  { field: "httpAddress", isForReload: true, run: ofGateway(["httpAddress"], "httpAddress") },
-  { field: "consulAddress", isForReload: true, run: ofGateway(["consulAddress"], "consulAddress") },
-  { field: "dnsAddress", run: ofGateway(["dnsAddress"], "dnsAddress") },
-  { field: "dnsDomain", run: ofGateway(["dnsAddress"], "dnsDomain") },
-  { field: "consulDatacenter", run: ofGateway(["consulAddress", "dnsAddress"], "datacenter") },
+  { isForReload: true, run: gatewayCheck(["httpAddress", "consulAddress"], "httpFiles") },
+  { field: "httpAddress", isForReload: true, run: gatewayCheck(["httpAddress"], "httpAddress") },
+  {
+    field: "consulAddress",
+    isForReload: true,
+    run: gatewayCheck(["consulAddress"], "consulAddress"),
+  },
+  { field: "dnsAddress", run: gatewayCheck(["dnsAddress"], "dnsAddress") },
+  { field: "dnsDomain", run: gatewayCheck(["dnsAddress"], "dnsDomain") },
+  { field: "consulDatacenter", run: gatewayCheck(["consulAddress", "dnsAddress"], "datacenter") },
 ];
 
 /** Wraps a gateway check, so that the gateway is loaded only if one of `addresses` is set. */
-function ofGateway(
+function gatewayCheck(
   addresses: readonly GatewayField[],
   check: keyof typeof gatewayChecks,
 ): PreflightCheck["run"] {
@@ -72,15 +76,15 @@ export async function runChecks(
   checks: readonly PreflightCheck[],
   { config, origin }: ExaminedConfig,
 ): Promise<readonly string[]> {
-  const faults: string[] = [];
+  const messages: string[] = [];
   for (const check of checks) {
     try {
       await check.run(config);
     } catch (error) {
-      faults.push(...errorsWithOrigin(error, origin, check.field));
+      messages.push(...errorsWithOrigin(error, origin, check.field));
     }
   }
-  return faults;
+  return messages;
 }
 
 /**
@@ -98,7 +102,7 @@ export function errorsWithOrigin(
   return errors.map((each) => {
     // Look up the origin per entry, because services can be defined in different files.
     if ("entry" in each) return each.message + origin("services", each.entry);
-    const faulty = (each instanceof AgentError ? each.field : undefined) ?? field;
-    return each.message + (faulty === undefined ? "" : origin(faulty));
+    const setting = (each instanceof AgentError ? each.field : undefined) ?? field;
+    return each.message + (setting === undefined ? "" : origin(setting));
   });
 }

@@ -23,14 +23,14 @@ const DUMP_INTERVAL_MS = 10_000;
  */
 export function startSampling(metrics: Metrics, warn: (text: string) => void): () => void {
   const collect = garbageCollector();
-  const spareHeap = collect === undefined ? undefined : new IdleGc(collect);
-  let wasMeasured = true;
+  const idleGc = collect === undefined ? undefined : new IdleGc(collect);
+  let lastSampleSucceeded = true;
   const timer = setInterval(
     () => {
       const { memory, failure } = sampleProcess(metrics);
-      if (memory !== undefined) spareHeap?.observe(memory.heapTotal);
-      else if (wasMeasured) warn(`Failed to collect process metrics: ${failure}`);
-      wasMeasured = memory !== undefined;
+      if (memory !== undefined) idleGc?.observe(memory.heapTotal);
+      else if (lastSampleSucceeded) warn(`Failed to collect process metrics: ${failure}`);
+      lastSampleSucceeded = memory !== undefined;
     },
     metrics.hasSinks ? SINK_INTERVAL_MS : DUMP_INTERVAL_MS,
   );

@@ -28,16 +28,16 @@ export interface ProcessWorld extends AgentWorld {
  * @param usage - returns the usage message. Called only if the arguments are invalid.
  */
 export function processWorld(usage: () => string): ProcessWorld {
-  let reportFault: ((text: string) => void) | undefined;
+  let reportError: ((text: string) => void) | undefined;
   const opened: { stdout?: BoundedOutput; stderr?: BoundedOutput } = {};
   const open = (name: "stdout" | "stderr"): BoundedOutput =>
     (opened[name] ??= new BoundedOutput(process[name], (count) =>
-      reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`),
+      reportError?.(`The reader of ${name} was too slow: ${count} lines were dropped`),
     ));
   process.on("exit", () => opened.stdout?.flush());
   // Record signals that arrive during startup, and replay them when a handler is registered.
-  const early = new Set<NodeJS.Signals>();
-  for (const signal of NON_TERMINATING_SIGNALS) process.on(signal, () => early.add(signal));
+  const earlySignals = new Set<NodeJS.Signals>();
+  for (const signal of NON_TERMINATING_SIGNALS) process.on(signal, () => earlySignals.add(signal));
   return {
     writeOut: (text) => open("stdout").write(text),
     written: () => open("stdout").written(FLUSH_TIMEOUT_MS),
@@ -52,7 +52,7 @@ export function processWorld(usage: () => string): ProcessWorld {
       return usage();
     },
     onFault(report) {
-      reportFault = report;
+      reportError = report;
       return surviveUncaughtErrors(report);
     },
     onWarning: redirectWarnings,
@@ -61,7 +61,7 @@ export function processWorld(usage: () => string): ProcessWorld {
         // Report SIGBREAK on Windows as SIGUSR1, so that the handler is platform-independent.
         const listener = (): void => handler(signal === dumpSignal ? "SIGUSR1" : signal);
         process.on(signal, listener);
-        if (early.has(signal)) listener();
+        if (earlySignals.has(signal)) listener();
         return { signal, listener };
       });
       return () => {

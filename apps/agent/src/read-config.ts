@@ -13,16 +13,16 @@ export interface ReadConfig extends ExaminedFiles {
 }
 
 /** @throws {FlagError} if the arguments are not valid flags. */
-export async function readConfig(given: readonly string[]): Promise<ReadConfig> {
+export async function readConfig(args: readonly string[]): Promise<ReadConfig> {
   let words: readonly string[];
-  const faults: string[] = [];
+  const keyErrors: string[] = [];
   try {
-    words = await readEncryptWord(given);
+    words = await readEncryptWord(args);
   } catch (error) {
-    faults.push(`Error reading the encryption key: ${(error as Error).message}`);
+    keyErrors.push(`Error reading the encryption key: ${(error as Error).message}`);
     // Continue without a key by appending an empty `-encrypt`, which overrides the earlier flag.
-    words = [...given, "-encrypt="];
+    words = [...args, "-encrypt="];
   }
   const examined = examineConfig(words, hostname);
-  return { ...examined, faults: [...faults, ...examined.faults], words };
+  return { ...examined, faults: [...keyErrors, ...examined.faults], words };
 }

@@ -67,30 +67,33 @@ export class Reloader {
     const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
     const config = reloadedConfig(agent.config, next);
     const checks = preflightChecks.filter(({ isForReload }) => isForReload);
-    const ofNow = [
+    const reloadErrors = [
       ...examined.faults,
       ...examined.brokenFiles.map(({ fault }) => fault),
       ...(await runChecks(checks, { ...examined, config })),
     ];
-    const ofStart = (await preflightErrors({ ...examined, config: next })).filter(
-      (text) => !ofNow.includes(text),
+    const startupErrors = (await preflightErrors({ ...examined, config: next })).filter(
+      (text) => !reloadErrors.includes(text),
     );
     // Errors that also affect the running configuration, such as a full disk or a deleted token
     // file, were not caused by this change. They become warnings and do not block the reload.
-    const old =
-      ofStart.length > 0 ? await preflightErrors({ ...examined, config: agent.config }) : [];
-    const faults = [...ofNow, ...ofStart.filter((text) => !old.includes(text))];
+    const existingErrors =
+      startupErrors.length > 0 ? await preflightErrors({ ...examined, config: agent.config }) : [];
+    const faults = [
+      ...reloadErrors,
+      ...startupErrors.filter((text) => !existingErrors.includes(text)),
+    ];
     // An invalid `retry_join` address does not prevent startup, so it is only a warning here.
     const warnings = [
-      ...ofStart.filter((text) => old.includes(text)),
+      ...startupErrors.filter((text) => existingErrors.includes(text)),
       ...joinAddressErrors(examined, ["retryJoin"]),
     ];
     const notices = [
       ...examined.notices,
       ...warnings.map((text) => `Warning: ${text}`),
-      ...(await nonLocalAddressWarnings(examined, [...ofNow, ...ofStart])),
+      ...(await nonLocalAddressWarnings(examined, [...reloadErrors, ...startupErrors])),
     ];
-    const refused = (all: readonly string[]): ReloadOutcome => {
+    const rejected = (all: readonly string[]): ReloadOutcome => {
       return {
         notices,
         faults: [...all, "Failed to reload configs"],
@@ -98,12 +101,12 @@ export class Reloader {
         restartKeys: [],
       };
     };
-    if (faults.length > (isLevelKnown ? 0 : 1)) return refused(faults);
+    if (faults.length > (isLevelKnown ? 0 : 1)) return rejected(faults);
     const { reloadedKeys, restartKeys } = configChanges(agent.config, next);
     try {
       await agent.reload(config, onWarning);
     } catch (error) {
-      return refused([...faults, ...errorsWithOrigin(error, examined.origin)]);
+      return rejected([...faults, ...errorsWithOrigin(error, examined.origin)]);
     }
     agent.files.broken = [];
     const fileKeys = [

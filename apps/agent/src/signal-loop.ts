@@ -40,8 +40,8 @@ export class SignalLoop {
   /** Waits for the next event and removes it from the queue. */
   async next(): Promise<LoopEvent> {
     for (;;) {
-      const cause = this.#queue.shift();
-      if (cause !== undefined) return cause;
+      const event = this.#queue.shift();
+      if (event !== undefined) return event;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -73,7 +73,7 @@ export class SignalLoop {
 
   /** Resolves when one of `signals` arrives, or immediately if such a signal is already queued. */
   #nextOf(signals: Signals): Promise<void> {
-    if (this.#queue.some((cause) => cause.kind === "signal" && signals.includes(cause.signal))) {
+    if (this.#queue.some((event) => event.kind === "signal" && signals.includes(event.signal))) {
       return Promise.resolve();
     }
     return new Promise((resolve) => {
@@ -81,8 +81,8 @@ export class SignalLoop {
     });
   }
 
-  #push(cause: LoopEvent): void {
-    if (this.#queue.length < QUEUE_LIMIT) this.#queue.push(cause);
+  #push(event: LoopEvent): void {
+    if (this.#queue.length < QUEUE_LIMIT) this.#queue.push(event);
     this.#wake?.();
     this.#wake = undefined;
   }

@@ -34,11 +34,11 @@ export class SystemdNotifier {
   /**
    * @param environment - the process environment. `NOTIFY_SOCKET` is deleted from it, so that the
    *   agent's scripts cannot send notifications on the agent's behalf.
-   * @param onFault - called if a notification cannot be sent.
+   * @param onError - called if a notification cannot be sent.
    */
-  constructor(environment: NodeJS.ProcessEnv, onFault: (text: string) => void) {
+  constructor(environment: NodeJS.ProcessEnv, onError: (text: string) => void) {
     this.#socket = environment["NOTIFY_SOCKET"];
-    this.#onError = onFault;
+    this.#onError = onError;
     delete environment["NOTIFY_SOCKET"];
   }
 
@@ -64,28 +64,28 @@ export class SystemdNotifier {
     // Do not report reloads during startup: systemd would treat their `READY=1` as a completed
     // start.
     if (this.#isStarting && state !== "stopping") return this.#lastSend;
-    const words = [MESSAGES[state]];
+    const assignments = [MESSAGES[state]];
     if (state === "reloading") {
-      words.push(`MONOTONIC_USEC=${process.hrtime.bigint() / NANOSECONDS_PER_MICROSECOND}`);
+      assignments.push(`MONOTONIC_USEC=${process.hrtime.bigint() / NANOSECONDS_PER_MICROSECOND}`);
     }
-    return this.#send(words);
+    return this.#send(assignments);
   }
 
-  #send(words: readonly string[]): Promise<void> {
+  #send(assignments: readonly string[]): Promise<void> {
     if (this.#socket === undefined || this.#socket === "") return this.#lastSend;
     const env = { ...process.env, NOTIFY_SOCKET: this.#socket };
     this.#lastSend = this.#lastSend
-      .then(() => send(words, env))
+      .then(() => send(assignments, env))
       .catch((error: unknown) => {
-        this.#onError(`Failed to send ${words[0]} to systemd: ${(error as Error).message}`);
+        this.#onError(`Failed to send ${assignments[0]} to systemd: ${(error as Error).message}`);
       });
     return this.#lastSend;
   }
 }
 
-function send(words: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+function send(assignments: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
   return new Promise((resolve, reject) => {
-    spawn("systemd-notify", words, { env, stdio: "ignore" })
+    spawn("systemd-notify", assignments, { env, stdio: "ignore" })
       .once("error", reject)
       .once("exit", (code, signal) => {
         if (code === 0) resolve();

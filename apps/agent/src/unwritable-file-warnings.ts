@@ -21,11 +21,11 @@ export function writablePathAdvice(
   kind: "file" | "socket",
   environment: NodeJS.ProcessEnv,
 ): string {
-  const [folder = ""] = (environment[SYSTEMD_DIRECTORY_VARIABLES[kind]] ?? "").split(":");
-  if (folder === "") return ". Use a path that is writable by the agent's user";
+  const [directory = ""] = (environment[SYSTEMD_DIRECTORY_VARIABLES[kind]] ?? "").split(":");
+  if (directory === "") return ". Use a path that is writable by the agent's user";
   return kind === "file"
-    ? `. Move the file to ${folder} and make the service's user its owner`
-    : `. This service can use unix:${folder}/serf.sock instead`;
+    ? `. Move the file to ${directory} and make the service's user its owner`
+    : `. This service can use unix:${directory}/serf.sock instead`;
 }
 
 /** Checks the keyring file and the tags file, and returns a warning for each unwritable file. */
@@ -43,8 +43,8 @@ export function unwritableFileWarnings(
       accessSync(existsSync(path) ? path : dirname(path), constants.W_OK);
       return [];
     } catch (error) {
-      const fault = `The ${what} ${path} cannot be written (${errnoText(error)})`;
-      return `${fault}, so the next change of ${change} will fail${writablePathAdvice("file", environment)}`;
+      const message = `The ${what} ${path} cannot be written (${errnoText(error)})`;
+      return `${message}, so the next change of ${change} will fail${writablePathAdvice("file", environment)}`;
     }
   });
 }

@@ -8,7 +8,7 @@ import { parseJoinAddress } from "@x/swim/core/internal";
 import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/internal";
 
 /** Matches `file:` and `exec:` seed sources, but not a host and port such as `file:7946`. */
-const SOURCE = /^(?:file|exec):(?!\d*$)/;
+const SEED_SOURCE = /^(?:file|exec):(?!\d*$)/;
 /** Captures the command of an event handler, if it is a literal path with no shell expansion. */
 const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 
@@ -21,7 +21,7 @@ export function joinAddressErrors(
 ): readonly string[] {
   return fields.flatMap((field) =>
     config[field].flatMap((entry) => {
-      const advice = SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
+      const advice = SEED_SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
       if (advice === undefined) return [];
       return [`Invalid join address ${JSON.stringify(entry)}: ${advice}${origin(field, entry)}`];
     }),
@@ -50,7 +50,7 @@ export function handlerWarnings({ config, origin }: ExaminedConfig): readonly st
   return config.eventHandlers.flatMap((spec) => {
     const path = SCRIPT_PATH.exec(spec)?.[1];
     if (path === undefined || existsSync(path)) return [];
-    const place = origin("eventHandlers", spec);
-    return [`Warning: the event handler script '${path}' does not exist on this machine${place}`];
+    const source = origin("eventHandlers", spec);
+    return [`Warning: the event handler script '${path}' does not exist on this machine${source}`];
   });
 }

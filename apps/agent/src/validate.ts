@@ -36,28 +36,28 @@ export async function validateConfig(
 ): Promise<Validation> {
   const read = await readConfig(words);
   // Deduplicate, because a preflight check may repeat an error that parsing has already found.
-  const faults = [...new Set([...read.faults, ...(await runChecks(preflightChecks, read))])];
-  const foreign = await nonLocalAddressWarnings(read, faults);
-  const ofServices = (await serviceWarnings(read.config)).map(
+  const errors = [...new Set([...read.faults, ...(await runChecks(preflightChecks, read))])];
+  const addressNotices = await nonLocalAddressWarnings(read, errors);
+  const serviceNotices = (await serviceWarnings(read.config)).map(
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
-  const ofFiles = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
+  const fileNotices = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
   // A file that could not be read already has its own error.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {
     faults: [
-      ...faults,
+      ...errors,
       ...read.brokenFiles.map(({ fault }) => fault),
       ...(await findPortConflicts(read)),
       ...joinAddressErrors(read, ["startJoin", "retryJoin"]),
     ],
     notices: [
       ...read.notices,
-      ...foreign,
+      ...addressNotices,
       ...handlerWarnings(read),
-      ...ofServices,
-      ...ofFiles,
+      ...serviceNotices,
+      ...fileNotices,
       ...(lacksFile ? [NO_FILE_WARNING] : []),
     ],
   };

@@ -8,23 +8,23 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { FakeWorld } from "./support/fake-world.ts";
 
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "agent-program-"));
+  directory = mkdtempSync(join(tmpdir(), "agent-program-"));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function file(name: string, content: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, content);
   return path;
 }
 
 const words = ["-node=foo", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-profile=local"];
 
-async function refused(...more: string[]): Promise<FakeWorld> {
+async function runExpectingFailure(...more: string[]): Promise<FakeWorld> {
   const world = new FakeWorld();
   expect(await runAgentProgram([...words, ...more], world)).toBe(1);
   return world;
@@ -135,9 +135,9 @@ describe("runAgentProgram", () => {
   });
 
   it("prints flag errors to standard error and other errors to standard output (§2)", async () => {
-    const flag = await refused("-bogus");
-    const misspelt = await refused("-bnd=127.0.0.1");
-    const faults = await refused("-profile=x", "-log-level=y");
+    const flag = await runExpectingFailure("-bogus");
+    const misspelt = await runExpectingFailure("-bnd=127.0.0.1");
+    const faults = await runExpectingFailure("-profile=x", "-log-level=y");
 
     expect([flag.stderr, flag.stdout]).toEqual([
       "flag provided but not defined: -bogus\n",
@@ -152,8 +152,8 @@ describe("runAgentProgram", () => {
   });
 
   it("prints the buffered log when startup fails", async () => {
-    const join = await refused("-join=127.0.0.1:1");
-    const ring = await refused(`-keyring-file=${file("ring.json", "[]")}`);
+    const join = await runExpectingFailure("-join=127.0.0.1:1");
+    const ring = await runExpectingFailure(`-keyring-file=${file("ring.json", "[]")}`);
 
     expect(join.stdout).toContain("==> 1 error occurred:\n\t* Failed to join 127.0.0.1:1: ");
     expect(join.stdout).toContain("[INFO] agent: joining: [127.0.0.1:1] replay: false");
@@ -181,12 +181,12 @@ describe("runAgentProgram", () => {
   it("fails to start if the token file is missing or empty", async () => {
     const empty = file("token", "\n");
     const withEmpty = file("a.json", JSON.stringify({ rpc_auth_file: empty }));
-    const missing = join(folder, "missing");
+    const missing = join(directory, "missing");
 
-    expect((await refused(`-config-file=${withEmpty}`)).stdout).toBe(
+    expect((await runExpectingFailure(`-config-file=${withEmpty}`)).stdout).toBe(
       `==> Error reading '${empty}': the file contains no token (key 'rpc_auth_file' in '${withEmpty}')\n`,
     );
-    expect((await refused(`-rpc-auth-file=${missing}`)).stdout).toBe(
+    expect((await runExpectingFailure(`-rpc-auth-file=${missing}`)).stdout).toBe(
       `==> Error reading '${missing}': open ${missing}: no such file or directory (flag -rpc-auth-file)\n`,
     );
   });
@@ -197,7 +197,7 @@ describe("runAgentProgram", () => {
       const path = file("large", "");
       truncateSync(path, 600 * 2 ** 20);
 
-      expect((await refused(`${flag}=${path}`)).stdout).toContain(
+      expect((await runExpectingFailure(`${flag}=${path}`)).stdout).toContain(
         `open ${path}: the file exceeds the limit of 16 MiB`,
       );
     },
@@ -205,12 +205,12 @@ describe("runAgentProgram", () => {
 
   it("reports where a value was set if it causes a startup error", async () => {
     const path = file("a.json", '{"protocol": 9}');
-    const missing = join(folder, "no", "snap");
+    const missing = join(directory, "no", "snap");
 
-    expect((await refused(`-config-file=${path}`)).stdout).toContain(
+    expect((await runExpectingFailure(`-config-file=${path}`)).stdout).toContain(
       `Protocol version '9' too high. Must be in range: [2, 5] (key 'protocol' in '${path}')\n`,
     );
-    expect((await refused(`-snapshot=${missing}`)).stdout).toContain(
+    expect((await runExpectingFailure(`-snapshot=${missing}`)).stdout).toContain(
       `open ${missing}: no such file or directory (flag -snapshot)\n`,
     );
   });
@@ -254,7 +254,11 @@ describe("runAgentProgram", () => {
   });
 
   it("exits with 1 when the join retries are exhausted", async () => {
-    const world = await refused("-retry-join=127.0.0.1:1", "-retry-interval=1s", "-retry-max=1");
+    const world = await runExpectingFailure(
+      "-retry-join=127.0.0.1:1",
+      "-retry-interval=1s",
+      "-retry-max=1",
+    );
 
     expect(world.stdout).toContain("[ERR] agent: maximum retry join attempts made, exiting");
     expect(world.stdout.match(/Joining cluster\.\.\.\(replay: false\)/g)).toHaveLength(2);

@@ -4,7 +4,7 @@ import { garbageCollector, IdleGc } from "../src/idle-gc.ts";
 const mebibyte = 1_048_576;
 
 /** Feeds heap sizes to an `IdleGc`, and returns the total number of collections after each. */
-function looks(...sizesMib: readonly number[]): number[] {
+function collectionCounts(...sizesMib: readonly number[]): number[] {
   let count = 0;
   const heap = new IdleGc(() => {
     count += 1;
@@ -17,33 +17,33 @@ function looks(...sizesMib: readonly number[]): number[] {
 
 describe("IdleGc", () => {
   it("runs exactly two collections after the heap has grown and stabilised", () => {
-    expect(looks(12, 60, 60, 61, 22, 22, 22)).toEqual([0, 0, 1, 2, 2, 2, 2]);
+    expect(collectionCounts(12, 60, 60, 61, 22, 22, 22)).toEqual([0, 0, 1, 2, 2, 2, 2]);
   });
 
   it("does not collect while the heap size fluctuates", () => {
-    expect(looks(12, 60, 50, 64, 48, 70)).toEqual([0, 0, 0, 0, 0, 0]);
+    expect(collectionCounts(12, 60, 50, 64, 48, 70)).toEqual([0, 0, 0, 0, 0, 0]);
   });
 
   it("does not collect after minor growth", () => {
-    expect(looks(12, 27, 27, 27)).toEqual([0, 0, 0, 0]);
+    expect(collectionCounts(12, 27, 27, 27)).toEqual([0, 0, 0, 0]);
   });
 
   it("uses the heap size after a collection as the new baseline", () => {
-    expect(looks(12, 60, 60, 60, 58, 58, 58, 75, 75, 75, 60)).toEqual([
+    expect(collectionCounts(12, 60, 60, 60, 58, 58, 58, 75, 75, 75, 60)).toEqual([
       0, 0, 1, 2, 2, 2, 2, 2, 3, 4, 4,
     ]);
   });
 });
 
 /** Allocates in a separate function, so that the test's stack frame cannot retain the object. */
-function heldByNobody(): WeakRef<object> {
+function unreachableObject(): WeakRef<object> {
   return new WeakRef({});
 }
 
 describe("garbageCollector", () => {
   it("collects unreachable objects", async () => {
     const collect = garbageCollector();
-    const dropped = heldByNobody();
+    const dropped = unreachableObject();
 
     // Retry, because a WeakRef retains its target until the current task ends. Assert on a boolean,
     // because a failed assertion on the object would retain it even longer.

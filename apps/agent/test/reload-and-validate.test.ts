@@ -9,18 +9,18 @@ import { runAgentProgram } from "../src/agent-program.ts";
 import { validateConfig } from "../src/validate.ts";
 import { FakeWorld } from "./support/fake-world.ts";
 
-let folder = "";
+let directory = "";
 const stops: (() => Promise<unknown>)[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "operating-"));
+  directory = mkdtempSync(join(tmpdir(), "operating-"));
 });
 afterEach(async () => {
   for (const stop of stops.splice(0)) await stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function file(name: string, content: unknown): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
   return path;
 }
@@ -203,8 +203,8 @@ describe("a reload", () => {
   });
 
   it("fails on a syntax error in a check definition, although startup tolerates the error", async () => {
-    const flag = `-config-dir=${join(folder, "consul.d")}`;
-    mkdirSync(join(folder, "consul.d"));
+    const flag = `-config-dir=${join(directory, "consul.d")}`;
+    mkdirSync(join(directory, "consul.d"));
     const writeCheck = (end: string): string =>
       file(
         "consul.d/web-check.hcl",
@@ -263,7 +263,7 @@ describe("log_format json", () => {
     ],
     [
       "a missing key file",
-      () => ["-log-format=json", `-encrypt=@${folder}/none`],
+      () => ["-log-format=json", `-encrypt=@${directory}/none`],
       "ERR Error reading the encryption key",
     ],
     ["a failed join", () => ["-log-format=json", "-join=127.0.0.1:1"], "ERR 1 error occurred"],
@@ -277,7 +277,7 @@ describe("log_format json", () => {
 
 describe("validateConfig", () => {
   it("reports every error exactly once, with the responsible setting", async () => {
-    mkdirSync(join(folder, "folder"));
+    mkdirSync(join(directory, "folder"));
     const faulty = {
       profile: "lann",
       bind: "127.0.0.1:99999",
@@ -288,9 +288,9 @@ describe("validateConfig", () => {
       tags: { large: "x".repeat(600) },
       user_event_size_limit: 10_000,
       packet_size: 100,
-      snapshot_path: join(folder, "folder"),
+      snapshot_path: join(directory, "folder"),
       rpc_addr: "nowhere",
-      rpc_auth_file: join(folder, "none"),
+      rpc_auth_file: join(directory, "none"),
       statsd_addr: "localhost",
       services: ["web:none"],
       http_addr: "127.0.0.1:x",
@@ -312,15 +312,15 @@ describe("validateConfig", () => {
   });
 
   it("warns about each listen address that does not belong to this machine", async () => {
-    const foreign = {
+    const nonLocal = {
       bind: "192.0.2.1",
       rpc_addr: "[2001:db8::1]:7373",
       http_addr: "192.0.2.1:8373",
       dns_addr: "2001:db8::1",
     };
     const more = { rpc_auth: "token", advertise: "192.0.2.9" };
-    const path = file("a.json", { ...foreign, ...more });
-    const own = [
+    const path = file("a.json", { ...nonLocal, ...more });
+    const localFlags = [
       "-bind=0.0.0.0:1",
       "-rpc-addr=localhost:2",
       "-http-addr=localhost",
@@ -329,12 +329,12 @@ describe("validateConfig", () => {
 
     expect(await validateConfig([`-config-file=${path}`])).toEqual({
       faults: [],
-      notices: Object.entries(foreign).map(
+      notices: Object.entries(nonLocal).map(
         ([key, value]) =>
           `Warning: '${value}' is not an address of this machine, so the agent would not start here (key '${key}' in '${path}')`,
       ),
     });
-    expect(await validateConfig(own)).toEqual({ faults: [], notices: [] });
+    expect(await validateConfig(localFlags)).toEqual({ faults: [], notices: [] });
     expect(await validateConfig(["-bind=192.0.2.1:99999"])).toMatchObject({ notices: [] });
   });
 
@@ -390,7 +390,7 @@ describe("validateConfig", () => {
   it("warns about a missing event handler script", async () => {
     const there = file("there.sh", "");
     const quiet = [there, `user=${there} a=/no`, "echo /no", "$HOME/no.sh", "user=A=/no true"];
-    const missing = [`${folder}/no.sh`, `user:deploy=${folder}/no.sh --fast`];
+    const missing = [`${directory}/no.sh`, `user:deploy=${directory}/no.sh --fast`];
 
     expect(
       await validateConfig([...quiet, ...missing].map((spec) => `-event-handler=${spec}`)),
@@ -398,7 +398,7 @@ describe("validateConfig", () => {
       faults: [],
       notices: missing.map(
         () =>
-          `Warning: the event handler script '${folder}/no.sh' does not exist on this machine (flag -event-handler)`,
+          `Warning: the event handler script '${directory}/no.sh' does not exist on this machine (flag -event-handler)`,
       ),
     });
   });
@@ -406,26 +406,26 @@ describe("validateConfig", () => {
   it("reports the file of each invalid service, as startup does", async () => {
     const check = { tcp: ":81", interval: 10 };
     const broken = file("10-broken.json", { services: [{ name: "billing", port: 81, check }] });
-    const ofConsul = file("20-consul.json", { service: { name: "mail", port: "25" } });
+    const consulFile = file("20-consul.json", { service: { name: "mail", port: "25" } });
     file("30-fine.json", { services: [{ name: "shop", port: 82 }] });
-    const flags = [...words, `-config-dir=${folder}`, "-service=cache:11211"];
+    const flags = [...words, `-config-dir=${directory}`, "-service=cache:11211"];
     const world = new FakeWorld();
 
     const { faults } = await validateConfig(flags);
     await runAgentProgram(flags, world);
 
     const filesIn = (text: string): unknown => text.match(/(?<=\(key 'services?' in ').*(?='\))/g);
-    expect(filesIn(faults.join("\n"))).toEqual([broken, ofConsul]);
-    expect(filesIn(world.stdout)).toEqual([broken, ofConsul]);
+    expect(filesIn(faults.join("\n"))).toEqual([broken, consulFile]);
+    expect(filesIn(world.stdout)).toEqual([broken, consulFile]);
   });
 
   it("warns about a missing check script, and reports the file that defines the check", async () => {
     const job = (name: string, script: string): string =>
       file(`${name}.json`, { services: [{ name, port: 80, check: { script } }] });
-    const missing = job("a", `${folder}/none.sh --fast`);
+    const missing = job("a", `${directory}/none.sh --fast`);
     job("b", file("there.sh", ""));
 
-    expect(await validateConfig([`-config-dir=${folder}`])).toEqual({
+    expect(await validateConfig([`-config-dir=${directory}`])).toEqual({
       faults: [],
       notices: [
         expect.stringMatching(`^Warning: .*none.sh.* \\(key 'services' in '${missing}'\\)$`),
@@ -435,9 +435,9 @@ describe("validateConfig", () => {
 
   it.each(["", "{"])("warns about a corrupt drain file containing %j", async (text) => {
     file("state.drain", text);
-    const flags = [`-snapshot=${folder}/state`, "-service=web:80"];
+    const flags = [`-snapshot=${directory}/state`, "-service=web:80"];
 
-    for (const more of [[], [`-tags-file=${folder}/tags`]]) {
+    for (const more of [[], [`-tags-file=${directory}/tags`]]) {
       expect(await validateConfig([...flags, ...more])).toMatchObject({
         faults: [],
         notices: [
@@ -452,9 +452,9 @@ describe("validateConfig", () => {
   it("warns if the reason of a saved drain no longer fits in the tags", async () => {
     const [drain, long] = [{ "serf.drain": "r".repeat(200) }, "x".repeat(330)];
     file("state.drain", drain);
-    const ofSnapshot = [`-snapshot=${folder}/state`, `-tag=long=${long}`];
+    const snapshotFlags = [`-snapshot=${directory}/state`, `-tag=long=${long}`];
 
-    for (const flags of [ofSnapshot, [`-tags-file=${file("tags", { ...drain, long })}`]]) {
+    for (const flags of [snapshotFlags, [`-tags-file=${file("tags", { ...drain, long })}`]]) {
       expect(await validateConfig([...flags, "-service=web:80"])).toEqual({
         faults: [],
         notices: [expect.stringMatching(/At startup: .* saved drains, .* truncated to 31 bytes/)],
@@ -477,20 +477,23 @@ describe("validateConfig", () => {
   });
 
   it("reports a certificate error without a spurious error about a missing token", async () => {
-    const [good, old] = [writeCertificate(folder, "good"), writeCertificate(folder, "old", -1)];
-    const faultsOf = async (cert: string, key: string, token: string): Promise<unknown> => {
+    const [good, old] = [
+      writeCertificate(directory, "good"),
+      writeCertificate(directory, "old", -1),
+    ];
+    const errorsFor = async (cert: string, key: string, token: string): Promise<unknown> => {
       const files = [`-http-cert-file=${cert}`, `-http-key-file=${key}`];
       const access = ["-http-addr=0.0.0.0:0", `-http-read-token-file=${file("token", token)}`];
       return (await validateConfig([...files, ...access])).faults;
     };
 
-    expect(await faultsOf(old.httpCertFile, old.httpKeyFile, "read")).toEqual([
+    expect(await errorsFor(old.httpCertFile, old.httpKeyFile, "read")).toEqual([
       expect.stringMatching(/old\.crt expired on \d{4}-/),
     ]);
-    expect(await faultsOf(good.httpCertFile, old.httpKeyFile, "read")).toEqual([
+    expect(await errorsFor(good.httpCertFile, old.httpKeyFile, "read")).toEqual([
       expect.stringContaining("does not match"),
     ]);
-    expect(await faultsOf(good.httpCertFile, good.httpKeyFile, "")).toEqual([
+    expect(await errorsFor(good.httpCertFile, good.httpKeyFile, "")).toEqual([
       expect.stringContaining("contains no token"),
     ]);
   });
@@ -509,11 +512,11 @@ describe("validateConfig", () => {
 
   it("succeeds while the agent is running, without writing files or running scripts", async () => {
     const { address: rpcAddress } = await start({});
-    const script = `touch ${folder}/ran`;
+    const script = `touch ${directory}/ran`;
     const config = {
       rpc_addr: rpcAddress,
-      snapshot_path: `${folder}/snapshot`,
-      tags_file: `${folder}/tags`,
+      snapshot_path: `${directory}/snapshot`,
+      tags_file: `${directory}/tags`,
       retry_join: [`exec:${script}`],
       services: [{ name: "web", port: 80, check: { script } }],
     };
@@ -522,7 +525,7 @@ describe("validateConfig", () => {
       faults: [],
       notices: [],
     });
-    expect(readdirSync(folder)).toEqual(["a.json"]);
+    expect(readdirSync(directory)).toEqual(["a.json"]);
   });
 });
 

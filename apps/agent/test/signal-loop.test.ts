@@ -81,10 +81,10 @@ describe("SignalLoop (agent specification §7)", () => {
     const { loop, send } = start();
 
     const done = await loop.untilSignal(Promise.resolve("done"));
-    const cut = loop.untilSignal(new Promise(() => {}));
+    const interrupted = loop.untilSignal(new Promise(() => {}));
     send("SIGINT");
 
-    expect([done, await cut]).toEqual(["done", undefined]);
+    expect([done, await interrupted]).toEqual(["done", undefined]);
     send("SIGTERM");
     expect(await loop.next()).toEqual({ kind: "signal", signal: "SIGTERM" });
   });

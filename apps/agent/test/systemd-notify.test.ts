@@ -5,26 +5,27 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { SystemdNotifier } from "../src/systemd-notify.ts";
 
 describe("SystemdNotifier", () => {
-  let folder: string;
-  const said = (): string[] => readFileSync(join(folder, "said"), "utf8").trim().split("\n");
+  let directory: string;
+  const notifications = (): string[] =>
+    readFileSync(join(directory, "said"), "utf8").trim().split("\n");
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "serf-notify-"));
+    directory = mkdtempSync(join(tmpdir(), "serf-notify-"));
   });
   afterEach(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   /** Puts a fake `systemd-notify` on the PATH, with `body` as its shell script. */
-  function standIn(body: string): void {
-    const file = join(folder, "systemd-notify");
+  function installFakeNotify(body: string): void {
+    const file = join(directory, "systemd-notify");
     writeFileSync(file, `#!/bin/sh\n${body}\n`);
     chmodSync(file, 0o755);
-    vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
+    vi.stubEnv("PATH", `${directory}${delimiter}${process.env["PATH"]}`);
   }
 
   it("sends notifications in order to NOTIFY_SOCKET, and unsets the variable", async () => {
-    standIn(`echo "$NOTIFY_SOCKET $*" >>"${folder}/said"`);
+    installFakeNotify(`echo "$NOTIFY_SOCKET $*" >>"${directory}/said"`);
     const environment: NodeJS.ProcessEnv = { NOTIFY_SOCKET: "/run/notify" };
     const onFault = vi.fn<(text: string) => void>();
     const notifier = new SystemdNotifier(environment, onFault);
@@ -34,7 +35,7 @@ describe("SystemdNotifier", () => {
     void notifier.notify("ready");
     await notifier.notify("stopping");
 
-    expect(said()).toEqual([
+    expect(notifications()).toEqual([
       "/run/notify READY=1",
       expect.stringMatching(/^\/run\/notify RELOADING=1 MONOTONIC_USEC=\d+$/),
       "/run/notify READY=1",
@@ -45,7 +46,7 @@ describe("SystemdNotifier", () => {
   });
 
   it("reports a failed notification, and still sends later notifications", async () => {
-    standIn(`[ "$1" = READY=1 ] && exit 3; echo "$1" >>"${folder}/said"`);
+    installFakeNotify(`[ "$1" = READY=1 ] && exit 3; echo "$1" >>"${directory}/said"`);
     const onFault = vi.fn<(text: string) => void>();
     const notifier = new SystemdNotifier({ NOTIFY_SOCKET: "/run/notify" }, onFault);
 
@@ -55,7 +56,7 @@ describe("SystemdNotifier", () => {
     expect(onFault.mock.calls).toEqual([
       ["Failed to send READY=1 to systemd: systemd-notify exited with 3"],
     ]);
-    expect(said()).toEqual(["STOPPING=1"]);
+    expect(notifications()).toEqual(["STOPPING=1"]);
   });
 
   it("does nothing if NOTIFY_SOCKET is unset", async () => {

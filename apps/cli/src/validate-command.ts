@@ -16,7 +16,7 @@ export const validateCommand: Command = {
   flags: agentFlags,
   async run({ words, positional, terminal }) {
     hideSecrets();
-    const say = (level: LogLevel, text: string): void => {
+    const print = (level: LogLevel, text: string): void => {
       const line = `${harmless(text)}\n`;
       terminal.writeOut(terminal.withPriority?.("stdout", level, line) ?? line);
     };
@@ -24,7 +24,7 @@ export const validateCommand: Command = {
       // The agent would ignore this positional argument and all flags after it. Print only the
       // argument's position, because its value may be an encryption key.
       const position = words.length - positional.length + 1;
-      say(
+      print(
         "ERR",
         `Argument ${position} is not a flag. Specify files with -config-file or -config-dir, and write boolean values as in -rejoin=true.`,
       );
@@ -32,13 +32,13 @@ export const validateCommand: Command = {
     }
     const { validateConfig } = await import("@x/agent-app");
     const { faults, notices } = await validateConfig(words, { expectsFile: true });
-    for (const notice of notices) say("WARN", `==> ${notice}`);
-    for (const fault of faults) say("ERR", `==> ${fault}`);
+    for (const notice of notices) print("WARN", `==> ${notice}`);
+    for (const fault of faults) print("ERR", `==> ${fault}`);
     if (faults.length > 0) {
-      say("ERR", "The configuration is not valid.");
+      print("ERR", "The configuration is not valid.");
       return 1;
     }
-    say("INFO", "The configuration is valid.");
+    print("INFO", "The configuration is valid.");
     return 0;
   },
 };

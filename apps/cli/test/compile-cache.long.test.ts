@@ -130,13 +130,13 @@ describe.runIf(hasCache && process.platform !== "win32")("the compile cache", ()
 
   it("evicts expired files, Node's built-in cache, and the oldest files above the limit", () => {
     const home = emptyHome();
-    const folder = join(home, ".cache", "serf-ts", "compiled");
-    fs.mkdirSync(join(folder, "v22.20.0-x64"), { recursive: true, mode: 0o700 });
-    fs.writeFileSync(join(folder, "v22.20.0-x64", "of-node"), "");
+    const directory = join(home, ".cache", "serf-ts", "compiled");
+    fs.mkdirSync(join(directory, "v22.20.0-x64"), { recursive: true, mode: 0o700 });
+    fs.writeFileSync(join(directory, "v22.20.0-x64", "of-node"), "");
     const write = (name: string, ageS: number): void => {
       const timeS = Date.now() / 1_000 - ageS;
-      fs.writeFileSync(join(folder, name), "");
-      fs.utimesSync(join(folder, name), timeS, timeS);
+      fs.writeFileSync(join(directory, name), "");
+      fs.utimesSync(join(directory, name), timeS, timeS);
     };
     write("old", 31 * DAY_S);
     write("recent", 29 * DAY_S);
@@ -145,7 +145,7 @@ describe.runIf(hasCache && process.platform !== "win32")("the compile cache", ()
       (path) => !path.endsWith("recent"),
     );
     expect(others).toEqual([]);
-    expect(fs.existsSync(join(folder, "recent"))).toBe(true);
+    expect(fs.existsSync(join(directory, "recent"))).toBe(true);
 
     fs.rmSync(own);
     for (let number = 0; number < 100; number += 1) write(`many-${number}`, number);

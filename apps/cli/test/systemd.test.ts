@@ -16,24 +16,24 @@ import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
 const AGENT = ["agent", "-node=a", "-bind=127.0.0.1:", "-rpc-addr=unix:rpc"];
 
-let folder = "";
+let directory = "";
 const stops: (() => Promise<unknown>)[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "journal-"));
+  directory = mkdtempSync(join(tmpdir(), "journal-"));
 });
 afterEach(async () => {
   for (const stop of stops.splice(0)) await stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Runs `serf` with both output streams redirected to a file that simulates the journal. */
 function start(words: readonly string[], { isRedirected = false } = {}) {
-  const path = join(folder, `${stops.length}.log`);
+  const path = join(directory, `${stops.length}.log`);
   const descriptor = openSync(path, "a");
   const { dev, ino } = fstatSync(descriptor, { bigint: true });
   const ours = ourProgram();
   const child = spawn(ours.executable, [...ours.words, ...words], {
-    cwd: folder,
+    cwd: directory,
     stdio: ["ignore", descriptor, descriptor],
     env: { PATH: process.env["PATH"], JOURNAL_STREAM: `${dev}:${isRedirected ? ino + 1n : ino}` },
   });
@@ -73,7 +73,7 @@ describe.skipIf(process.platform !== "linux")("under a service manager", () => {
   });
 
   it("render distinguishes warnings, errors and progress", async () => {
-    writeFileSync(join(folder, "in"), "text");
+    writeFileSync(join(directory, "in"), "text");
     const agent = start(AGENT);
     await agent.prints(/EventMemberJoin/);
 

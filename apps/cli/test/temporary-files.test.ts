@@ -10,17 +10,17 @@ it.each([
   ["a command", ["members", "-rpc-addr=127.0.0.1:1"]],
   ["an agent", ["agent", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-join=127.0.0.1:1"]],
 ])("%s leaves no files in the temporary directory", (_, given) => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-temporary-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-temporary-"));
   try {
     const { executable, words } = ourProgram();
     const { NODE_COMPILE_CACHE: _cache, ...rest } = process.env;
-    const env = { ...rest, TMPDIR: folder, TEMP: folder, TMP: folder };
+    const env = { ...rest, TMPDIR: directory, TEMP: directory, TMP: directory };
 
     const { status } = spawnSync(executable, [...words, ...given], { env, timeout: 60_000 });
 
     expect(status).toBe(1);
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

@@ -27,20 +27,20 @@ export async function awaitPassing(
 ): Promise<readonly InstanceState[]> {
   const deadlineMs = performance.now() + waitMs;
   for (;;) {
-    const leftMs = deadlineMs - performance.now();
+    const remainingMs = deadlineMs - performance.now();
     const states = statesOf(await services.list(), ids);
     const isSettled =
       states.every(({ state }) => state === "passing") ||
       states.some(({ state }) => state === "no longer registered");
-    if (isSettled || leftMs <= 0) return states;
-    await delay(Math.min(POLL_MS, leftMs));
+    if (isSettled || remainingMs <= 0) return states;
+    await delay(Math.min(POLL_MS, remainingMs));
   }
 }
 
 /** Formats an instance's state, for example `green is critical: connection refused`. */
 export function stateLine({ id, state, isDrained, outputs }: InstanceState): string {
-  const why = outputs.length === 0 ? "" : `: ${outputs.join("; ").replaceAll(/\s+/g, " ")}`;
-  return harmless(`${quoteIfNeeded(id)} is ${state}${isDrained ? " and drained" : ""}${why}`);
+  const details = outputs.length === 0 ? "" : `: ${outputs.join("; ").replaceAll(/\s+/g, " ")}`;
+  return harmless(`${quoteIfNeeded(id)} is ${state}${isDrained ? " and drained" : ""}${details}`);
 }
 
 function statesOf(
@@ -49,12 +49,12 @@ function statesOf(
 ): InstanceState[] {
   return ids.map((id) => {
     const instance = instances.find((each) => each.id === id);
-    const troubled = instance?.checks.filter(({ state }) => state !== "passing") ?? [];
+    const notPassing = instance?.checks.filter(({ state }) => state !== "passing") ?? [];
     return {
       id,
       state: instance?.state ?? "no longer registered",
       isDrained: instance !== undefined && drains.some((drain) => covers(drain, instance)),
-      outputs: troubled.map(({ output }) => output.trim()).filter((text) => text !== ""),
+      outputs: notPassing.map(({ output }) => output.trim()).filter((text) => text !== ""),
     };
   });
 }

@@ -44,7 +44,7 @@ const QUERY_BYTES = 800;
 /** A tag group with more pending members than this is queried by tag instead of by name. */
 const NAMED_LIMIT = 32;
 
-const NO_ANSWER = "no response from";
+const NO_RESPONSE = "no response from";
 const SILENCE_ADVICE =
   " A load balancer may still send traffic while its agent is down. If the machine is " +
   "permanently gone, remove it from -confirm-node. If it matches -confirm-tag, have an " +
@@ -87,51 +87,53 @@ type Batch = Pick<RpcQuery, "filterNodes" | "filterTags"> & { readonly names: re
  * @throws if a query fails.
  */
 export async function awaitConfirmations(
-  question: ConfirmRequest,
+  request: ConfirmRequest,
   groups: readonly ConfirmerGroup[],
   ports: ConfirmationPorts,
 ): Promise<Confirmation> {
   const { nowMs } = ports;
-  const heard = new Map<string, MemberProgress>(
+  const progress = new Map<string, MemberProgress>(
     groups.flatMap(({ names }) => names.map((name) => [name, { ackCount: 0 }])),
   );
-  const having = (test: (each: MemberProgress) => boolean): string[] =>
-    [...heard].flatMap(([name, each]) => (test(each) ? name : []));
-  const payload = encodeConfirmRequest(question);
-  const room = QUERY_BYTES - payload.length - Buffer.byteLength(question.member);
+  const namesWhere = (test: (each: MemberProgress) => boolean): string[] =>
+    [...progress].flatMap(([name, each]) => (test(each) ? name : []));
+  const payload = encodeConfirmRequest(request);
+  const availableBytes = QUERY_BYTES - payload.length - Buffer.byteLength(request.member);
   const startMs = nowMs();
   let timeoutMs = FIRST_TIMEOUT_MS;
   for (let roundMs = FIRST_ROUND_MS; ; roundMs = Math.min(2 * roundMs, MAX_ROUND_MS)) {
-    const askedMs = nowMs();
+    const sentMs = nowMs();
     const query = { name: CONFIRM_QUERY, payload, ack: true, timeoutMs };
     const silentCounts = await Promise.all(
-      batches(groups, new Set(having(isPending)), room).map(({ names, ...filters }) =>
-        collect(ports.ask({ ...query, ...filters }), names, heard),
+      batches(groups, new Set(namesWhere(isPending)), availableBytes).map(({ names, ...filters }) =>
+        collect(ports.ask({ ...query, ...filters }), names, progress),
       ),
     );
-    const limitMs = having(isSilent).length > 0 ? SILENCE_TIMEOUT_MS : CONVERGENCE_TIMEOUT_MS;
-    if (having(isPending).length === 0 || nowMs() - startMs >= limitMs) break;
+    const limitMs = namesWhere(isSilent).length > 0 ? SILENCE_TIMEOUT_MS : CONVERGENCE_TIMEOUT_MS;
+    if (namesWhere(isPending).length === 0 || nowMs() - startMs >= limitMs) break;
     if (silentCounts.some((count) => count > 0))
       timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);
-    await ports.pause(Math.max(0, askedMs + roundMs - nowMs()));
+    await ports.pause(Math.max(0, sentMs + roundMs - nowMs()));
   }
   return {
-    confirmed: having(
+    confirmed: namesWhere(
       ({ answer }) => answer !== undefined && unconfirmedReason(answer) === undefined,
     ),
-    acknowledged: having(({ answer, ackCount }) => answer === undefined && ackCount >= ACK_COUNT),
-    faults: failureMessages(heard, ports.statusOf),
+    acknowledged: namesWhere(
+      ({ answer, ackCount }) => answer === undefined && ackCount >= ACK_COUNT,
+    ),
+    faults: failureMessages(progress, ports.statusOf),
   };
 }
 
-function isPending(heard: MemberProgress): boolean {
-  return faultOf(heard) !== undefined;
+function isPending(progress: MemberProgress): boolean {
+  return pendingReason(progress) !== undefined;
 }
 
 /** Returns the reason why a member is still pending, as a prefix for a list of member names. */
-function faultOf({ answer, ackCount }: MemberProgress): string | undefined {
+function pendingReason({ answer, ackCount }: MemberProgress): string | undefined {
   if (answer !== undefined) return unconfirmedReason(answer);
-  if (ackCount === 0) return NO_ANSWER;
+  if (ackCount === 0) return NO_RESPONSE;
   return ackCount < ACK_COUNT
     ? `no confirmation and fewer than ${ACK_COUNT} acknowledgements from`
     : undefined;
@@ -153,17 +155,22 @@ function unconfirmedReason({
   return `no usable instance of ${emptyServices.map(quoteIfNeeded).join(", ")} is left on`;
 }
 
-function batches(groups: readonly ConfirmerGroup[], open: Set<string>, room: number): Batch[] {
+function batches(
+  groups: readonly ConfirmerGroup[],
+  pending: Set<string>,
+  availableBytes: number,
+): Batch[] {
   const byTag = groups.flatMap(({ tag, names: all }): Batch[] => {
-    const names = all.filter((name) => open.has(name));
+    const names = all.filter((name) => pending.has(name));
     if (tag === undefined || names.length <= NAMED_LIMIT) return [];
-    for (const name of names) open.delete(name);
+    for (const name of names) pending.delete(name);
     return [{ names, filterTags: { [tag[0]]: `^${tag[1]}$` } }];
   });
   const lists: string[][] = [];
-  for (const name of open) {
+  for (const name of pending) {
     const last = lists.at(-1) ?? [];
-    const fits = last.length < NAMES_PER_QUERY && Buffer.byteLength(last.join() + name) < room;
+    const fits =
+      last.length < NAMES_PER_QUERY && Buffer.byteLength(last.join() + name) < availableBytes;
     if (last.length > 0 && fits) last.push(name);
     else lists.push([name]);
   }
@@ -178,11 +185,11 @@ function batches(groups: readonly ConfirmerGroup[], open: Set<string>, room: num
 async function collect(
   answers: AsyncIterable<RpcAnswer>,
   names: readonly string[],
-  heard: ReadonlyMap<string, MemberProgress>,
+  progress: ReadonlyMap<string, MemberProgress>,
 ): Promise<number> {
   const [waiting, silent] = [new Set(names), new Set(names)];
   for await (const record of answers) {
-    const member = heard.get(record.from);
+    const member = progress.get(record.from);
     if (member === undefined || !waiting.has(record.from)) continue;
     // Count any first message as an ack, even an unrelated response from a catch-all query handler.
     if (silent.delete(record.from)) member.ackCount += 1;
@@ -196,19 +203,19 @@ async function collect(
 }
 
 function failureMessages(
-  heard: ReadonlyMap<string, MemberProgress>,
+  progress: ReadonlyMap<string, MemberProgress>,
   statusOf: (name: string) => string,
 ): string[] {
-  const namesOf = new Map<string, string[]>();
-  for (const [name, each] of heard) {
-    const start = faultOf(each);
-    if (start === undefined) continue;
+  const namesByReason = new Map<string, string[]>();
+  for (const [name, each] of progress) {
+    const reason = pendingReason(each);
+    if (reason === undefined) continue;
     const status = statusOf(name);
-    if (!namesOf.has(start)) namesOf.set(start, []);
-    namesOf.get(start)?.push(status === "alive" ? name : `${name} (${status})`);
+    if (!namesByReason.has(reason)) namesByReason.set(reason, []);
+    namesByReason.get(reason)?.push(status === "alive" ? name : `${name} (${status})`);
   }
-  return [...namesOf].map(
-    ([start, names]) =>
-      `${start} ${formatNameList(names)}.${start === NO_ANSWER ? SILENCE_ADVICE : ""}`,
+  return [...namesByReason].map(
+    ([reason, names]) =>
+      `${reason} ${formatNameList(names)}.${reason === NO_RESPONSE ? SILENCE_ADVICE : ""}`,
   );
 }

@@ -15,11 +15,13 @@ export async function keyringWarnings(client: RpcClient): Promise<string[]> {
   const names = (await client.membersFiltered({ status: "alive" })).map(({ name }) => name);
   const programs = await fetchPrograms((query) => client.query(query), names);
   const silent = names.filter((name) => !programs.has(name));
-  const forgetful = names.filter((name) => (programs.get(name)?.keys ?? "file") !== "file");
+  const withoutKeyringFile = names.filter(
+    (name) => (programs.get(name)?.keys ?? "file") !== "file",
+  );
   return [
     silent.length > 0 && `no response from ${formatNameList(silent)}.`,
-    forgetful.length > 0 &&
-      `there is no keyring file on ${formatNameList(forgetful)}. After a restart, such a member ` +
+    withoutKeyringFile.length > 0 &&
+      `there is no keyring file on ${formatNameList(withoutKeyringFile)}. After a restart, such a member ` +
         "reverts to encrypt_key and is locked out if the cluster uses another key. Set " +
         "keyring_file instead.",
   ].filter((text) => text !== false);

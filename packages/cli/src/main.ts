@@ -19,7 +19,7 @@ import { sanitiseText } from "./format/sanitise.ts";
 import type { Terminal } from "./terminal.ts";
 import { overview, usage } from "./usage.ts";
 
-const HELP_WORDS = new Set(["-h", "-help", "--help"]);
+const HELP_FLAGS = new Set(["-h", "-help", "--help"]);
 
 /** Options of `runCli`. */
 export interface CliOptions {
@@ -49,14 +49,14 @@ export async function runCli(
   const name = at < 0 || words.slice(0, at).includes("--") ? "" : (words[at] ?? "");
   const command = await entries.find((entry) => entry.name === name)?.load();
   const beforeDashes = words.slice(0, words.includes("--") ? words.indexOf("--") : words.length);
-  const wantsHelp = beforeDashes.some((word) => HELP_WORDS.has(word));
+  const wantsHelp = beforeDashes.some((word) => HELP_FLAGS.has(word));
   if (command === undefined) {
     if (wantsHelp && name === "") {
       writeHelp(terminal, overview(entries));
       return 0;
     }
     terminal.writeErr(overview(entries));
-    if (name !== "") adviseCommand(terminal, name, entries);
+    if (name !== "") suggestCommand(terminal, name, entries);
     return exitNoCommand;
   }
   if (wantsHelp) {
@@ -73,7 +73,7 @@ export async function runCli(
   return run(command, words.slice(at + 1), terminal);
 }
 
-function adviseCommand(terminal: Terminal, name: string, entries: readonly CommandEntry[]): void {
+function suggestCommand(terminal: Terminal, name: string, entries: readonly CommandEntry[]): void {
   const names = entries.map((entry) => entry.name);
   const word = sanitiseText({ isInteractive: true }, name);
   terminal.writeErr(`There is no command "${word}".${didYouMean(name, names)}\n`);

@@ -11,11 +11,11 @@ import { usage } from "./usage.ts";
 export function withTrailingFlags(run: Command["run"]): Command["run"] {
   return async (invocation) => {
     const { words, positional, command, terminal } = invocation;
-    const [first, ...late] = positional;
-    if (first === undefined || late.length === 0) return run(invocation);
+    const [first, ...trailing] = positional;
+    if (first === undefined || trailing.length === 0) return run(invocation);
     let flags: Invocation["flags"];
     try {
-      flags = parseFlags([...words.slice(0, -positional.length), ...late], command.flags);
+      flags = parseFlags([...words.slice(0, -positional.length), ...trailing], command.flags);
     } catch (error) {
       if (!(error instanceof FlagError)) throw error;
       return fail(terminal, `${error.message}\n\n${usage(command)}`);

@@ -9,8 +9,8 @@ import type { Terminal } from "./terminal.ts";
  * output, or if standard error is discarded.
  */
 export function writeHelp(terminal: Terminal, text: string): void {
-  const isPassedOn = !terminal.isInteractive && terminal.isErrInteractive === true;
-  if (isPassedOn || terminal.isErrDiscarded === true) terminal.writeOut(text);
+  const isPiped = !terminal.isInteractive && terminal.isErrInteractive === true;
+  if (isPiped || terminal.isErrDiscarded === true) terminal.writeOut(text);
   else terminal.writeErr(text);
 }
 

@@ -9,7 +9,7 @@ import type { Command, CommandEntry } from "./command.ts";
 const OVERVIEW_NAME_WIDTH = 16;
 
 /** The commands that also exist in HashiCorp Serf. Source: CLI specification §1. */
-const REFERENCE_COMMANDS: ReadonlySet<string> = new Set([
+const HASHICORP_COMMANDS: ReadonlySet<string> = new Set([
   "agent",
   "event",
   "force-leave",
@@ -36,12 +36,14 @@ export function overview(commands: readonly CommandEntry[]): string {
   const shown = commands.filter((command) => command.synopsis !== undefined);
   const line = (command: CommandEntry): string =>
     `${command.name.padEnd(OVERVIEW_NAME_WIDTH)}${command.synopsis ?? ""}\n`;
-  const theirs = shown.filter(({ name }) => REFERENCE_COMMANDS.has(name));
-  const ours = shown.filter(({ name }) => !REFERENCE_COMMANDS.has(name));
+  const standard = shown.filter(({ name }) => HASHICORP_COMMANDS.has(name));
+  const additional = shown.filter(({ name }) => !HASHICORP_COMMANDS.has(name));
   return (
     "Usage: serf [--version] [--help] <command> [<args>]\n\n" +
-    `Available commands are:\n${theirs.map((each) => `    ${line(each)}`).join("")}\n` +
-    (ours.length === 0 ? "" : `More commands:\n${ours.map((each) => `  ${line(each)}`).join("")}\n`)
+    `Available commands are:\n${standard.map((each) => `    ${line(each)}`).join("")}\n` +
+    (additional.length === 0
+      ? ""
+      : `More commands:\n${additional.map((each) => `  ${line(each)}`).join("")}\n`)
   );
 }
 

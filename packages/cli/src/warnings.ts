@@ -61,7 +61,7 @@ export async function findUnreachableQuickly(client: RpcClient): Promise<string 
 }
 
 /** Returns a warning that `change` may not have propagated, if any member is unreachable. */
-export function unreachableWarnings(unreached: string | undefined, change: string): string[] {
-  if (unreached === undefined) return [];
-  return [`the agent cannot reach ${unreached}, so ${change} may not have propagated there.`];
+export function unreachableWarnings(unreachable: string | undefined, change: string): string[] {
+  if (unreachable === undefined) return [];
+  return [`the agent cannot reach ${unreachable}, so ${change} may not have propagated there.`];
 }

@@ -102,8 +102,8 @@ describe("the RPC connection (CLI specification §3)", () => {
 
   it("reads the token from a flag, file or variable, and both prefers and hides the flag", async () => {
     const agent = await start("one", "secret");
-    const folder = mkdtempSync(join(tmpdir(), "cli-auth-"));
-    const file = join(folder, "token");
+    const directory = mkdtempSync(join(tmpdir(), "cli-auth-"));
+    const file = join(directory, "token");
     writeFileSync(file, "secret\n");
     try {
       const terminal = agent.terminal({ environment: { SERF_RPC_AUTH: "wrong" } });
@@ -120,17 +120,17 @@ describe("the RPC connection (CLI specification §3)", () => {
       expect([byFlag, terminal.hiddenCount]).toEqual([0, 1]);
       expect([byFile.exitCode, byEnvironment.exitCode]).toEqual([0, 0]);
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   });
 
   it("reads SERF_RPC_AUTH_FILE only if there is no other token", async () => {
     const agent = await start("one", "secret");
-    const folder = mkdtempSync(join(tmpdir(), "cli-auth-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const file = join(folder, "token");
+    const directory = mkdtempSync(join(tmpdir(), "cli-auth-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const file = join(directory, "token");
     writeFileSync(file, "secret\n");
-    const environment = { SERF_RPC_AUTH_FILE: join(folder, "missing") };
+    const environment = { SERF_RPC_AUTH_FILE: join(directory, "missing") };
 
     const results = [
       await agent.serf(["members"], {

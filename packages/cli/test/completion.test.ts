@@ -17,20 +17,20 @@ function has(program: string): boolean {
   return spawnSync(program, ["--version"]).error === undefined;
 }
 
-let folder = "";
+let directory = "";
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "completion-"));
+  directory = mkdtempSync(join(tmpdir(), "completion-"));
   for (const shell of ["bash", "zsh", "fish"]) {
-    writeFileSync(join(folder, shell), await script(shell));
+    writeFileSync(join(directory, shell), await script(shell));
   }
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe.skipIf(!has("bash"))("serf completion bash", () => {
   /** Returns bash's completions for the last of the given arguments. */
   function offers(...words: string[]): string[] {
     const program = [
-      `source '${join(folder, "bash")}'`,
+      `source '${join(directory, "bash")}'`,
       // Stub `compopt`, which prints an error outside a real completion.
       "compopt() { :; }",
       `COMP_WORDS=(serf "$@")`,
@@ -39,9 +39,9 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
       `printf '%s\\n' "\${COMPREPLY[@]}"`,
     ].join("\n");
     return execFileSync("bash", ["-c", program, "bash", ...words], {
-      cwd: folder,
+      cwd: directory,
       encoding: "utf8",
-      env: { ...process.env, PATH: `${folder}:${process.env["PATH"] ?? ""}` },
+      env: { ...process.env, PATH: `${directory}:${process.env["PATH"] ?? ""}` },
     })
       .split("\n")
       .filter((line) => line !== "");
@@ -64,19 +64,19 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
   });
 
   it("completes member names without executing commands embedded in them", () => {
-    const trap = `al$(touch ${join(folder, "trapped")})`;
+    const trap = `al$(touch ${join(directory, "trapped")})`;
     const program = `#!/bin/sh\n[ "$*" = "completion members" ] && printf '%s\\n' alpha beta '${trap}'\n`;
-    writeFileSync(join(folder, "serf"), program, { mode: 0o755 });
+    writeFileSync(join(directory, "serf"), program, { mode: 0o755 });
 
     expect(offers("force-leave", "-prune", "be")).toEqual(["beta"]);
     expect(offers("rtt", "beta", "alp")).toEqual(["alpha"]);
     expect(offers("query", "-node", "=", "b")).toEqual(["beta"]);
     expect(offers("query", "-node", "al")).toHaveLength(2);
-    expect(existsSync(join(folder, "trapped"))).toBe(false);
+    expect(existsSync(join(directory, "trapped"))).toBe(false);
   });
 
   it("falls back to file names, including names with spaces", () => {
-    writeFileSync(join(folder, "to ken"), "");
+    writeFileSync(join(directory, "to ken"), "");
 
     expect(offers("members", "-rpc-auth-file", "=", "to")).toEqual(["to ken"]);
   });
@@ -84,7 +84,7 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
 
 describe.skipIf(!has("zsh"))("serf completion zsh", () => {
   it("is valid zsh syntax", () => {
-    expect(spawnSync("zsh", ["-n", join(folder, "zsh")], { encoding: "utf8" })).toMatchObject({
+    expect(spawnSync("zsh", ["-n", join(directory, "zsh")], { encoding: "utf8" })).toMatchObject({
       status: 0,
       stderr: "",
     });
@@ -94,13 +94,13 @@ describe.skipIf(!has("zsh"))("serf completion zsh", () => {
 describe.skipIf(!has("fish"))("serf completion fish", () => {
   it("is valid fish syntax", () => {
     expect(
-      spawnSync("fish", ["--no-execute", join(folder, "fish")], { encoding: "utf8" }),
+      spawnSync("fish", ["--no-execute", join(directory, "fish")], { encoding: "utf8" }),
     ).toMatchObject({ status: 0, stderr: "" });
   });
 
   it("does not offer file names for a flag with fixed choices", () => {
     const line = "function serf; end; source fish; complete -C 'serf members -status='";
-    const { stdout } = spawnSync("fish", ["-c", line], { cwd: folder, encoding: "utf8" });
+    const { stdout } = spawnSync("fish", ["-c", line], { cwd: directory, encoding: "utf8" });
 
     expect(stdout.match(/(?<=^-status=)\S+/gm)).toEqual(["alive", "failed", "leaving", "left"]);
   });

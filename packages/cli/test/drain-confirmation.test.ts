@@ -6,7 +6,7 @@ import {
   type Confirmation,
 } from "../src/drain-confirmation.ts";
 
-const SHOWN = { hasList: true, showsDrain: true, emptyServices: [] };
+const APPLIED = { hasList: true, showsDrain: true, emptyServices: [] };
 
 /** A simulated load balancer. Returning an object sends both an ack and that response. */
 type Balancer = (nowMs: number) => "silent" | "ack" | object;
@@ -25,10 +25,10 @@ async function ask(
   const queries: RpcQuery[] = [];
   async function* answers(query: RpcQuery, askedMs: number): AsyncGenerator<RpcAnswer> {
     for (const from of query.filterNodes ?? Object.keys(balancers)) {
-      const said = balancers[from]?.(askedMs) ?? "silent";
-      if (said !== "silent") yield { kind: "ack", from };
-      if (typeof said === "object")
-        yield { kind: "response", from, payload: Buffer.from(JSON.stringify(said)) };
+      const reply = balancers[from]?.(askedMs) ?? "silent";
+      if (reply !== "silent") yield { kind: "ack", from };
+      if (typeof reply === "object")
+        yield { kind: "response", from, payload: Buffer.from(JSON.stringify(reply)) };
     }
     nowMs = Math.max(nowMs, askedMs + (query.timeoutMs ?? 0));
   }
@@ -47,21 +47,21 @@ function hostName(number: number): string {
 
 describe("awaitConfirmations", () => {
   it("finishes after one query if every member has applied the drain", async () => {
-    const outcome = await ask({ a: () => SHOWN, b: () => SHOWN });
+    const outcome = await ask({ a: () => APPLIED, b: () => APPLIED });
 
     expect(outcome).toMatchObject({ confirmed: ["a", "b"], faults: [], tookMs: 0 });
     expect(outcome.queries).toHaveLength(1);
   });
 
   it("waits for a member that receives the drain only through push/pull", async () => {
-    const outcome = await ask({ a: (nowMs) => ({ ...SHOWN, showsDrain: nowMs > 31_000 }) });
+    const outcome = await ask({ a: (nowMs) => ({ ...APPLIED, showsDrain: nowMs > 31_000 }) });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
     expect(outcome.queries.length).toBeLessThan(30);
   });
 
   it("waits for an agent that restarts", async () => {
-    const outcome = await ask({ a: (nowMs) => (nowMs < 6_000 ? "silent" : SHOWN) });
+    const outcome = await ask({ a: (nowMs) => (nowMs < 6_000 ? "silent" : APPLIED) });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
   });
@@ -71,14 +71,14 @@ describe("awaitConfirmations", () => {
     [{ hasList: false }, "files are not updated, because the service list is unknown on b."],
     [{ emptyServices: ["web"] }, "no usable instance of web is left on b."],
   ])("fails for the response %j", async (change, fault) => {
-    const outcome = await ask({ a: () => SHOWN, b: () => ({ ...SHOWN, ...change }) });
+    const outcome = await ask({ a: () => APPLIED, b: () => ({ ...APPLIED, ...change }) });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], faults: [fault] });
     expect(outcome.tookMs).toBeLessThan(60_000);
   });
 
   it("reports a silent member with its status, and queries confirmed members only once", async () => {
-    const { faults, tookMs, queries } = await ask({ a: () => SHOWN, dead: () => "silent" });
+    const { faults, tookMs, queries } = await ask({ a: () => APPLIED, dead: () => "silent" });
 
     expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
     expect(tookMs).toBeLessThan(20_000);
@@ -103,7 +103,7 @@ describe("awaitConfirmations", () => {
 
   it("does not mistake lost responses for a lack of confirmation support", async () => {
     let count = 0;
-    const lossy: Balancer = () => (++count === 3 ? { ...SHOWN, showsDrain: false } : "ack");
+    const lossy: Balancer = () => (++count === 3 ? { ...APPLIED, showsDrain: false } : "ack");
 
     expect(await ask({ lossy })).toMatchObject({
       acknowledged: [],
@@ -113,8 +113,8 @@ describe("awaitConfirmations", () => {
 
   it("queries 1,000 members by tag, and retries the stragglers by name", async () => {
     const names = Array.from({ length: 1_000 }, (_, number) => hostName(number));
-    const late: Balancer = (nowMs) => (nowMs === 0 ? "silent" : SHOWN);
-    const balancers = names.map((name, number) => [name, number % 50 === 0 ? late : () => SHOWN]);
+    const late: Balancer = (nowMs) => (nowMs === 0 ? "silent" : APPLIED);
+    const balancers = names.map((name, number) => [name, number % 50 === 0 ? late : () => APPLIED]);
 
     const outcome = await ask(Object.fromEntries(balancers), [{ names, tag: ["role", "lb"] }]);
 
@@ -130,7 +130,7 @@ describe("awaitConfirmations", () => {
   it("splits a query with long names to fit HashiCorp Serf's size limit", async () => {
     const names = Array.from({ length: 8 }, (_, number) => String(number).repeat(128));
 
-    const { queries } = await ask(Object.fromEntries(names.map((name) => [name, () => SHOWN])));
+    const { queries } = await ask(Object.fromEntries(names.map((name) => [name, () => APPLIED])));
 
     expect(queries.map(({ filterNodes = [] }) => filterNodes.length)).toEqual([5, 3]);
   });

@@ -14,15 +14,15 @@ describe("a CLI session", () => {
     const coordinate = { error: 0.5, adjustment: 0, height: 0.00001 };
     agent.coordinates.set("foo", { ...coordinate, vector: [0, 0, 0, 0, 0, 0, 0, 0] });
     agent.coordinates.set("baz", { ...coordinate, vector: [0.000641, 0, 0, 0, 0, 0, 0, 0] });
-    let said = "";
+    let output = "";
 
     for (const [, words = ""] of transcript.matchAll(/^\$ serf (.*)$/gm)) {
       const { stdout } = await agent.serf(words.split(" "));
-      said += `$ serf ${words}\n${stdout}`;
+      output += `$ serf ${words}\n${stdout}`;
       if (words === "leave") await untilGone(address);
     }
 
-    expect(said.replaceAll(address, "127.0.0.1:21073")).toBe(
+    expect(output.replaceAll(address, "127.0.0.1:21073")).toBe(
       // The transcript ends with a connection error, to which our CLI adds a hint.
       `${transcript}No agent is running there. Start one with \`serf agent\`, or specify another address with -rpc-addr or SERF_RPC_ADDR.\n`,
     );

@@ -33,11 +33,11 @@ describe("an unexpected argument", () => {
     const agent = await FakeAgent.start();
     agent.memberList = [member("a")];
     try {
-      const person = await agent.serf(["members", "alive"], { isInteractive: true });
+      const interactive = await agent.serf(["members", "alive"], { isInteractive: true });
       const script = await agent.serf(["members", "alive"]);
 
-      expect(person.stderr).toBe('Ignored: "alive". `members` takes only flags.\n');
-      expect(script).toEqual({ exitCode: 0, stdout: person.stdout, stderr: "" });
+      expect(interactive.stderr).toBe('Ignored: "alive". `members` takes only flags.\n');
+      expect(script).toEqual({ exitCode: 0, stdout: interactive.stdout, stderr: "" });
     } finally {
       await agent.close();
     }
@@ -46,13 +46,13 @@ describe("an unexpected argument", () => {
 
 describe("explicitly requested help", () => {
   it("goes to standard output if it is piped, as in `serf event -h | less`", async () => {
-    const passedOn = await serf(["event", "-h"], { isErrInteractive: true });
+    const piped = await serf(["event", "-h"], { isErrInteractive: true });
     const script = await serf(["event", "-h"], {});
 
-    expect(passedOn.stdout).toMatch(/^Usage: serf event /);
-    expect(passedOn.stderr).toBe("");
-    expect(script).toEqual({ exitCode: 0, stdout: "", stderr: passedOn.stdout });
-    expect(await serf(["event", "-h"], { isErrDiscarded: true })).toEqual(passedOn);
+    expect(piped.stdout).toMatch(/^Usage: serf event /);
+    expect(piped.stderr).toBe("");
+    expect(script).toEqual({ exitCode: 0, stdout: "", stderr: piped.stdout });
+    expect(await serf(["event", "-h"], { isErrDiscarded: true })).toEqual(piped);
   });
 });
 

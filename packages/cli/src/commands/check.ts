@@ -60,25 +60,25 @@ export const checkCommand: Command = {
 
 async function runChecks(invocation: Invocation): Promise<number> {
   const { terminal, flags } = invocation;
-  const {
-    brokenFileText,
-    readDefinitionFiles,
-    SidecarChecks: RemoteInstances,
-  } = await import("@x/agent/services/internal");
+  const { brokenFileText, readDefinitionFiles, SidecarChecks } =
+    await import("@x/agent/services/internal");
   const log = (level: LogLevel, text: string): void =>
     writeLog(terminal, level, `[${level}] ${harmless(text)}`);
   const read = (): ReturnType<typeof readDefinitionFiles> => {
-    const [paths = [], texts = []] = [flags.lists.get(CONFIG_LIST), flags.lists.get("service")];
-    const files = readDefinitionFiles(paths, texts, { refusesTtl: true });
+    const [paths = [], shorthands = []] = [
+      flags.lists.get(CONFIG_LIST),
+      flags.lists.get("service"),
+    ];
+    const files = readDefinitionFiles(paths, shorthands, { refusesTtl: true });
     for (const notice of files.notices) log("WARN", notice);
     return files;
   };
-  const { definitions: services, brokenFiles: leftOut } = read();
-  for (const each of leftOut) log("ERR", brokenFileText(each));
+  const { definitions: services, brokenFiles: skippedFiles } = read();
+  for (const each of skippedFiles) log("ERR", brokenFileText(each));
   if (services.length === 0) {
     return fail(terminal, `At least one service must be specified.\n\n${usage(checkCommand)}`);
   }
-  const checks = new RemoteInstances(services, { ...(await agentAddress(invocation)), log });
+  const checks = new SidecarChecks(services, { ...(await agentAddress(invocation)), log });
   terminal.onHangUp?.(() => {
     try {
       const { definitions, brokenFiles } = read();

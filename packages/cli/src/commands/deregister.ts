@@ -25,11 +25,11 @@ export const deregisterCommand: Command = {
       );
     }
     return withAgent(invocation, "Error deregistering", async (client) => {
-      const unreached = await findUnreachable(client);
+      const unreachable = await findUnreachable(client);
       const warnings: string[] = [];
       await client.services.deregister(id, { onWarning: (text) => warnings.push(text) });
       terminal.writeOut(`Deregistered ${harmless(quoteIfNeeded(id))}\n`);
-      warn(terminal, [...warnings, ...unreachableWarnings(unreached, "this change")]);
+      warn(terminal, [...warnings, ...unreachableWarnings(unreachable, "this change")]);
       return 0;
     });
   }),

@@ -33,8 +33,8 @@ const DEFAULT_WAIT_MS = 10_000;
 const MAX_WAIT_MS = 24 * 3_600_000;
 /** How long to wait for service documents before checking that a usable instance remains. */
 const DOCUMENT_WAIT_MS = 2_000;
-const STRICT_STOP = "Error: -strict treats warnings as errors.";
-const ENDED =
+const STRICT_ERROR = "Error: -strict treats warnings as errors.";
+const DRAIN_ENDED_MESSAGE =
   "the drain ended while this command was waiting, so traffic may have resumed. Check for a " +
   "short -for, another 'serf drain -off' or an agent restart, and drain again.";
 
@@ -83,8 +83,8 @@ export const drainCommand: Command = {
       const advice = "Use -service=NAME to select a service, and -off to end a drain.";
       return fail(terminal, `This command takes no arguments. ${advice}\n\n${usage(drainCommand)}`);
     }
-    const fault = flagError(flags);
-    if (fault !== undefined) return fail(terminal, `Error: ${fault}`);
+    const usageError = flagError(flags);
+    if (usageError !== undefined) return fail(terminal, `Error: ${usageError}`);
     const target = {
       service: textFlag(flags, "service") || undefined,
       id: textFlag(flags, "id") || undefined,
@@ -134,42 +134,45 @@ async function start(
   await announce(client, target, invocation);
   // If the user has selected members to confirm the drain, skip the cluster-wide warnings unless
   // -strict is set.
-  const mindsAll = confirmers === undefined || isStrict;
-  const warnings = mindsAll ? unreachableWarnings(await findUnreachable(client), "this drain") : [];
+  const checksWholeCluster = confirmers === undefined || isStrict;
+  const warnings = checksWholeCluster
+    ? unreachableWarnings(await findUnreachable(client), "this drain")
+    : [];
   // Loading the catalogue can be slow, so it happens after the drain has been announced.
   await using services = await followServices(client, {
     waitMs: DOCUMENT_WAIT_MS,
     makesTries: false,
   });
-  if (mindsAll) warnings.push(...lastInstanceWarnings(services, target));
+  if (checksWholeCluster) warnings.push(...lastInstanceWarnings(services, target));
   warn(terminal, warnings);
   if (isStrict && warnings.length > 0)
-    return fail(terminal, `${STRICT_STOP} ${stillActiveNotice(target)}`);
+    return fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`);
   const hasSeenEnd = watchDrain(services, target);
   // Check the expiry time too. The catalogue lags slightly behind the agent, so it would miss a
   // drain that expires just as the wait ends (when -for equals -wait).
   const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
   if (confirmers !== undefined) {
     const faults = await confirm(client, { services, target, confirmers }, terminal);
-    if (hasEnded()) return fail(terminal, `Error: ${ENDED}`);
-    if (faults.length > 0) return stop(terminal, target, faults);
+    if (hasEnded()) return fail(terminal, `Error: ${DRAIN_ENDED_MESSAGE}`);
+    if (faults.length > 0) return failDrain(terminal, target, faults);
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   if (waitMs === 0) return 0;
   terminal.writeOut(`Waiting ${waitMs / 1_000}s for in-flight requests\n`);
   await delay(waitMs);
   if (hasEnded()) {
-    if (confirmers !== undefined || isStrict) return fail(terminal, `Error: ${ENDED}`);
-    warn(terminal, [ENDED]);
+    if (confirmers !== undefined || isStrict)
+      return fail(terminal, `Error: ${DRAIN_ENDED_MESSAGE}`);
+    warn(terminal, [DRAIN_ENDED_MESSAGE]);
   }
   // Check again, because other instances may have failed or been drained during the wait.
-  const emptied = confirmers === undefined ? [] : knownToBeEmpty(services, target);
-  if (emptied.length > 0) return stop(terminal, target, emptied);
-  if (!mindsAll) return 0;
+  const emptyServiceErrors = confirmers === undefined ? [] : knownToBeEmpty(services, target);
+  if (emptyServiceErrors.length > 0) return failDrain(terminal, target, emptyServiceErrors);
+  if (!checksWholeCluster) return 0;
   const later = (await warningsAfterWait(client)).filter((text) => !warnings.includes(text));
   warn(terminal, later);
   return isStrict && later.length > 0
-    ? fail(terminal, `${STRICT_STOP} ${stillActiveNotice(target)}`)
+    ? fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`)
     : 0;
 }
 
@@ -177,7 +180,7 @@ function stillActiveNotice(target: DrainTarget): string {
   return `The drain stays active until you run serf drain -off${harmless(targetFlag(target))}`;
 }
 
-function stop(terminal: Terminal, target: DrainTarget, faults: readonly string[]): number {
+function failDrain(terminal: Terminal, target: DrainTarget, faults: readonly string[]): number {
   const lines = faults.map((text) => `Error: ${harmless(text)}\n`);
   return fail(terminal, `${lines.join("")}${stillActiveNotice(target)}`);
 }
@@ -214,18 +217,18 @@ async function confirm(
   const { asked, faults: unmatched } = chooseMembers(confirmers, services);
   const known = knownToBeEmpty(services, target);
   if (unmatched.length + known.length > 0) return [...unmatched, ...known];
-  const question = { ...target, member: services.self };
-  const { confirmed, acknowledged, faults } = await awaitConfirmations(question, asked, {
+  const request = { ...target, member: services.self };
+  const { confirmed, acknowledged, faults } = await awaitConfirmations(request, asked, {
     ask: (query) => client.query(query),
     statusOf: (name) => statusIn(services, name),
     nowMs: () => performance.now(),
     pause: delay,
   });
-  const say = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
-  if (confirmed.length > 0) say(`Confirmed by ${formatNameList(confirmed)}`);
+  const print = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
+  if (confirmed.length > 0) print(`Confirmed by ${formatNameList(confirmed)}`);
   if (faults.length > 0) return [...faults, ...spellingHints(confirmers, services)];
   if (acknowledged.length === 0) return [];
-  say(
+  print(
     `Acknowledged by ${formatNameList(acknowledged)}, which cannot confirm that the drain is applied`,
   );
   return lastInstanceWarnings(services, target);
@@ -240,10 +243,13 @@ async function end(
   const text = hasEnded ? "Ended the drain of" : "There is no drain of";
   terminal.writeOut(`${text} ${harmless(describeTarget(target))}\n`);
   warn(terminal, warnings);
-  const unheard = unreachableWarnings(await findUnreachable(client), "the end of this drain");
-  warn(terminal, unheard);
-  const isStopped = booleanFlag(flags, "strict") && unheard.length > 0;
-  return isStopped ? fail(terminal, `${STRICT_STOP} The drain has ended`) : 0;
+  const propagationWarnings = unreachableWarnings(
+    await findUnreachable(client),
+    "the end of this drain",
+  );
+  warn(terminal, propagationWarnings);
+  const shouldFail = booleanFlag(flags, "strict") && propagationWarnings.length > 0;
+  return shouldFail ? fail(terminal, `${STRICT_ERROR} The drain has ended`) : 0;
 }
 
 /** Checks again for unreachable members, because detecting a partition takes several seconds. */

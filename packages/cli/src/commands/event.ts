@@ -31,10 +31,10 @@ export const eventCommand: Command = {
     const { name, payload } = given;
     const coalesce = booleanFlag(flags, "coalesce", true);
     return withAgent(invocation, "Error sending event", async (client) => {
-      const unreached = await findUnreachableQuickly(client);
+      const unreachable = await findUnreachableQuickly(client);
       await client.userEvent(name, payload, { coalesce });
       terminal.writeOut(`Event '${name}' dispatched! Coalescing enabled: ${coalesce}\n`);
-      warn(terminal, unreachableWarnings(unreached, "this event"));
+      warn(terminal, unreachableWarnings(unreachable, "this event"));
       return 0;
     });
   },

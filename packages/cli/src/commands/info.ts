@@ -9,8 +9,8 @@ type Groups = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 function groupsText(groups: Groups): string {
   return Object.entries(sortedKeys(groups))
-    .map(([name, figures]) => {
-      const lines = Object.entries(sortedKeys(figures)).map(
+    .map(([name, stats]) => {
+      const lines = Object.entries(sortedKeys(stats)).map(
         ([key, value]) => `\t${escapeLineBreaks(`${key} = ${value}`)}\n`,
       );
       return `${name}:\n${lines.join("")}`;
@@ -32,7 +32,7 @@ export const infoCommand: Command = {
       const format = textFlag(flags, "format") || "text";
       if (format === "json") {
         const sorted = Object.entries(sortedKeys(groups)).map(
-          ([name, figures]): [string, Record<string, string>] => [name, sortedKeys(figures)],
+          ([name, stats]): [string, Record<string, string>] => [name, sortedKeys(stats)],
         );
         terminal.writeOut(`${sanitiseJson(terminal, jsonText(Object.fromEntries(sorted)))}\n`);
         return 0;

@@ -113,10 +113,10 @@ export const keysCommand: Command = {
       }
       // Warnings about members that have left do not fail `-strict`, because most never return.
       const locksOut = action.flag === "use" || action.flag === "remove";
-      const ofLeft = locksOut ? await leftMemberWarnings(client) : [];
+      const leftWarnings = locksOut ? await leftMemberWarnings(client) : [];
       const outcome = await action.run(client, key);
       if (outcome.error === undefined || outcome.responseCount > outcome.errorCount)
-        warn(terminal, ofLeft);
+        warn(terminal, leftWarnings);
       return isJson ? showJson(terminal, action, outcome) : show(terminal, action, outcome);
     });
   },
@@ -133,13 +133,13 @@ async function findWarnings(
 ): Promise<string[]> {
   // If encryption is disabled, the key operation will fail with a clear error anyway.
   if ((await client.stats())["serf"]?.["encrypted"] !== "true") return [];
-  const unreached = await findUnreachable(client);
+  const unreachable = await findUnreachable(client);
   const outcome =
     flag === "list"
       ? "The keys of unreachable members are not listed."
       : "A member that misses the new key is locked out once the cluster uses it.";
   return [
-    ...(unreached === undefined ? [] : [`the agent cannot reach ${unreached}. ${outcome}`]),
+    ...(unreachable === undefined ? [] : [`the agent cannot reach ${unreachable}. ${outcome}`]),
     ...(flag === "list" && !isStrict ? [] : await keyringWarnings(client)),
   ];
 }

@@ -25,7 +25,7 @@ export const leaveCommand: Command = {
       );
     }
     return withAgent(invocation, "Error leaving", async (client) => {
-      const unreached = await findUnreachableQuickly(client);
+      const unreachable = await findUnreachableQuickly(client);
       try {
         await client.leave();
       } catch (error) {
@@ -34,7 +34,7 @@ export const leaveCommand: Command = {
         if (!isLost || !(await hasExited(invocation))) throw error;
       }
       terminal.writeOut("Graceful leave complete\n");
-      warn(terminal, unreachableWarnings(unreached, "this leave"));
+      warn(terminal, unreachableWarnings(unreachable, "this leave"));
       return 0;
     });
   },

@@ -38,7 +38,7 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   const format = textFlag(flags, "format") || "text";
   if (format !== "text" && format !== "json") return fail(terminal, `Invalid format: ${format}`);
   const isJson = format === "json";
-  const shown = isJson ? sanitiseJson : sanitiseText;
+  const sanitise = isJson ? sanitiseJson : sanitiseText;
   const options = { signal: terminal.interrupt, bufferLimit: QUEUE_LIMIT };
   const wantsEvents = !booleanFlag(flags, "no-events");
   try {
@@ -53,12 +53,12 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
     const showEvents = async (): Promise<void> => {
       if (events === undefined) return;
       for await (const event of events) {
-        terminal.writeOut(shown(terminal, isJson ? `${eventJson(event)}\n` : eventText(event)));
+        terminal.writeOut(sanitise(terminal, isJson ? `${eventJson(event)}\n` : eventText(event)));
       }
     };
     const showLines = async (): Promise<void> => {
       for await (const line of lines) {
-        terminal.writeOut(`${shown(terminal, isJson ? formatLine({ log: line }) : line)}\n`);
+        terminal.writeOut(`${sanitise(terminal, isJson ? formatLine({ log: line }) : line)}\n`);
       }
     };
     await Promise.all([showEvents(), showLines()]);

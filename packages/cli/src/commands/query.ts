@@ -78,7 +78,7 @@ interface Tally {
 async function runQuery(
   client: RpcClient,
   { terminal, flags }: Invocation,
-  question: Pick<RpcQuery, "name" | "payload" | "filterTags" | "relayFactor">,
+  request: Pick<RpcQuery, "name" | "payload" | "filterTags" | "relayFactor">,
 ): Promise<number> {
   const format = textFlag(flags, "format") || "text";
   if (!["text", "json", "base64"].includes(format)) {
@@ -93,7 +93,7 @@ async function runQuery(
   try {
     const answers = client.query(
       {
-        ...question,
+        ...request,
         filterNodes: flags.lists.get("node") ?? [],
         ack: wantsAcks,
         timeoutMs: numberFlag(flags, "timeout", 0),
@@ -102,7 +102,7 @@ async function runQuery(
     );
     await answers.ready;
     isDispatched = true;
-    if (isText) terminal.writeOut(`Query '${question.name}' dispatched\n`);
+    if (isText) terminal.writeOut(`Query '${request.name}' dispatched\n`);
     for await (const answer of answers) {
       live.clear();
       collect(tally, answer);

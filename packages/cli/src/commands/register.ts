@@ -36,13 +36,13 @@ export const registerCommand: Command = {
   ],
   run: withTrailingFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
-    const texts = flags.lists.get("service") ?? [];
+    const shorthands = flags.lists.get("service") ?? [];
     const id = flags.values.get("id");
     if (id === "") return fail(terminal, "Error: -id must not be empty");
-    if (id !== undefined && texts.length !== 1) {
+    if (id !== undefined && shorthands.length !== 1) {
       return fail(terminal, "Error: -id requires exactly one -service");
     }
-    if (positional.length + texts.length === 0) {
+    if (positional.length + shorthands.length === 0) {
       return fail(terminal, `A file or -service must be specified.\n\n${usage(registerCommand)}`);
     }
     const waitMs = numberFlag(flags, "wait", 0);
@@ -53,7 +53,7 @@ export const registerCommand: Command = {
     };
     let read: ReturnType<typeof readDefinitionFiles>;
     try {
-      read = readDefinitionFiles(positional, texts.map(withId));
+      read = readDefinitionFiles(positional, shorthands.map(withId));
     } catch (error) {
       return fail(terminal, `Error: ${errorText(error)}`);
     }

@@ -56,8 +56,8 @@ export const renderCommand: Command = {
   ],
   async run(invocation) {
     const { terminal, flags } = invocation;
-    const texts = flags.lists.get("template") ?? [];
-    if (texts.length === 0) {
+    const templateFlags = flags.lists.get("template") ?? [];
+    if (templateFlags.length === 0) {
       return fail(terminal, `At least one -template must be specified.\n\n${usage(renderCommand)}`);
     }
     const isFollowing = !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
@@ -67,7 +67,7 @@ export const renderCommand: Command = {
     let jobs: readonly TemplateJob[];
     try {
       wait = parseWait(textFlag(flags, "wait") || DEFAULT_WAIT);
-      jobs = await openJobs(invocation, texts);
+      jobs = await openJobs(invocation, templateFlags);
     } catch (error) {
       return fail(terminal, `Error: ${errorText(error)}`);
     }
@@ -101,15 +101,17 @@ function parseWait(text: string): Wait {
 /** Loads all templates up front, before any output file is written. */
 async function openJobs(
   { terminal, flags }: Invocation,
-  texts: readonly string[],
+  templateFlags: readonly string[],
 ): Promise<readonly TemplateJob[]> {
   const { parseTemplateSpec, TemplateJob } = await import("@x/gateway");
   const check = textFlag(flags, "check");
-  const specs = texts.map(parseTemplateSpec);
+  const specs = templateFlags.map(parseTemplateSpec);
   const targets = specs.map(({ target }) => resolve(target));
-  const twice = targets.find((target, index) => targets.indexOf(target) !== index);
-  if (twice !== undefined)
-    throw new RangeError(`two templates write to ${twice}: give each template its own output file`);
+  const duplicate = targets.find((target, index) => targets.indexOf(target) !== index);
+  if (duplicate !== undefined)
+    throw new RangeError(
+      `two templates write to ${duplicate}: give each template its own output file`,
+    );
   return Promise.all(specs.map((spec) => TemplateJob.open(spec, { check, ...loggers(terminal) })));
 }
 
@@ -119,7 +121,7 @@ async function printAll(
   jobs: readonly TemplateJob[],
 ): Promise<number> {
   const list = await agent.listForFiles();
-  if (list === undefined) return refuse(terminal, agent);
+  if (list === undefined) return failWithoutList(terminal, agent);
   const { incomplete } = agent.link;
   if (incomplete)
     terminal.writeErr(`Warning: this list is incomplete: ${sanitiseText(terminal, incomplete)}\n`);
@@ -138,10 +140,10 @@ async function writeAll(
   const { TemplateRunner } = await import("@x/gateway");
   const runner = new TemplateRunner({ ...options, ...loggers(terminal) });
   void untilInterrupt(terminal.stop ?? terminal.interrupt).then(() => runner.close());
-  const isWell = await runner.updateAll();
+  const succeeded = await runner.updateAll();
   if (hangUps === undefined) {
-    if (isWell) return 0;
-    return runner.hasList ? 1 : refuse(terminal, options.agent);
+    if (succeeded) return 0;
+    return runner.hasList ? 1 : failWithoutList(terminal, options.agent);
   }
   hangUps.listen(() => runner.reload());
   writeLog(terminal, "INFO", "Following the members; press Ctrl-C to exit");
@@ -159,7 +161,7 @@ function loggers(
   };
 }
 
-function refuse(terminal: Terminal, { link }: GatewayAgent): number {
+function failWithoutList(terminal: Terminal, { link }: GatewayAgent): number {
   return fail(terminal, `Error: files were not updated: ${link.fault}`);
 }
 

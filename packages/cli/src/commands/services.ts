@@ -88,8 +88,10 @@ async function readCatalogue(
     const absence = names.some((name) => statusOf(name) === "alive")
       ? "has not arrived"
       : "cannot be fetched from a failed member";
-    const fault = refusal === undefined ? absence : `was rejected: ${refusal}`;
-    warn(`the services of ${names[0]}${others} may be incomplete: their service document ${fault}`);
+    const reason = refusal === undefined ? absence : `was rejected: ${refusal}`;
+    warn(
+      `the services of ${names[0]}${others} may be incomplete: their service document ${reason}`,
+    );
   }
   return catalogue;
 }

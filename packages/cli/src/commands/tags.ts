@@ -26,10 +26,10 @@ export const tagsCommand: Command = {
     return withAgent(invocation, "Error setting tags", async (client) => {
       const set = readTags(invocation, "set", "value");
       if (typeof set === "string") return fail(terminal, set);
-      const unreached = await findUnreachableQuickly(client);
+      const unreachable = await findUnreachableQuickly(client);
       await client.updateTags({ set, deleted });
       terminal.writeOut("Successfully updated agent tags\n");
-      warn(terminal, unreachableWarnings(unreached, "this change"));
+      warn(terminal, unreachableWarnings(unreachable, "this change"));
       return 0;
     });
   },

@@ -106,12 +106,12 @@ async function readOverview(
   ]);
   const sorted = members.toSorted(bySeverity);
   const rttMs = new Map<string, number>();
-  const own = await client.coordinate(stats["agent"]?.["name"] ?? "");
-  if (own !== undefined) {
+  const local = await client.coordinate(stats["agent"]?.["name"] ?? "");
+  if (local !== undefined) {
     await Promise.all(
       sorted.slice(0, RTT_COUNT).map(async ({ name }) => {
         const other = await client.coordinate(name);
-        if (other !== undefined) rttMs.set(name, 1_000 * estimatedRttSeconds(own, other));
+        if (other !== undefined) rttMs.set(name, 1_000 * estimatedRttSeconds(local, other));
       }),
     );
   }
@@ -139,7 +139,7 @@ export function overviewLines(
   const missingCount = readiness?.missingMembers.length ?? 0;
   if (missingCount > 0) counts.push(paint(terminal, "bad", `${missingCount} missing`));
   const serf = stats["serf"] ?? {};
-  const trouble = staleViewWarning(readiness, Number(serf["health_score"] ?? 0));
+  const warning = staleViewWarning(readiness, Number(serf["health_score"] ?? 0));
   const queues = ["intent", "event", "query"].map(
     (name) => `${name} ${serf[`${name}_queue`] ?? 0}`,
   );
@@ -159,7 +159,7 @@ export function overviewLines(
   ]).split("\n");
   return [
     `Members  ${counts.join(", ")}`,
-    `Agent    ${cell(stats["agent"]?.["name"] ?? "")}, ${paint(terminal, trouble === undefined ? "good" : "bad", cell(trouble ?? "healthy"))}`,
+    `Agent    ${cell(stats["agent"]?.["name"] ?? "")}, ${paint(terminal, warning === undefined ? "good" : "bad", cell(warning ?? "healthy"))}`,
     `Queues   ${queues.join(", ")}`,
     ...events.map((event, index) => `${index === 0 ? "Events " : "       "}  ${cell(event)}`),
     "",

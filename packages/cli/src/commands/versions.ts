@@ -52,15 +52,18 @@ export const versionsCommand: Command = {
     ),
 };
 
-function rowOf({ name, address, port, status }: RpcMember, said: MemberProgram | undefined): Row {
+function rowOf(
+  { name, address, port, status }: RpcMember,
+  reported: MemberProgram | undefined,
+): Row {
   return {
     name,
     addr: joinHostPort(address, port),
     status,
-    program: said === undefined ? null : (said.program ?? OTHER_PROGRAM),
-    version: said?.version ?? null,
-    runtime: said?.runtime ?? null,
-    build: said?.build ?? null,
+    program: reported === undefined ? null : (reported.program ?? OTHER_PROGRAM),
+    version: reported?.version ?? null,
+    runtime: reported?.runtime ?? null,
+    build: reported?.build ?? null,
   };
 }
 
@@ -69,17 +72,17 @@ function rowsText(rows: readonly Row[]): string {
   const counts = new Map<string, number>();
   const cells = rows.map(({ name, addr, status, program, runtime, ...row }) => {
     const version = row.build === null ? row.version : `${row.version}+${row.build}`;
-    const what = program ?? (status === "alive" ? "no response" : status);
+    const label = program ?? (status === "alive" ? "no response" : status);
     const shownVersion = version ?? (program === null ? "" : "unknown");
-    const kind = `${what} ${version ?? ""}`;
+    const kind = `${label} ${version ?? ""}`;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
-    return [name, addr, what, shownVersion, runtime ?? ""];
+    return [name, addr, label, shownVersion, runtime ?? ""];
   });
-  const sums = [...counts].map(([kind, count]) => [String(count), kind]);
+  const totals = [...counts].map(([kind, count]) => [String(count), kind]);
   const table = (lines: readonly (readonly string[])[]): string =>
     formatColumns(lines).replaceAll(/ +$/gm, "");
   const needsNote = rows.some(
     ({ program, version }) => program === OTHER_PROGRAM && version === null,
   );
-  return `${table(cells)}\n\n${table(sums)}\n${needsNote ? OTHER_NOTE : ""}`;
+  return `${table(cells)}\n\n${table(totals)}\n${needsNote ? OTHER_NOTE : ""}`;
 }

@@ -25,7 +25,7 @@ export function paint(
 const WIDE_PATTERN =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]/u;
 // oxlint-disable-next-line no-control-regex -- matches ANSI colour codes
-const PIECE_PATTERN = /\u001b\[\d+m|[\s\S]/gu;
+const TOKEN_PATTERN = /\u001b\[\d+m|[\s\S]/gu;
 
 /**
  * Truncates a line to the screen width, and resets the colour if a coloured line is cut off.
@@ -35,14 +35,14 @@ const PIECE_PATTERN = /\u001b\[\d+m|[\s\S]/gu;
 export function truncateToWidth(line: string, columns: number): string {
   let kept = "";
   let width = 0;
-  for (const [piece] of line.matchAll(PIECE_PATTERN)) {
-    if (piece.length > 2) {
-      kept += piece;
+  for (const [token] of line.matchAll(TOKEN_PATTERN)) {
+    if (token.length > 2) {
+      kept += token;
       continue;
     }
-    width += WIDE_PATTERN.test(piece) ? 2 : 1;
+    width += WIDE_PATTERN.test(token) ? 2 : 1;
     if (width > columns) return kept.includes("\u001b") ? kept + RESET_COLOUR : kept;
-    kept += piece;
+    kept += token;
   }
   return kept;
 }

@@ -38,11 +38,11 @@ export class ServiceOverview {
   ): Promise<readonly string[]> {
     if (services.length === 0) return [];
     const rankOf = (instance: Instance): number => LISTED_STATES.indexOf(shownState(instance));
-    const troubled = services
+    const notPassing = services
       .flatMap(({ instances }) => instances)
       .filter((instance) => rankOf(instance) >= 0)
       .sort((left, right) => rankOf(left) - rankOf(right));
-    const instances = troubled.slice(0, INSTANCE_COUNT);
+    const instances = notPassing.slice(0, INSTANCE_COUNT);
     const details = await this.#details(instances);
     const serving = new Set(services.flatMap((each) => (each.lastResort ? each.serving : [])));
     const shown = instances.map((each, index) => {
@@ -59,7 +59,7 @@ export class ServiceOverview {
     const lastResorts = services.flatMap((service) =>
       lastResortNote(service).map((note) => `${lineText(service.name)} uses its ${note}`),
     );
-    const moreCount = troubled.length - instances.length;
+    const moreCount = notPassing.length - instances.length;
     return [
       `Services ${counts.join(", ")}`,
       ...[

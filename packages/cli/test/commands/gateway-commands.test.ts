@@ -8,16 +8,16 @@ import { runCli } from "../../src/main.ts";
 import { FakeAgent, member } from "../support/fake-agent.ts";
 
 let agent: FakeAgent;
-let folder: string;
+let directory: string;
 beforeEach(async () => {
   agent = await FakeAgent.start("secret");
   agent.memberList = [member("b", { tags: { role: "web" } }), member("a", { status: "failed" })];
   agent.statsGroups = { agent: { name: "b" }, serf: { health_score: "2", intent_queue: "7" } };
-  folder = mkdtempSync(join(tmpdir(), "gateway-commands-"));
+  directory = mkdtempSync(join(tmpdir(), "gateway-commands-"));
 });
 afterEach(async () => {
   await agent.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const authorized = { environment: { SERF_RPC_AUTH: "secret" } };
@@ -110,21 +110,21 @@ describe("serf ui and serf dns", () => {
 });
 
 describe("serf render", () => {
-  const source = (): string => join(folder, "in");
-  const target = (): string => join(folder, "out");
+  const source = (): string => join(directory, "in");
+  const target = (): string => join(directory, "out");
   beforeEach(() => {
     writeFileSync(source(), "{% for m in members %}{{ m.name }} {{ m.status }}\n{% endfor %}");
   });
 
   it("writes a file, and runs the command only after a change", async () => {
-    const command = `echo done >>${join(folder, "log")}`;
+    const command = `echo done >>${join(directory, "log")}`;
     const words = ["render", "-once", `-template=${source()}:${target()}:${command}`];
 
     expect((await agent.serf(words, authorized)).exitCode).toBe(0);
     expect((await agent.serf(words, authorized)).exitCode).toBe(0);
 
     expect(readFileSync(target(), "utf8")).toBe("a failed\nb alive\n");
-    expect(readFileSync(join(folder, "log"), "utf8")).toBe("done\n");
+    expect(readFileSync(join(directory, "log"), "utf8")).toBe("done\n");
   });
 
   it("reads a UTF-16 template, as saved by PowerShell", async () => {

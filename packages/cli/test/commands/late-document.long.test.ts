@@ -9,26 +9,26 @@ import { it } from "vitest";
 import { FakeAgent, member, response } from "../support/fake-agent.ts";
 
 /** After this many lost responses, the document is overdue by the time of the next retry. */
-const LOST_ANSWERS = 4;
+const LOST_RESPONSES = 4;
 
 it.concurrent.for(["-dry", "-once"])(
   "render %s waits for an overdue service document",
   async (flag, { expect, onTestFinished }) => {
     const agent = await FakeAgent.start();
-    const folder = mkdtempSync(join(tmpdir(), "late-document-"));
+    const directory = mkdtempSync(join(tmpdir(), "late-document-"));
     onTestFinished(() => agent.close());
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
     const fields = instanceFields({ service: "web", id: "blue", port: 80, weight: 7 });
     const document = hashedDocument([fields]);
     const instances = [{ fields, state: "passing" as const }];
     const { tags } = announcement({ instances, hash: document.hash, otherTags: {} });
     agent.memberList = [member("lb"), member("web-1", { tags })];
-    const [source, target] = [join(folder, "in"), join(folder, "out")];
+    const [source, target] = [join(directory, "in"), join(directory, "out")];
     writeFileSync(source, "{% for s in services.web %}{{ s.id }} {{ s.weight }}{% endfor %}");
 
     const ends = agent.serf(["render", flag, `-template=${source}:${target}`]);
-    const questions = () => agent.asked.filter(([method]) => method === "query");
-    await until("the first answers are lost", () => questions().length >= LOST_ANSWERS);
+    const queries = () => agent.asked.filter(([method]) => method === "query");
+    await until("the first answers are lost", () => queries().length >= LOST_RESPONSES);
     const page = documentAnswer(Buffer.from(`${document.hash} 0`), document, 1_000);
     agent.answers = [response("web-1", page ?? "")];
     const { exitCode, stdout } = await ends;

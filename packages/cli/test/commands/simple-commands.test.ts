@@ -18,14 +18,14 @@ beforeEach(async () => {
 });
 afterEach(() => agent.close());
 
-function said(stdout: string, exitCode = 0) {
+function result(stdout: string, exitCode = 0) {
   return { exitCode, stdout, stderr: "" };
 }
 
 describe("serf join (CLI specification §5.2)", () => {
   it("prints the number of nodes contacted, always in the plural", async () => {
     expect(await agent.serf(["join", "127.0.0.1:21001"])).toEqual(
-      said("Successfully joined cluster by contacting 1 nodes.\n"),
+      result("Successfully joined cluster by contacting 1 nodes.\n"),
     );
     await agent.serf(["join", "-replay", "a", "b"]);
 
@@ -41,7 +41,7 @@ describe("serf join (CLI specification §5.2)", () => {
     );
 
     expect(await agent.serf(["join", "127.0.0.1:21999"])).toEqual(
-      said(
+      result(
         "Error joining the cluster: 1 error occurred:\n" +
           "\t* Failed to join 127.0.0.1:21999: dial tcp 127.0.0.1:21999: connect: connection refused\n\n\n",
         1,
@@ -51,20 +51,20 @@ describe("serf join (CLI specification §5.2)", () => {
 
   it("requires an address", async () => {
     expect(await agent.serf(["join"])).toEqual(
-      said(`At least one address to join must be specified.\n\n${usage(joinCommand)}\n`, 1),
+      result(`At least one address to join must be specified.\n\n${usage(joinCommand)}\n`, 1),
     );
   });
 });
 
 describe("serf leave (CLI specification §5.3)", () => {
   it("reports success and ignores extra arguments", async () => {
-    expect(await agent.serf(["leave", "now"])).toEqual(said("Graceful leave complete\n"));
+    expect(await agent.serf(["leave", "now"])).toEqual(result("Graceful leave complete\n"));
   });
 
   it("prints an error from the agent", async () => {
     agent.failure = new Error("leave timed out");
 
-    expect(await agent.serf(["leave"])).toEqual(said("Error leaving: leave timed out\n", 1));
+    expect(await agent.serf(["leave"])).toEqual(result("Error leaving: leave timed out\n", 1));
   });
 });
 
@@ -93,8 +93,8 @@ describe("a member name argument on a terminal", () => {
 
 describe("serf force-leave (CLI specification §5.4)", () => {
   it("is silent on success, for unknown members too", async () => {
-    expect(await agent.serf(["force-leave", "nosuch"])).toEqual(said(""));
-    expect(await agent.serf(["force-leave", "-prune", "bar"])).toEqual(said(""));
+    expect(await agent.serf(["force-leave", "nosuch"])).toEqual(result(""));
+    expect(await agent.serf(["force-leave", "-prune", "bar"])).toEqual(result(""));
 
     expect(agent.asked).toEqual([
       ["forceLeave", "nosuch", { prune: false }],
@@ -104,7 +104,7 @@ describe("serf force-leave (CLI specification §5.4)", () => {
 
   it.each([[[]], [["a", "b"]]])("requires exactly one name, and rejects %j", async (words) => {
     expect(await agent.serf(["force-leave", ...words])).toEqual(
-      said(`A node name must be specified to force leave.\n\n${usage(forceLeaveCommand)}\n`, 1),
+      result(`A node name must be specified to force leave.\n\n${usage(forceLeaveCommand)}\n`, 1),
     );
   });
 
@@ -120,7 +120,7 @@ describe("serf force-leave (CLI specification §5.4)", () => {
 describe("serf event (CLI specification §5.5)", () => {
   it("sends the name and payload, and coalesces by default", async () => {
     expect(await agent.serf(["event", "deploy", "abc"])).toEqual(
-      said("Event 'deploy' dispatched! Coalescing enabled: true\n"),
+      result("Event 'deploy' dispatched! Coalescing enabled: true\n"),
     );
     expect((await agent.serf(["event", "-coalesce=false", "", ""])).stdout).toBe(
       "Event '' dispatched! Coalescing enabled: false\n",
@@ -140,9 +140,9 @@ describe("serf event (CLI specification §5.5)", () => {
     const none = await agent.serf(["event", "-rpc-addr=127.0.0.1:1"]);
     const many = await agent.serf(["event", "-rpc-addr=127.0.0.1:1", "a", "b", "c"]);
 
-    expect(none).toEqual(said(`An event name must be specified.\n\n${usage(eventCommand)}\n`, 1));
+    expect(none).toEqual(result(`An event name must be specified.\n\n${usage(eventCommand)}\n`, 1));
     expect(many).toEqual(
-      said(
+      result(
         `Too many command line arguments. Only a name and payload must be specified.\n\n${usage(eventCommand)}\n`,
         1,
       ),
@@ -153,7 +153,7 @@ describe("serf event (CLI specification §5.5)", () => {
     agent.failure = new Error("user event exceeds configured limit of 512 bytes before encoding");
 
     expect(await agent.serf(["event", "x"])).toEqual(
-      said(
+      result(
         "Error sending event: user event exceeds configured limit of 512 bytes before encoding\n",
         1,
       ),
@@ -165,14 +165,14 @@ describe("payloads of serf event and serf query", () => {
   const bytes = Uint8Array.of(0x00, 0xff, 0x0a);
 
   it("are read unmodified from standard input or a file with -payload-file", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "payload-"));
-    const path = join(folder, "payload");
+    const directory = mkdtempSync(join(tmpdir(), "payload-"));
+    const path = join(directory, "payload");
     writeFileSync(path, bytes);
 
     await agent.serf(["event", "-payload-file=-", "x"], { input: bytes });
     await agent.serf(["event", "-payload-file", path, "y"]);
     await agent.serf(["event", "z", "caf\udce9"]);
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
 
     expect(
       agent.asked.map(([, name, payload]) => [name, Buffer.from(payload as Uint8Array)]),
@@ -208,7 +208,9 @@ describe("serf rtt (CLI specification §5.8)", () => {
     agent.coordinates.set("foo", at(0, 0, 0, 0, 0, 0, 0, 0));
     agent.coordinates.set("baz", at(0.000641, 0, 0, 0, 0, 0, 0, 0));
 
-    expect(await agent.serf(["rtt", "baz"])).toEqual(said("Estimated baz <-> foo rtt: 0.661 ms\n"));
+    expect(await agent.serf(["rtt", "baz"])).toEqual(
+      result("Estimated baz <-> foo rtt: 0.661 ms\n"),
+    );
     expect((await agent.serf(["rtt", "foo", "foo"])).stdout).toBe(
       "Estimated foo <-> foo rtt: 0.020 ms\n",
     );
@@ -216,11 +218,11 @@ describe("serf rtt (CLI specification §5.8)", () => {
 
   it("reports an unknown member in quotes, and requires one or two names", async () => {
     expect(await agent.serf(["rtt", 'no"pe', "x"])).toEqual(
-      said('Could not find a coordinate for node "no\\"pe"\n', 1),
+      result('Could not find a coordinate for node "no\\"pe"\n', 1),
     );
     for (const words of [[], ["a", "b", "c"]]) {
       expect(await agent.serf(["rtt", ...words])).toEqual(
-        said(`One or two node names must be specified\n\n${usage(rttCommand)}\n`, 1),
+        result(`One or two node names must be specified\n\n${usage(rttCommand)}\n`, 1),
       );
     }
   });
@@ -236,7 +238,7 @@ describe("serf tags (CLI specification §5.9)", () => {
   it("sets and deletes tags, and accepts values that are empty or contain =", async () => {
     expect(
       await agent.serf(["tags", "-set", "b=3", "-set=c=", "-set=d=x=y", "-delete", "a"]),
-    ).toEqual(said("Successfully updated agent tags\n"));
+    ).toEqual(result("Successfully updated agent tags\n"));
 
     expect(agent.asked).toEqual([
       ["updateTags", { set: { b: "3", c: "", d: "x=y" }, deleted: ["a"] }],
@@ -244,11 +246,13 @@ describe("serf tags (CLI specification §5.9)", () => {
   });
 
   it("reports missing flags, a malformed tag and an error from the agent", async () => {
-    expect(await agent.serf(["tags"])).toEqual(said(`${usage(tagsCommand)}\n`, 1));
-    expect(await agent.serf(["tags", "-set=bad"])).toEqual(said("Error: Invalid tag: 'bad'\n", 1));
+    expect(await agent.serf(["tags"])).toEqual(result(`${usage(tagsCommand)}\n`, 1));
+    expect(await agent.serf(["tags", "-set=bad"])).toEqual(
+      result("Error: Invalid tag: 'bad'\n", 1),
+    );
     agent.failure = new Error("Encoded length of tags exceeds limit of 512 bytes");
     expect(await agent.serf(["tags", "-set=a=b"])).toEqual(
-      said("Error setting tags: Encoded length of tags exceeds limit of 512 bytes\n", 1),
+      result("Error setting tags: Encoded length of tags exceeds limit of 512 bytes\n", 1),
     );
   });
 });
@@ -265,10 +269,10 @@ describe("serf info (CLI specification §5.10)", () => {
     const json = await agent.serf(["info", "-format=json"]);
 
     expect(text).toEqual(
-      said("agent:\n\tname = <foo>\nserf:\n\tevent_time = 1\n\tmembers = 2\ntags:\n"),
+      result("agent:\n\tname = <foo>\nserf:\n\tevent_time = 1\n\tmembers = 2\ntags:\n"),
     );
     expect(json).toEqual(
-      said(`{
+      result(`{
   "agent": {
     "name": "\\u003cfoo\\u003e"
   },
@@ -284,7 +288,7 @@ describe("serf info (CLI specification §5.10)", () => {
 
   it("rejects an unknown format", async () => {
     expect(await agent.serf(["info", "-format=xml"])).toEqual(
-      said('Encoding error: Invalid output format "xml"\n', 1),
+      result('Encoding error: Invalid output format "xml"\n', 1),
     );
   });
 });
