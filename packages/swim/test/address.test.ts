@@ -9,13 +9,13 @@ describe("unmappedAddress", () => {
     ["10.0.0.1", "10.0.0.1"],
     ["fd00::1", "fd00::1"],
     ["::ffff:0:1", "::ffff:0:1"],
-  ])("spells %s as %s", (address, unmapped) => {
+  ])("normalises %s to %s", (address, unmapped) => {
     expect(unmappedAddress(address)).toBe(unmapped);
   });
 });
 
-describe("zones of IPv6 addresses", () => {
-  it("are taken off", () => {
+describe("IPv6 zone IDs", () => {
+  it("are stripped by withoutZone", () => {
     expect(withoutZone("fe80::1%eth0")).toBe("fe80::1");
     expect(withoutZone("fd00::1")).toBe("fd00::1");
   });
@@ -28,12 +28,12 @@ describe("zones of IPv6 addresses", () => {
     ["fd00::1", "eth0", "fd00::1"],
     ["10.0.0.1", "eth0", "10.0.0.1"],
     ["169.254.3.4", "eth0", "169.254.3.4"],
-  ])("%s in zone %s is %s: only link-local addresses need one", (address, zone, expected) => {
+  ])("%s in zone %s is %s: only link-local addresses need a zone", (address, zone, expected) => {
     expect(withZone(address, zone)).toBe(expected);
   });
 });
 
-describe("senders nearby", () => {
+describe("on-link addresses", () => {
   it.each([
     ["127.0.0.1", true],
     ["::1", true],

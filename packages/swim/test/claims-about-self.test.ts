@@ -1,4 +1,4 @@
-/** Claims of others about us, while we run and while we leave. */
+/** Tests how the local member handles claims about itself, both before and after leaving. */
 import { describe, expect, it } from "vitest";
 import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
 
@@ -10,7 +10,7 @@ function leaving(): CoreHarness {
   return core;
 }
 
-describe("a claim in our own name (behaviour specification §3.1, §3.4)", () => {
+describe("a claim about the local member (behaviour specification §3.1, §3.4)", () => {
   it("that repeats our announcement is neither refuted nor a conflict", () => {
     const core = new CoreHarness();
 
@@ -48,7 +48,7 @@ describe("a claim in our own name (behaviour specification §3.1, §3.4)", () =>
     expect(core.takeSent()).toEqual([]);
   });
 
-  it("that we are dead is refuted to the accuser directly, and reported with its name", () => {
+  it("that declares it dead is refuted directly to the accuser, and the accuser is reported", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("b", 2));
     core.takeSent();
@@ -65,7 +65,7 @@ describe("a claim in our own name (behaviour specification §3.1, §3.4)", () =>
 });
 
 describe("a member that leaves (behaviour specification §3.6)", () => {
-  it("does not come back because of old claims of others", () => {
+  it("is not revived by stale claims from other members", () => {
     const core = leaving();
 
     core.receive(aliveOf("self", 1, { incarnation: 7 }));
@@ -76,7 +76,7 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
     expect(core.reportsOf("name-conflict")).toEqual([]);
   });
 
-  it("still gets news about the others", () => {
+  it("still applies updates about other members", () => {
     const core = leaving();
 
     core.receive([aliveOf("a", 2, { incarnation: 2 }), aliveOf("b", 3)]);
@@ -101,7 +101,7 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
     });
   });
 
-  it("keeps new metadata for its next join, and does not wait", () => {
+  it("stores new metadata for its next join without waiting for a broadcast", () => {
     const core = leaving();
     const outcomes: unknown[] = [];
     const meta = Uint8Array.of(5);
@@ -117,7 +117,7 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
     expect(core.swim.localMember).toMatchObject({ state: "alive", meta });
   });
 
-  it("is back with a greater incarnation once it joins again", () => {
+  it("becomes alive with a higher incarnation when it rejoins", () => {
     const core = leaving();
 
     core.call(() => core.swim.join([], core.nowMs, () => {}));

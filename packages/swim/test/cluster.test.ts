@@ -17,8 +17,8 @@ function keyring(...keys: Uint8Array[]): Settings {
   return { keyring: Keyring.create(keys, keys[0]) };
 }
 
-/** Whether two members come to see each other. */
-function meet(
+/** Joins two members with the given settings and returns the member count that each sees. */
+function joinPair(
   first: Settings,
   second: Settings,
 ): { joined: boolean; seen: number[]; cluster: Cluster } {
@@ -39,13 +39,13 @@ describe("joining (behaviour specification §18)", () => {
     [3, 1],
     [5, 5],
   ])("works between members that speak protocol %i and %i", (first, second) => {
-    const { joined, seen } = meet({ protocolVersion: first }, { protocolVersion: second });
+    const { joined, seen } = joinPair({ protocolVersion: first }, { protocolVersion: second });
 
     expect([joined, ...seen]).toEqual([true, 2, 2]);
   });
 
   it("works over IPv6", () => {
-    const { joined, seen } = meet(
+    const { joined, seen } = joinPair(
       { advertiseEndpoint: { address: "fd00::1", port: 7_946 } },
       { advertiseEndpoint: { address: "fd00::2", port: 7_946 } },
     );
@@ -54,7 +54,7 @@ describe("joining (behaviour specification §18)", () => {
   });
 
   it("lets a member outside the allowed networks see others, but they do not see it", () => {
-    const { seen } = meet(
+    const { seen } = joinPair(
       { allowedNetworks: ["127.0.0.0/24"] },
       { advertiseEndpoint: { address: "127.0.9.9", port: 7_946 } },
     );
@@ -62,7 +62,7 @@ describe("joining (behaviour specification §18)", () => {
     expect(seen).toEqual([1, 2]);
   });
 
-  it("fails on an alive veto only in the table: the join itself succeeds", () => {
+  it("succeeds despite an alive veto, but the vetoed member is not added", () => {
     const cluster = new Cluster();
     const delegate = {
       vetoAlive: ({ name }: { name: string }) => (name === "b" ? "no" : undefined),
@@ -119,10 +119,10 @@ describe("labels (behaviour specification §13)", () => {
       { label: "red", ...keyring(KEY) },
       false,
     ],
-  ])("with %s", (_what, first, second, meets) => {
-    const { joined, seen } = meet(first, second);
+  ])("with %s", (_what, first, second, canJoin) => {
+    const { joined, seen } = joinPair(first, second);
 
-    expect([joined, ...seen]).toEqual(meets ? [true, 2, 2] : [false, 1, 1]);
+    expect([joined, ...seen]).toEqual(canJoin ? [true, 2, 2] : [false, 1, 1]);
   });
 });
 
@@ -138,10 +138,10 @@ describe("encryption", () => {
       keyring(KEY),
       true,
     ],
-  ])("with %s", (_what, first, second, meets) => {
-    const { joined, seen } = meet(first, second);
+  ])("with %s", (_what, first, second, canJoin) => {
+    const { joined, seen } = joinPair(first, second);
 
-    expect([joined, ...seen]).toEqual(meets ? [true, 2, 2] : [false, 1, 1]);
+    expect([joined, ...seen]).toEqual(canJoin ? [true, 2, 2] : [false, 1, 1]);
   });
 
   it("is rolled out in three steps without losing a member (behaviour specification §18)", () => {
@@ -169,7 +169,7 @@ describe("encryption", () => {
     }
   });
 
-  it("needs a way to encrypt", () => {
+  it("throws if a keyring is given without an AEAD implementation", () => {
     const cluster = new Cluster();
 
     expect(() => cluster.add("a", keyring(KEY))).toThrow(TypeError);
@@ -177,7 +177,7 @@ describe("encryption", () => {
 });
 
 describe("a cluster", () => {
-  it("finds a member whose UDP is blocked alive by TCP, and says that UDP is broken", () => {
+  it("keeps a member with blocked UDP alive through TCP pings, and reports the UDP failure", () => {
     const cluster = new Cluster();
     const members = cluster.addMany(3);
     cluster.joinAll();
@@ -193,7 +193,7 @@ describe("a cluster", () => {
     expect(reports.some(({ kind }) => kind === "udp-unreachable")).toBe(true);
   });
 
-  it("keeps a member that only one other cannot reach, because relays can", () => {
+  it("keeps two members alive through indirect pings when the link between them is down", () => {
     const cluster = new Cluster();
     const members = cluster.addMany(5, { disableStreamPings: true });
     cluster.joinAll();
@@ -229,7 +229,7 @@ describe("a cluster", () => {
     expect(run(7)).not.toBe(run(8));
   });
 
-  it("converges with eager gossip as well, sooner than without", () => {
+  it("converges at least five times faster with eager gossip", () => {
     const spreadMs = (eagerGossip: boolean): number => {
       const cluster = new Cluster({ seed: 3 });
       const members = cluster.addMany(16, { eagerGossip });

@@ -1,4 +1,4 @@
-/** Which states are compressed on a stream, where both sides compress. */
+/** Tests the size threshold above which push/pull state is compressed. */
 import { describe, expect, it } from "vitest";
 import type { StreamId, SwimDelegate } from "@x/swim";
 import { MessageType } from "@x/swim/wire";
@@ -11,11 +11,11 @@ import {
 } from "./support/push-pull-helpers.ts";
 import { CoreHarness } from "./support/core-harness.ts";
 
-/** A core whose layer above adds so many bytes, which compress well. */
+/** Creates a core whose delegate supplies `userStateBytes` of highly compressible user state. */
 function coreWith(memberCount: number, userStateBytes: number): CoreHarness {
   const delegate: SwimDelegate = { localState: () => new Uint8Array(userStateBytes) };
   const core = new CoreHarness({ compress: true, delegate });
-  // Itself is one of them.
+  // `memberCount` includes the local member.
   core.dialWith(state(entries(memberCount - 1)));
   core.advance(0);
   if (core.swim.memberCount !== memberCount) throw new Error("not all are merged");
@@ -30,14 +30,14 @@ function isCompressed(core: CoreHarness, streamId: StreamId): boolean {
   return written.bytes[0] === MessageType.compress;
 }
 
-function answerOf(core: CoreHarness): StreamId {
+function responseStream(core: CoreHarness): StreamId {
   const { id } = core.dialWith(state([]));
   stepUntilAnswered(core, id);
   return id;
 }
 
-describe("a state on a stream", () => {
-  it("is sent as it is while it fits into one segment: 128 bytes a member and what is above", () => {
+describe("push/pull state", () => {
+  it("is uncompressed if 128 bytes per member plus the user state fit in one TCP segment", () => {
     const answers = [
       [1, 1_072],
       [1, 1_073],
@@ -45,7 +45,7 @@ describe("a state on a stream", () => {
       [9, 49],
     ].map(([memberCount = 0, userStateBytes = 0]) => {
       const core = coreWith(memberCount, userStateBytes);
-      return isCompressed(core, answerOf(core));
+      return isCompressed(core, responseStream(core));
     });
 
     expect(answers).toEqual([false, true, false, true]);
@@ -54,13 +54,13 @@ describe("a state on a stream", () => {
   it("is compressed in a large cluster too", () => {
     const answers = [2_000, 2_001].map((memberCount) => {
       const core = coreWith(memberCount, 0);
-      return isCompressed(core, answerOf(core));
+      return isCompressed(core, responseStream(core));
     });
 
     expect(answers).toEqual([true, true]);
   });
 
-  it("is no different where it is a newcomer's request", () => {
+  it("has the same compression threshold in a join request", () => {
     const requests = [1_072, 1_073].map((userStateBytes) => {
       const core = coreWith(1, userStateBytes);
       startJoin(core);

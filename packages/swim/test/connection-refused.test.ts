@@ -3,7 +3,10 @@ import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-h
 
 const PROBE_MS = 1_000;
 
-/** A member of a cluster of five whose first probe has had no direct answer, and has just tried TCP. */
+/**
+ * Creates a core in a five-member cluster and advances until its first direct ping has timed out
+ * and the TCP fallback ping has started.
+ */
 function probing(settings: CoreHarnessSettings = {}) {
   const core = new CoreHarness({ probeIntervalMs: PROBE_MS, pushPullIntervalMs: 0, ...settings });
   for (const [index, name] of ["a", "b", "c", "d"].entries())
@@ -19,7 +22,7 @@ function probing(settings: CoreHarnessSettings = {}) {
   return { core, name, refuse, ack };
 }
 
-/** How long the probed member is a suspect, if two others confirm the suspicion after `delayMs`. */
+/** Returns how long the probed member stays suspect if two peers confirm after `delayMs`. */
 function suspicionMs({ core, name }: ReturnType<typeof probing>, delayMs = 0): number {
   while (core.swim.member(name)?.state === "alive") core.advance(1);
   const startMs = core.nowMs;
@@ -31,7 +34,7 @@ function suspicionMs({ core, name }: ReturnType<typeof probing>, delayMs = 0): n
 }
 
 describe("a refused connection", () => {
-  it("leaves the relays all their time", () => {
+  it("does not shorten the timeout for indirect pings", () => {
     const { ack, core, name, refuse } = probing();
 
     refuse();
@@ -43,7 +46,7 @@ describe("a refused connection", () => {
     expect(core.swim.member(name)?.state).toBe("alive");
   });
 
-  it("halves a suspicion that enough members have confirmed, unless the option is off", () => {
+  it("halves the timeout of a fully confirmed suspicion, unless believeRefusals is off", () => {
     const [silent, refused, ignored] = [probing(), probing(), probing({ believeRefusals: false })];
 
     refused.refuse();
@@ -66,7 +69,7 @@ describe("a refused connection", () => {
     expect(suspicionMs(refused, delayMs)).toBe(expectedMs);
   });
 
-  it("does not hide that no relay has answered either, as when the own firewall rejects", () => {
+  it("still worsens the health score if no relay responds, as when the local firewall rejects", () => {
     const { core, refuse } = probing();
 
     refuse();
@@ -75,7 +78,7 @@ describe("a refused connection", () => {
     expect(core.swim.healthScore).toBe(3);
   });
 
-  it("costs no health where there are no relays", () => {
+  it("does not worsen the health score if there are no relays", () => {
     const { core, refuse } = probing({ indirectPingCount: 0 });
 
     refuse();

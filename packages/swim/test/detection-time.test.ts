@@ -11,7 +11,7 @@ describe("a killed member of a small cluster", () => {
     { liveCount: 3, leftCount: 1 },
     { liveCount: 4, leftCount: 0 },
     { liveCount: 6, leftCount: 0 },
-  ])("fails about three intervals after it is suspected at most: %j", async (row) => {
+  ])("is declared dead within about three intervals of being suspected: %j", async (row) => {
     for (const seed of SEEDS) {
       await using network = createTestNetwork({ seed, latencyMs: 1 });
       const members = await network.startCluster(namesOf(row.liveCount + row.leftCount));
@@ -29,21 +29,24 @@ describe("a killed member of a small cluster", () => {
     }
   });
 
-  it.each([4, 6, 8])("does not fail if it restarts within 3 s, among %i", async (count) => {
-    for (const seed of SEEDS) {
-      await using network = createTestNetwork({ seed });
-      const [, ...others] = await network.startCluster(namesOf(count));
-      const states = () => others.map((member) => member.member("web-0")?.state);
+  it.each([4, 6, 8])(
+    "is not declared dead if it restarts within 3 s (%i members)",
+    async (count) => {
+      for (const seed of SEEDS) {
+        await using network = createTestNetwork({ seed });
+        const [, ...others] = await network.startCluster(namesOf(count));
+        const states = () => others.map((member) => member.member("web-0")?.state);
 
-      network.crash("web-0");
-      await network.advance(2_999);
-      expect(states(), `seed ${seed}`).not.toContain("dead");
-      await network.start({ name: "web-0", join: "web-1" });
-      await network.advance(100);
+        network.crash("web-0");
+        await network.advance(2_999);
+        expect(states(), `seed ${seed}`).not.toContain("dead");
+        await network.start({ name: "web-0", join: "web-1" });
+        await network.advance(100);
 
-      expect(new Set(states()), `seed ${seed}`).toEqual(new Set(["alive"]));
-    }
-  });
+        expect(new Set(states()), `seed ${seed}`).toEqual(new Set(["alive"]));
+      }
+    },
+  );
 });
 
 function coreWith(peerCount: number, settings: CoreHarnessSettings): CoreHarness {

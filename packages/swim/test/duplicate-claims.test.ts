@@ -1,4 +1,4 @@
-/** Claims that tell nothing new change nothing, and are checked like all others. */
+/** Tests that duplicate and stale claims have no effect but are still validated. */
 import { describe, expect, it } from "vitest";
 import { encodeMessage, sealPacket, type AliveMessage } from "@x/swim/wire";
 import { recordOf, state, stepUntilAnswered } from "./support/push-pull-helpers.ts";
@@ -15,13 +15,13 @@ function claimOf(number: number, more: Partial<AliveMessage> = {}): AliveMessage
 }
 
 /** A core that knows `m5` and `m6` at incarnation 3. */
-function knower(settings: CoreHarnessSettings = {}): CoreHarness {
+function coreWithPeers(settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ compress: false, ...settings });
   for (const number of [5, 6]) core.receive(claimOf(number));
   return core;
 }
 
-/** Lets the core merge a state with `m5` and `m6`. */
+/** Sends the core a push/pull with records for `m5` and `m6`. */
 function merge(core: CoreHarness, more: Partial<AliveMessage>, { isJoin = false } = {}): void {
   const records = [5, 6].map((number) => recordOf(claimOf(number, more), 0));
   stepUntilAnswered(core, core.dialWith(state(records, { isJoin })).id);
@@ -29,20 +29,20 @@ function merge(core: CoreHarness, more: Partial<AliveMessage>, { isJoin = false 
 
 type Variation = readonly [title: string, more: Partial<AliveMessage>];
 
-const NOTHING_NEW: readonly Variation[] = [
-  ["the same again", {}],
+const REDUNDANT: readonly Variation[] = [
+  ["identical fields", {}],
   ["a former incarnation", { incarnation: 2 }],
   ["other metadata without a later incarnation", { meta: Uint8Array.of(1) }],
 ];
 
-const IMPOSSIBLE: readonly Variation[] = [
+const INVALID: readonly Variation[] = [
   ["incarnation 0", { incarnation: 0 }],
   ["metadata beyond the limit", { meta: new Uint8Array(513) }],
 ];
 
 describe("a claim about a known member", () => {
-  it.each(NOTHING_NEW)("with %s changes nothing", (_title, more) => {
-    const core = knower();
+  it.each(REDUNDANT)("with %s changes nothing", (_title, more) => {
+    const core = coreWithPeers();
     const [member, eventCount] = [core.swim.member("m5"), core.events.length];
 
     core.receive([claimOf(5, more), claimOf(5, more)]);
@@ -51,16 +51,16 @@ describe("a claim about a known member", () => {
     expect(core.events.slice(eventCount)).toEqual([]);
   });
 
-  it.each(IMPOSSIBLE)("with %s is rejected", (_title, more) => {
-    const core = knower();
+  it.each(INVALID)("with %s is rejected", (_title, more) => {
+    const core = coreWithPeers();
 
     core.receive(claimOf(5, more));
 
     expect(core.reportsOf("packet-rejected").length).toBe(1);
   });
 
-  it("is refuted if it gives us other metadata", () => {
-    const core = knower();
+  it("is refuted if it changes the local member's metadata", () => {
+    const core = coreWithPeers();
 
     core.receive(aliveOf("self", 1, { meta: Uint8Array.of(1) }));
 
@@ -69,7 +69,7 @@ describe("a claim about a known member", () => {
 
   it("is rejected if it is incomplete", () => {
     const encoded = encodeMessage(claimOf(5));
-    const core = knower();
+    const core = coreWithPeers();
 
     for (let length = 1; length < encoded.length; length += 1) {
       const parts = [encoded, encoded.slice(0, length)];
@@ -80,9 +80,9 @@ describe("a claim about a known member", () => {
   });
 });
 
-describe("the record of a known member in a state", () => {
-  it.each(NOTHING_NEW)("with %s is counted, and changes nothing", (_title, more) => {
-    const core = knower();
+describe("a push/pull record of a known member", () => {
+  it.each(REDUNDANT)("with %s is counted, and changes nothing", (_title, more) => {
+    const core = coreWithPeers();
     const [member, eventCount] = [core.swim.member("m5"), core.events.length];
 
     merge(core, more);
@@ -92,11 +92,11 @@ describe("the record of a known member in a state", () => {
     expect(core.events.slice(eventCount)).toEqual([]);
   });
 
-  it("is shown to a layer above that can veto a join, and only in a join", () => {
+  it("is passed to vetoMerge only during a join", () => {
     const shown: string[][] = [];
     const vetoMerge = (members: readonly { readonly name: string }[]): undefined =>
       void shown.push(members.map(({ name }) => name));
-    const core = knower({ delegate: { vetoMerge } });
+    const core = coreWithPeers({ delegate: { vetoMerge } });
 
     merge(core, {});
     merge(core, {}, { isJoin: true });

@@ -1,4 +1,4 @@
-/** When regular rounds come, and what they send to dead members. */
+/** Tests when periodic gossip rounds run and what they send to dead members. */
 import { describe, expect, it } from "vitest";
 import type { SwimDelegate } from "@x/swim";
 import { seededRandom } from "./support/cluster.ts";
@@ -7,27 +7,23 @@ import { idleCore, drainRumours, fillTable, namesIn, news } from "./support/goss
 
 const ROUNDS = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 
-/** Whether the core has set a timer within an interval. */
-function isAwake(core: CoreHarness): boolean {
+/** Returns whether a timer is due within one gossip interval. */
+function isRoundScheduled(core: CoreHarness): boolean {
   return core.swim.nextDeadlineMs() - core.nowMs <= 200;
 }
 
-describe("regular rounds", () => {
+describe("periodic gossip rounds", () => {
   const take = (): Uint8Array[] => [];
   it.each<[string, SwimDelegate, boolean]>([
-    ["pause while nothing waits", {}, false],
+    ["pause while no broadcast is queued", {}, false],
+    ["continue if the delegate does not implement hasBroadcasts", { takeBroadcasts: take }, true],
     [
-      "go on for a layer above that cannot say whether it has something",
-      { takeBroadcasts: take },
-      true,
-    ],
-    [
-      "go on while the layer above has something",
+      "continue while the delegate has broadcasts",
       { takeBroadcasts: take, hasBroadcasts: () => true },
       true,
     ],
     [
-      "pause while the layer above has nothing either",
+      "pause if the delegate has no broadcasts either",
       { takeBroadcasts: take, hasBroadcasts: () => false },
       false,
     ],
@@ -35,18 +31,18 @@ describe("regular rounds", () => {
     const core = idleCore(5, { ...ROUNDS, delegate });
 
     core.receive(aliveOf("m2", 2, { incarnation: 2 }));
-    expect(isAwake(core)).toBe(true);
+    expect(isRoundScheduled(core)).toBe(true);
     drainRumours(core);
     core.advance(1_000);
 
-    expect(isAwake(core)).toBe(goesOn);
+    expect(isRoundScheduled(core)).toBe(goesOn);
   });
 
-  it.each([false, true])("do not exist where nobody is to be told (eager: %s)", (eagerGossip) => {
+  it.each([false, true])("are disabled by a fanout of 0 (eager: %s)", (eagerGossip) => {
     const core = new CoreHarness({ ...ROUNDS, eagerGossip, gossipFanout: 0 });
     fillTable(core, 5);
 
-    expect(isAwake(core)).toBe(false);
+    expect(isRoundScheduled(core)).toBe(false);
     core.advance(10_000);
 
     expect(core.takeSent()).toEqual([]);
@@ -54,23 +50,23 @@ describe("regular rounds", () => {
   });
 
   it.each([
-    ["begin again for a packet with a new message of the layer above", [0, 1], true],
-    ["do not begin for a packet of known messages", [0, 0], false],
+    ["resume when a new user message arrives", [0, 1], true],
+    ["stay paused when only duplicates arrive", [0, 0], false],
   ])("%s", (_what, bytes, begin) => {
     const delegate: SwimDelegate = {
       judgeUserMessage: ([byte]) =>
         byte === 1 ? { kind: "new", countAsSent: () => {} } : { kind: "duplicate" },
     };
     const core = idleCore(5, { ...ROUNDS, delegate, environment: { random: () => 0.5 } });
-    expect(isAwake(core)).toBe(false);
+    expect(isRoundScheduled(core)).toBe(false);
 
     core.receive(bytes.map((byte) => ({ kind: "user", payload: Uint8Array.of(byte) }) as const));
     core.advance(0);
 
-    expect(isAwake(core)).toBe(begin);
+    expect(isRoundScheduled(core)).toBe(begin);
   });
 
-  it("keep their rate if the layer above asks for gossip during a round", () => {
+  it("keep their rate if the delegate asks for gossip during a round", () => {
     let roundCount = 0;
     const takeBroadcasts = (): Uint8Array[] => {
       roundCount += 1;
@@ -87,11 +83,11 @@ describe("regular rounds", () => {
 
     core.advance(1_050);
 
-    // At 100 ms, and then from 200 ms on in each interval.
+    // Rounds run at 100 ms, at 200 ms, and then once per interval.
     expect(roundCount).toBe(6);
   });
 
-  it("and answers have all new news if nothing else sends it", () => {
+  it("let acks piggyback fresh broadcasts when eager gossip is off", () => {
     const core = idleCore(140, ROUNDS);
     news(core, 2, 10);
 
@@ -101,9 +97,11 @@ describe("regular rounds", () => {
   });
 });
 
-describe("the dead in a regular round", () => {
-  /** A core that knows one living and one dead member. @returns what each hears of the death. */
-  function toldOfDeath(seed: number, retransmitMultiplier: number): readonly number[] {
+describe("dead members in a gossip round", () => {
+  /**
+   * Declares one of two peers dead and returns the packet counts sent to the dead and live peer.
+   */
+  function packetCountsAfterDeath(seed: number, retransmitMultiplier: number): readonly number[] {
     const random = seededRandom(seed);
     const environment = { random };
     const core = idleCore(2, { ...ROUNDS, retransmitMultiplier, environment });
@@ -115,12 +113,13 @@ describe("the dead in a regular round", () => {
     );
   }
 
-  it("get the same news as a live member, and never instead of one", () => {
+  it("receive broadcasts without using up the transmissions for live members", () => {
     for (let seed = 1; seed <= 20; seed += 1) {
-      // One hand-out: the living member has it, whoever was chosen first.
-      expect(toldOfDeath(seed, 1)).toEqual([1, 1]);
-      // Two: both go to the living one, and the dead one hears the same.
-      expect(toldOfDeath(seed, 2)).toEqual([2, 2]);
+      // With a retransmit limit of 1, the live peer gets the broadcast whichever peer is chosen
+      // first.
+      expect(packetCountsAfterDeath(seed, 1)).toEqual([1, 1]);
+      // With a limit of 2, the live peer gets both transmissions and the dead peer gets copies.
+      expect(packetCountsAfterDeath(seed, 2)).toEqual([2, 2]);
     }
   });
 });

@@ -58,7 +58,7 @@ const message: fc.Arbitrary<DatagramMessage> = fc.oneof(
 );
 
 describe("a core", () => {
-  it("survives any messages in any order, knows itself alive, and never lowers an incarnation", () => {
+  it("stays alive and never lowers an incarnation for any message sequence", () => {
     const steps = fc.array(fc.tuple(message, fc.nat(3_000)), { maxLength: 60 });
     fc.assert(
       fc.property(steps, (sequence) => {
@@ -69,7 +69,7 @@ describe("a core", () => {
           core.advance(pauseMs);
           expect(core.swim.localMember.state).toBe("alive");
           for (const { incarnation, name, state } of core.swim.allMembers()) {
-            // A name may be given to another address after its member has left: it starts anew.
+            // Incarnations may restart after an address change or reaping, so skip those cases.
             if (state === "alive" && core.reportsOf("address-changed").length > 0) continue;
             if (core.reportsOf("member-reaped").length > 0) continue;
             expect(incarnation).toBeGreaterThanOrEqual(incarnations.get(name) ?? 0);
@@ -103,8 +103,8 @@ describe("a core", () => {
           }
           return core.swim.member("a")?.state;
         });
-        // A suspicion under way takes newer accusations as confirmations without raising what is
-        // known, so only an alive with the newest incarnation must end the same way.
+        // A newer suspect claim only confirms a running suspicion and does not raise the stored
+        // incarnation. Order independence is therefore checked only if the newest claim is alive.
         const greatest = list.toSorted((a, b) => b.incarnation - a.incarnation)[0];
         fc.pre(greatest?.isAlive === true);
         expect(views).toEqual(["alive", "alive"]);

@@ -5,7 +5,7 @@ const first = new Uint8Array(16).fill(1);
 const second = new Uint8Array(24).fill(2);
 const third = new Uint8Array(32).fill(3);
 
-function refusal(action: () => unknown): string {
+function errorCodeOf(action: () => unknown): string {
   try {
     action();
   } catch (error) {
@@ -24,8 +24,8 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(keyring.keys).toEqual([]);
   });
 
-  it("refuses keys without a primary", () => {
-    expect(refusal(() => Keyring.create([first]))).toBe("primary-missing");
+  it("rejects keys without a primary", () => {
+    expect(errorCodeOf(() => Keyring.create([first]))).toBe("primary-missing");
   });
 
   it("puts the primary first, whether it is among the keys or not", () => {
@@ -38,15 +38,15 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(Keyring.create([first, first, second, first], first).keys).toEqual([first, second]);
   });
 
-  it.each([0, 3, 15, 17, 23, 25, 31, 33, 38])("refuses a key of %i bytes", (length) => {
+  it.each([0, 3, 15, 17, 23, 25, 31, 33, 38])("rejects a key of %i bytes", (length) => {
     const key = new Uint8Array(length);
 
-    expect(refusal(() => Keyring.create([], key))).toBe("key-size");
-    expect(refusal(() => Keyring.create([first, key], first))).toBe("key-size");
-    expect(refusal(() => Keyring.create().add(key))).toBe("key-size");
+    expect(errorCodeOf(() => Keyring.create([], key))).toBe("key-size");
+    expect(errorCodeOf(() => Keyring.create([first, key], first))).toBe("key-size");
+    expect(errorCodeOf(() => Keyring.create().add(key))).toBe("key-size");
   });
 
-  it("adds behind the others, and the first one added becomes the primary", () => {
+  it("appends new keys and makes the first key primary", () => {
     const keyring = Keyring.create();
 
     keyring.add(first);
@@ -58,7 +58,7 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(keyring.isEmpty).toBe(false);
   });
 
-  it("tells keys of one length apart by every single byte, and keys by their length", () => {
+  it("distinguishes keys that differ in any byte or in length", () => {
     const almost = Array.from({ length: 16 }, (_, index) => {
       const key = first.slice();
       key[index] = 0xff;
@@ -76,7 +76,7 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(keyring.keys).toEqual([almost[15], first, ...almost.slice(1, 15)]);
   });
 
-  it("is left as it was by the removal of a key it has not", () => {
+  it("ignores the removal of an unknown key", () => {
     const keyring = Keyring.create([second], first);
 
     keyring.remove(third);
@@ -85,7 +85,7 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(new KeyringError("key-size", "").name).toBe("KeyringError");
   });
 
-  it("moves a key that is used to the front", () => {
+  it("moves a key to the front on use()", () => {
     const keyring = Keyring.create([first, second, third], first);
 
     keyring.use(third);
@@ -94,17 +94,17 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(keyring.keys).toEqual([third, first, second]);
   });
 
-  it("refuses to use a key it does not hold", () => {
+  it("throws if use() is given an unknown key", () => {
     const keyring = Keyring.create([first], first);
 
-    expect(refusal(() => keyring.use(second))).toBe("key-unknown");
-    expect(refusal(() => Keyring.create().use(first))).toBe("key-unknown");
+    expect(errorCodeOf(() => keyring.use(second))).toBe("key-unknown");
+    expect(errorCodeOf(() => Keyring.create().use(first))).toBe("key-unknown");
   });
 
-  it("refuses to remove the primary, and takes an unknown key for removed", () => {
+  it("throws on removing the primary key, but removes other keys", () => {
     const keyring = Keyring.create([first, second], first);
 
-    expect(refusal(() => keyring.remove(first))).toBe("key-is-primary");
+    expect(errorCodeOf(() => keyring.remove(first))).toBe("key-is-primary");
     keyring.remove(third);
     keyring.remove(second);
 
@@ -112,7 +112,7 @@ describe("Keyring (wire specification §4.4)", () => {
     expect(keyring.has(second)).toBe(false);
   });
 
-  it("is changed neither through the keys it was given nor through those it hands out", () => {
+  it("copies input keys and does not mutate previously returned key arrays", () => {
     const mine = new Uint8Array(16).fill(1);
     const keyring = Keyring.create([], mine);
     const before = keyring.keys;

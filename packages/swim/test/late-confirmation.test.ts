@@ -7,10 +7,10 @@ import {
 } from "./support/core-harness.ts";
 
 /**
- * A member that knows a, b, c and d and hears that b suspects a. Two could confirm: of the waits of
- * 24 s, 11.381 s and 4 s the first is under way. It accuses nobody itself.
+ * Creates a non-probing core with peers a to d, where b suspects a. The suspicion timeout is 24 s
+ * with no confirmation, 11.381 s with one and 4 s with two.
  */
-function told(settings: CoreHarnessSettings = {}): CoreHarness {
+function coreWithSuspect(settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ probeIntervalMs: 0, ...settings });
   core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
   accuse(core, "b");
@@ -22,7 +22,7 @@ function accuse(core: CoreHarness, from: string): void {
   core.receive({ kind: "suspect", incarnation: 1, node: "a", from });
 }
 
-/** The state of the suspect just before this time has passed, and after it. */
+/** Returns the suspect's state 1 ms before `durationMs` elapses and when it elapses. */
 function statesAround(core: CoreHarness, durationMs: number): readonly (string | undefined)[] {
   core.advance(durationMs - 1);
   const before = core.swim.member("a")?.state;
@@ -30,8 +30,8 @@ function statesAround(core: CoreHarness, durationMs: number): readonly (string |
   return [before, core.swim.member("a")?.state];
 }
 
-/** Lets time pass in which everybody answers our pings. */
-function passAnswered(core: CoreHarness, durationMs: number): void {
+/** Advances the clock while acking every ping. */
+function advanceAckingPings(core: CoreHarness, durationMs: number): void {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 100) {
     for (const { messages, target } of core.takeSent()) {
       const [first] = messages;
@@ -43,9 +43,9 @@ function passAnswered(core: CoreHarness, durationMs: number): void {
   }
 }
 
-describe("a confirmation that ends the wait at once", () => {
-  it("is sent to the suspect, which has one second to answer", () => {
-    const core = told();
+describe("a confirmation that would expire the suspicion immediately", () => {
+  it("notifies the suspect and gives it a one-second grace period to refute", () => {
+    const core = coreWithSuspect();
     core.advance(20_000);
     core.takeSent();
 
@@ -59,8 +59,8 @@ describe("a confirmation that ends the wait at once", () => {
     expect(statesAround(core, 1_000)).toEqual(["suspect", "dead"]);
   });
 
-  it("is sent in one packet, not over a stream, even if it comes exactly at the end", () => {
-    const core = told();
+  it("notifies the suspect by UDP only, even if it arrives exactly at the new deadline", () => {
+    const core = coreWithSuspect();
     core.advance(11_381);
 
     accuse(core, "c");
@@ -71,17 +71,17 @@ describe("a confirmation that ends the wait at once", () => {
     expect(statesAround(core, 1_000)).toEqual(["suspect", "dead"]);
   });
 
-  it("leaves a probe interval where there is one", () => {
-    const core = told({ probeIntervalMs: 2_000 });
-    passAnswered(core, 40_000);
+  it("grants one probe interval of grace if probing is enabled", () => {
+    const core = coreWithSuspect({ probeIntervalMs: 2_000 });
+    advanceAckingPings(core, 40_000);
 
     accuse(core, "c");
 
     expect(statesAround(core, 2_000)).toEqual(["suspect", "dead"]);
   });
 
-  it("does not make a member dead whose refutation follows it", () => {
-    const core = told();
+  it("does not cause a death if a refutation follows", () => {
+    const core = coreWithSuspect();
     core.advance(20_000);
 
     accuse(core, "c");
@@ -93,8 +93,8 @@ describe("a confirmation that ends the wait at once", () => {
     expect(core.swim.member("a")?.state).toBe("alive");
   });
 
-  it("gives this time only once: more accusers do not extend it", () => {
-    const core = told();
+  it("grants a grace period that further confirmations do not extend", () => {
+    const core = coreWithSuspect();
     core.advance(20_000);
     accuse(core, "c");
     core.advance(500);
@@ -104,8 +104,8 @@ describe("a confirmation that ends the wait at once", () => {
     expect(statesAround(core, 500)).toEqual(["suspect", "dead"]);
   });
 
-  it("ends the reminders of a suspicion that nobody had confirmed", () => {
-    const core = told();
+  it("stops the repeated notifications that an unconfirmed suspect receives", () => {
+    const core = coreWithSuspect();
     core.advance(18_500);
     core.takeSent();
 
@@ -116,12 +116,12 @@ describe("a confirmation that ends the wait at once", () => {
   });
 });
 
-describe("a confirmation in time", () => {
+describe("a timely confirmation", () => {
   it.each([
     ["one", ["c"], 11_381],
-    ["as many as are wanted", ["c", "d"], 4_000],
-  ])("shortens the wait (%s), and the suspect is not told beside", (_title, accusers, endMs) => {
-    const core = told();
+    ["all expected", ["c", "d"], 4_000],
+  ])("shortens the timeout without notifying the suspect (%s)", (_title, accusers, endMs) => {
+    const core = coreWithSuspect();
     core.advance(100);
     for (const accuser of accusers) accuse(core, accuser);
 
@@ -129,8 +129,8 @@ describe("a confirmation in time", () => {
     expect(core.takeMessages()).toEqual([]);
   });
 
-  it("that comes less than a second before the end leaves one second", () => {
-    const core = told();
+  it("leaves the suspect at least one second to refute", () => {
+    const core = coreWithSuspect();
     core.advance(3_500);
     accuse(core, "c");
     accuse(core, "d");
@@ -139,8 +139,8 @@ describe("a confirmation in time", () => {
     expect(core.takeMessages()).toEqual([]);
   });
 
-  it("changes nothing if the wait is fixed, as in SWIM", () => {
-    const core = told({ suspicionMaxTimeoutMultiplier: 1 });
+  it("has no effect if the timeout is fixed, as in the original SWIM", () => {
+    const core = coreWithSuspect({ suspicionMaxTimeoutMultiplier: 1 });
     core.advance(3_900);
     accuse(core, "c");
 

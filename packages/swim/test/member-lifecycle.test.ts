@@ -8,7 +8,7 @@ import {
 } from "./support/core-harness.ts";
 
 describe("leaving (behaviour specification §3.6, §10)", () => {
-  it("leaves one live member for both sides, and the other side shows it as left", () => {
+  it("marks the member as left and reduces the live count on both sides", () => {
     const cluster = new Cluster();
     const [first, second] = [cluster.add("a"), cluster.add("b")];
     cluster.join(second, first);
@@ -29,7 +29,7 @@ describe("leaving (behaviour specification §3.6, §10)", () => {
     expect(second.swim.isLeaving).toBe(true);
   });
 
-  it("goes out at once along the ring, before all other news (§19.6)", () => {
+  it("is broadcast immediately through the tree, ahead of other updates (§19.6)", () => {
     const core = new CoreHarness({ eagerGossip: true, gossipIntervalMs: 60_000, gossipFanout: 3 });
     for (let number = 2; number < 8; number += 1) core.receive(aliveOf(`m${number}`, number));
     core.advance(100);
@@ -48,7 +48,7 @@ describe("leaving (behaviour specification §3.6, §10)", () => {
     });
   });
 
-  it("settles at once when alone, and a second time", () => {
+  it("completes immediately without peers, and is idempotent", () => {
     const core = new CoreHarness();
     const outcomes: unknown[] = [];
     const leave = (): void =>
@@ -61,7 +61,7 @@ describe("leaving (behaviour specification §3.6, §10)", () => {
     expect(core.eventNames().at(-1)).toBe("member-left self");
   });
 
-  it("gives up waiting after its time", () => {
+  it("times out after timeoutMs", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     let outcome: unknown;
@@ -74,7 +74,7 @@ describe("leaving (behaviour specification §3.6, §10)", () => {
     expect(outcome).toEqual({ timedOut: true });
   });
 
-  it("is not changed by claims about us, and we still answer", () => {
+  it("is not undone by claims about the local member, which still acks pings", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     core.call(() => core.swim.leave({ timeoutMs: 0 }, core.nowMs, () => {}));
@@ -106,7 +106,7 @@ describe("leaving (behaviour specification §3.6, §10)", () => {
 });
 
 describe("new metadata", () => {
-  it("reaches the others and settles when told", () => {
+  it("reaches every member, and the call completes after the broadcast", () => {
     const cluster = new Cluster();
     const members = cluster.addMany(3);
     cluster.joinAll();
@@ -149,8 +149,8 @@ describe("new metadata", () => {
   });
 });
 
-describe("coming back", () => {
-  it("after a crash, at the same address: refutes its own death and is alive everywhere (§3.6)", () => {
+describe("rejoining", () => {
+  it("at the same address after a crash refutes the member's death everywhere (§3.6)", () => {
     const cluster = new Cluster();
     const members = cluster.addMany(4);
     cluster.joinAll();
@@ -173,7 +173,7 @@ describe("coming back", () => {
     ]);
   });
 
-  it("of two halves that have forgotten each other: lost members are contacted again (§19.3)", () => {
+  it("heals a partition whose sides have reaped each other, by retrying lost members (§19.3)", () => {
     const cluster = new Cluster();
     const members = cluster.addMany(4, { gossipToTheDeadMs: 5_000, lostMemberRetryMs: 5_000 });
     cluster.joinAll();
@@ -210,28 +210,28 @@ describe("waiting for a leave to be sent", () => {
     expect(outcomes).toEqual([false]);
   });
 
-  it("has no limit without a timeout, and ends at the timeout otherwise, once", () => {
-    const [patient, hasty] = [0, 500].map((timeoutMs) => {
+  it("lasts indefinitely with a timeout of 0, and otherwise times out once", () => {
+    const [unlimited, limited] = [0, 500].map((timeoutMs) => {
       const core = new CoreHarness();
       core.receive(aliveOf("a", 2));
       return { core, outcomes: leaving(core, timeoutMs) };
     });
-    if (patient === undefined || hasty === undefined) throw new Error("nobody leaves");
+    if (unlimited === undefined || limited === undefined) throw new Error("nobody leaves");
 
-    hasty.core.advance(499);
-    expect(hasty.outcomes).toEqual([]);
-    hasty.core.advance(1);
-    hasty.core.call(() => hasty.core.swim.shutdown(hasty.core.nowMs));
-    patient.core.advance(600_000);
+    limited.core.advance(499);
+    expect(limited.outcomes).toEqual([]);
+    limited.core.advance(1);
+    limited.core.call(() => limited.core.swim.shutdown(limited.core.nowMs));
+    unlimited.core.advance(600_000);
 
-    expect(hasty.outcomes).toEqual([true]);
-    expect(patient.outcomes).toEqual([]);
-    expect(leaving(patient.core, 500)).toEqual([false]);
+    expect(limited.outcomes).toEqual([true]);
+    expect(unlimited.outcomes).toEqual([]);
+    expect(leaving(unlimited.core, 500)).toEqual([false]);
   });
 });
 
 describe("reaping (behaviour specification §5.2, §19.20)", () => {
-  it.each([0, 1_000])("happens by time, with a probe interval of %i ms", (probeIntervalMs) => {
+  it.each([0, 1_000])("runs on a timer, with a probe interval of %i ms", (probeIntervalMs) => {
     const core = new CoreHarness({ probeIntervalMs, gossipToTheDeadMs: 5_000, lostMemberLimit: 0 });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "x" });
@@ -279,7 +279,7 @@ describe("reaping (behaviour specification §5.2, §19.20)", () => {
     expect(core.swim.localMember.state).toBe("left");
   });
 
-  it("remembers a limited number of lost members, and contacts them less and less often", () => {
+  it("remembers a bounded number of lost members and retries them with backoff", () => {
     const core = new CoreHarness({
       gossipToTheDeadMs: 1_000,
       lostMemberLimit: 2,
@@ -304,7 +304,7 @@ describe("reaping (behaviour specification §5.2, §19.20)", () => {
 });
 
 describe("a lost member (behaviour specification §19.3)", () => {
-  /** Two that are gone, one by a failure and one by its own word, at 10.0.0.2 and 10.0.0.3. */
+  /** Creates a core that has reaped two members: `a` (10.0.0.2) failed and `b` (10.0.0.3) left. */
   function lost(settings: CoreHarnessSettings = {}): CoreHarness {
     const core = new CoreHarness({
       gossipToTheDeadMs: 1_000,
@@ -338,7 +338,7 @@ describe("a lost member (behaviour specification §19.3)", () => {
     }
   });
 
-  it("is forgotten when a member answers at its address; the exchange is not a join", () => {
+  it("is retried with a non-join push/pull, and forgotten once its address responds", () => {
     const core = lost({ streamTimeoutMs: 10_000 });
     core.advance(15_000);
     const streamId = core.dialled().at(-1)?.streamId ?? -1;
@@ -367,7 +367,7 @@ describe("a lost member (behaviour specification §19.3)", () => {
 });
 
 describe("shutting down", () => {
-  it("closes every stream, settles what is pending, and asks for nothing more", () => {
+  it("closes every stream, settles pending calls, and stops timers and responses", () => {
     const core = new CoreHarness({ gossipIntervalMs: 100 });
     core.receive(aliveOf("a", 2));
     const inbound = core.accept();
@@ -392,7 +392,7 @@ describe("shutting down", () => {
     expect(core.takeSent()).toEqual([]);
   });
 
-  it("refuses what is asked of it afterwards, and before its start", () => {
+  it("makes later calls throw, just as a second start() throws", () => {
     const core = new CoreHarness();
     expect(() => core.swim.start(core.nowMs)).toThrow(
       expect.objectContaining({ code: "not-started" }),
@@ -407,7 +407,7 @@ describe("shutting down", () => {
 });
 
 describe("the inbound queue (behaviour specification §14)", () => {
-  it("refuses what arrives when a queue is full, and says so", () => {
+  it("drops and reports messages when full", () => {
     const core = new CoreHarness({ inboundQueueLimit: 3 });
     const claims = Array.from({ length: 5 }, (_, index) => aliveOf(`m${index}`, 2 + index));
 

@@ -1,4 +1,4 @@
-/** Which address a name may have: conflicts, names taken over, and the allowed networks. */
+/** Tests name conflicts, address changes and the allowed networks. */
 import { describe, expect, it } from "vitest";
 import { addressBytes } from "@x/swim/wire";
 import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
@@ -22,7 +22,7 @@ describe("a name (behaviour specification §3.1)", () => {
     ]);
   });
 
-  it("of ours that somebody else uses is a conflict, and is not refuted", () => {
+  it("of the local member claimed by another endpoint is a conflict and is not refuted", () => {
     const core = new CoreHarness();
 
     core.receive(aliveOf("self", 1, { port: 7947 }));
@@ -46,7 +46,7 @@ describe("a name (behaviour specification §3.1)", () => {
     ]);
   });
 
-  it("of a dead member stays its own while it is remembered where names are not reclaimed", () => {
+  it("of a dead member cannot be taken over if reclaiming is disabled", () => {
     const core = new CoreHarness({ deadReclaimMs: 0, acceptNewAddress: false });
     core.receive(aliveOf("a", 2));
     core.receive(dead);
@@ -71,7 +71,7 @@ describe("a name (behaviour specification §3.1)", () => {
     expect(core.swim.member("a")).toMatchObject({ state: "alive", endpoint: endpoint(3) });
   });
 
-  it("of a dead member does not move with a greater incarnation if that is switched off", () => {
+  it("of a dead member does not move if acceptNewAddress is off", () => {
     const core = new CoreHarness({ deadReclaimMs: 0, acceptNewAddress: false });
     core.receive([aliveOf("a", 2), dead]);
 
@@ -84,7 +84,7 @@ describe("a name (behaviour specification §3.1)", () => {
     ["before", [aliveOf("a", 3), dead]],
     ["after", [dead, aliveOf("a", 3)]],
   ])(
-    "that a new address claims %s the death: that address is told, to refute it",
+    "claimed by a new address %s the death makes the core send that address the dead claim",
     (_when, claims) => {
       const core = new CoreHarness();
       core.receive(aliveOf("a", 2));
@@ -97,7 +97,7 @@ describe("a name (behaviour specification §3.1)", () => {
     },
   );
 
-  it("of ours is not handed to another address when we leave", () => {
+  it("of the local member is not handed to another address on leave", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("self", 3));
 
@@ -106,7 +106,7 @@ describe("a name (behaviour specification §3.1)", () => {
     expect(core.takeSent()).toEqual([]);
   });
 
-  it("that comes back at the same address is no change of address", () => {
+  it("that returns at the same address reports no address change", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     core.receive(left);
@@ -119,7 +119,7 @@ describe("a name (behaviour specification §3.1)", () => {
 });
 
 describe("the allowed networks (behaviour specification §13)", () => {
-  it("hold for a member that comes back from elsewhere", () => {
+  it("block a member that rejoins from an outside address", () => {
     const core = new CoreHarness({ allowedNetworks: ["10.0.0.0/29"] });
     core.receive(aliveOf("a", 4), endpoint(4));
     core.receive(left, endpoint(4));
@@ -132,7 +132,7 @@ describe("the allowed networks (behaviour specification §13)", () => {
     ]);
   });
 
-  it("let it come back from another address within them", () => {
+  it("let a member rejoin from another allowed address", () => {
     const core = new CoreHarness({ allowedNetworks: ["10.0.0.0/29"] });
     core.receive(aliveOf("a", 4), endpoint(4));
     core.receive(left, endpoint(4));

@@ -1,13 +1,13 @@
-/** How well packets are filled with news of both layers. */
+/** Tests how membership updates and delegate broadcasts share the packet size budget. */
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
 import { idleCore, drainRumours, EAGER, fillTable } from "./support/gossip-helpers.ts";
 
-const PLAIN = { compress: false } as const;
+const UNCOMPRESSED = { compress: false } as const;
 const CHECKSUM_BYTES = 5;
 
-/** Fills whatever room is offered to the last byte. */
+/** A delegate that fills all of the space that it is offered. */
 const greedy = {
   takeBroadcasts: (overheadBytes: number, limitBytes: number) => [
     new Uint8Array(limitBytes - overheadBytes),
@@ -18,21 +18,21 @@ function ping(core: CoreHarness): void {
   core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
 }
 
-describe("a packet with room for the layer above", () => {
-  it.each([0, 1, 100, 300])("is full to the budget behind an ack of %i bytes", (ackBytes) => {
+describe("packet space for the delegate", () => {
+  it.each([0, 1, 100, 300])("fills the budget after an ack payload of %i bytes", (ackBytes) => {
     const delegate = { ...greedy, ackPayload: () => new Uint8Array(ackBytes) };
-    const core = new CoreHarness({ ...PLAIN, delegate });
+    const core = new CoreHarness({ ...UNCOMPRESSED, delegate });
     ping(core);
     ping(core);
 
-    // An answer bears no checksum, but room for one is kept.
+    // Acks have no checksum, but the budget still reserves space for it.
     const lengths = core.takeSent().map(({ bytes }) => bytes.length);
     expect(lengths).toEqual([1_400 - CHECKSUM_BYTES, 1_400 - CHECKSUM_BYTES]);
   });
 
-  it("is full to the budget behind news, with a checksum for those who check it", () => {
+  it("fills the budget after membership updates and a checksum", () => {
     const core = new CoreHarness({
-      ...PLAIN,
+      ...UNCOMPRESSED,
       delegate: greedy,
       gossipIntervalMs: 200,
       eagerGossip: false,
@@ -48,14 +48,14 @@ describe("a packet with room for the layer above", () => {
     expect(sent[0]?.messages.at(-1)?.kind).toBe("user");
   });
 
-  it("is full to the budget with a label as well", () => {
-    const core = new CoreHarness({ ...PLAIN, delegate: greedy, label: "blue" });
+  it("fills the budget in a labelled packet", () => {
+    const core = new CoreHarness({ ...UNCOMPRESSED, delegate: greedy, label: "blue" });
     ping(core);
 
     expect(core.takeSent()[0]?.bytes.length).toBe(1_400 - CHECKSUM_BYTES);
   });
 
-  it("is offered as soon as one byte fits, and never before", () => {
+  it("is offered only if at least one payload byte fits", () => {
     const limits: number[] = [];
     let ackBytes = 0;
     const delegate = {
@@ -66,7 +66,7 @@ describe("a packet with room for the layer above", () => {
         return [];
       },
     };
-    const core = new CoreHarness({ ...PLAIN, delegate, datagramBytes: 512 });
+    const core = new CoreHarness({ ...UNCOMPRESSED, delegate, datagramBytes: 512 });
     drainRumours(core);
     limits.length = 0;
 
@@ -78,16 +78,16 @@ describe("a packet with room for the layer above", () => {
   });
 });
 
-describe("what the layer above gives", () => {
-  /** The sizes sent and refused, if so many bytes above the offer are given. */
-  function given(sizes: (limitBytes: number) => readonly number[]): {
+describe("a delegate broadcast", () => {
+  /** Makes the delegate return payloads of the given sizes, and lists those sent and rejected. */
+  function sendBroadcasts(sizes: (limitBytes: number) => readonly number[]): {
     readonly sent: readonly number[];
-    readonly refused: readonly object[];
+    readonly rejected: readonly object[];
     readonly limitBytes: number;
   } {
     let offered = 0;
     const core = new CoreHarness({
-      ...PLAIN,
+      ...UNCOMPRESSED,
       delegate: {
         takeBroadcasts: (_overheadBytes, limitBytes) => {
           offered = limitBytes;
@@ -99,39 +99,39 @@ describe("what the layer above gives", () => {
     const sent = core
       .takeMessages()
       .flatMap((message) => (message.kind === "user" ? [message.payload.length] : []));
-    return { sent, refused: core.reportsOf("broadcast-too-large"), limitBytes: offered };
+    return { sent, rejected: core.reportsOf("broadcast-too-large"), limitBytes: offered };
   }
 
-  it("may take up exactly what was offered", () => {
-    const { limitBytes, refused, sent } = given((limit) => [limit - 3]);
+  it("may use all of the offered space", () => {
+    const { limitBytes, rejected, sent } = sendBroadcasts((limit) => [limit - 3]);
 
     expect(sent).toEqual([limitBytes - 3]);
-    expect(refused).toEqual([]);
+    expect(rejected).toEqual([]);
   });
 
-  it("is refused and reported if it is one byte longer", () => {
-    const { limitBytes, refused, sent } = given((limit) => [limit - 2]);
+  it("is rejected and reported if it is one byte too long", () => {
+    const { limitBytes, rejected, sent } = sendBroadcasts((limit) => [limit - 2]);
 
     expect(sent).toEqual([]);
-    expect(refused).toEqual([{ kind: "broadcast-too-large", bytes: limitBytes - 2, limitBytes }]);
+    expect(rejected).toEqual([{ kind: "broadcast-too-large", bytes: limitBytes - 2, limitBytes }]);
   });
 
-  it("counts together: what no longer fits behind the others is refused alone", () => {
-    const { limitBytes, refused, sent } = given((limit) => [limit - 103, 98, 10, 90, 84]);
+  it("that exceeds the remaining space is rejected without affecting later broadcasts", () => {
+    const { limitBytes, rejected, sent } = sendBroadcasts((limit) => [limit - 103, 98, 10, 90, 84]);
 
-    // 100 bytes are left after the first, 87 after the third, each with 3 of overhead.
+    // Each payload has 3 bytes of overhead. The first leaves 100 bytes free, and the third 87.
     expect(sent).toEqual([limitBytes - 103, 10, 84]);
-    expect(refused).toEqual([
+    expect(rejected).toEqual([
       { kind: "broadcast-too-large", bytes: 98, limitBytes: 100 },
       { kind: "broadcast-too-large", bytes: 90, limitBytes: 87 },
     ]);
   });
 });
 
-describe("news", () => {
-  /** Whether an alive message of so many bytes is queued. */
+describe("a membership update", () => {
+  /** Returns whether an alive message of `messageBytes` bytes is queued for broadcast. */
   function isQueued(messageBytes: number, settings: CoreHarnessSettings): boolean {
-    const core = new CoreHarness({ ...PLAIN, datagramBytes: 512, ...settings });
+    const core = new CoreHarness({ ...UNCOMPRESSED, datagramBytes: 512, ...settings });
     const before = core.swim.broadcastQueueDepth;
     const bare = aliveOf("x".repeat(200), 2, { meta: new Uint8Array(100) });
     const metaBytes = 100 + messageBytes - encodeMessage(bare).length;
@@ -143,21 +143,24 @@ describe("news", () => {
   }
 
   it.each([
-    // Beside a part's own two bytes: 45 for encryption, 5 for a checksum, 2 for a compound.
+    // The overhead is 54 bytes: encryption 45, checksum 5, compound header 2 and part length 2.
     ["without a label", {}, 512 - 54],
-    ["with a label of four bytes and two more", { label: "blue" }, 512 - 54 - 6],
-  ])("%s is queued if it fits into a packet, whatever is wrapped around", (_what, more, most) => {
-    expect(isQueued(most, more)).toBe(true);
-    expect(isQueued(most + 1, more)).toBe(false);
-  });
+    ["with a four-byte label and its two-byte header", { label: "blue" }, 512 - 54 - 6],
+  ])(
+    "%s is queued only if it fits in a packet with worst-case overhead",
+    (_what, more, maxBytes) => {
+      expect(isQueued(maxBytes, more)).toBe(true);
+      expect(isQueued(maxBytes + 1, more)).toBe(false);
+    },
+  );
 });
 
 describe("the checksum", () => {
   const OLD = Uint8Array.of(1, 4, 2, 0, 0, 0);
   const CHECKSUM = 12;
 
-  it("is not in answers, because the other side may not know it", () => {
-    const core = new CoreHarness(PLAIN);
+  it("is omitted from acks, because the peer may not support it", () => {
+    const core = new CoreHarness(UNCOMPRESSED);
     core.receive(aliveOf("a", 9));
     core.takeSent();
 
@@ -168,8 +171,8 @@ describe("the checksum", () => {
     for (const { bytes } of core.takeSent()) expect(bytes[0]).not.toBe(CHECKSUM);
   });
 
-  it("is on messages to a member that checks it, and on none to others", () => {
-    const core = new CoreHarness(PLAIN);
+  it("is added only for members known to support it", () => {
+    const core = new CoreHarness(UNCOMPRESSED);
     core.receive([aliveOf("new", 2), aliveOf("old", 3, { versions: OLD })]);
     core.takeSent();
     const firstByteTo = (name: string, number: number): number | undefined => {
@@ -192,33 +195,36 @@ describe("an ack", () => {
     return core.takeMessages().some(({ kind }) => kind === "user");
   };
 
-  it("has nothing of a layer above that says that it has nothing", () => {
+  it("carries no delegate broadcasts if hasBroadcasts returns false", () => {
     const core = idleCore(2, { delegate: { takeBroadcasts: one, hasBroadcasts: () => false } });
 
     expect(hasUserMessage(core)).toBe(false);
   });
 
-  it.each([true, false])("leaves only new messages to a fast round that is near: %s", (isFresh) => {
-    let hasFresh = false;
-    const delegate = { takeBroadcasts: one, hasFreshBroadcasts: () => hasFresh };
-    const core = idleCore(2, { ...EAGER, delegate });
-    core.call(() => core.swim.requestGossip(core.nowMs));
-    core.advance(0);
+  it.each([true, false])(
+    "leaves only fresh broadcasts to an upcoming eager round (fresh: %s)",
+    (isFresh) => {
+      let hasFresh = false;
+      const delegate = { takeBroadcasts: one, hasFreshBroadcasts: () => hasFresh };
+      const core = idleCore(2, { ...EAGER, delegate });
+      core.call(() => core.swim.requestGossip(core.nowMs));
+      core.advance(0);
 
-    hasFresh = isFresh;
-    core.call(() => core.swim.requestGossip(core.nowMs));
+      hasFresh = isFresh;
+      core.call(() => core.swim.requestGossip(core.nowMs));
 
-    expect(hasUserMessage(core)).toBe(!isFresh);
-  });
+      expect(hasUserMessage(core)).toBe(!isFresh);
+    },
+  );
 
-  it("has a share for the layer above again in the fourth packet after it had nothing", () => {
+  it("reserves the delegate's share again four packets after the delegate had no broadcasts", () => {
     let payloads: Uint8Array[] = [];
     const delegate = {
-      // Where there is little room, it has a tiny message.
+      // Return the real payloads only when offered the reserved share rather than leftover space.
       takeBroadcasts: (_overheadBytes: number, limitBytes: number) =>
         limitBytes > 200 ? payloads : [new Uint8Array(0)],
     };
-    const core = new CoreHarness({ ...PLAIN, delegate });
+    const core = new CoreHarness({ ...UNCOMPRESSED, delegate });
     ping(core);
     fillTable(core, 100);
     payloads = [new Uint8Array(150)];

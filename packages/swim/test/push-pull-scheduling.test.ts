@@ -1,4 +1,4 @@
-/** Exchanges of state: with which members, when, how a new member catches up, and what is refused. */
+/** Tests push/pull peer selection, scheduling, catch-up after joins, and failure reporting. */
 import { describe, expect, it } from "vitest";
 import type { PushPullNode } from "@x/swim/wire";
 import { scaledPushPullMs } from "../src/exchange/push-pull.ts";
@@ -16,16 +16,16 @@ import { aliveOf, endpoint, entryOf, CoreHarness } from "./support/core-harness.
 const HOUR_MS = 3_600_000;
 
 describe("scaledPushPullMs", () => {
-  it("is the plain interval up to 32 members, then one more with each doubling", () => {
+  it("is the base interval up to 32 members, plus one interval per doubling", () => {
     const scaled = [1, 31, 32, 33, 64, 65, 128, 129].map((count) => scaledPushPullMs(10, count));
 
     expect(scaled).toEqual([10, 10, 10, 20, 20, 30, 30, 40]);
   });
 });
 
-describe("a regular exchange (behaviour specification §8)", () => {
-  /** Who is asked in fifty exchanges. */
-  function askedBy(core: CoreHarness): string[] {
+describe("a periodic push/pull (behaviour specification §8)", () => {
+  /** Advances one minute and returns the distinct addresses that the core dialled. */
+  function pushPullTargets(core: CoreHarness): string[] {
     core.advance(60_000);
     const targets = core.dialled().map(({ target }) => target.address);
     expect(targets.length === 0 || targets.length > 50).toBe(true);
@@ -37,48 +37,48 @@ describe("a regular exchange (behaviour specification §8)", () => {
     { kind: "dead", incarnation: 1, node: "dead", from: "x" },
     { kind: "dead", incarnation: 1, node: "left", from: "left" },
   ] as const;
-  // Long enough that the suspect stays one.
-  const PATIENT = { ...QUICK, suspicionMultiplier: 1_000 };
+  // The high multiplier keeps the suspect from being declared dead during a test.
+  const LONG_SUSPICION = { ...QUICK, suspicionMultiplier: 1_000 };
 
-  it("is with an alive member, if there is one", () => {
-    const core = new CoreHarness(PATIENT);
+  it("prefers an alive member", () => {
+    const core = new CoreHarness(LONG_SUSPICION);
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     core.receive([aliveOf("suspect", 4), aliveOf("dead", 5), aliveOf("left", 6)]);
     core.receive(lost);
 
-    expect(askedBy(core)).toEqual(["10.0.0.2", "10.0.0.3"]);
+    expect(pushPullTargets(core)).toEqual(["10.0.0.2", "10.0.0.3"]);
   });
 
-  it("is with a suspect if no other member is alive", () => {
-    const core = new CoreHarness(PATIENT);
+  it("falls back to a suspect if no peer is alive", () => {
+    const core = new CoreHarness(LONG_SUSPICION);
     core.receive([aliveOf("suspect", 4), aliveOf("dead", 5), aliveOf("left", 6)]);
     core.receive(lost);
 
-    expect(askedBy(core)).toEqual(["10.0.0.4"]);
+    expect(pushPullTargets(core)).toEqual(["10.0.0.4"]);
   });
 
-  it("is never with a dead member, one that left, or itself", () => {
-    const core = new CoreHarness(PATIENT);
+  it("never targets the local member or a member that is dead or has left", () => {
+    const core = new CoreHarness(LONG_SUSPICION);
     core.receive([aliveOf("dead", 5), aliveOf("left", 6)]);
     core.receive(lost.slice(1));
 
-    expect(askedBy(core)).toEqual([]);
+    expect(pushPullTargets(core)).toEqual([]);
   });
 
-  it("can be with any member, new or old", () => {
+  it("can target both old and new members", () => {
     const core = joined(40, { pushPullIntervalMs: 1_000, streamTimeoutMs: 10 });
     core.advance(5_000);
     const dialledBefore = core.dialled().length;
 
     core.advance(60_000);
 
-    const exchanges = core.dialled().slice(dialledBefore);
-    expect(exchanges.length).toBe(30);
-    expect(exchanges.filter(({ target }) => target.port > 30).length).toBeGreaterThan(3);
+    const pushPulls = core.dialled().slice(dialledBefore);
+    expect(pushPulls.length).toBe(30);
+    expect(pushPulls.filter(({ target }) => target.port > 30).length).toBeGreaterThan(3);
   });
 
-  it("sends everything the member knows, and is never followed by another exchange", () => {
-    // With eager rounds so much news at once would make the member catch up.
+  it("sends the full member table and does not trigger catch-up", () => {
+    // Disable eager gossip, because it would react to this burst of joins with a catch-up.
     const core = new CoreHarness({ pushPullIntervalMs: 60_000, eagerGossip: false });
     core.dialWith(state(entries(40)));
     while (core.dialled().length === 0) core.advance(1_000);
@@ -94,8 +94,8 @@ describe("a regular exchange (behaviour specification §8)", () => {
   });
 });
 
-describe("a new member that catches up", () => {
-  it("does not exchange state again if a regular exchange comes sooner", () => {
+describe("catch-up after a join", () => {
+  it("is skipped if a periodic push/pull is due first", () => {
     const core = joined(40, { pushPullIntervalMs: 500, environment: { random: () => 0.5 } });
 
     core.advance(250);
@@ -104,18 +104,19 @@ describe("a new member that catches up", () => {
     expect(message.nodes.length).toBe(41);
   });
 
-  it("exchanges state again if regular exchanges are more than 1.6 s apart", () => {
-    const toldIn = (pushPullIntervalMs: number): number => {
+  it("runs if periodic push/pulls are more than 1.6 s apart", () => {
+    const sentRecordCount = (pushPullIntervalMs: number): number => {
       const core = joined(40, { pushPullIntervalMs, environment: { random: () => 0.999 } });
       core.advance(2_000);
       return asked(core).message.nodes.length;
     };
 
-    // Above 32 members the interval is twice as long; to catch up, it tells of itself only.
-    expect([toldIn(800), toldIn(801)]).toEqual([41, 1]);
+    // The interval doubles above 32 members. A periodic push/pull sends all 41 records, whereas a
+    // catch-up sends only the local record.
+    expect([sentRecordCount(800), sentRecordCount(801)]).toEqual([41, 1]);
   });
 
-  it("exchanges state until two exchanges in a row have brought nobody new", () => {
+  it("repeats until two consecutive push/pulls find no new member", () => {
     const core = joined(40, { pushPullIntervalMs: HOUR_MS });
     const answer = (nodes: readonly PushPullNode[]): void => {
       core.advance(2_000);
@@ -130,17 +131,19 @@ describe("a new member that catches up", () => {
 
     expect(core.swim.member("m1")?.incarnation).toBe(2);
     expect(core.swim.member("stranger")?.state).toBe("alive");
-    // The join, and these four.
+    // One join plus four catch-up push/pulls.
     expect(core.dialled().length).toBe(5);
   });
 
-  /** Hears news of five members every so often for a while. */
+  /** Delivers alive claims for five members every `everyMs` until `durationMs` has passed. */
   function busyFor(core: CoreHarness, durationMs: number, everyMs: number): void {
     const endMs = core.nowMs + durationMs;
     while (core.nowMs < endMs) {
       const incarnation = core.nowMs;
-      const news = [1, 2, 3, 4, 5].map((port) => aliveOf(`busy${port}`, 3, { port, incarnation }));
-      core.receive(news);
+      const claims = [1, 2, 3, 4, 5].map((port) =>
+        aliveOf(`busy${port}`, 3, { port, incarnation }),
+      );
+      core.receive(claims);
       core.advance(Math.min(everyMs, endMs - core.nowMs));
     }
   }
@@ -151,7 +154,7 @@ describe("a new member that catches up", () => {
     compress: false,
   } as const;
 
-  it("does so 300 to 700 ms after the last of many joins", () => {
+  it("starts 300 to 700 ms after a burst of joins ends", () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const core = joined(40, { ...BUSY, environment: { random: seededRandom(seed) } });
       busyFor(core, 3_000, 50);
@@ -163,21 +166,21 @@ describe("a new member that catches up", () => {
     }
   });
 
-  it("waits while many members join, and catches up within a second after the last", () => {
+  it("is postponed during a burst of joins and starts within a second afterwards", () => {
     const core = joined(80, BUSY);
-    const exchanges = (): number => core.dialled().length - 1;
+    const pushPulls = (): number => core.dialled().length - 1;
 
-    // It was due after 1.6 s at the latest; the last news comes after 1.85 s.
+    // Catch-up was originally due within 1.6 s, but the claims keep arriving until 1.85 s.
     busyFor(core, 1_900, 50);
     core.advance(249);
-    expect(exchanges()).toBe(0);
+    expect(pushPulls()).toBe(0);
     core.advance(1_000);
 
-    expect(exchanges()).toBe(1);
+    expect(pushPulls()).toBe(1);
     expect(asked(core).message.nodes.map(({ name }) => name)).toEqual(["self"]);
   });
 
-  it("waits at most half a minute, however many members join", () => {
+  it("is postponed by at most 30 s", () => {
     const core = joined(80, { ...BUSY, retransmitMultiplier: 1 });
 
     busyFor(core, 29_500, 250);
@@ -187,7 +190,7 @@ describe("a new member that catches up", () => {
     expect(core.dialled().length).toBe(2);
   });
 
-  it("is not the only one if many join at once: then all members catch up afterwards", () => {
+  it("also runs on existing members after a mass join", () => {
     const core = new CoreHarness(BUSY);
     core.dialWith(state(entries(80)));
     core.advance(1_000);
@@ -199,18 +202,18 @@ describe("a new member that catches up", () => {
     expect(asked(core).message.nodes.length).toBe(1);
   });
 
-  it("exchanges state again only in a cluster above 32 members", () => {
-    const exchangesAmong = (memberCount: number): number => {
+  it("runs on an existing member only in a cluster of more than 32", () => {
+    const pushPullCountAmong = (memberCount: number): number => {
       const core = new CoreHarness(BUSY);
       core.dialWith(state(entries(memberCount - 1)));
       core.advance(5_000);
       return core.dialled().length;
     };
 
-    expect([exchangesAmong(32), exchangesAmong(33)]).toEqual([0, 1]);
+    expect([pushPullCountAmong(32), pushPullCountAmong(33)]).toEqual([0, 1]);
   });
 
-  it("exchanges state again if the cluster has grown above 32 members meanwhile", () => {
+  it("runs if the cluster grows past 32 members in the meantime", () => {
     const core = new CoreHarness(BUSY);
     core.dialWith(state(entries(20)));
 
@@ -223,7 +226,7 @@ describe("a new member that catches up", () => {
     expect(core.dialled().length).toBe(1);
   });
 
-  it("does so if the small cluster that it has joined is large a moment later", () => {
+  it("runs if a small cluster becomes large just after the join", () => {
     const core = joined(20, { pushPullIntervalMs: HOUR_MS });
 
     core.dialWith(state(entries(20, 20)));
@@ -233,7 +236,7 @@ describe("a new member that catches up", () => {
     expect(asked(core).message.nodes.length).toBe(1);
   });
 
-  it("sends everything again in the next regular exchange", () => {
+  it("does not stop the next periodic push/pull from sending the full table", () => {
     const core = joined(40, { pushPullIntervalMs: 40_000, environment: { random: () => 0.5 } });
     for (let count = 0; count < 2; count += 1) {
       core.advance(2_000);
@@ -251,7 +254,7 @@ describe("a new member that catches up", () => {
     [1_601, 1, 1],
     [1_601, 2, 1],
   ])(
-    "in a small cluster, with an interval of %i ms and %i joins among many, adds %i exchanges",
+    "in a small cluster with a %i ms interval and %i join calls adds %i push/pulls",
     (pushPullIntervalMs, joinCount, extraCount) => {
       const environment = { random: () => 0.5 };
       const core = new CoreHarness({ ...BUSY, pushPullIntervalMs, environment });
@@ -259,12 +262,12 @@ describe("a new member that catches up", () => {
 
       core.advance(5_000);
 
-      // Three are regular.
+      // Three of the push/pulls are periodic.
       expect(core.dialled().length).toBe(joinCount + 3 + extraCount);
     },
   );
 
-  it("does not begin because an exchange with a suspect has brought a new member", () => {
+  it("is not triggered when a push/pull with a suspect finds a new member", () => {
     const core = new CoreHarness({
       pushPullIntervalMs: HOUR_MS,
       environment: { random: () => 0.5 },
@@ -280,19 +283,19 @@ describe("a new member that catches up", () => {
     expect(core.dialled().length).toBe(1);
   });
 
-  it("does not delay an exchange that is due", () => {
+  it("does not delay periodic push/pulls", () => {
     const core = new CoreHarness({ ...BUSY, pushPullIntervalMs: 1_000, streamTimeoutMs: 100 });
     core.dialWith(state(entries(80)));
 
     busyFor(core, 10_000, 250);
 
-    // Three seconds each: 82 members and more stretch the interval by three.
+    // At this cluster size the 1 s interval scales to 3 s, so 10 s covers three push/pulls.
     expect(core.dialled().length).toBeGreaterThanOrEqual(3);
   });
 });
 
-describe("a join that fails", () => {
-  it("says so when the answer is no state", () => {
+describe("join failures", () => {
+  it("are reported if the response is not a push/pull", () => {
     const core = new CoreHarness();
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -309,7 +312,7 @@ describe("a join that fails", () => {
     ]);
   });
 
-  it("says so when the versions do not fit, and names the member", () => {
+  it("identify the member with incompatible versions", () => {
     const core = new CoreHarness();
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -324,7 +327,7 @@ describe("a join that fails", () => {
     expect(core.reportsOf("push-pull-failed")).toMatchObject([{ code: "version-mismatch" }]);
   });
 
-  it("says so when the layer above vetoes it, and why", () => {
+  it("include the reason for a delegate's veto", () => {
     const core = new CoreHarness({ delegate: { vetoMerge: () => "not them" } });
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -338,7 +341,7 @@ describe("a join that fails", () => {
     ]);
   });
 
-  it("needs no name where one is given", () => {
+  it("do not occur under requireNames if the address includes a name", () => {
     const core = new CoreHarness({ requireNames: true });
     const target = { endpoint: endpoint(2), text: "a/10.0.0.2", name: "a" };
 
@@ -349,8 +352,8 @@ describe("a join that fails", () => {
   });
 });
 
-describe("the veto on a merge", () => {
-  it("is shown each member with its state and the port it can be reached at", () => {
+describe("vetoMerge", () => {
+  it("receives each member's state and effective port", () => {
     const shown: string[] = [];
     const core = new CoreHarness({
       bindPort: 9_000,
@@ -378,7 +381,7 @@ describe("the veto on a merge", () => {
 });
 
 describe("a state that arrives while another is merged", () => {
-  it("is accepted if all states together have no more members than one message may have", () => {
+  it("is accepted if the combined record count is within the per-message limit", () => {
     const core = new CoreHarness({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
     const first = core.dialWith(
       state([2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number))),
@@ -396,9 +399,9 @@ describe("a state that arrives while another is merged", () => {
   });
 });
 
-describe("a request with state of the layer above", () => {
+describe("a push/pull request with user state", () => {
   it.each([
-    ["members gets all that we know", [entryOf("a", 2)], ["self", "a"]],
+    ["member records gets the full table", [entryOf("a", 2)], ["self", "a"]],
     ["no members gets only our own record", [], ["self"]],
   ])("and %s", (_what, nodes, names) => {
     const core = new CoreHarness();
@@ -410,8 +413,8 @@ describe("a request with state of the layer above", () => {
   });
 });
 
-describe("a record of a state that is refused", () => {
-  it("is reported with the member that has sent it", () => {
+describe("a rejected push/pull record", () => {
+  it("is reported with the sender's endpoint", () => {
     const core = new CoreHarness({ delegate: { vetoAlive: () => "not this one" } });
 
     core.dialWith(state([entryOf("a", 2)]), endpoint(7));

@@ -1,4 +1,4 @@
-/** Refuted suspicions, and members that come back. */
+/** Tests refutation of suspicions and the rejoining of restarted members. */
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
 import {
@@ -8,7 +8,7 @@ import {
   type CoreHarnessSettings,
 } from "./support/core-harness.ts";
 
-/** A member that knows a, b and c, and believes a suspicion of a. Least wait 4 s, longest 24 s. */
+/** Creates a core with peers a to d, where b suspects a. The timeout ranges from 4 s to 24 s. */
 function suspecting(settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ probeIntervalMs: 0, ...settings });
   core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
@@ -16,7 +16,7 @@ function suspecting(settings: CoreHarnessSettings = {}): CoreHarness {
   return core;
 }
 
-/** How long after now a suspect is declared dead, to a tenth of a second. */
+/** Advances in 100 ms steps until `a` is no longer suspect, and returns the elapsed time. */
 function deadAfterMs(core: CoreHarness): number {
   const startMs = core.nowMs;
   while (core.swim.member("a")?.state === "suspect") core.advance(100);
@@ -24,7 +24,7 @@ function deadAfterMs(core: CoreHarness): number {
 }
 
 describe("a suspicion that was refuted", () => {
-  it("has no effect on the next one, which has its own accuser and its own time", () => {
+  it("does not affect the accuser or timeout of the next suspicion", () => {
     const whole = deadAfterMs(suspecting());
     const core = suspecting();
     core.advance(3_000);
@@ -68,7 +68,7 @@ describe("a suspicion that was refuted", () => {
   });
 });
 
-describe("a suspicion of a member that does not probe", () => {
+describe("a suspicion on a core with probing disabled", () => {
   it("is sent to the suspect once per second before its death, if nobody confirms", () => {
     const core = suspecting();
     const accusedAtMs: number[] = [];
@@ -84,14 +84,14 @@ describe("a suspicion of a member that does not probe", () => {
     expect(accusedAtMs.length).toBeGreaterThan(4);
     const steps = accusedAtMs.slice(1).map((atMs, index) => atMs - (accusedAtMs[index] ?? 0));
     expect(new Set(steps)).toEqual(new Set([1_000]));
-    // The first time by an exchange of state as well, which is no join.
+    // The first notification also starts a non-join push/pull with the suspect.
     const dialled = core.dialled().filter(({ target }) => target.address === "10.0.0.2");
     expect(dialled.length).toBe(1);
     expect(core.reportsOf("push-pull-started")).toMatchObject([{ name: "a", isJoin: false }]);
   });
 });
 
-describe("what a claim changes", () => {
+describe("a newer alive claim", () => {
   it("is reported only as an update if the member was not a suspect", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
@@ -126,7 +126,7 @@ describe("what a claim changes", () => {
 describe("a restarted member (behaviour specification §19.2)", () => {
   const restarted = aliveOf("a", 2, { incarnation: 1 });
 
-  function reminderFor(from: string): unknown {
+  function notificationFor(from: string): unknown {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from });
@@ -135,8 +135,8 @@ describe("a restarted member (behaviour specification §19.2)", () => {
     return core.takeSent();
   }
 
-  it("that had left is told so, and can refute it like a death", () => {
-    expect(reminderFor("a")).toMatchObject([
+  it("that had left is sent its leave message so that it can refute", () => {
+    expect(notificationFor("a")).toMatchObject([
       {
         target: endpoint(2),
         messages: [{ kind: "dead", incarnation: 5, node: "a", from: "a" }],
@@ -144,8 +144,8 @@ describe("a restarted member (behaviour specification §19.2)", () => {
     ]);
   });
 
-  it("that we consider dead is told so by us, even if another member found it dead", () => {
-    expect(reminderFor("b")).toMatchObject([
+  it("that is considered dead is sent a dead claim with the local member as accuser", () => {
+    expect(notificationFor("b")).toMatchObject([
       {
         target: endpoint(2),
         messages: [{ kind: "dead", incarnation: 5, node: "a", from: "self" }],
@@ -153,7 +153,7 @@ describe("a restarted member (behaviour specification §19.2)", () => {
     ]);
   });
 
-  it("that we consider alive is told nothing", () => {
+  it("that is considered alive is not notified", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.takeSent();
@@ -164,7 +164,7 @@ describe("a restarted member (behaviour specification §19.2)", () => {
   });
 });
 
-describe("a suspect whose time is over", () => {
+describe("a suspect whose suspicion times out", () => {
   function afterDeath(core: CoreHarness): {
     readonly toSuspect: string[];
     readonly gossip: string[];
@@ -175,14 +175,14 @@ describe("a suspect whose time is over", () => {
     return { toSuspect, gossip: core.takeMessages().map(({ kind }) => kind) };
   }
 
-  it("is told of its death, but nobody else is, if nobody has confirmed", () => {
+  it("is the only member notified of its death if the suspicion was unconfirmed", () => {
     const { gossip, toSuspect } = afterDeath(suspecting());
 
     expect(toSuspect.at(-1)).toBe("dead");
     expect(gossip).not.toContain("dead");
   });
 
-  it("is declared dead to all if another member has confirmed", () => {
+  it("has its death broadcast if another member confirmed the suspicion", () => {
     const core = suspecting();
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "c" });
 
@@ -193,8 +193,8 @@ describe("a suspect whose time is over", () => {
   });
 });
 
-describe("an old claim about another member", () => {
-  it("is neither shown to the veto nor answered", () => {
+describe("a stale claim about another member", () => {
+  it("is neither passed to vetoAlive nor answered", () => {
     const shown: number[] = [];
     const core = suspecting({
       delegate: { vetoAlive: ({ incarnation }) => void shown.push(incarnation) },
@@ -210,8 +210,8 @@ describe("an old claim about another member", () => {
   });
 });
 
-describe("news that waits", () => {
-  it("does not use the memory of the packet that brought it", () => {
+describe("a queued broadcast", () => {
+  it("does not alias the buffer of the received packet", () => {
     const core = new CoreHarness();
     const bytes = encodeMessage(aliveOf("a", 2));
 

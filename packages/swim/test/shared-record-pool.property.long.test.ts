@@ -11,11 +11,11 @@ const OWN_ENDPOINTS: readonly Endpoint[] = NAMES.map((_, index) => ({
   port: 7_946,
 }));
 
-/** Above 64 members news heard again is told less; all that is told shows in what is sent. */
+/** Gossip is enabled so that any difference in queued broadcasts shows up in the sent packets. */
 const SETTINGS = { gossipIntervalMs: 200, pushPullIntervalMs: 0, eagerGossip: true } as const;
-const FAMILIAR_MEMBERS = 66;
+const INITIAL_MEMBER_COUNT = 66;
 
-/** The members that messages are about: some that all know, unknown ones, and the cores themselves. */
+/** Member names for generated claims: known members, unknown members and the cores themselves. */
 const subject = fc.constantFrom("m0", "m1", "m2", "x", "y", "ö", ...NAMES);
 
 const claim: fc.Arbitrary<AliveMessage> = fc
@@ -58,9 +58,9 @@ type Step =
   | { readonly kind: "relay"; readonly from: number; readonly isJoin: boolean }
   | { readonly kind: "wait"; readonly ms: number };
 
-const step: fc.Arbitrary<{ readonly at: number; readonly what: Step }> = fc.record({
+const step: fc.Arbitrary<{ readonly at: number; readonly action: Step }> = fc.record({
   at: fc.nat(NAMES.length - 1),
-  what: fc.oneof(
+  action: fc.oneof(
     fc.record({
       kind: fc.constant("datagram" as const),
       messages: fc.array(message, { minLength: 1, maxLength: 3 }),
@@ -70,7 +70,7 @@ const step: fc.Arbitrary<{ readonly at: number; readonly what: Step }> = fc.reco
       nodes: fc.array(record, { maxLength: 4 }),
       isJoin: fc.boolean(),
     }),
-    // The usual case of a large simulation: what one core tells, another reads.
+    // Pass one core's push/pull state to another core, as large simulations usually do.
     fc.record({
       kind: fc.constant("relay" as const),
       from: fc.nat(NAMES.length - 1),
@@ -90,42 +90,42 @@ function coresWith(settings: CoreHarnessSettings): CoreHarness[] {
       name,
       advertiseEndpoint,
     });
-    core.dialWith(state(entries(FAMILIAR_MEMBERS)));
+    core.dialWith(state(entries(INITIAL_MEMBER_COUNT)));
     return core;
   });
 }
 
-/** Does a step. @returns all directives of the core. */
-function take(cores: readonly CoreHarness[], at: number, what: Step): unknown {
+/** Applies a step to the core at index `at` and returns the resulting directives. */
+function applyStep(cores: readonly CoreHarness[], at: number, action: Step): unknown {
   const core = cores[at];
   if (core === undefined) throw new RangeError(`there is no core ${at}`);
   const count = core.directives.length;
-  switch (what.kind) {
+  switch (action.kind) {
     case "datagram":
-      core.receive(what.messages);
+      core.receive(action.messages);
       break;
     case "state":
-      core.dialWith(state(what.nodes, { isJoin: what.isJoin }));
+      core.dialWith(state(action.nodes, { isJoin: action.isJoin }));
       break;
     case "relay": {
-      const told = cores[what.from]?.dialWith(state([])).reply;
-      if (told?.kind === "push-pull") core.dialWith({ ...told, isJoin: what.isJoin });
+      const response = cores[action.from]?.dialWith(state([])).reply;
+      if (response?.kind === "push-pull") core.dialWith({ ...response, isJoin: action.isJoin });
       break;
     }
     case "wait":
-      core.advance(what.ms);
+      core.advance(action.ms);
   }
   return core.directives.slice(count);
 }
 
-describe("cores that share what they know of others", () => {
+describe("cores that share a MemberRecordPool", () => {
   it("behave exactly like cores with separate records, for any input", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const together = coresWith({ environment: { records: new MemberRecordPool() } });
         const apart = coresWith({});
-        for (const { at, what } of steps) {
-          expect(take(together, at, what)).toEqual(take(apart, at, what));
+        for (const { at, action } of steps) {
+          expect(applyStep(together, at, action)).toEqual(applyStep(apart, at, action));
         }
         for (const [index, core] of together.entries()) {
           expect(core.swim.members()).toEqual(apart[index]?.swim.members());
@@ -135,7 +135,7 @@ describe("cores that share what they know of others", () => {
     );
   });
 
-  it("send equal large states, and only their own record when they catch up", () => {
+  it("send the same large push/pull state as cores with separate pools", () => {
     const together = coresWith({ environment: { records: new MemberRecordPool() } });
     const apart = coresWith({});
     const nodes = entries(400);
@@ -148,9 +148,9 @@ describe("cores that share what they know of others", () => {
     }
 
     for (const [index, core] of together.entries()) {
-      const told = [core, apart[index]].map((each) => each?.dialWith(state([])).reply);
-      expect(told[0]).toEqual(told[1]);
-      expect(told[0]).toMatchObject({ nodes: { length: 401 } });
+      const response = [core, apart[index]].map((each) => each?.dialWith(state([])).reply);
+      expect(response[0]).toEqual(response[1]);
+      expect(response[0]).toMatchObject({ nodes: { length: 401 } });
     }
   });
 });

@@ -23,7 +23,7 @@ describe("an accepted connection (wire specification §11)", () => {
     ]);
   });
 
-  it("is closed without an answer when the ping is for another", () => {
+  it("is closed without an ack if the ping is addressed to another member", () => {
     const core = new CoreHarness();
 
     const { id, reply } = core.dialWith({ kind: "ping", sequenceNumber: 8, node: "other" });
@@ -65,7 +65,7 @@ describe("an accepted connection (wire specification §11)", () => {
     expect(core.reportsOf("stream-rejected")).toMatchObject([{ remote: endpoint(9) }]);
   });
 
-  it("is closed without a report if no byte has arrived: a port check", () => {
+  it("is closed without a report if it sent no data, as a port check does", () => {
     const core = new CoreHarness();
     const id = core.accept();
 
@@ -75,7 +75,7 @@ describe("an accepted connection (wire specification §11)", () => {
     expect(core.reportsOf("stream-rejected")).toEqual([]);
   });
 
-  it("is answered and reported when its envelope holds nothing (wire specification §7)", () => {
+  it("gets an error response and is reported if its compressed payload is empty (wire specification §7)", () => {
     const core = new CoreHarness();
     const id = core.accept();
 
@@ -115,7 +115,7 @@ describe("an accepted connection (wire specification §11)", () => {
 });
 
 describe("connections (behaviour specification §19.15)", () => {
-  it("are refused beyond the limit for all, until one is closed", () => {
+  it("are rejected above the total limit until a connection closes", () => {
     const core = new CoreHarness({ inboundStreamLimit: 2 });
     const ids = [core.accept(endpoint(2)), core.accept(endpoint(3)), core.accept(endpoint(4))];
 
@@ -126,10 +126,10 @@ describe("connections (behaviour specification §19.15)", () => {
     expect(core.hasClosed(core.accept(endpoint(4)))).toBe(false);
   });
 
-  it("are closed when all together use too much memory, until others have ended", () => {
+  it("are closed while their combined buffers exceed the memory limit", () => {
     const core = new CoreHarness({ inboundStreamBytesLimit: 10 });
     const [first, second, third] = [core.accept(), core.accept(), core.accept()];
-    // The start of a push/pull whose rest never comes: 06, a map of 3, the key "Join", ...
+    // An incomplete push/pull: the type byte, a three-entry map header and part of the key "Join".
     const start = [0x06, 0x83, 0xa4, 0x4a, 0x6f, 0x69];
     data(core, first, ...start);
 
@@ -145,7 +145,7 @@ describe("connections (behaviour specification §19.15)", () => {
     expect(core.hasClosed(third)).toBe(false);
   });
 
-  it("count their decompressed bytes: a short message may be a large state", () => {
+  it("count decompressed bytes towards the memory limit", () => {
     const nodes = Array.from({ length: 600 }, (_, index) => entryOf(`m${index}`, 2));
     const state = {
       kind: "push-pull",
@@ -165,7 +165,7 @@ describe("connections (behaviour specification §19.15)", () => {
     expect(core.reportsOf("stream-rejected")).toMatchObject([{ code: "limit-reached" }]);
   });
 
-  it("are refused beyond the limit for one address", () => {
+  it("are rejected above the per-source limit", () => {
     const core = new CoreHarness({ inboundStreamPerSourceLimit: 1 });
 
     const ids = [core.accept(endpoint(2)), core.accept(endpoint(2)), core.accept(endpoint(3))];
@@ -175,7 +175,7 @@ describe("connections (behaviour specification §19.15)", () => {
 });
 
 describe("a message to one member (behaviour specification §10)", () => {
-  it("is sent as one datagram without news", () => {
+  it("is sent as one datagram without piggybacked broadcasts", () => {
     const core = new CoreHarness();
 
     core.call(() => core.swim.sendBestEffort({ endpoint: endpoint(2) }, PAYLOAD, core.nowMs));
@@ -185,7 +185,7 @@ describe("a message to one member (behaviour specification §10)", () => {
     ]);
   });
 
-  it("goes out over a connection of its own, and settles when written", () => {
+  it("uses a dedicated connection when reliable, and completes once written", () => {
     const core = new CoreHarness();
     let outcome: unknown;
     core.call(() =>
@@ -226,7 +226,7 @@ describe("a message to one member (behaviour specification §10)", () => {
     expect(core.reportsOf("user-stream-failed").length).toBe(2);
   });
 
-  it("is refused when too large, or without a name where names are required", () => {
+  it("is rejected if it is too large or lacks a required target name", () => {
     const core = new CoreHarness({ requireNames: true, wireLimits: { userMessageBytes: 10 } });
     const target = { name: "a", endpoint: endpoint(2) };
     const send = (bytes: number) => () =>
@@ -242,7 +242,7 @@ describe("a message to one member (behaviour specification §10)", () => {
     );
   });
 
-  it("may be a ping: it gives the round trip, or that nobody answered, and changes nothing", () => {
+  it("can be a ping, which yields the RTT or a timeout without affecting the health score", () => {
     const core = new CoreHarness({ probeTimeoutMs: 200 });
     const outcomes: unknown[] = [];
     const ping = (): number => {

@@ -11,7 +11,7 @@ describe("resolveSwimOptions", () => {
     ["lan", [10_000, 3, 4, 4, 30_000, 500, 1_000, 3, 200, 30_000]],
     ["wan", [30_000, 3, 4, 6, 60_000, 3_000, 5_000, 4, 500, 60_000]],
     ["local", [1_000, 1, 2, 3, 15_000, 200, 1_000, 3, 100, 15_000]],
-  ] as const)("has the reference's %s profile (behaviour specification §16)", (profile, values) => {
+  ] as const)("has memberlist's %s profile (behaviour specification §16)", (profile, values) => {
     const options = resolveSwimOptions({ ...MINIMUM, profile });
 
     expect([
@@ -48,7 +48,7 @@ describe("resolveSwimOptions", () => {
     expect(Object.isFrozen(options)).toBe(true);
   });
 
-  it("takes an undefined option for one that is not set", () => {
+  it("treats an undefined option as unset", () => {
     const input = { ...MINIMUM, probeIntervalMs: undefined } as unknown as SwimOptionsInput;
 
     expect(resolveSwimOptions(input).probeIntervalMs).toBe(1_000);
@@ -93,11 +93,11 @@ describe("resolveSwimOptions", () => {
       "advertiseEndpoint.address must be within allowedNetworks, got 10.0.0.1",
       { allowedNetworks: ["127.0.0.0/8"] },
     ],
-  ])("says %s", (message, input) => {
+  ])("throws: %s", (message, input) => {
     expect(() => resolveSwimOptions({ ...MINIMUM, ...input })).toThrow(message);
   });
 
-  it("names a profile that does not exist", () => {
+  it("rejects an unknown profile", () => {
     const input = { ...MINIMUM, profile: "moon" } as unknown as SwimOptionsInput;
 
     expect(() => resolveSwimOptions(input)).toThrow(

@@ -13,7 +13,7 @@ describe("Swim", () => {
     expect(second.swim.memberCount).toBe(2);
   });
 
-  it("finds a killed member", () => {
+  it("detects a crashed member", () => {
     const cluster = new Cluster();
     const members = cluster.addMany(5);
     cluster.joinAll();

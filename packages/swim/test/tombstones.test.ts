@@ -1,4 +1,4 @@
-/** The dead stay dead, and a member that has really restarted comes back. */
+/** Tests that tombstones block stale alive claims but still let a restarted member rejoin. */
 import { describe, expect, it } from "vitest";
 import { WireState, type PushPullNode } from "@x/swim/wire";
 import { TOMBSTONE_LIMIT, Tombstones } from "../src/members/tombstones.ts";
@@ -11,7 +11,7 @@ import {
   type CoreHarnessSettings,
 } from "./support/core-harness.ts";
 
-/** It knows b. It has reaped a, which ended with this incarnation. */
+/** Creates a core that knows `b` and has reaped `a`, whose dead claim had `incarnation`. */
 function afterReaping(
   from: "a" | "b",
   settings: CoreHarnessSettings = {},
@@ -37,7 +37,7 @@ describe.each([
   ["died", "b"],
 ] as const)("a member that %s and was reaped", (_how, from) => {
   it.each([2, 7])(
-    "is not brought back by an old claim, which gets a reminder (host %i)",
+    "is not revived by a stale claim, and is notified of its death (host %i)",
     (host) => {
       const core = afterReaping(from);
 
@@ -63,7 +63,7 @@ describe.each([
     },
   );
 
-  it("is in the answer to a state that calls it alive, and in no other", () => {
+  it("appears in a push/pull response only if the request has a stale alive record for it", () => {
     const ofA = (nodes: readonly PushPullNode[]): unknown =>
       answerTo(afterReaping(from), nodes).filter(({ name }) => name === "a");
 
@@ -74,8 +74,8 @@ describe.each([
   });
 });
 
-describe("the memory of a death", () => {
-  it("ends after deathMemoryMs, however often old claims come", () => {
+describe("a tombstone", () => {
+  it("expires after deathMemoryMs even if stale claims keep arriving", () => {
     const core = afterReaping("a", { deathMemoryMs: 300_000 });
 
     for (let count = 0; count < 5; count += 1) {
@@ -97,7 +97,7 @@ describe("the memory of a death", () => {
     expect(core.eventNames()).toEqual(["member-joined a"]);
   });
 
-  it("makes room by forgetting the oldest", () => {
+  it("is evicted oldest first at the size limit", () => {
     const reaped = new Tombstones();
 
     for (let index = 0; index <= TOMBSTONE_LIMIT; index += 1) {
@@ -112,8 +112,8 @@ describe("the memory of a death", () => {
   });
 });
 
-describe("a member that is said to be back", () => {
-  it("is called over TCP until it has refuted", () => {
+describe("rejoin verification after a stale alive claim", () => {
+  it("repeats the push/pull until the member refutes its death", () => {
     const core = afterReaping("a");
 
     answerTo(core, [entryOf("a", 7)]);
@@ -132,7 +132,7 @@ describe("a member that is said to be back", () => {
     expect(core.swim.member("a")?.state).toBe("alive");
   });
 
-  it("is not called if its refutation comes in a datagram", () => {
+  it("is skipped if the refutation arrives by UDP", () => {
     const core = afterReaping("a");
 
     answerTo(core, [entryOf("a", 2)]);
@@ -142,7 +142,7 @@ describe("a member that is said to be back", () => {
     expect(core.dialled()).toEqual([]);
   });
 
-  it("is called at its new address, shortly after its leave", () => {
+  it("uses the new address of a member that left recently", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "a" });
@@ -154,7 +154,7 @@ describe("a member that is said to be back", () => {
     expect(core.dialled()).toMatchObject([{ target: endpoint(7) }]);
   });
 
-  it("is one of a few that are called, if a state has old claims about many", () => {
+  it("contacts only five members if a push/pull has stale claims about 100", () => {
     const core = new CoreHarness();
     const names = Array.from({ length: 100 }, (_, index) => `m${index}`);
     for (const node of names) {
@@ -173,12 +173,12 @@ describe("a member that is said to be back", () => {
   });
 });
 
-describe("a claim with the incarnation of a living member", () => {
+describe("an alive claim at a live member's current incarnation", () => {
   it.each([
     { incarnation: 2, meta: [7], count: 1 },
     { incarnation: 2, meta: [], count: 0 },
     { incarnation: 1, meta: [7], count: 0 },
-  ])("is shown to that member if it has other metadata: %j", ({ count, incarnation, meta }) => {
+  ])("is forwarded to that member if the metadata differs: %j", ({ count, incarnation, meta }) => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 2 }));
     core.takeSent();
@@ -186,12 +186,12 @@ describe("a claim with the incarnation of a living member", () => {
 
     core.receive(claim);
 
-    const shown = { target: endpoint(2), messages: [claim] };
-    expect(core.takeSent()).toMatchObject(Array.from({ length: count }, () => shown));
+    const forwarded = { target: endpoint(2), messages: [claim] };
+    expect(core.takeSent()).toMatchObject(Array.from({ length: count }, () => forwarded));
   });
 });
 
-describe("a death that is announced by a member that was cut off", () => {
+describe("a dead claim from a recently unreachable accuser", () => {
   function stateAfterDeath(accuserBackForMs: number | undefined): string | undefined {
     const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
@@ -202,7 +202,7 @@ describe("a death that is announced by a member that was cut off", () => {
     return core.swim.member("a")?.state;
   }
 
-  it("is only a suspicion, until that member has been back for a while", () => {
+  it("is downgraded to a suspicion until the accuser has been back for a while", () => {
     expect([undefined, 1_000, 31_000].map(stateAfterDeath)).toEqual(["suspect", "suspect", "dead"]);
   });
 
@@ -210,10 +210,10 @@ describe("a death that is announced by a member that was cut off", () => {
   const leave = { kind: "dead", incarnation: 1, node: "b", from: "b" } as const;
 
   it.each([
-    ["was first met with a later incarnation", [later]],
+    ["was first seen with a later incarnation", [later]],
     ["has changed its metadata since it joined", [aliveOf("b", 3), later]],
     ["has left and joined again", [aliveOf("b", 3), leave, later]],
-  ])("is believed at once if that member only %s", (_, history) => {
+  ])("is accepted immediately if the accuser merely %s", (_, history) => {
     const core = new CoreHarness();
     core.receive([aliveOf("a", 2), ...history]);
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });

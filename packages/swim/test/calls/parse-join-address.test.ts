@@ -16,7 +16,7 @@ describe("parseJoinAddress (behaviour specification §9)", () => {
     ["[fe80::1%eth0]:65535", undefined, "fe80::1%eth0", 65_535],
     ["m/[::1]:80", "m", "::1", 80],
     ["1:2:3", undefined, "1:2:3", 7_946],
-  ])("takes %j apart", (text, name, host, port) => {
+  ])("parses %j", (text, name, host, port) => {
     expect(parseJoinAddress(text, 7_946)).toEqual({
       ...(name !== undefined && { name }),
       host,
@@ -36,7 +36,7 @@ describe("parseJoinAddress (behaviour specification §9)", () => {
     "host:http",
     "a/",
     "host:0x10",
-  ])("refuses %j", (text) => {
+  ])("rejects %j", (text) => {
     expect(() => parseJoinAddress(text, 7_946)).toThrow(
       expect.objectContaining({ code: "invalid-address" }),
     );

@@ -11,8 +11,8 @@ const validator = new ClaimValidator({
   incarnationJumpLimit: 1_000,
 });
 
-describe("Admission", () => {
-  it("lets an ordinary claim pass, of the longest name too", () => {
+describe("ClaimValidator", () => {
+  it("accepts a valid claim, including a name of the maximum length", () => {
     expect(validator.validateAlive(aliveOf("a", 2))).toBeUndefined();
     expect(validator.validateAlive(aliveOf("x".repeat(20), 2))).toBeUndefined();
     expect(validator.validateAlive(aliveOf("ü".repeat(10), 2))).toBeUndefined();
@@ -33,7 +33,7 @@ describe("Admission", () => {
     ["invalid-address", { address: new Uint8Array(5).fill(1) }],
     ["invalid-address", { address: Uint8Array.of(255, 255, 255, 255) }],
     ["meta-too-large", { meta: new Uint8Array(513) }],
-  ] as const)("refuses with %s", (reason, more) => {
+  ] as const)("rejects with %s", (reason, more) => {
     expect(validator.validateAlive(aliveOf("a", 2, more))).toMatchObject({ reason });
   });
 
@@ -47,17 +47,17 @@ describe("Admission", () => {
     { meta: new Uint8Array(512) },
     { address: addressBytes("fd00::1") },
     { incarnation: 0xffff_fffe },
-  ])("lets %o pass", (more) => {
+  ])("accepts %o", (more) => {
     expect(validator.validateAlive(aliveOf("a", 2, more))).toBeUndefined();
   });
 
-  it("refuses three versions that make no range", () => {
+  it("rejects a three-byte version array whose minimum exceeds its maximum", () => {
     expect(
       validator.validateAlive(aliveOf("a", 2, { versions: Uint8Array.of(3, 2, 2) })),
     ).toMatchObject({ reason: "invalid-versions" });
   });
 
-  it("measures accusations by what is known, and lets a real climb pass", () => {
+  it("limits how far an accusation may jump above the known incarnation", () => {
     expect(validator.validateAccusation(1_005, 5)).toBeUndefined();
     expect(validator.validateAccusation(3, 5)).toBeUndefined();
     expect(validator.validateAccusation(1_006, 5)).toMatchObject({ reason: "incarnation-jump" });
@@ -66,7 +66,7 @@ describe("Admission", () => {
     });
   });
 
-  it("lets members in by their network", () => {
+  it("accepts only addresses in the allowed networks", () => {
     expect(validator.validateNetwork(addressBytes("10.200.0.1"))).toBeUndefined();
     expect(validator.validateNetwork(addressBytes("11.0.0.1"))).toMatchObject({
       reason: "network-not-allowed",
@@ -92,7 +92,7 @@ describe("NetworkList (behaviour specification §13)", () => {
     expect(new NetworkList([network]).allows(addressBytes(address))).toBe(isAllowed);
   });
 
-  it("allows everything when empty, and any of several", () => {
+  it("allows every address when empty, and otherwise addresses in any listed network", () => {
     expect(new NetworkList([]).allows(addressBytes("8.8.8.8"))).toBe(true);
     const list = new NetworkList(["10.0.0.0/8", "127.0.0.0/8"]);
     expect(list.allows(addressBytes("127.0.0.1"))).toBe(true);
@@ -100,7 +100,7 @@ describe("NetworkList (behaviour specification §13)", () => {
   });
 
   it.each(["10.0.0.0", "10.0.0.0/33", "10.0.0.0/x", "10.0.0/8", "fd00::/129", "10.0.0.0/8/8", ""])(
-    "refuses %j",
+    "rejects %j",
     (text) => {
       expect(() => new NetworkList([text])).toThrow(TypeError);
     },

@@ -2,13 +2,13 @@ import { describe, expect, it } from "vitest";
 import { Incarnation, MAX_INCARNATION } from "../../src/claims/incarnation.ts";
 
 describe("Incarnation", () => {
-  it("announces itself with 1 first (behaviour specification §2)", () => {
+  it("advances to 1 for the first announcement (behaviour specification §2)", () => {
     const incarnation = new Incarnation();
 
     expect([incarnation.current, incarnation.advance(), incarnation.advance()]).toEqual([0, 1, 2]);
   });
 
-  it("beats an accusation, and takes the next one when that is enough", () => {
+  it("refutes with an incarnation above both the accusation and the current value", () => {
     const incarnation = new Incarnation();
     incarnation.advance();
 
@@ -17,7 +17,7 @@ describe("Incarnation", () => {
     expect(incarnation.refute(3)).toBe(9);
   });
 
-  it("stops at the end instead of starting again at 0", () => {
+  it("saturates at the maximum instead of wrapping to 0", () => {
     const incarnation = new Incarnation();
 
     expect(incarnation.refute(MAX_INCARNATION - 1)).toBe(MAX_INCARNATION);

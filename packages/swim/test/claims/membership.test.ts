@@ -4,38 +4,40 @@ import { aliveOf, endpoint, CoreHarness, VERSIONS } from "../support/core-harnes
 
 const META = Uint8Array.of(1, 2, 3);
 
-/** The waiting news of the core. */
-function rumours(core: CoreHarness): readonly string[] {
-  // An ack carries everything that waits; the first message is the ack itself.
+/** Returns the core's queued broadcasts as `kind node incarnation` strings. */
+function queuedBroadcasts(core: CoreHarness): readonly string[] {
+  // Queued broadcasts are piggybacked on the ack, which is the first message in the packet.
   core.takeSent();
   core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
   return core
     .takeMessages()
     .slice(1)
     .map((message) =>
-      "node" in message ? `${message.kind} ${message.node} ${claimNumber(message)}` : message.kind,
+      "node" in message
+        ? `${message.kind} ${message.node} ${incarnationOf(message)}`
+        : message.kind,
     );
 }
 
-function claimNumber(message: object): number {
+function incarnationOf(message: object): number {
   return "incarnation" in message ? Number(message.incarnation) : -1;
 }
 
 describe("an alive claim (behaviour specification §3.1, §18)", () => {
-  it("adds a new member, with one event and one piece of news", () => {
+  it("adds a new member, emits one event and queues a broadcast", () => {
     const core = new CoreHarness();
-    rumours(core);
+    queuedBroadcasts(core);
 
     core.receive(aliveOf("a", 2));
 
     expect(core.swim.member("a")).toMatchObject({ state: "alive", incarnation: 1 });
     expect(core.swim.member("a")?.endpoint).toEqual(endpoint(2));
     expect(core.eventNames()).toEqual(["member-joined self", "member-joined a"]);
-    expect(rumours(core)).toContain("alive a 1");
+    expect(queuedBroadcasts(core)).toContain("alive a 1");
     expect(core.swim.memberCount).toBe(2);
   });
 
-  it("at an old incarnation does not clear a suspicion, at a newer one does, without a join", () => {
+  it("clears a suspicion only with a newer incarnation, and emits no second join", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 3 }));
     core.receive({ kind: "suspect", incarnation: 3, node: "a", from: "b" });
@@ -52,7 +54,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     ]);
   });
 
-  it("with other metadata is an update, told with the member before", () => {
+  it("with changed metadata emits an update that includes the previous record", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 
@@ -64,19 +66,19 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(event?.kind === "member-updated" && event.previous.meta).toEqual(new Uint8Array(0));
   });
 
-  it("about ourselves is refuted, and our metadata stays", () => {
+  it("about the local member is refuted, and our metadata stays", () => {
     const core = new CoreHarness({ meta: META });
-    rumours(core);
+    queuedBroadcasts(core);
 
     core.receive(aliveOf("self", 1, { incarnation: 7, meta: Uint8Array.of(9) }));
 
     expect(core.swim.localMember).toMatchObject({ incarnation: 8, state: "alive" });
     expect(core.swim.localMember.meta).toEqual(META);
     expect(core.swim.healthScore).toBe(1);
-    expect(rumours(core)).toEqual(["alive self 8"]);
+    expect(queuedBroadcasts(core)).toEqual(["alive self 8"]);
   });
 
-  it("of our own that comes back is ignored", () => {
+  it("that echoes the local member's announcement is ignored", () => {
     const core = new CoreHarness();
 
     core.receive(aliveOf("self", 1));
@@ -94,17 +96,17 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
       },
     });
     core.receive(aliveOf("a", 2));
-    for (let told = 0; told < 10; told += 1) rumours(core);
+    for (let round = 0; round < 10; round += 1) queuedBroadcasts(core);
 
     core.receive(aliveOf("a", 3, { incarnation: 9 }));
 
     expect(core.swim.member("a")?.endpoint).toEqual(endpoint(2));
     expect(conflicts).toEqual(["10.0.0.2 10.0.0.3"]);
     expect(core.reportsOf("name-conflict")).toMatchObject([{ name: "a", other: endpoint(3) }]);
-    expect(rumours(core)).toEqual([]);
+    expect(queuedBroadcasts(core)).toEqual([]);
   });
 
-  it("from another address takes the name over once its member has left, if no deaths are remembered", () => {
+  it("from another address takes over the name of a member that left, if tombstones are disabled", () => {
     const core = new CoreHarness({ deathMemoryMs: 0 });
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "a" });
@@ -143,7 +145,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.reportsOf("name-conflict")).toEqual([]);
   });
 
-  it("without versions keeps those of a known member, and is forwarded with them", () => {
+  it("without versions preserves the member's known versions", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 
@@ -157,7 +159,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     ["incarnation-jump", { incarnation: 0xffff_ffff }],
     ["missing-versions", { versions: new Uint8Array(0) }],
     ["invalid-name", { node: "x".repeat(256) }],
-  ] as const)("is refused: %s", (reason, more) => {
+  ] as const)("is rejected: %s", (reason, more) => {
     const core = new CoreHarness();
 
     core.receive(aliveOf("a", 2, more));
@@ -166,7 +168,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.reportsOf("claim-refused")).toMatchObject([{ reason }]);
   });
 
-  it("with incarnation 0 does not even leave the codec", () => {
+  it("with incarnation 0 is rejected during decoding", () => {
     const core = new CoreHarness();
 
     core.receive(aliveOf("a", 2, { incarnation: 0 }));
@@ -175,7 +177,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.reportsOf("packet-rejected")).toMatchObject([{ code: "invalid-field" }]);
   });
 
-  it("is ignored when the layer above vetoes it", () => {
+  it("is ignored when the delegate vetoes it", () => {
     const core = new CoreHarness({
       delegate: { vetoAlive: (member) => (member.name === "a" ? "not wanted" : undefined) },
     });
@@ -186,7 +188,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.reportsOf("claim-refused")).toMatchObject([{ reason: "vetoed" }]);
   });
 
-  it("is refused once the table is full", () => {
+  it("is rejected once the member table is full", () => {
     const core = new CoreHarness({ memberLimit: 3 });
 
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
@@ -195,7 +197,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.reportsOf("claim-refused")).toMatchObject([{ name: "c", reason: "table-full" }]);
   });
 
-  it("is judged by the network of its sender, of a new member and of a new address", () => {
+  it("is rejected if its sender or its member is outside the allowed networks", () => {
     const core = new CoreHarness({ allowedNetworks: ["10.0.0.0/29"] });
 
     core.receive(aliveOf("a", 2), endpoint(200));
@@ -207,7 +209,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.reportsOf("claim-refused")).toMatchObject([{ reason: "network-not-allowed" }]);
   });
 
-  it("with port 0 means our own bind port, and is forwarded with it", () => {
+  it("with port 0 defaults to the local bind port", () => {
     const core = new CoreHarness({ bindPort: 9_000 });
 
     core.receive(aliveOf("a", 2, { port: 0 }));
@@ -215,7 +217,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.swim.member("a")?.endpoint).toEqual({ address: "10.0.0.2", port: 9_000 });
   });
 
-  it("makes us tell a restarted member that we consider it dead (behaviour specification §19.2)", () => {
+  it("from a restarted member is answered with the dead claim that it must refute (behaviour specification §19.2)", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "b" });
@@ -231,7 +233,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     ]);
   });
 
-  it("is answered so at a limited rate", () => {
+  it("from a dead member triggers rate-limited notifications", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "b" });
@@ -255,26 +257,45 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   it("is forwarded once, and the member is dead if it does not refute", () => {
     const core = new CoreHarness({ probeIntervalMs: 1_000, gossipToTheDeadMs: 60_000 });
     core.receive(aliveOf("a", 2));
-    rumours(core);
+    queuedBroadcasts(core);
 
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
     expect(core.swim.member("a")?.state).toBe("suspect");
-    expect(rumours(core)).toContain("suspect a 1");
+    expect(queuedBroadcasts(core)).toContain("suspect a 1");
 
     core.advance(4_100);
     expect(core.swim.member("a")?.state).toBe("dead");
     expect(core.reportsOf("suspicion-timed-out")).toEqual([
       { kind: "suspicion-timed-out", name: "a", confirmationCount: 0 },
     ]);
-    expect(rumours(core)).toContain("dead a 1");
+    expect(queuedBroadcasts(core)).toContain("dead a 1");
   });
 
   it.each([
-    ["nobody confirms is told to the suspect, and lasts as in the reference", {}, 24_000, 8, 1],
-    ["has to end in time where it cannot be confirmed", { suspicionMultiplier: 2 }, 2_000, 0, 0],
-    ["ends at its least time when that is all", { suspicionMaxTimeoutMultiplier: 1 }, 4_000, 0, 0],
-  ])("%s", (_title, options, deadMs, accusationCount, exchangeCount) => {
-    // Four others: two could confirm. Unconfirmed it lasts six times the least wait of 4 s.
+    [
+      "without confirmations is sent to the suspect and times out as in memberlist",
+      {},
+      24_000,
+      8,
+      1,
+    ],
+    [
+      "expires at the minimum timeout if no confirmations are needed",
+      { suspicionMultiplier: 2 },
+      2_000,
+      0,
+      0,
+    ],
+    [
+      "expires at the minimum timeout if that equals the maximum",
+      { suspicionMaxTimeoutMultiplier: 1 },
+      4_000,
+      0,
+      0,
+    ],
+  ])("%s", (_title, options, deadMs, accusationCount, pushPullCount) => {
+    // With four peers, two confirmations are expected. Without any, the default suspicion timeout
+    // is six times the 4 s minimum.
     const core = new CoreHarness({ probeIntervalMs: 1_000, disableStreamPings: true, ...options });
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
@@ -294,23 +315,23 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     const dialled = core.dialled().filter(({ target }) => target.address === "10.0.0.2");
     expect(core.nowMs - startMs).toBe(deadMs);
     expect(accusations).toBe(accusationCount);
-    expect(dialled).toHaveLength(exchangeCount);
+    expect(dialled).toHaveLength(pushPullCount);
   });
 
-  it("that repeats is neither forwarded nor extends the time", () => {
+  it("that is a duplicate is not forwarded and emits no event", () => {
     const core = new CoreHarness({ probeIntervalMs: 1_000, disableStreamPings: true });
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
     const events = core.eventNames().length;
-    for (let told = 0; told < 10; told += 1) rumours(core);
+    for (let round = 0; round < 10; round += 1) queuedBroadcasts(core);
 
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
 
-    expect(rumours(core)).toEqual([]);
+    expect(queuedBroadcasts(core)).toEqual([]);
     expect(core.eventNames().length).toBe(events);
   });
 
-  it("of another accuser is forwarded with that accuser, and shortens the time", () => {
+  it("from a second accuser is forwarded under that accuser's name", () => {
     const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
@@ -332,7 +353,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     expect(core.swim.member("a")?.state).toBe("alive");
   });
 
-  it("about ourselves is answered to the accuser directly, if we know it and it has not left", () => {
+  it("about the local member is refuted directly to a known accuser that has not left", () => {
     const core = new CoreHarness({ gossipIntervalMs: 0 });
     core.receive([aliveOf("b", 2), aliveOf("c", 3), aliveOf("d", 4)]);
     core.receive({ kind: "dead", incarnation: 1, node: "c", from: "b" });
@@ -344,7 +365,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     }
 
     const answers = core.takeSent();
-    // Whoever accuses us from behind a slow network may be held for dead, and must hear it.
+    // Dead accusers get the refutation too, because they may only be behind a slow network.
     expect(answers.map(({ target }) => target)).toEqual([endpoint(2), endpoint(3)]);
     expect(answers.flatMap(({ messages }) => messages)).toMatchObject([
       { kind: "alive", node: "self", incarnation: 2 },
@@ -352,9 +373,9 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     ]);
   });
 
-  it("about ourselves makes one refutation and costs health", () => {
+  it("about the local member is refuted once and worsens the health score", () => {
     const core = new CoreHarness();
-    rumours(core);
+    queuedBroadcasts(core);
 
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "b" });
 
@@ -363,10 +384,10 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     expect(core.reportsOf("refuting")).toEqual([
       { kind: "refuting", claim: "suspect", from: "b", incarnation: 2 },
     ]);
-    expect(rumours(core)).toEqual(["alive self 2"]);
+    expect(queuedBroadcasts(core)).toEqual(["alive self 2"]);
   });
 
-  it("far above the known incarnation is refused", () => {
+  it("far above the known incarnation is rejected", () => {
     const core = new CoreHarness({ incarnationJumpLimit: 100 });
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
 
@@ -378,7 +399,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
     expect(core.reportsOf("claim-refused")).toMatchObject([{ reason: "incarnation-jump" }]);
   });
 
-  it("with the last incarnation does not exhaust ours (behaviour specification §19.1)", () => {
+  it("with the maximum incarnation does not exhaust the local incarnation (behaviour specification §19.1)", () => {
     const core = new CoreHarness();
 
     core.receive({ kind: "suspect", incarnation: 0xffff_ffff, node: "self", from: "evil" });
@@ -394,7 +415,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
 
     expect(core.swim.estimatedSize).toBe(1);
-    expect(rumours(core)).toEqual(["alive self 1"]);
+    expect(queuedBroadcasts(core)).toEqual(["alive self 1"]);
   });
 
   it("distinguishes a failure from a leave, and is forwarded with its accuser", () => {
@@ -414,7 +435,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
     expect(core.swim.estimatedSize).toBe(3);
   });
 
-  it("that repeats is silent", () => {
+  it("that is a duplicate emits no event", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "c" });
@@ -426,7 +447,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
     expect(core.events.length).toBe(count);
   });
 
-  it("about ourselves is refuted and costs health", () => {
+  it("about the local member is refuted and worsens the health score", () => {
     const core = new CoreHarness();
 
     core.receive({ kind: "dead", incarnation: 3, node: "self", from: "b" });
@@ -449,16 +470,16 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
   });
 });
 
-describe("a rumour", () => {
+describe("a broadcast", () => {
   it("is forwarded with exactly the received bytes", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { versions: Uint8Array.of(...VERSIONS, 99) }));
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
 
-    const told = core
+    const forwarded = core
       .takeMessages()
       .find(({ kind, ...rest }) => kind === "alive" && "node" in rest && rest.node === "a");
 
-    expect(told).toMatchObject({ versions: Uint8Array.of(...VERSIONS, 99) });
+    expect(forwarded).toMatchObject({ versions: Uint8Array.of(...VERSIONS, 99) });
   });
 });

@@ -10,7 +10,7 @@ import {
   type SuspectVerdict,
 } from "../../src/claims/override-rules.ts";
 
-/** What is known has incarnation 5; claims come with 4 (older), 5 (equal) and 6 (newer). */
+/** The known incarnation. Each rule is tested with claims at 4 (older), 5 (equal) and 6 (newer). */
 const KNOWN = 5;
 type ByIncarnation<Verdict> = readonly [older: Verdict, equal: Verdict, newer: Verdict];
 
@@ -58,7 +58,7 @@ describe("judgeAlive (behaviour specification §3.4)", () => {
     ["suspect", ["stale", "stale", "accept"]],
     ["dead", ["stale", "stale", "accept"]],
     ["left", ["stale", "stale", "accept"]],
-  ])("beats %s only with a greater incarnation", (state, verdicts) => {
+  ])("overrides state %s only with a higher incarnation", (state, verdicts) => {
     expect(alive(state)).toEqual(verdicts);
   });
 
@@ -67,22 +67,22 @@ describe("judgeAlive (behaviour specification §3.4)", () => {
     ["suspect", ["conflict", "conflict", "conflict"]],
     ["dead", ["conflict", "conflict", "conflict"]],
     ["left", ["accept", "accept", "accept"]],
-  ])("from another address meets %s", (state, verdicts) => {
+  ])("judges a claim from another address against state %s", (state, verdicts) => {
     expect(alive(state, { isSameAddress: false })).toEqual(verdicts);
   });
 
-  it("from another address needs a greater incarnation after a leave, if deaths are kept", () => {
+  it("requires a higher incarnation to change address after a leave, if tombstones are enabled", () => {
     const moved = { isSameAddress: false, keepsDeaths: true };
     expect(alive("left", moved)).toEqual(["stale", "stale", "accept"]);
   });
 
-  it("from another address takes over a name that has been dead for long enough, at any incarnation", () => {
+  it("lets another address reclaim a dead member's name at any incarnation", () => {
     const moved = { isSameAddress: false, isReclaimable: true };
     expect(alive("dead", moved)).toEqual(["accept", "accept", "accept"]);
     expect(alive("suspect", moved)).toEqual(["conflict", "conflict", "conflict"]);
   });
 
-  it("about ourselves is an echo, or refuted", () => {
+  it("classifies a claim about the local member as stale, echo, refute or conflict", () => {
     expect(alive("alive", { isSelf: true })).toEqual(["stale", "echo", "refute"]);
     expect(alive("alive", { isSelf: true, isSameDescription: false })).toEqual([
       "stale",
@@ -103,15 +103,15 @@ describe("judgeSuspect (behaviour specification §3.4)", () => {
     ["suspect", ["stale", "confirm", "confirm"]],
     ["dead", ["stale", "stale", "stale"]],
     ["left", ["stale", "stale", "stale"]],
-  ])("meets %s", (state, verdicts) => {
+  ])("judges a claim against state %s", (state, verdicts) => {
     expect(suspect(state)).toEqual(verdicts);
   });
 
-  it("about ourselves is refuted", () => {
+  it("refutes a claim about the local member", () => {
     expect(suspect("alive", true)).toEqual(["stale", "refute", "refute"]);
   });
 
-  it("about an unknown member is ignored", () => {
+  it("ignores a claim about an unknown member", () => {
     const claim = { incarnation: 9, isSelf: false, isSuspicionRunning: false };
     expect(judgeSuspect(undefined, claim)).toBe("stale");
   });
@@ -123,7 +123,7 @@ describe("judgeDead (behaviour specification §3.4)", () => {
     ["suspect", ["stale", "dead", "dead"]],
     ["dead", ["stale", "stale", "stale"]],
     ["left", ["stale", "stale", "stale"]],
-  ])("meets %s", (state, verdicts) => {
+  ])("judges a claim against state %s", (state, verdicts) => {
     expect(dead(state)).toEqual(verdicts);
   });
 
@@ -132,11 +132,11 @@ describe("judgeDead (behaviour specification §3.4)", () => {
     ["suspect", ["stale", "left", "left"]],
     ["dead", ["stale", "stale", "stale"]],
     ["left", ["stale", "stale", "stale"]],
-  ])("in its own word meets %s", (state, verdicts) => {
+  ])("judges a graceful leave against state %s", (state, verdicts) => {
     expect(dead(state, { isOwnWord: true })).toEqual(verdicts);
   });
 
-  it("about ourselves is refuted, unless we are leaving", () => {
+  it("refutes a claim about the local member unless it is leaving", () => {
     expect(dead("alive", { isSelf: true })).toEqual(["stale", "refute", "refute"]);
     expect(dead("alive", { isSelf: true, isLeaving: true, isOwnWord: true })).toEqual([
       "stale",
@@ -145,7 +145,7 @@ describe("judgeDead (behaviour specification §3.4)", () => {
     ]);
   });
 
-  it("about an unknown member is ignored", () => {
+  it("ignores a claim about an unknown member", () => {
     const claim = { incarnation: 9, isSelf: false, isLeaving: false, isOwnWord: true };
     expect(judgeDead(undefined, claim)).toBe("stale");
   });

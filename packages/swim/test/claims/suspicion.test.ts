@@ -4,17 +4,17 @@ import { Suspicion, suspicionBounds, suspicionTimeoutMs } from "../../src/claims
 const LAN = { suspicionMultiplier: 4, suspicionMaxTimeoutMultiplier: 6, probeIntervalMs: 1_000 };
 
 describe("suspicionBounds", () => {
-  it("waits the least time from the start when nobody could confirm (behaviour specification §4)", () => {
+  it("expects no confirmations if the cluster is too small to supply them (behaviour specification §4)", () => {
     expect(suspicionBounds(3, LAN)).toEqual({ minMs: 4_000, maxMs: 24_000, confirmationLimit: 0 });
     expect(suspicionBounds(4, LAN)).toEqual({ minMs: 4_000, maxMs: 24_000, confirmationLimit: 2 });
   });
 
-  it("grows with the logarithm of the cluster", () => {
+  it("grows with the logarithm of the cluster size", () => {
     expect(suspicionBounds(100, LAN)).toMatchObject({ minMs: 8_000, maxMs: 48_000 });
     expect(suspicionBounds(10_000, LAN)).toMatchObject({ minMs: 16_000, maxMs: 96_000 });
   });
 
-  it("wants no confirmation below a multiplier of two", () => {
+  it("expects no confirmations if the multiplier is below two", () => {
     expect(suspicionBounds(50, { ...LAN, suspicionMultiplier: 1 }).confirmationLimit).toBe(0);
   });
 });
@@ -27,7 +27,7 @@ describe("suspicionTimeoutMs", () => {
     ]);
   });
 
-  it("ends for n of 2 to 6 when the reference's own test says (behaviour specification §18)", () => {
+  it("matches the timeouts in memberlist's test for 2 to 6 members (behaviour specification §18)", () => {
     const settings = {
       suspicionMultiplier: 5,
       suspicionMaxTimeoutMultiplier: 2,
@@ -43,7 +43,7 @@ describe("suspicionTimeoutMs", () => {
 });
 
 describe("Suspicion", () => {
-  it("counts each accuser once, and the first not at all", () => {
+  it("counts each confirming member once, excluding the original accuser", () => {
     const suspicion = new Suspicion({ minMs: 1, maxMs: 9, confirmationLimit: 2 }, "a", 0);
 
     expect(["a", "b", "b", "c"].map((name) => suspicion.confirm(name))).toEqual([
@@ -55,7 +55,7 @@ describe("Suspicion", () => {
     expect(suspicion.confirmationCount).toBe(2);
   });
 
-  it("needs no more accusers than its limit", () => {
+  it("ignores confirmations beyond its limit", () => {
     const suspicion = new Suspicion({ minMs: 1, maxMs: 9, confirmationLimit: 1 }, "a", 0);
     suspicion.confirm("b");
 
@@ -78,7 +78,7 @@ describe("Suspicion", () => {
     expect(suspicion.deadlineMs).toBe(14_000);
   });
 
-  it("is cut short by a refusal once as many have confirmed as are wanted, and not before", () => {
+  it("is shortened by a refused connection only after all expected confirmations", () => {
     const suspicion = new Suspicion(
       { minMs: 4_000, maxMs: 24_000, confirmationLimit: 2 },
       "a",

@@ -25,7 +25,7 @@ function rowsOf(vector: Vector): number[][] {
   return rows;
 }
 
-/** The reference counts in whole nanoseconds. */
+/** Compares to within 1 ns, because memberlist uses integer nanoseconds. */
 function expectNs(ms: number, ns: number): void {
   expect(Math.abs(ms * NS_PER_MS - ns)).toBeLessThan(1);
 }
@@ -34,8 +34,8 @@ function input(vector: Vector, name: string): number {
   return vector.input[name] as number;
 }
 
-describe("recorded values of the reference", () => {
-  it("are what is left of a suspicion", () => {
+describe("vectors recorded from memberlist", () => {
+  it("match the remaining suspicion time", () => {
     for (const vector of ofKind("remainingSuspicionTime")) {
       for (const [n = 0, k = 0, elapsed = 0, min = 0, max = 0, result = 0] of rowsOf(vector)) {
         const bounds = { minMs: min / NS_PER_MS, maxMs: max / NS_PER_MS, confirmationLimit: k };
@@ -44,7 +44,7 @@ describe("recorded values of the reference", () => {
     }
   });
 
-  it("are the least time of a suspicion", () => {
+  it("match the minimum suspicion timeout", () => {
     for (const vector of ofKind("suspicionTimeout")) {
       const settings = {
         suspicionMultiplier: input(vector, "mult"),
@@ -55,7 +55,7 @@ describe("recorded values of the reference", () => {
     }
   });
 
-  it("are the bounds of a suspicion in each profile", () => {
+  it("match the suspicion bounds of each profile", () => {
     for (const vector of ofKind("suspicionParams")) {
       const settings = {
         suspicionMultiplier: input(vector, "suspicionMult"),
@@ -71,7 +71,7 @@ describe("recorded values of the reference", () => {
     }
   });
 
-  it("are who counts as a confirmation", () => {
+  it("match the counting of confirmations", () => {
     for (const vector of ofKind("confirm")) {
       const bounds = { minMs: 1, maxMs: 2, confirmationLimit: input(vector, "k") };
       const suspicion = new Suspicion(bounds, vector.input["from"] as string, 0);
@@ -84,7 +84,7 @@ describe("recorded values of the reference", () => {
     }
   });
 
-  it("are the health scores", () => {
+  it("match the health scores", () => {
     for (const vector of ofKind("awareness")) {
       const health = new LocalHealth(input(vector, "max"));
       const timeoutMs = input(vector, "timeout") / NS_PER_MS;
@@ -97,7 +97,7 @@ describe("recorded values of the reference", () => {
     }
   });
 
-  it("are the intervals between exchanges", () => {
+  it("match the scaled push/pull intervals", () => {
     for (const vector of ofKind("pushPullScale")) {
       const intervalMs = input(vector, "interval") / NS_PER_MS;
       for (const [n = 0, result = 0] of rowsOf(vector)) {
@@ -106,7 +106,7 @@ describe("recorded values of the reference", () => {
     }
   });
 
-  it("are how often a rumour is told", () => {
+  it("match the retransmit limits", () => {
     for (const vector of ofKind("retransmitLimit")) {
       for (const [n = 0, result = 0] of rowsOf(vector)) {
         expect(retransmitLimit(input(vector, "mult"), n)).toBe(result);

@@ -4,7 +4,7 @@ import { BoundedQueue } from "../../src/core/bounded-queue.ts";
 
 describe("BoundedQueue laws", () => {
   it("agrees with the naive model", () => {
-    // Each item is its own number of bytes.
+    // Each item is a number, which also serves as the item's size in bytes.
     const step = fc.tuple(fc.constantFrom("offer", "displace", "take"), fc.nat(12));
     const steps = fc.array(step, { maxLength: 60, size: "max" });
     fc.assert(
@@ -32,7 +32,7 @@ describe("BoundedQueue laws", () => {
     );
   });
 
-  it("counts all drops, and tells the first one of each burst", () => {
+  it("counts all drops and flags the first drop of each burst", () => {
     const queue = new BoundedQueue<number>({ count: 1 });
     queue.offer(1);
 

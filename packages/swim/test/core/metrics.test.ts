@@ -1,10 +1,10 @@
-/** What a member measures for the metrics of its program. */
+/** Tests the metrics that the core passes to the `measure` callback. */
 import { describe, expect, it } from "vitest";
 import type { SwimQuantity } from "../../src/core/metrics.ts";
 import { entries, startJoin, state } from "../support/push-pull-helpers.ts";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../support/core-harness.ts";
 
-/** A core that knows a, b and c. Whatever is random comes at once. */
+/** Creates a core with peers a, b and c and no jitter, and records its metrics. */
 function measured(settings: CoreHarnessSettings = {}): {
   readonly core: CoreHarness;
   readonly valuesOf: (quantity: SwimQuantity) => readonly number[];
@@ -30,14 +30,14 @@ function answerPings(core: CoreHarness): void {
 const PROBING = { probeIntervalMs: 1_000, probeTimeoutMs: 300 } as const;
 const suspicion = { kind: "suspect", incarnation: 1, node: "a", from: "b" } as const;
 
-describe("the measurements of a member", () => {
+describe("core metrics", () => {
   it("count each new claim once", () => {
     const { core, valuesOf } = measured();
     const death = { ...suspicion, kind: "dead" } as const;
 
     core.receive([aliveOf("a", 2), suspicion, suspicion, death, death]);
 
-    // The first is the claim of the member itself.
+    // The first of the four alive claims is the local member's announcement.
     expect(valuesOf("alive-accepted")).toEqual([1, 1, 1, 1]);
     expect(valuesOf("suspect-accepted")).toEqual([1]);
     expect(valuesOf("dead-accepted")).toEqual([1]);
@@ -56,7 +56,7 @@ describe("the measurements of a member", () => {
     expect(valuesOf("unconfirmed-death")).toEqual(expected);
   });
 
-  it("have the time of each regular probe, and count those that begin in bad health", () => {
+  it("record probe durations and count probes that start with degraded local health", () => {
     const { core, valuesOf } = measured(PROBING);
     core.advance(20);
     answerPings(core);
@@ -70,7 +70,7 @@ describe("the measurements of a member", () => {
     expect(valuesOf("unhealthy-probe")).toEqual([1]);
   });
 
-  it("have the time of an exchange, whether it succeeds or fails", () => {
+  it("record the duration of both successful and failed push/pulls", () => {
     const { core, valuesOf } = measured({ streamTimeoutMs: 700 });
     const { streamId } = startJoin(core);
     core.opened(streamId);
@@ -83,7 +83,7 @@ describe("the measurements of a member", () => {
     expect(valuesOf("push-pull-ms")).toEqual([40, 700]);
   });
 
-  it("have the number of members in each state whenever it sends its state", () => {
+  it("record the member count per state whenever push/pull state is sent", () => {
     const { core, valuesOf } = measured();
     core.receive([suspicion, { kind: "dead", incarnation: 1, node: "b", from: "b" }]);
 

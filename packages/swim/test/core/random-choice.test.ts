@@ -4,7 +4,7 @@ import { chooseRows, randomIndex } from "../../src/core/random-choice.ts";
 import { seededRandom } from "../support/cluster.ts";
 
 describe("chooseRows (behaviour specification §5.6)", () => {
-  it("gives different rows that pass, at most as many as wanted", () => {
+  it("returns at most the requested number of distinct rows that pass the filter", () => {
     fc.assert(
       fc.property(fc.nat(200), fc.nat(10), fc.integer(), (rowCount, count, seed) => {
         const passes = (row: number): boolean => row % 3 !== 0;
@@ -17,7 +17,7 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     );
   });
 
-  it("finds everybody in a small table", () => {
+  it("misses no eligible row in a small table", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 8 }), fc.integer(), (rowCount, seed) => {
         const rows = chooseRows(seededRandom(seed), rowCount, 3, (row) => row !== 0);
@@ -26,7 +26,7 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     );
   });
 
-  it("finds everybody where as many are wanted as there are, in one draw for each", () => {
+  it("uses one random draw per row when all rows are requested", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), fc.integer(), (rowCount, seed) => {
         let draws = 0;
@@ -43,7 +43,7 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     );
   });
 
-  it("chooses nobody where nobody is wanted, or nobody is there", () => {
+  it("returns no rows if the count is zero or the table is empty", () => {
     expect(
       chooseRows(
         () => 0.5,
@@ -62,7 +62,7 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     ).toEqual([]);
   });
 
-  it("ends in a large table of which nobody passes", () => {
+  it("terminates on a large table in which no row passes the filter", () => {
     let draws = 0;
     const random = (): number => ((draws += 1), 0.5);
 
@@ -81,7 +81,7 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     for (const count of counts) expect(Math.abs(count - 1_000)).toBeLessThan(150);
   });
 
-  it("stays inside with a random source that answers 1", () => {
+  it("stays in range if the random source returns 1", () => {
     expect(randomIndex(() => 1, 7)).toBe(6);
   });
 });

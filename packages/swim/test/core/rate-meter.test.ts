@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RateMeter } from "../../src/core/rate-meter.ts";
 
 describe("RateMeter", () => {
-  it("counts in full what happens at once, and half of it after each half-life", () => {
+  it("sums simultaneous events and halves the sum every half-life", () => {
     const meter = new RateMeter(500);
     meter.note(100);
     meter.note(100, 19);
@@ -10,7 +10,7 @@ describe("RateMeter", () => {
     expect([100, 600, 1_100].map((nowMs) => meter.amount(nowMs))).toEqual([20, 10, 5]);
   });
 
-  it("shows a steady rate as what happens in 1.44 half-lives, however long it lasts", () => {
+  it("converges to the event count of 1.44 half-lives at a steady rate", () => {
     const meter = new RateMeter(500);
     for (let nowMs = 0; nowMs <= 100_000; nowMs += 10) meter.note(nowMs);
 

@@ -11,7 +11,7 @@ const REJECTED: SwimReport = {
 };
 
 describe("ReportLimit (wire specification §13.14)", () => {
-  it("lets 100 of a kind pass per second and counts the rest", () => {
+  it("allows 100 reports of each kind per second and counts the rest", () => {
     const limit = new ReportLimit<SwimReport>(rateLimitedReportKinds);
 
     const passed = Array.from({ length: 250 }, () => limit.pass(REJECTED, 0)).flat();
@@ -24,7 +24,7 @@ describe("ReportLimit (wire specification §13.14)", () => {
     expect(limit.pass(REJECTED, 1_000)).toEqual([REJECTED]);
   });
 
-  it("says how many were held back no louder than the reports themselves are", () => {
+  it("logs the suppressed count at the level of the suppressed reports", () => {
     const core = new CoreHarness();
     const accept = (): void => void core.accept(endpoint(9));
     for (let count = 0; count < 150; count += 1) accept();
@@ -49,7 +49,7 @@ describe("ReportLimit (wire specification §13.14)", () => {
     expect(limit.pass(REJECTED, 1_000)[0]).toMatchObject({ count: 2, level: "warn" });
   });
 
-  it("counts each kind for itself, and what only we can cause not at all", () => {
+  it("limits each kind separately and never limits locally caused reports", () => {
     const limit = new ReportLimit<SwimReport>(rateLimitedReportKinds);
     const failed: SwimReport = { kind: "probe-failed", name: "a", endpoint: endpoint(2) };
     for (let count = 0; count < 200; count += 1) limit.pass(REJECTED, 0);
@@ -80,7 +80,7 @@ describe("ReportLimit (wire specification §13.14)", () => {
     "health-changed",
     "datagram-failed",
     "broadcast-queue-full",
-  ] satisfies SwimReport["kind"][])("holds back %s, which strangers can provoke", (kind) => {
+  ] satisfies SwimReport["kind"][])("rate-limits %s, which non-members can trigger", (kind) => {
     const limit = new ReportLimit<Pick<SwimReport, "kind">>(rateLimitedReportKinds);
 
     const passed = Array.from({ length: 200 }, () => limit.pass({ kind }, 0)).flat();
@@ -88,7 +88,7 @@ describe("ReportLimit (wire specification §13.14)", () => {
     expect(passed).toHaveLength(100);
   });
 
-  it("goes on by the time of what failed to be sent", () => {
+  it("advances its clock on datagram send failures", () => {
     const core = new CoreHarness();
     const fail = (): void => {
       for (let count = 0; count < 101; count += 1) {
@@ -103,7 +103,7 @@ describe("ReportLimit (wire specification §13.14)", () => {
     expect(core.reportsOf("datagram-failed").length).toBe(200);
   });
 
-  it("keeps a flood of rubbish from flooding the log", () => {
+  it("keeps malformed packets from flooding the log", () => {
     const core = new CoreHarness();
 
     for (let count = 0; count < 1_000; count += 1) {
@@ -116,7 +116,7 @@ describe("ReportLimit (wire specification §13.14)", () => {
 });
 
 describe("swimReportLevel", () => {
-  it("is what the reference logs the same fact with", () => {
+  it("matches memberlist's log levels", () => {
     expect(swimReportLevel({ kind: "probe-failed", name: "a", endpoint: endpoint(2) })).toBe(
       "info",
     );

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { TimerTable, type Timer } from "../../src/core/timer-table.ts";
 
 describe("TimerTable", () => {
-  it("runs what is due, earliest first, and those of one moment in the order they were set", () => {
+  it("runs due timers in deadline order, breaking ties by insertion order", () => {
     const ran: string[] = [];
     const timers = new TimerTable();
     for (const [name, dueMs] of [
@@ -22,7 +22,7 @@ describe("TimerTable", () => {
     expect(timers.nextDueMs).toBe(99);
   });
 
-  it("leaves what is set meanwhile for the next call, even if due", () => {
+  it("defers a timer set by a callback to the next call, even if it is due", () => {
     let count = 0;
     const timers = new TimerTable();
     const again = (nowMs: number): void => {
@@ -38,7 +38,7 @@ describe("TimerTable", () => {
     expect(timers.nextDueMs).toBe(5);
   });
 
-  it("does not run what an earlier one of the same moment cancels or moves", () => {
+  it("skips a due timer that an earlier callback cancelled or moved", () => {
     const ran: string[] = [];
     const timers = new TimerTable();
     const victims: Timer[] = [];
@@ -57,7 +57,7 @@ describe("TimerTable", () => {
     expect(ran).toEqual(["moved"]);
   });
 
-  it("does not run what is due once one that runs has cleared the table", () => {
+  it("skips the remaining due timers after a callback clears the table", () => {
     const ran: string[] = [];
     const timers = new TimerTable();
     timers.set(1, () => timers.clear());

@@ -15,13 +15,13 @@ describe("TokenBucket", () => {
     expect([0, 100, 600, 60_000].map((nowMs) => takeAll(bucket, nowMs))).toEqual(counts);
   });
 
-  it("of rate 0 allows nothing, and time that stands still or goes back adds nothing", () => {
+  it("allows nothing at rate 0, and does not refill if the clock stalls or goes backwards", () => {
     expect(new TokenBucket(0).take(1e9)).toBe(false);
     const bucket = new TokenBucket(2);
     expect([bucket.take(5), bucket.take(4), bucket.take(4)]).toEqual([true, true, false]);
   });
 
-  it("pays a debt before it allows anything, and says when that will be", () => {
+  it("allows nothing until its debt is repaid, and exposes the repayment time", () => {
     const bucket = new TokenBucket(10);
     bucket.charge(10, 1_000);
     expect(bucket.paidMs).toBe(-Infinity);
@@ -32,7 +32,7 @@ describe("TokenBucket", () => {
     expect([takeAll(bucket, 3_000), takeAll(bucket, 3_200)]).toEqual([0, 2]);
   });
 
-  it("forgives the debt above its limit", () => {
+  it("caps its debt at debtLimit", () => {
     const bucket = new TokenBucket(10, { debtLimit: 5 });
     bucket.charge(1_000, 0);
 

@@ -24,29 +24,29 @@ function table(settings: Partial<SwimOptionsInput> = {}, random = 0.5, pingMark 
   return { acks: new AckTable(context, pingMark), context, reasons };
 }
 
-/** Records all calls; answers may come from `10.0.0.2`. */
+/** Records every callback, and expects responses from `10.0.0.2` only. */
 class Listener implements AckWaiter {
-  readonly heard: string[] = [];
+  readonly calls: string[] = [];
 
   expectsFrom(address: string): boolean {
     return address === "10.0.0.2";
   }
   handleAck(): void {
-    this.heard.push("ack");
+    this.calls.push("ack");
   }
   handleNack(): void {
-    this.heard.push("nack");
+    this.calls.push("nack");
   }
   handleExpired(): void {
-    this.heard.push("expired");
+    this.calls.push("expired");
   }
   handleAbandoned(): void {
-    this.heard.push("abandoned");
+    this.calls.push("abandoned");
   }
 }
 
-/** Has only the required functions. */
-const terse: AckWaiter = {
+/** Implements only the required callbacks. */
+const minimalWaiter: AckWaiter = {
   expectsFrom: () => true,
   handleAck: () => undefined,
   handleExpired: () => undefined,
@@ -66,24 +66,27 @@ describe("AckTable (behaviour specification §5.4)", () => {
     expect(reasons()).toEqual([]);
     acks.handleAck(ack(number), endpoint(2), 3);
 
-    expect(listener.heard).toEqual(["nack", "ack"]);
+    expect(listener.calls).toEqual(["nack", "ack"]);
     expect(reasons()).toEqual(["unknown"]);
   });
 
   it.each([
     [false, ["ack"]],
     [true, []],
-  ] as const)("hears an answer from elsewhere unless told otherwise (%s)", (isStrict, heard) => {
-    const { acks, reasons } = table({ strictAnswerSource: isStrict });
-    const listener = new Listener();
+  ] as const)(
+    "accepts an ack from an unexpected address unless strictAnswerSource is set (%s)",
+    (isStrict, calls) => {
+      const { acks, reasons } = table({ strictAnswerSource: isStrict });
+      const listener = new Listener();
 
-    acks.handleAck(ack(acks.expect(listener, 100)), endpoint(3), 1);
+      acks.handleAck(ack(acks.expect(listener, 100)), endpoint(3), 1);
 
-    expect(listener.heard).toEqual(heard);
-    expect(reasons()).toEqual(["wrong-source"]);
-  });
+      expect(listener.calls).toEqual(calls);
+      expect(reasons()).toEqual(["wrong-source"]);
+    },
+  );
 
-  it("ends a wait in time, by being forgotten, or when all are abandoned", () => {
+  it("removes a waiter on timeout, forget() or clear()", () => {
     const { acks, context } = table();
     const listeners = [new Listener(), new Listener(), new Listener()];
     const numbers = listeners.map((listener, index) =>
@@ -95,23 +98,26 @@ describe("AckTable (behaviour specification §5.4)", () => {
     acks.clear();
     context.timers.runDue(1_000);
 
-    expect(listeners.map(({ heard }) => heard)).toEqual([["expired"], [], ["abandoned"]]);
+    expect(listeners.map(({ calls }) => calls)).toEqual([["expired"], [], ["abandoned"]]);
     expect(context.timers.size).toBe(0);
   });
 
-  it("asks no more of a waiter than it can do", () => {
+  it("tolerates a waiter without the optional callbacks", () => {
     const { acks } = table();
-    const number = acks.expect(terse, 100);
+    const number = acks.expect(minimalWaiter, 100);
 
     expect(() => acks.handleNack(number, endpoint(2), 1)).not.toThrow();
     expect(() => acks.clear()).not.toThrow();
   });
 
-  it("numbers its pings in sequence from a random start, and starts again after 31 bits", () => {
+  it("assigns sequence numbers from a random start and wraps at 31 bits", () => {
     const { acks } = table({}, 1 - 2 ** -31);
     const { acks: marked } = table({}, 1 - 2 ** -31, EAGER_BIT);
 
-    expect([acks.expect(terse, 1), acks.expect(terse, 1)]).toEqual([0, 1]);
-    expect([marked.expect(terse, 1), marked.expect(terse, 1)]).toEqual([2 ** 31, 2 ** 31 + 1]);
+    expect([acks.expect(minimalWaiter, 1), acks.expect(minimalWaiter, 1)]).toEqual([0, 1]);
+    expect([marked.expect(minimalWaiter, 1), marked.expect(minimalWaiter, 1)]).toEqual([
+      2 ** 31,
+      2 ** 31 + 1,
+    ]);
   });
 });

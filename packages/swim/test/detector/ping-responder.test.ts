@@ -25,7 +25,7 @@ const FROM_B = {
 } as const;
 
 describe("a ping (behaviour specification §5.4)", () => {
-  it("is answered with its number and the payload of the layer above", () => {
+  it("is acked with its sequence number and the delegate's payload", () => {
     const core = new CoreHarness({ delegate: { ackPayload: () => Uint8Array.of(1, 2) } });
 
     core.receive(ping());
@@ -39,7 +39,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     });
   });
 
-  it("for another name is not answered, for no name it is", () => {
+  it("is ignored if addressed to another name, but acked if it has no target name", () => {
     const core = new CoreHarness();
 
     core.receive(ping({ node: "other" }));
@@ -52,22 +52,25 @@ describe("a ping (behaviour specification §5.4)", () => {
 
   it.each([
     ["suspect", "suspected"],
-    ["dead", "held for dead"],
-  ] as const)("of a member that is %s (%s) tells it so, so that it can refute", (kind, _what) => {
-    const core = new CoreHarness({ probeIntervalMs: 3_600_000 });
-    core.receive([aliveOf("b", 2, { incarnation: 4 }), aliveOf("c", 3)]);
-    core.receive({ kind, incarnation: 4, node: "b", from: "c" });
-    core.takeSent();
+    ["dead", "declared dead"],
+  ] as const)(
+    "from a member in state %s (%s) triggers a notification so that the member can refute",
+    (kind, _what) => {
+      const core = new CoreHarness({ probeIntervalMs: 3_600_000 });
+      core.receive([aliveOf("b", 2, { incarnation: 4 }), aliveOf("c", 3)]);
+      core.receive({ kind, incarnation: 4, node: "b", from: "c" });
+      core.takeSent();
 
-    core.receive(ping(FROM_B), endpoint(2));
+      core.receive(ping(FROM_B), endpoint(2));
 
-    const packets = core.takeSent();
-    expect(packets.map(({ target }) => target)).toEqual([endpoint(2), endpoint(2)]);
-    expect(packets[0]?.messages[0]).toMatchObject({ kind: "ack" });
-    expect(packets[1]?.messages).toEqual([{ kind, incarnation: 4, node: "b", from: "self" }]);
-  });
+      const packets = core.takeSent();
+      expect(packets.map(({ target }) => target)).toEqual([endpoint(2), endpoint(2)]);
+      expect(packets[0]?.messages[0]).toMatchObject({ kind: "ack" });
+      expect(packets[1]?.messages).toEqual([{ kind, incarnation: 4, node: "b", from: "self" }]);
+    },
+  );
 
-  it("adds nothing to the answer for a healthy member, one that left, or another one with its name", () => {
+  it("triggers no notification if the sender is alive, has left or is at the wrong address", () => {
     const core = new CoreHarness();
     core.receive([aliveOf("b", 2), aliveOf("c", 3), aliveOf("d", 4)]);
     core.receive({ kind: "dead", incarnation: 1, node: "c", from: "c" });
@@ -97,23 +100,29 @@ describe("a ping (behaviour specification §5.4)", () => {
     ],
     ["by another port", { sourceAddress: AT_2, sourcePort: 7_947 }, "10.0.0.2", 7_946, false],
     [
-      "by no port, from its address",
+      "with port 0, from its address",
       { sourceAddress: AT_2, sourcePort: 0 },
       "10.0.0.2",
       7_946,
       true,
     ],
-    ["by no port, from another port", { sourceAddress: AT_2, sourcePort: 0 }, "10.0.0.2", 1, false],
     [
-      "by an empty address, from its own",
+      "with port 0, from another port",
+      { sourceAddress: AT_2, sourcePort: 0 },
+      "10.0.0.2",
+      1,
+      false,
+    ],
+    [
+      "with an empty address, from its address",
       { sourceAddress: new Uint8Array(0), sourcePort: 7_946 },
       "10.0.0.2",
       7_946,
       true,
     ],
   ])(
-    "that names itself %s is or is not from the member",
-    (_how, fields, address, port, isFromIt) => {
+    "is matched against the member table when the sender identifies itself %s",
+    (_how, fields, address, port, isFromMember) => {
       const core = new CoreHarness();
       core.receive(aliveOf("b", 2));
       core.receive({ kind: "dead", incarnation: 1, node: "b", from: "c" });
@@ -121,12 +130,12 @@ describe("a ping (behaviour specification §5.4)", () => {
 
       core.receive(ping({ sourceNode: "b", ...fields }), { address, port });
 
-      const reminders = core.takeSent().filter(({ messages }) => messages[0]?.kind === "dead");
-      expect(reminders.length).toBe(isFromIt ? 1 : 0);
+      const notifications = core.takeSent().filter(({ messages }) => messages[0]?.kind === "dead");
+      expect(notifications.length).toBe(isFromMember ? 1 : 0);
     },
   );
 
-  it("that names an address but no port is answered to where it came from", () => {
+  it("with a source address but no source port is acked to the datagram's origin", () => {
     const core = new CoreHarness();
 
     core.receive(ping({ sourceAddress: AT_2, sourcePort: 0, sourceNode: "b" }), endpoint(9));
@@ -134,7 +143,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     expect(core.takeSent().map(({ target }) => target)).toEqual([endpoint(9)]);
   });
 
-  it("of a member without a name is from nobody we know", () => {
+  it("without a source name is not attributed to a member", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("b", 2));
     core.receive({ kind: "dead", incarnation: 1, node: "b", from: "c" });
@@ -145,7 +154,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     expect(core.takeSent().map(({ messages }) => messages[0]?.kind)).toEqual(["ack"]);
   });
 
-  it("of members held for dead reminds at most twenty of them per second", () => {
+  it("from a dead member triggers at most 20 notifications per second", () => {
     const core = new CoreHarness();
     core.receive([aliveOf("b", 2), aliveOf("c", 3)]);
     core.receive({ kind: "dead", incarnation: 1, node: "b", from: "c" });
@@ -160,7 +169,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     expect([atOnce, later]).toEqual([20, 2]);
   });
 
-  it("is answered to the address it names when there is one", () => {
+  it("is acked to its source address field, if present", () => {
     const core = new CoreHarness();
 
     core.receive(ping(FROM_B), endpoint(9));
@@ -200,8 +209,8 @@ describe("a ping (behaviour specification §5.4)", () => {
   });
 });
 
-describe("a ping on behalf of another (behaviour specification §5.4)", () => {
-  it("goes to the target with a number and an address of our own", () => {
+describe("an indirect ping request (behaviour specification §5.4)", () => {
+  it("is relayed with the relay's sequence number and source", () => {
     const core = new CoreHarness();
 
     core.receive(indirectPing(FROM_B));
@@ -212,7 +221,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
     expect(packet?.messages[0]).not.toMatchObject({ sequenceNumber: 5 });
   });
 
-  it("is answered with the requester's number, once the target answers", () => {
+  it("is acked with the requester's sequence number once the target acks", () => {
     const core = new CoreHarness();
     core.receive(indirectPing(FROM_B));
     const [request] = core.takeMessages();
@@ -231,7 +240,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
     });
   });
 
-  it("is answered with a nack after our own timeout, if one is wanted", () => {
+  it("is nacked after the relay's timeout if a nack was requested", () => {
     const core = new CoreHarness({ probeTimeoutMs: 200 });
     core.receive(indirectPing(FROM_B));
     core.receive(indirectPing({ ...FROM_B, wantsNack: false }));
@@ -266,7 +275,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
     expect(core.takeSent()[0]?.target).toEqual({ address: "10.0.0.3", port: 9_100 });
   });
 
-  it("stops at the limit of pings under way", () => {
+  it("is dropped while relayLimit pings are in flight", () => {
     const core = new CoreHarness({ relayLimit: 2 });
 
     for (let count = 0; count < 3; count += 1) core.receive(indirectPing(FROM_B));
@@ -280,7 +289,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
     expect(core.takeSent().length).toBe(1);
   });
 
-  it("makes room for another when the target has answered, and only the target may", () => {
+  it("frees its relay slot on an ack, and reports an ack from the wrong address", () => {
     const core = new CoreHarness({ relayLimit: 1 });
     for (let round = 0; round < 3; round += 1) {
       core.receive(indirectPing(FROM_B));
@@ -300,7 +309,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
     expect(core.reportsOf("answer-withheld")).toEqual([]);
   });
 
-  it("is not relayed for a sender that may not be answered", () => {
+  it("is not relayed for an unnamed sender when names are required", () => {
     const core = new CoreHarness({ requireNames: true });
 
     core.receive(indirectPing());
@@ -309,7 +318,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
     expect(core.reportsOf("answer-withheld")).toMatchObject([{ reason: "name-required" }]);
   });
 
-  it("does not ping an address that no member can have", () => {
+  it("is not relayed to a multicast address", () => {
     const core = new CoreHarness();
 
     core.receive(indirectPing({ ...FROM_B, target: addressBytes("224.0.0.1") }));
@@ -319,7 +328,7 @@ describe("a ping on behalf of another (behaviour specification §5.4)", () => {
 });
 
 describe("answers to unknown addresses (behaviour specification §19.14)", () => {
-  it("is limited to a rate, however many pings name them", () => {
+  it("are rate-limited", () => {
     const core = new CoreHarness({ strangerAnswersPerSecond: 10 });
 
     for (let count = 0; count < 100; count += 1) core.receive(ping(FROM_B), endpoint(9));
@@ -333,7 +342,7 @@ describe("answers to unknown addresses (behaviour specification §19.14)", () =>
     expect(core.takeSent().length).toBe(5);
   });
 
-  it("does not limit what members and real senders are sent", () => {
+  it("are not limited if they go to a member or to the datagram's origin", () => {
     const core = new CoreHarness({ strangerAnswersPerSecond: 0 });
     core.receive(aliveOf("b", 2));
 
@@ -346,7 +355,7 @@ describe("answers to unknown addresses (behaviour specification §19.14)", () =>
 });
 
 describe("one datagram", () => {
-  it("packed with pings gets one answer, and one ping is passed on for it", () => {
+  it("full of pings triggers only one ack and one relayed ping", () => {
     const core = new CoreHarness();
     const pings = Array.from({ length: 100 }, () => ping(FROM_B));
     const indirectPings = Array.from({ length: 100 }, () => indirectPing(FROM_B));
@@ -362,12 +371,12 @@ describe("one datagram", () => {
   });
 });
 
-describe("senders that are no members", () => {
+describe("non-members", () => {
   it.each([
     ["that name no address", {}, endpoint(9)],
     ["that name their own address", FROM_B, endpoint(2)],
   ] as const)(
-    "%s get a thousand answers per second, members all they ask for",
+    "%s get 1,000 acks per second, while members have no limit",
     (_how, fields, source) => {
       const core = new CoreHarness();
       for (let count = 0; count < 3_000; count += 1) core.receive(ping(fields), source);
@@ -391,20 +400,20 @@ describe("senders that are no members", () => {
 describe("pings relayed to unknown addresses (behaviour specification §19.14)", () => {
   it.each<[string, Partial<IndirectPingMessage>, boolean]>([
     ["a member", {}, true],
-    ["a stranger", { node: "x", target: addressBytes("10.0.0.77") }, false],
+    ["a non-member", { node: "x", target: addressBytes("10.0.0.77") }, false],
     ["a member's name at another port", { port: 7_947 }, false],
     ["a member's name at another address", { target: addressBytes("10.0.0.77") }, false],
     ["a member's address without a name", { node: "" }, false],
-  ])("are limited to a rate, to %s or not", (_whom, more, isFree) => {
+  ])("are rate-limited unless the target is a member: %s", (_whom, more, isExempt) => {
     const core = new CoreHarness({ strangerAnswersPerSecond: 0 });
     core.receive([aliveOf("b", 2), aliveOf("c", 3)]);
     core.takeSent();
 
     core.receive(indirectPing({ ...FROM_B, ...more }));
 
-    expect(core.takeSent().length).toBe(isFree ? 1 : 0);
+    expect(core.takeSent().length).toBe(isExempt ? 1 : 0);
     expect(core.reportsOf("answer-withheld").map(({ reason }) => reason)).toEqual(
-      isFree ? [] : ["rate-limited"],
+      isExempt ? [] : ["rate-limited"],
     );
   });
 
@@ -421,17 +430,20 @@ describe("pings relayed to unknown addresses (behaviour specification §19.14)",
   it.each([
     ["from the port it names", 7_946, 1],
     ["from another port", 7_947, 0],
-  ] as const)("and a stranger that asks %s is or is not the sender", (_how, port, count) => {
-    const core = new CoreHarness({ strangerAnswersPerSecond: 0 });
+  ] as const)(
+    "treat a non-member as the datagram's origin only if the port matches: %s",
+    (_how, port, count) => {
+      const core = new CoreHarness({ strangerAnswersPerSecond: 0 });
 
-    core.receive(ping(FROM_B), { address: "10.0.0.2", port });
+      core.receive(ping(FROM_B), { address: "10.0.0.2", port });
 
-    expect(core.takeSent().length).toBe(count);
-  });
+      expect(core.takeSent().length).toBe(count);
+    },
+  );
 });
 
-describe("answers nobody waits for", () => {
-  it("are harmless", () => {
+describe("unexpected acks and nacks", () => {
+  it("are reported and otherwise ignored", () => {
     const core = new CoreHarness();
 
     core.receive([

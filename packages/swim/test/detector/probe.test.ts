@@ -17,7 +17,7 @@ function ack(sequenceNumber: number, payload = new Uint8Array(0)): AckMessage {
   return { kind: "ack", sequenceNumber, payload };
 }
 
-/** Runs to the next ping. @returns its number and target. */
+/** Advances to the next ping and returns its sequence number, target and time. */
 function nextPing(core: CoreHarness): { sequenceNumber: number; target: string; atMs: number } {
   for (let step = 0; step < 5_000; step += 1) {
     core.advance(1);
@@ -59,7 +59,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.swim.member("a")?.state).toBe("alive");
   });
 
-  it("reports a direct ping without an answer, once, and goes on with indirect ones", () => {
+  it("reports a direct ping timeout once and falls back to indirect pings", () => {
     const core = probing({ disableStreamPings: true });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     const { sequenceNumber, target } = nextPing(core);
@@ -77,7 +77,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("probe-failed")).toEqual([]);
   });
 
-  it("names source and target", () => {
+  it("includes the source and target in the ping", () => {
     const core = probing();
     core.receive(aliveOf("a", 2));
     core.advance(1_000);
@@ -92,7 +92,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     });
   });
 
-  it("has only the source's name if answers reach the sender anyway, which saves 30 bytes", () => {
+  it("omits the source address when nameSource is off, which saves 30 bytes", () => {
     const [named, unnamed] = [true, false].map((nameSource) => {
       const core = probing({ nameSource, compress: false });
       core.receive(aliveOf("a", 2));
@@ -109,7 +109,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect((named?.bytes.length ?? 0) - (unnamed?.bytes.length ?? 0)).toBe(30);
   });
 
-  it("starts its numbers at random, in the half that shows whether it forwards news at once", () => {
+  it("starts at a random sequence number whose top bit advertises eager gossip", () => {
     const firstNumber = (random: number, gossipIntervalMs: number): number => {
       const core = probing({ environment: { random: () => random }, gossipIntervalMs });
       core.receive(aliveOf("a", 2));
@@ -123,7 +123,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(firstNumber(0.25, 60_000)).toBe(2 ** 31 + 2 ** 29 + 1);
   });
 
-  it("tells the layer above of a direct answer, with round trip and payload", () => {
+  it("passes the RTT and payload of a direct ack to the delegate", () => {
     const pings: string[] = [];
     const core = probing({
       environment: { random: () => 0.5 },
@@ -141,7 +141,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(pings).toEqual(["a 25 4,2"]);
   });
 
-  it("asks relays after the timeout, and accepts their ack without calling the layer above", () => {
+  it("asks relays after the timeout, and accepts their ack without calling the delegate", () => {
     const pings: number[] = [];
     const core = probing({
       indirectPingCount: 2,
@@ -152,13 +152,13 @@ describe("a probe (behaviour specification §5.3)", () => {
     const { sequenceNumber, target } = nextPing(core);
 
     core.advance(300);
-    const asked = indirectPings(core);
-    core.receive(ack(sequenceNumber), { address: asked[0]?.target ?? "", port: 7_946 });
+    const requests = indirectPings(core);
+    core.receive(ack(sequenceNumber), { address: requests[0]?.target ?? "", port: 7_946 });
     core.advance(700);
 
-    expect(asked.length).toBe(2);
-    expect(asked.map((request) => request.target)).not.toContain(target);
-    expect(asked[0]?.message).toMatchObject({
+    expect(requests.length).toBe(2);
+    expect(requests.map((request) => request.target)).not.toContain(target);
+    expect(requests[0]?.message).toMatchObject({
       sequenceNumber,
       wantsNack: true,
       target: addressBytes(target),
@@ -169,7 +169,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("answer-unexpected")).toEqual([]);
   });
 
-  it("asks only live members for help, and reports an answer from any other address", () => {
+  it("uses only live members as relays, and reports an ack from any other address", () => {
     const core = probing({ indirectPingCount: 3, disableStreamPings: true });
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)]);
     core.receive({ kind: "dead", incarnation: 1, node: "c", from: "x" });
@@ -184,7 +184,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("answer-unexpected")).toMatchObject([{ reason: "wrong-source" }]);
   });
 
-  it("does not end sooner because of a datagram to another member that could not be sent, nor a late failure", () => {
+  it("ignores send failures for other endpoints or after the direct ping has timed out", () => {
     const core = probing({ disableStreamPings: true });
     const fail = (address: string, port: number): void =>
       core.call(() =>
@@ -204,7 +204,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("probe-send-failed")).toEqual([]);
   });
 
-  it("suspects a member that answers nobody, with us as accuser", () => {
+  it("suspects an unresponsive member, with the local member as accuser", () => {
     const core = probing({ disableStreamPings: true });
     core.receive(aliveOf("a", 2));
     nextPing(core);
@@ -216,7 +216,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("probe-failed")).toMatchObject([{ name: "a", endpoint: endpoint(2) }]);
   });
 
-  it("tells a suspect of the suspicion with its ping: exactly these two, nothing else", () => {
+  it("piggybacks only the suspect message on a ping to a suspect", () => {
     const core = probing({ disableStreamPings: true });
     core.receive(aliveOf("a", 2, { incarnation: 4 }));
     core.receive({ kind: "suspect", incarnation: 4, node: "a", from: "b" });
@@ -230,7 +230,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     ]);
   });
 
-  it("tells the layer above nothing of a member that was forgotten before its answer", () => {
+  it("does not notify the delegate of an ack from a reaped member", () => {
     const core = probing({
       probeIntervalMs: 4_000,
       probeTimeoutMs: 3_500,
@@ -260,7 +260,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("answer-unexpected")).toMatchObject([{ reason: "unknown" }]);
   });
 
-  it("does not probe the dead, the left and itself", () => {
+  it("skips the local member and members that are dead or have left", () => {
     const core = probing({ gossipToTheDeadMs: 60_000 });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "x" });
@@ -287,7 +287,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("probe-send-failed").length).toBe(1);
   });
 
-  it("accepts and reports an answer from another address, unless it is strict", () => {
+  it("reports an ack from another address, and accepts it unless strictAnswerSource is set", () => {
     const results = [false, true].map((strictAnswerSource) => {
       const core = probing({ strictAnswerSource, disableStreamPings: true });
       core.receive(aliveOf("a", 2));
@@ -338,7 +338,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     expect(core.swim.member("a")?.state).toBe("alive");
   });
 
-  it("does not count with another number", () => {
+  it("fails if the ack has the wrong sequence number", () => {
     const core = probing();
     core.receive(aliveOf("a", 2));
     const { sequenceNumber } = nextPing(core);
@@ -352,7 +352,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     expect(core.swim.member("a")?.state).toBe("suspect");
   });
 
-  it("does not count if it only comes back", () => {
+  it("fails if the peer only echoes the ping", () => {
     const core = probing();
     core.receive(aliveOf("a", 2));
     const { sequenceNumber } = nextPing(core);
@@ -392,7 +392,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     expect(core.dialled()).toMatchObject([{ target: endpoint(2) }]);
   });
 
-  it("is not tried where the round is over with the direct wait", () => {
+  it("is skipped if the probe timeout fills the whole interval", () => {
     const core = probing({ probeTimeoutMs: 1_000 });
     core.receive(aliveOf("a", 2));
     nextPing(core);
@@ -407,7 +407,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     ["refused", 1_000, 0],
     ["reset", 1_000, 1],
   ] as const)(
-    "that is %s brings the verdict after %i ms, with a score of %i",
+    "that is %s leads to suspicion after %i ms and a health score of %i",
     (code, atMs, score) => {
       const core = probing();
       core.receive(aliveOf("a", 2));
@@ -426,7 +426,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     },
   );
 
-  it("ends with the round", () => {
+  it("is closed when the probe round ends", () => {
     const core = probing();
     core.receive(aliveOf("a", 2));
     nextPing(core);
@@ -441,7 +441,7 @@ describe("the health score (behaviour specification §6)", () => {
   const OTHERS = [aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4)];
   const OLD = Uint8Array.of(1, 3, 2, 0, 0, 0);
 
-  /** One failed round, in which so many relays send a nack. */
+  /** Runs one failed probe round in which `nackCount` relays send a nack. */
   function failWithNacks(core: CoreHarness, nackCount: number): void {
     const { sequenceNumber } = nextPing(core);
     core.advance(300);
@@ -482,16 +482,16 @@ describe("the health score (behaviour specification §6)", () => {
     expect(core.swim.healthScore).toBe(1);
   });
 
-  it("rises by one when no relay knows nacks, and asks those for none", () => {
+  it("rises by one if no relay supports nacks, in which case no nacks are requested", () => {
     const core = probing({ disableStreamPings: true });
     core.receive(OTHERS.map((claim) => ({ ...claim, versions: OLD })));
     nextPing(core);
     core.advance(300);
-    const asked = indirectPings(core);
+    const requests = indirectPings(core);
 
     core.advance(700);
 
-    expect(asked.map(({ message }) => "wantsNack" in message && message.wantsNack)).toEqual([
+    expect(requests.map(({ message }) => "wantsNack" in message && message.wantsNack)).toEqual([
       false,
       false,
     ]);
@@ -499,7 +499,7 @@ describe("the health score (behaviour specification §6)", () => {
     expect(core.reportsOf("nacks-missing")).toEqual([]);
   });
 
-  it("takes nacks of relays of protocol 4, and no more of them than relays were asked", () => {
+  it("counts nacks from protocol 4 relays, up to the number of relays used", () => {
     const core = probing({ indirectPingCount: 1, disableStreamPings: true });
     const versions = Uint8Array.of(1, 4, 2, 0, 0, 0);
     core.receive(OTHERS.map((claim) => ({ ...claim, versions })));
@@ -517,7 +517,7 @@ describe("the health score (behaviour specification §6)", () => {
     expect(core.swim.healthScore).toBe(1);
   });
 
-  it("falls with each success and stretches the wait of a round", () => {
+  it("scales the probe deadline and falls with each successful probe", () => {
     const core = probing({ disableStreamPings: true });
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "a" });
@@ -532,7 +532,7 @@ describe("the health score (behaviour specification §6)", () => {
     expect(core.reportsOf("health-changed").map(({ score }) => score)).toEqual([1, 0]);
   });
 
-  it("lets a round that lasts longer than the interval delay the next, which then starts at once", () => {
+  it("can stretch a round past the interval, after which the next round starts immediately", () => {
     const core = probing({ disableStreamPings: true, repeatedPingCount: 0 });
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "a" });
@@ -546,11 +546,11 @@ describe("the health score (behaviour specification §6)", () => {
   });
 });
 
-describe("a ping without an answer", () => {
+describe("an unacknowledged ping", () => {
   it.each([
     [0, []],
     [2, [150, 225]],
-  ])("is repeated %i times before relays are asked", (repeatedPingCount, expected) => {
+  ])("is retransmitted %i times before indirect pings start", (repeatedPingCount, expected) => {
     const core = probing({ repeatedPingCount });
     core.receive(aliveOf("a", 2));
     const { atMs } = nextPing(core);
@@ -564,7 +564,7 @@ describe("a ping without an answer", () => {
     expect(times).toEqual(expected);
   });
 
-  it("has news only the first time", () => {
+  it("carries piggybacked broadcasts only on its first transmission", () => {
     const core = probing({ repeatedPingCount: 1, environment: { random: () => 0.5 } });
     core.receive(aliveOf("a", 2));
 
@@ -577,7 +577,7 @@ describe("a ping without an answer", () => {
   });
 
   it.each(["first", "second"] as const)(
-    "needs no relays if the %s one is answered then",
+    "needs no indirect pings if the %s transmission is eventually acked",
     (answered) => {
       const core = probing();
       core.receive([aliveOf("a", 2), aliveOf("b", 3)]);

@@ -1,4 +1,7 @@
-/** An IPv4 address has two forms on the wire, and members of the reference take them for two addresses. */
+/**
+ * An IPv4 address can be encoded as 4 bytes or as a 16-byte IPv4-mapped address. memberlist treats
+ * the two encodings as different addresses, so a member adopts the encoding that the cluster knows.
+ */
 import { WireState, addressBytes } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { answerJoin, joined, state } from "../support/push-pull-helpers.ts";
@@ -10,11 +13,11 @@ const other = entryOf("other", 2);
 
 const formOf = (core: CoreHarness): Uint8Array => core.swim.localMember.addressBytes;
 
-describe("the form of a member's own address", () => {
+describe("the encoding of the local IPv4 address", () => {
   it.each([
     [false, SHORT],
     [true, MAPPED],
-  ])("with mappedAddress %s stays as it is in a cluster that does not know it", (isSet, form) => {
+  ])("follows mappedAddress %s if the cluster has no record of the member", (isSet, form) => {
     expect(formOf(joined(3, { mappedAddress: isSet }))).toEqual(form);
   });
 
@@ -28,19 +31,22 @@ describe("the form of a member's own address", () => {
       ["suspect", 7],
       ["dead", 7],
       ["left", 7],
-    ] as const)("becomes that of its old record: %s, incarnation %i", (was, incarnation) => {
-      const core = new CoreHarness({ mappedAddress });
+    ] as const)(
+      "is adopted from the member's old record: %s, incarnation %i",
+      (was, incarnation) => {
+        const core = new CoreHarness({ mappedAddress });
 
-      answerJoin(core, [
-        other,
-        entryOf("self", 1, { address, incarnation, state: WireState[was] }),
-      ]);
+        answerJoin(core, [
+          other,
+          entryOf("self", 1, { address, incarnation, state: WireState[was] }),
+        ]);
 
-      expect(formOf(core)).toEqual(address);
-      expect(core.swim.localMember.incarnation).toBeGreaterThan(incarnation);
-    });
+        expect(formOf(core)).toEqual(address);
+        expect(core.swim.localMember.incarnation).toBeGreaterThan(incarnation);
+      },
+    );
 
-    it("is already right in the answer to a member that makes the contact", () => {
+    it("is adopted before responding to an inbound push/pull", () => {
       const core = new CoreHarness({ mappedAddress });
 
       const { reply } = core.dialWith(state([other, entryOf("self", 1, { address })]));
@@ -48,7 +54,7 @@ describe("the form of a member's own address", () => {
       expect(reply).toMatchObject({ nodes: [{ name: "self", address }] });
     });
 
-    it("follows a live record later too, but not a dead one", () => {
+    it("is adopted after the join from an alive record, but not from a dead record", () => {
       const core = joined(3, { mappedAddress });
 
       core.dialWith(state([entryOf("self", 1, { address, state: WireState.dead })]));
@@ -67,7 +73,7 @@ describe("the form of a member's own address", () => {
     expect(formOf(core)).toEqual(MAPPED);
   });
 
-  it("does not follow a namesake at another address", () => {
+  it("is not adopted from a record with the same name but another address", () => {
     const core = new CoreHarness();
 
     answerJoin(core, [other, entryOf("self", 1, { address: addressBytes("::ffff:10.0.0.9") })]);

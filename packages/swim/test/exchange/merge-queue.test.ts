@@ -4,7 +4,7 @@ import { CoreHarness } from "../support/core-harness.ts";
 import { drainRumours } from "../support/gossip-helpers.ts";
 
 const HOUR_MS = 3_600_000;
-/** Large states are merged at once. */
+/** The high slice limit makes even a large state merge in a single step. */
 const WITH_GOSSIP = {
   gossipIntervalMs: 60_000,
   eagerGossip: true,
@@ -14,23 +14,23 @@ const WITH_GOSSIP = {
 it.each([
   { eagerGossip: true, depth: 257 },
   { eagerGossip: false, depth: 601 },
-])("a new member forwards the newest that it has learned, a plain one all: %j", (row) => {
+])("a new member rebroadcasts the newest records with eager gossip, otherwise all: %j", (row) => {
   const core = joined(600, { ...WITH_GOSSIP, eagerGossip: row.eagerGossip });
 
   expect(core.swim.broadcastQueueDepth).toBe(row.depth);
 });
 
-describe("states that wait for each other", () => {
+describe("queued push/pull states", () => {
   const SLICED = { ...WITH_GOSSIP, pushPullIntervalMs: HOUR_MS, mergeSliceLimit: 10 } as const;
 
-  /** A new member that catches up, and gets the answer while it merges the state of another member. */
-  function mergesTwo(core: CoreHarness, foundByLook: number): void {
+  /** Delivers a catch-up response while the core is still merging an inbound push/pull. */
+  function mergesTwo(core: CoreHarness, catchUpRecordCount: number): void {
     core.advance(2_000);
     const { streamId } = asked(core);
     const { id } = core.dialWith(state(entries(300, 1_000)));
     stepUntilAnswered(core, id);
-    // Long enough that both wait at the same time.
-    core.answer(streamId, state(entries(foundByLook, 2_000)));
+    // The state spans several slices, so both states are in the merge queue at the same time.
+    core.answer(streamId, state(entries(catchUpRecordCount, 2_000)));
     core.advance(0);
   }
 

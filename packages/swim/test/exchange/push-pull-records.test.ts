@@ -1,11 +1,11 @@
-/** What one side of a push/pull sends. */
+/** Tests which member records a push/pull contains. */
 import { describe, expect, it } from "vitest";
 import { resolveSwimOptions, type MemberState } from "@x/swim";
 import { createContext, type CoreContext } from "../../src/core-context.ts";
 import { recordsToSend } from "../../src/exchange/push-pull-records.ts";
 import { aliveOf, endpoint, entryOf } from "../support/core-harness.ts";
 
-/** As much of a core as tells its state; members are added by hand. */
+/** Creates a core context with an empty member table. */
 function contextOf(name: string): CoreContext {
   const environment = { random: (): number => 0, fillRandom: (): void => {} };
   const options = resolveSwimOptions({ name, advertiseEndpoint: endpoint(1) });
@@ -20,18 +20,18 @@ function add({ table }: CoreContext, name: string, state: MemberState, metaBytes
 
 const STATES = ["alive", "suspect", "dead", "left"] as const;
 
-/** The four states, in this order. */
+/** One expected record per member state, in the order of `STATES`. */
 const ENTRIES = STATES.map((name, state) => entryOf(name, 5, { incarnation: 7, state }));
 
-describe("a member", () => {
-  it("sends the records of all members in order, with their states", () => {
+describe("recordsToSend", () => {
+  it("returns every member's record in table order", () => {
     const context = contextOf("alive");
     for (const state of STATES) add(context, state, state);
 
     expect(recordsToSend(context, "everybody")).toEqual(ENTRIES);
   });
 
-  it("sends only its own record, at any row, and nothing from an empty table", () => {
+  it("returns only the local record for 'self', or nothing if the table is empty", () => {
     const context = contextOf("suspect");
     expect(recordsToSend(context, "self")).toEqual([]);
 

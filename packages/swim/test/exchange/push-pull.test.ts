@@ -9,8 +9,8 @@ import {
   type CoreHarnessSettings,
 } from "../support/core-harness.ts";
 
-describe("an accepted push/pull (behaviour specification §8)", () => {
-  it("is answered with the table as it was before, and merged", () => {
+describe("an inbound push/pull (behaviour specification §8)", () => {
+  it("is answered with the pre-merge member table, then merged", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2, { incarnation: 3 }));
 
@@ -26,7 +26,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
     expect(core.hasClosed(id)).toBe(true);
   });
 
-  it("repeats the join flag and carries both states of the layer above", () => {
+  it("echoes the join flag and exchanges user state in both directions", () => {
     const merged: unknown[] = [];
     const core = new CoreHarness({
       delegate: {
@@ -42,7 +42,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
     expect(merged).toEqual([[7, true]]);
   });
 
-  it("is answered in a few bytes when it only brings state of the layer above", () => {
+  it("gets a minimal response if it carries only user state", () => {
     const merged: unknown[] = [];
     const core = new CoreHarness({
       delegate: {
@@ -104,7 +104,7 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
     expect(core.reportsOf("push-pull-merged")).toMatchObject([{ memberCount: 45 }]);
   });
 
-  it("of a large cluster is asked for and answered apart from collecting the state", () => {
+  it("in a large cluster collects and writes the state in separate steps", () => {
     const core = new CoreHarness();
     const nodes = Array.from({ length: 2_001 }, (_, index) =>
       entryOf(`m${index}`, 2, { port: 1_000 + index }),
@@ -144,8 +144,8 @@ describe("an accepted push/pull (behaviour specification §8)", () => {
   });
 });
 
-describe("a push/pull that is too large or wrong", () => {
-  it("is closed unread when the members that wait would be more than one message may hold", () => {
+describe("an oversized or invalid push/pull", () => {
+  it("is closed unread if the merge queue would exceed the per-message record limit", () => {
     const core = new CoreHarness({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
     const nodes = [2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number));
     const first = core.dialWith(state(nodes));
@@ -173,23 +173,23 @@ describe("a push/pull that is too large or wrong", () => {
   });
 });
 
-describe("the versions of a push/pull (behaviour specification §12)", () => {
+describe("push/pull protocol versions (behaviour specification §12)", () => {
   const versions = (...numbers: number[]): Uint8Array => Uint8Array.from(numbers);
 
   it.each([
     ["the same", [1, 5, 2, 0, 0, 0], true],
     ["a wider range", [1, 9, 2, 0, 3, 0], true],
     ["a protocol we do not understand", [6, 9, 6, 0, 0, 0], false],
-    ["a range in which ours does not lie", [3, 5, 3, 0, 0, 0], false],
+    ["a range that excludes our version", [3, 5, 3, 0, 0, 0], false],
     ["a delegate protocol we do not understand", [1, 5, 2, 1, 3, 2], false],
-  ])("with %s", (_what, numbers, isAgreed) => {
+  ])("with %s", (_what, numbers, isCompatible) => {
     const core = new CoreHarness();
 
     const { reply } = core.dialWith(state([entryOf("a", 2, { versions: versions(...numbers) })]));
 
-    expect(reply?.kind).toBe(isAgreed ? "push-pull" : "error");
-    expect(core.swim.member("a")?.state).toBe(isAgreed ? "alive" : undefined);
-    expect(core.reportsOf("version-mismatch").length).toBe(isAgreed ? 0 : 1);
+    expect(reply?.kind).toBe(isCompatible ? "push-pull" : "error");
+    expect(core.swim.member("a")?.state).toBe(isCompatible ? "alive" : undefined);
+    expect(core.reportsOf("version-mismatch").length).toBe(isCompatible ? 0 : 1);
   });
 
   it.each([
@@ -197,23 +197,23 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     ["a delegate protocol above what we understand", [1, 5, 2, 0, 5, 1], false],
     ["a delegate protocol we do not speak", [1, 5, 2, 1, 1, 1], false],
     ["a protocol above its own range", [1, 3, 4, 0, 0, 0], false],
-  ])("with %s", (_what, numbers, isAgreed) => {
+  ])("with %s", (_what, numbers, isCompatible) => {
     const core = new CoreHarness();
 
     core.dialWith(state([entryOf("a", 2, { versions: versions(...numbers) })]));
 
-    expect(core.swim.member("a")?.state).toBe(isAgreed ? "alive" : undefined);
+    expect(core.swim.member("a")?.state).toBe(isCompatible ? "alive" : undefined);
   });
 
   it.each([
-    ["that is ours", [1, 5, 2, 0, 4, 3], true],
-    ["at our least", [1, 5, 2, 0, 4, 2], true],
-    ["at our greatest", [1, 5, 2, 0, 9, 4], true],
-    ["below our least", [1, 5, 2, 0, 4, 1], false],
-    ["above our greatest", [1, 5, 2, 0, 9, 5], false],
-    ["that is ours, of a member that would not understand it", [1, 5, 2, 4, 5, 4], false],
-    ["at our least, of a member that understands no more", [1, 5, 2, 0, 2, 2], false],
-  ])("with a delegate protocol %s", (_what, numbers, isAgreed) => {
+    ["equal to ours", [1, 5, 2, 0, 4, 3], true],
+    ["at our minimum", [1, 5, 2, 0, 4, 2], true],
+    ["at our maximum", [1, 5, 2, 0, 9, 4], true],
+    ["below our minimum", [1, 5, 2, 0, 4, 1], false],
+    ["above our maximum", [1, 5, 2, 0, 9, 5], false],
+    ["range above our version", [1, 5, 2, 4, 5, 4], false],
+    ["range below our version", [1, 5, 2, 0, 2, 2], false],
+  ])("with a delegate protocol %s", (_what, numbers, isCompatible) => {
     const core = new CoreHarness({
       delegateProtocolMin: 2,
       delegateProtocolMax: 4,
@@ -222,23 +222,23 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
 
     const { reply } = core.dialWith(state([entryOf("a", 2, { versions: versions(...numbers) })]));
 
-    expect(reply?.kind).toBe(isAgreed ? "push-pull" : "error");
+    expect(reply?.kind).toBe(isCompatible ? "push-pull" : "error");
   });
 
-  it("are measured by those we know to be alive, and by nobody else", () => {
+  it("are checked only against live members", () => {
     const known = aliveOf("known", 3, { versions: versions(1, 3, 2, 0, 0, 0) });
     const newcomer = state([entryOf("a", 2, { versions: versions(1, 5, 4, 0, 0, 0) })]);
-    const meets = (isDead: boolean): string | undefined => {
+    const replyKind = (isDead: boolean): string | undefined => {
       const core = new CoreHarness();
       core.receive(known);
       if (isDead) core.receive({ kind: "dead", incarnation: 1, node: "known", from: "b" });
       return core.dialWith(newcomer).reply?.kind;
     };
 
-    expect([meets(false), meets(true)]).toEqual(["error", "push-pull"]);
+    expect([replyKind(false), replyKind(true)]).toEqual(["error", "push-pull"]);
   });
 
-  it("name the member of ours that does not fit, if it is alive", () => {
+  it("cause a mismatch report that identifies the incompatible live member", () => {
     const core = new CoreHarness({ protocolVersion: 3 });
     const ours = versions(1, 5, 2, 0, 0, 0);
     core.receive([aliveOf("dead", 3, { versions: ours })]);
@@ -251,7 +251,7 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
     expect(core.reportsOf("version-mismatch")).toMatchObject([{ scope: "exchange", name: "b" }]);
   });
 
-  it("may be incompatible between two other members: then the exchange is refused too", () => {
+  it("cause a rejection if two remote members are incompatible with each other", () => {
     const core = new CoreHarness();
     const nodes = [
       entryOf("a", 2, { versions: versions(1, 3, 2, 0, 0, 0) }),
@@ -265,9 +265,12 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
   });
 
   it.each([
-    ["of a dead member that fits nobody", { state: 2, versions: versions(7, 7, 7, 0, 0, 0) }],
+    [
+      "of a dead member with incompatible versions",
+      { state: 2, versions: versions(7, 7, 7, 0, 0, 0) },
+    ],
     ["without versions", { versions: new Uint8Array(0) }],
-  ])("leave out a single record %s (§19.9)", (_what, more) => {
+  ])("cause a single record %s to be skipped (§19.9)", (_what, more) => {
     const core = new CoreHarness();
 
     const { reply } = core.dialWith(state([entryOf("bad", 2, more), entryOf("good", 3)]));
@@ -278,14 +281,14 @@ describe("the versions of a push/pull (behaviour specification §12)", () => {
   });
 });
 
-describe("the veto on a merge", () => {
+describe("a merge veto", () => {
   const vetoing: CoreHarnessSettings = {
     delegate: {
       vetoMerge: (members) => (members.some(({ name }) => name === "bad") ? "no" : undefined),
     },
   };
 
-  it("is told to the joiner, and nothing is merged (behaviour specification §19.8)", () => {
+  it("is sent to the joining member, and nothing is merged (behaviour specification §19.8)", () => {
     const core = new CoreHarness(vetoing);
 
     const { reply } = core.dialWith(state([entryOf("bad", 2)], { isJoin: true }));
@@ -294,7 +297,7 @@ describe("the veto on a merge", () => {
     expect(core.swim.memberCount).toBe(1);
   });
 
-  it("is asked on a join only", () => {
+  it("applies only to joins", () => {
     const core = new CoreHarness(vetoing);
 
     core.dialWith(state([entryOf("bad", 2)]));
@@ -302,7 +305,7 @@ describe("the veto on a merge", () => {
     expect(core.swim.memberCount).toBe(2);
   });
 
-  it("fails the join on our side too", () => {
+  it("also fails an outbound join", () => {
     const core = new CoreHarness(vetoing);
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -315,7 +318,7 @@ describe("the veto on a merge", () => {
 });
 
 describe("a join (behaviour specification §9)", () => {
-  it("sends our state, takes theirs and counts", () => {
+  it("sends the local state, merges the remote state and counts the success", () => {
     const core = new CoreHarness();
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -333,8 +336,8 @@ describe("a join (behaviour specification §9)", () => {
     ]);
   });
 
-  it("is followed by another exchange, sooner in a cluster above 32, since others arrive at the same time", () => {
-    const exchangesAfter = (entryCount: number, ...pausesMs: readonly number[]): number[] => {
+  it("is followed by a catch-up push/pull for concurrent joins, earlier above 32 members", () => {
+    const pushPullCountsAfter = (entryCount: number, ...pausesMs: readonly number[]): number[] => {
       const core = new CoreHarness({ pushPullIntervalMs: 3_600_000, gossipIntervalMs: 60_000 });
       const { streamId } = startJoin(core);
       core.opened(streamId);
@@ -348,25 +351,25 @@ describe("a join (behaviour specification §9)", () => {
       });
     };
 
-    expect(exchangesAfter(32, 799, 802, 1_600, 60_000)).toEqual([1, 2, 2, 2]);
-    expect(exchangesAfter(31, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 2]);
-    expect(exchangesAfter(3, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 1]);
+    expect(pushPullCountsAfter(32, 799, 802, 1_600, 60_000)).toEqual([1, 2, 2, 2]);
+    expect(pushPullCountsAfter(31, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 2]);
+    expect(pushPullCountsAfter(3, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 1]);
   });
 
-  it("is followed by exchanges with only our own record, until two bring no new member", () => {
+  it("is followed by push/pulls with only the local record until two find no new member", () => {
     const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
     const entries = (count: number): PushPullNode[] =>
       Array.from({ length: count }, (_, index) => entryOf(`m${index}`, 2, { port: 1 + index }));
     const { streamId } = startJoin(core);
     core.opened(streamId);
     core.answer(streamId, state(entries(40), { isJoin: true }));
-    const shown: number[] = [];
+    const recordCounts: number[] = [];
     const catchUp = (count: number): void => {
       core.advance(2_000);
       const dialled = core.dialled().at(-1)?.streamId ?? 0;
       core.opened(dialled);
       const written = core.written(dialled, "acceptor");
-      if (written?.kind === "push-pull") shown.push(written.nodes.length);
+      if (written?.kind === "push-pull") recordCounts.push(written.nodes.length);
       core.answer(dialled, state(entries(count)));
     };
 
@@ -376,11 +379,11 @@ describe("a join (behaviour specification §9)", () => {
     core.advance(10_000);
 
     expect(core.swim.memberCount).toBe(42);
-    expect(shown).toEqual([1, 1, 1]);
+    expect(recordCounts).toEqual([1, 1, 1]);
     expect(core.reportsOf("push-pull-started").length).toBe(4);
   });
 
-  it("is followed by gossip of all that it has brought, if this member had a cluster of its own", () => {
+  it("rebroadcasts every merged record if the local member already had peers", () => {
     const core = new CoreHarness({ eagerGossip: true });
     core.dialWith(state([entryOf("fellow", 3)]));
     const before = core.swim.waitingNewsCount;
@@ -394,7 +397,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(core.swim.waitingNewsCount - before).toBe(1_000);
   });
 
-  /** Joins 40 members, and answers two exchanges to catch up with these records. */
+  /** Joins a cluster of 40, then answers two catch-up push/pulls with `others` added. */
   function caughtUp(core: CoreHarness, others: readonly PushPullNode[] = []): void {
     const entries = Array.from({ length: 40 }, (_, at) => entryOf(`m${at}`, 2, { port: 1 + at }));
     startJoin(core);
@@ -406,7 +409,7 @@ describe("a join (behaviour specification §9)", () => {
     }
   }
 
-  it("takes no member that has left before it came for a new one", () => {
+  it("does not count a member that had already left as new during catch-up", () => {
     const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
 
     caughtUp(core, [entryOf("gone", 3, { state: 3 })]);
@@ -418,7 +421,7 @@ describe("a join (behaviour specification §9)", () => {
     ]);
   });
 
-  it("joins no suspicion when it catches up, but refutes one of itself", () => {
+  it("ignores suspicions of peers during catch-up, but refutes a suspicion of the local member", () => {
     const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
     const { name, endpoint } = core.swim.localMember;
     const suspect = { state: 1, incarnation: 9 } as const;
@@ -432,7 +435,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(core.reportsOf("refuting")).toMatchObject([{ claim: "suspect", incarnation: 10 }]);
   });
 
-  it("keeps the times of its regular exchanges when it catches up", () => {
+  it("does not shift the periodic push/pull schedule during catch-up", () => {
     const core = new CoreHarness({
       pushPullIntervalMs: 50_000,
       environment: { random: () => 0.2 },
@@ -464,7 +467,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(core.hasClosed(streamId)).toBe(true);
   });
 
-  it("fails with what the other side says", () => {
+  it("fails with the peer's error message", () => {
     const core = new CoreHarness();
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -495,7 +498,7 @@ describe("a join (behaviour specification §9)", () => {
     ]);
   });
 
-  it("contacts all, a bounded number at a time", () => {
+  it("contacts every address with bounded concurrency", () => {
     const core = new CoreHarness({ joinParallelism: 2 });
     const targets = [2, 3, 4].map((number) => ({ endpoint: endpoint(number), text: `${number}` }));
     let joinedCount = -1;
@@ -516,7 +519,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(joinedCount).toBe(3);
   });
 
-  it("tells failures in the order of the addresses, whichever fails first", () => {
+  it("lists failures in address order, whichever fails first", () => {
     const core = new CoreHarness();
     const targets = [2, 3, 4].map((number) => ({ endpoint: endpoint(number), text: `${number}` }));
     let failed: readonly string[] = [];
@@ -534,7 +537,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(failed).toEqual(["2", "3", "4"]);
   });
 
-  it("wants names when names are required", () => {
+  it("rejects an address without a name when names are required", () => {
     const core = new CoreHarness({ requireNames: true });
 
     const { outcome } = startJoin(core);
@@ -554,7 +557,7 @@ describe("a join (behaviour specification §9)", () => {
   });
 });
 
-describe("a state that tells nothing new", () => {
+describe("a push/pull record that is already known", () => {
   it("is skipped without any effect, and counted", () => {
     const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
@@ -570,7 +573,7 @@ describe("a state that tells nothing new", () => {
     ["a greater incarnation", { incarnation: 2, meta: Uint8Array.of(1) }, "member-updated a"],
     ["a state that is not alive", { state: 1 }, "member-suspected a"],
     ["a departure", { state: 3 }, "member-left a"],
-  ])("is not passed over for %s", (_what, more, event) => {
+  ])("is not skipped if it has %s", (_what, more, event) => {
     const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
 
@@ -588,20 +591,21 @@ describe("a state that tells nothing new", () => {
     expect(core.reportsOf("name-conflict")).toMatchObject([{ name: "a" }]);
   });
 
-  it("is shown completely if the layer above can veto a join", () => {
-    const shown: number[] = [];
-    const vetoMerge = (members: readonly unknown[]): undefined => void shown.push(members.length);
+  it("is still passed to vetoMerge during a join", () => {
+    const recordCounts: number[] = [];
+    const vetoMerge = (members: readonly unknown[]): undefined =>
+      void recordCounts.push(members.length);
     const core = new CoreHarness({ delegate: { vetoMerge } });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
 
     core.dialWith(state([entryOf("a", 2), entryOf("b", 3)], { isJoin: true }));
 
-    expect(shown).toEqual([2]);
+    expect(recordCounts).toEqual([2]);
   });
 });
 
-describe("regular exchanges", () => {
-  it("pick an alive member, else a suspect, and stretch with the cluster", () => {
+describe("periodic push/pulls", () => {
+  it("fall back to a suspect peer, and become less frequent as the cluster grows", () => {
     const core = new CoreHarness({ pushPullIntervalMs: 1_000, streamTimeoutMs: 100 });
     core.advance(5_000);
     expect(core.dialled()).toEqual([]);
@@ -618,8 +622,8 @@ describe("regular exchanges", () => {
   });
 });
 
-describe("state of the layer above, handed to one member", () => {
-  function handOver(core: CoreHarness): () => unknown {
+describe("sendState", () => {
+  function sendUserState(core: CoreHarness): () => unknown {
     let outcome: unknown;
     core.call(() =>
       core.swim.sendState(
@@ -634,9 +638,9 @@ describe("state of the layer above, handed to one member", () => {
     return () => outcome;
   }
 
-  it("travels as a push/pull without members, whose answer is not merged", () => {
+  it("sends a push/pull without member records and does not merge the response", () => {
     const core = new CoreHarness({ delegate: { mergeRemoteState: () => expect.unreachable() } });
-    const outcome = handOver(core);
+    const outcome = sendUserState(core);
 
     const { message, streamId } = asked(core);
     core.answer(streamId, state([entryOf("b", 3)], { userState: new Uint8Array(72) }));
@@ -649,7 +653,7 @@ describe("state of the layer above, handed to one member", () => {
 
   it("fails with the reason when nobody answers", () => {
     const core = new CoreHarness({ streamTimeoutMs: 300 });
-    const outcome = handOver(core);
+    const outcome = sendUserState(core);
 
     core.advance(300);
 

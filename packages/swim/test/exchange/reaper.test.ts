@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { CoreHarness } from "../support/core-harness.ts";
 import { fillTable } from "../support/gossip-helpers.ts";
 
-/** One of twelve live members, at the moment at which it forgets a dead one. */
+/** Creates a core in a cluster of 12 live members and advances until it reaps a dead member. */
 function justReaped(random: number, options = {}): CoreHarness {
   const environment = { random: () => random };
   const core = new CoreHarness({
@@ -18,7 +18,7 @@ function justReaped(random: number, options = {}): CoreHarness {
 }
 
 describe("a lost member", () => {
-  it("is contacted when the time for a retry has passed", () => {
+  it("is contacted after the retry interval", () => {
     const core = justReaped(0);
 
     core.advance(4_999);

@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { asked, entries, state } from "../support/push-pull-helpers.ts";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../support/core-harness.ts";
 
-/** The first regular exchange comes after half an hour, a repair in a small cluster after three minutes. */
+/**
+ * With these settings, the first periodic push/pull starts after 30 minutes, and a repair in a
+ * small cluster starts after 3 minutes.
+ */
 const RARE = {
   eagerGossip: true,
   pushPullIntervalMs: 3_600_000,
@@ -10,8 +13,8 @@ const RARE = {
   environment: { random: () => 0.5 },
 } as const;
 
-/** How many exchanges begin in a minute in which a repair is requested ten times a second. */
-function exchangeCount(settings: CoreHarnessSettings): number {
+/** Requests a repair ten times per second for a minute, and counts the resulting push/pulls. */
+function pushPullCount(settings: CoreHarnessSettings): number {
   const delegate = { mergeRemoteState: () => {} };
   const core = new CoreHarness({
     eagerGossip: true,
@@ -28,24 +31,27 @@ function exchangeCount(settings: CoreHarnessSettings): number {
 }
 
 describe("repairs", () => {
-  it("add at most three exchanges to each regular one", () => {
-    expect(exchangeCount({})).toBe(8);
+  it("add at most three push/pulls per periodic push/pull", () => {
+    expect(pushPullCount({})).toBe(8);
   });
 
   it.each([
     ["a suspicion", { kind: "suspect", incarnation: 1, node: "self", from: "a" }, 1],
     ["a death", { kind: "dead", incarnation: 1, node: "self", from: "a" }, 1],
     ["a wrong record", aliveOf("self", 1, { incarnation: 5 }), 0],
-  ] as const)("follow the refutation of an accusation only: %s", (_what, claim, count) => {
-    const core = new CoreHarness(RARE);
+  ] as const)(
+    "follow a refutation only if the claim was an accusation: %s",
+    (_what, claim, count) => {
+      const core = new CoreHarness(RARE);
 
-    core.receive([aliveOf("a", 2), claim]);
-    core.advance(200_000);
+      core.receive([aliveOf("a", 2), claim]);
+      core.advance(200_000);
 
-    expect(core.dialled()).toHaveLength(count);
-  });
+      expect(core.dialled()).toHaveLength(count);
+    },
+  );
 
-  it("are left out if there is nobody to ask", () => {
+  it("are skipped if there are no peers", () => {
     const core = new CoreHarness(RARE);
 
     core.call(() => core.swim.requestRepair(core.nowMs));
@@ -54,7 +60,7 @@ describe("repairs", () => {
     expect(core.dialled()).toEqual([]);
   });
 
-  it("do not make a member catch up, even if they bring a new member", () => {
+  it("do not trigger catch-up even if they discover a new member", () => {
     const core = new CoreHarness({ ...RARE, streamTimeoutMs: 300_000 });
     core.dialWith(state(entries(40)));
     core.call(() => core.swim.requestRepair(core.nowMs));
@@ -68,16 +74,16 @@ describe("repairs", () => {
   });
 
   it.each([
-    ["with the plain policy", { eagerGossip: false }, 2],
-    ["if the layer above has no state", { delegate: {} }, 2],
-    ["if exchanges are switched off", { pushPullIntervalMs: 0 }, 0],
-  ])("add none %s", (_when, settings, count) => {
-    expect(exchangeCount(settings)).toBe(count);
+    ["with standard gossip", { eagerGossip: false }, 2],
+    ["if the delegate has no state", { delegate: {} }, 2],
+    ["if push/pull is disabled", { pushPullIntervalMs: 0 }, 0],
+  ])("add no push/pulls %s", (_when, settings, count) => {
+    expect(pushPullCount(settings)).toBe(count);
   });
 });
 
-describe("a state that the layer above asks for", () => {
-  it("comes from one exchange, even if it brings a new member", () => {
+describe("refreshState", () => {
+  it("runs only one push/pull even if it discovers a new member", () => {
     const core = new CoreHarness(RARE);
     core.dialWith(state(entries(40)));
     const sizes: number[] = [];
@@ -90,7 +96,7 @@ describe("a state that the layer above asks for", () => {
     expect(core.dialled()).toHaveLength(1);
   });
 
-  it("does not come if there is nobody to ask", () => {
+  it("does nothing if there are no peers", () => {
     const core = new CoreHarness(RARE);
 
     core.call(() => core.swim.refreshState(core.nowMs, () => expect.unreachable()));

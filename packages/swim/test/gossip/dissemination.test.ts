@@ -6,7 +6,7 @@ import { drainRumours, fillTable } from "../support/gossip-helpers.ts";
 const GOSSIP = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 
 describe("gossip (behaviour specification §7)", () => {
-  it("tells a few members per round, once the first interval is over", () => {
+  it("sends to gossipFanout distinct peers per round, starting in the first interval", () => {
     const core = new CoreHarness(GOSSIP);
     fillTable(core, 10);
     core.takeSent();
@@ -19,7 +19,7 @@ describe("gossip (behaviour specification §7)", () => {
     expect(targets).not.toContain("10.0.0.1");
   });
 
-  it("compresses a round, but not an ack with the same news", () => {
+  it("compresses a gossip packet, but not an ack with the same broadcasts", () => {
     const core = new CoreHarness(GOSSIP);
     fillTable(core, 10);
     core.takeSent();
@@ -30,7 +30,7 @@ describe("gossip (behaviour specification §7)", () => {
     const [ack, round] = core.takeSent();
     expect(ack?.messages).toHaveLength(12);
     expect(ack?.bytes[0]).toBe(MessageType.compound);
-    // It begins with five bytes of checksum.
+    // Skip the five-byte checksum header.
     expect(round?.bytes[5]).toBe(MessageType.compress);
   });
 
@@ -46,7 +46,7 @@ describe("gossip (behaviour specification §7)", () => {
     expect(core.takeSent()).toEqual([]);
   });
 
-  it("is sent equally often in a large cluster, even if others repeat it", () => {
+  it("retransmits a broadcast the same number of times even if duplicates arrive", () => {
     const count = (isHeardAgain: boolean): number => {
       const core = new CoreHarness(GOSSIP);
       fillTable(core, 100);
@@ -59,12 +59,12 @@ describe("gossip (behaviour specification §7)", () => {
       return core.takeMessages().filter((message) => message.kind === "alive").length;
     };
 
-    // 4 · ⌈log10(102)⌉ hand-outs.
+    // The retransmit limit is 4 · ⌈log10(102)⌉ = 12.
     expect(count(false)).toBe(12);
     expect(count(true)).toBe(12);
   });
 
-  it("keeps its news while there are no other members", () => {
+  it("keeps broadcasts queued while there are no peers", () => {
     const core = new CoreHarness(GOSSIP);
 
     core.advance(10_000);
@@ -90,7 +90,7 @@ describe("gossip (behaviour specification §7)", () => {
     expect(core.takeSent()).toEqual([]);
   });
 
-  it("does not count packets to dead members", () => {
+  it("does not count packets to dead members towards the retransmit limit", () => {
     const core = new CoreHarness({ ...GOSSIP, retransmitMultiplier: 1 });
     core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
     core.advance(5_000);
@@ -129,7 +129,7 @@ describe("gossip (behaviour specification §7)", () => {
 });
 
 describe("piggybacking", () => {
-  it("puts the answer first and rumours behind it", () => {
+  it("appends broadcasts after the ack", () => {
     const core = new CoreHarness();
 
     core.receive({ kind: "ping", sequenceNumber: 77, node: "self" });
@@ -140,7 +140,7 @@ describe("piggybacking", () => {
     ]);
   });
 
-  it("puts our own claims before the news of others", () => {
+  it("puts claims about the local member before other broadcasts", () => {
     const core = new CoreHarness();
     fillTable(core, 60);
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "m2" });
@@ -151,7 +151,7 @@ describe("piggybacking", () => {
     expect(core.takeMessages()[1]).toMatchObject({ kind: "alive", node: "self", incarnation: 2 });
   });
 
-  it("splits more parts than a compound can count into several packets", () => {
+  it("splits more than 255 messages into several compound packets", () => {
     const delegate = {
       takeBroadcasts: () => Array.from({ length: 600 }, () => new Uint8Array(0)),
     };
@@ -165,13 +165,13 @@ describe("piggybacking", () => {
   });
 });
 
-describe("the broadcasts of the layer above", () => {
+describe("delegate broadcasts", () => {
   it("have a share of each packet during churn (behaviour specification §19.16)", () => {
-    let asked = 0;
+    let callCount = 0;
     const delegate = {
       takeBroadcasts: (overheadBytes: number, limitBytes: number) => {
-        asked += 1;
-        return limitBytes >= 100 + overheadBytes ? [new Uint8Array(100).fill(asked)] : [];
+        callCount += 1;
+        return limitBytes >= 100 + overheadBytes ? [new Uint8Array(100).fill(callCount)] : [];
       },
     };
     const core = new CoreHarness({ delegate, compress: false });
@@ -186,7 +186,7 @@ describe("the broadcasts of the layer above", () => {
     expect(withUserData).not.toContain(false);
   });
 
-  it("leave all space to news that does not fit beside their share", () => {
+  it("give up their share if a membership update needs the space", () => {
     const delegate = {
       takeBroadcasts: (overheadBytes: number, limitBytes: number) =>
         limitBytes >= 100 + overheadBytes ? [new Uint8Array(100)] : [],
@@ -201,7 +201,7 @@ describe("the broadcasts of the layer above", () => {
     expect(core.takeMessages()).toContainEqual(large);
   });
 
-  it("leave the space to news about members while there are none", () => {
+  it("leave their unused share to membership updates", () => {
     const core = new CoreHarness({
       delegate: { takeBroadcasts: () => [] },
       compress: false,
@@ -218,7 +218,7 @@ describe("the broadcasts of the layer above", () => {
     expect(sizes.filter((size) => size > 1_250).length).toBe(3);
   });
 
-  it("are dropped and reported beyond what was offered", () => {
+  it("are dropped and reported if they exceed the offered space", () => {
     const delegate = { takeBroadcasts: () => [new Uint8Array(10), new Uint8Array(3_000)] };
     const core = new CoreHarness({ delegate });
 
@@ -229,8 +229,8 @@ describe("the broadcasts of the layer above", () => {
   });
 });
 
-describe("the rumour queue", () => {
-  it("stays within its limit and says so", () => {
+describe("the broadcast queue", () => {
+  it("enforces its limit and reports overflows", () => {
     const core = new CoreHarness({ broadcastQueueLimit: 16 });
 
     fillTable(core, 30);
@@ -243,7 +243,7 @@ describe("the rumour queue", () => {
 describe("eager gossip", () => {
   const EAGER = { ...GOSSIP, eagerGossip: true } as const;
 
-  it("sends news at once instead of at the next round", () => {
+  it("sends an update immediately instead of in the next round", () => {
     const core = new CoreHarness(EAGER);
     fillTable(core, 5);
     core.advance(10_000);
@@ -257,7 +257,7 @@ describe("eager gossip", () => {
     expect(packets[0]?.messages).toMatchObject([{ kind: "alive", node: "news" }]);
   });
 
-  it("sends all news that arrived together in one packet", () => {
+  it("batches updates that arrive together into one packet", () => {
     const core = new CoreHarness(EAGER);
     fillTable(core, 5);
     core.advance(10_000);
@@ -283,7 +283,7 @@ describe("eager gossip", () => {
     expect(count(true)).toBe(count(false));
   });
 
-  it("stays under its rate, and leaves the rest to the rounds", () => {
+  it("obeys its rate limit and leaves the excess to periodic rounds", () => {
     const core = new CoreHarness({ ...EAGER, eagerGossipPerSecond: 5, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.takeSent();
@@ -293,12 +293,12 @@ describe("eager gossip", () => {
       core.advance(6);
     }
 
-    // Five at once, and at most two more in the 300 ms that have passed.
+    // The rate limit allows a burst of five packets, plus at most two in the elapsed 300 ms.
     expect(core.takeSent().length).toBeGreaterThan(0);
     expect(core.takeSent().length).toBeLessThanOrEqual(7);
   });
 
-  it("waits between rounds, so that all news that arrives meanwhile is sent together", () => {
+  it("batches the updates that arrive during the delay between eager rounds", () => {
     const core = new CoreHarness({ ...EAGER, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.advance(1_000);
@@ -319,7 +319,7 @@ describe("eager gossip", () => {
     expect(core.takeSent()[0]?.messages.length).toBeGreaterThanOrEqual(2);
   });
 
-  it("sends enough packets for all new news, up to twelve per target", () => {
+  it("sends up to 12 packets per target to flush fresh broadcasts", () => {
     let waiting = 40;
     const core = new CoreHarness({
       ...EAGER,
@@ -346,7 +346,7 @@ describe("eager gossip", () => {
     expect(core.takeSent().length).toBeGreaterThan(0);
   });
 
-  it("collects news while many members join, and sends a single piece at once", () => {
+  it("batches updates during a mass join, but sends an isolated update immediately", () => {
     const core = new CoreHarness({ ...EAGER, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.advance(10_000);
@@ -366,7 +366,7 @@ describe("eager gossip", () => {
     const many = packetsAfter(40);
 
     expect(alone).toBeGreaterThan(0);
-    // At 50 a second there is a round for every fourth, with at most six targets.
+    // At 50 updates per second, every fourth update starts a round with at most six targets.
     expect(many).toBeGreaterThan(0);
     expect(many).toBeLessThan((40 / 4 + 7) * 6);
 
@@ -375,7 +375,7 @@ describe("eager gossip", () => {
     expect(packetsAfter(1)).toBeGreaterThan(0);
   });
 
-  it("waits for a round where the layer above can wait", () => {
+  it("leaves a non-urgent delegate broadcast to the next periodic round", () => {
     let waiting = 0;
     const core = new CoreHarness({
       ...EAGER,
@@ -399,7 +399,7 @@ describe("eager gossip", () => {
     expect(core.takeMessages().some(({ kind }) => kind === "user")).toBe(true);
   });
 
-  it("is asked for by the layer above", () => {
+  it("can be triggered by requestGossip", () => {
     const core = new CoreHarness({
       ...EAGER,
       delegate: { takeBroadcasts: () => [Uint8Array.of(1)] },
@@ -424,7 +424,7 @@ describe("gossip in a mass join", () => {
     compress: false,
   } as const;
 
-  /** A member of a cluster of 100 that hears of ten more every five milliseconds. */
+  /** Creates a core with 100 peers that has just seen five waves of ten joins, 5 ms apart. */
   function busyCore(): CoreHarness {
     const core = new CoreHarness(EAGER);
     fillTable(core, 100);
@@ -441,15 +441,15 @@ describe("gossip in a mass join", () => {
   const newcomer = (number: number): ReturnType<typeof aliveOf> =>
     aliveOf(`new${number}`, 2, { port: 1_000 + number });
 
-  /** To how many members each newcomer is told in the next round. */
-  function toldIn(core: CoreHarness, durationMs: number): Map<string, number> {
+  /** Advances by `durationMs` and counts the alive messages sent about each member. */
+  function transmissionsWithin(core: CoreHarness, durationMs: number): Map<string, number> {
     core.advance(durationMs);
-    const told = new Map<string, number>();
+    const counts = new Map<string, number>();
     for (const message of core.takeMessages()) {
       if (message.kind !== "alive") continue;
-      told.set(message.node, (told.get(message.node) ?? 0) + 1);
+      counts.set(message.node, (counts.get(message.node) ?? 0) + 1);
     }
-    return told;
+    return counts;
   }
 
   it("leaves half of the transmissions to regular rounds", () => {
@@ -457,18 +457,18 @@ describe("gossip in a mass join", () => {
 
     core.receive(newcomer(99));
 
-    expect(toldIn(core, 0).get("new99")).toBe(6);
+    expect(transmissionsWithin(core, 0).get("new99")).toBe(6);
   });
 
-  it("tells a refutation of our own at once", () => {
+  it("sends a local refutation immediately", () => {
     const core = busyCore();
     core.receive(Array.from({ length: 12 }, (_, index) => newcomer(100 + index)));
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "m2" });
 
-    expect(toldIn(core, 10).get("self")).toBeGreaterThanOrEqual(6);
+    expect(transmissionsWithin(core, 10).get("self")).toBeGreaterThanOrEqual(6);
   });
 
-  it("leaves new news to the ring, and fills answers with older news", () => {
+  it("leaves fresh updates to the broadcast tree instead of piggybacking them on acks", () => {
     const core = busyCore();
     core.receive(Array.from({ length: 12 }, (_, index) => newcomer(100 + index)));
     core.takeSent();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
 
-describe("members that forward news at once", () => {
+describe("eager peers", () => {
   const PING = { kind: "ping", node: "self", sourcePort: 7_946 } as const;
   const fromA = { ...PING, sourceNode: "a", sourceAddress: Uint8Array.of(10, 0, 0, 2) };
 
@@ -33,7 +33,7 @@ describe("members that forward news at once", () => {
     expect(core.swim.isEveryonePrompt).toBe(true);
   });
 
-  it("are not those that count from 1, nor unknown senders with their names", () => {
+  it("are not recognised from a ping without the capability bit or from the wrong address", () => {
     const core = pair();
 
     core.receive({ ...fromA, sequenceNumber: 7 }, endpoint(2));
@@ -45,7 +45,7 @@ describe("members that forward news at once", () => {
     expect(core.swim.isEveryonePrompt).toBe(false);
   });
 
-  it("must send a new ping after they were gone", () => {
+  it("must advertise the capability again after rejoining", () => {
     const core = pair();
     core.receive({ ...fromA, sequenceNumber: 0x8000_0001 }, endpoint(2));
     core.advance(1);

@@ -4,14 +4,14 @@ import { EAGER_BIT } from "../../src/gossip/eager-peers.ts";
 import { endpoint, type CoreHarness } from "../support/core-harness.ts";
 import { idleCore, EAGER } from "../support/gossip-helpers.ts";
 
-/** The member with this number pings the core. @returns the kinds of the messages in the answer. */
-function ping(core: CoreHarness, number: number, mark: number): string[] {
-  const fields = { sequenceNumber: mark + 1, node: "self", sourceNode: `m${number}` };
+/** Pings the core from member `m<number>` and returns the message kinds in the response. */
+function ping(core: CoreHarness, number: number, capabilityBit: number): string[] {
+  const fields = { sequenceNumber: capabilityBit + 1, node: "self", sourceNode: `m${number}` };
   core.receive({ kind: "ping", ...fields }, endpoint(number));
   return core.takeMessages().map(({ kind }) => kind);
 }
 
-describe("a message for prompt members", () => {
+describe("a delegate message for eager peers", () => {
   const coreWith = (bytes: number, eagerGossip = true): CoreHarness =>
     idleCore(2, {
       ...EAGER,
@@ -19,7 +19,7 @@ describe("a message for prompt members", () => {
       delegate: { messageForPromptMember: () => new Uint8Array(bytes) },
     });
 
-  it("goes with the ack to a prompt member, and to nobody else", () => {
+  it("is piggybacked only on acks to eager peers", () => {
     const core = coreWith(10);
 
     expect(ping(core, 2, EAGER_BIT)).toEqual(["ack", "user"]);
@@ -40,14 +40,14 @@ describe("a message for prompt members", () => {
     expect(ping(coreWith(freeBytes + 1), 2, EAGER_BIT)).toEqual(["ack"]);
   });
 
-  it("is left out if it does not fit, or if we have the plain policy", () => {
+  it("is omitted if it does not fit or eager gossip is off", () => {
     expect(ping(coreWith(1_400), 2, EAGER_BIT)).toEqual(["ack"]);
     expect(ping(coreWith(10, false), 2, EAGER_BIT)).toEqual(["ack"]);
   });
 });
 
 describe("choosePromptMember", () => {
-  it("chooses only members that have sent a marked ping, and are not suspected", () => {
+  it("chooses only non-suspect members that have sent the capability bit", () => {
     const core = idleCore(5, EAGER);
     expect(core.swim.choosePromptMember()).toBeUndefined();
     for (const number of [2, 3, 4]) ping(core, number, EAGER_BIT);

@@ -34,7 +34,7 @@ describe("InboundQueue (behaviour specification §14)", () => {
     expect(takeAll(queue)).toEqual(["alive", "user 1", "suspect", "user 2"]);
   });
 
-  it("refuses what arrives when full; the other queue still has room", () => {
+  it("limits the alive queue and the general queue independently", () => {
     const queue = new InboundQueue(2);
 
     expect([1, 2, 3].map((number) => offer(queue, user(number)))).toEqual([true, true, false]);
@@ -61,7 +61,7 @@ describe("InboundQueue (behaviour specification §14)", () => {
     expect(taken).toEqual(Array.from({ length: 350 }, (_, index) => `user ${(index + 1) % 256}`));
   });
 
-  it("keeps its size and order while a long queue is worked off from the front", () => {
+  it("keeps its size and order while a long queue drains", () => {
     const queue = new InboundQueue(1_000);
     for (let number = 0; number < 200; number += 1) offer(queue, user(number));
     const sizes: number[] = [];

@@ -31,25 +31,29 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("meta" as const), name, value: fc.nat(255) }),
 );
 
-/** For how many room is made at once. */
-const room = fc.constantFrom({}, { expectedMembers: 3 }, { expectedMembers: 100 });
+/** Varies the capacity that the pool preallocates. */
+const poolOptions = fc.constantFrom({}, { expectedMembers: 3 }, { expectedMembers: 100 });
 
 describe("MemberTable", () => {
   it("agrees with a map under any changes, alone and with another table of the same pool", () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.boolean(), step), { maxLength: 100 }), room, (steps, it) => {
-        const pool = new MemberRecordPool(it);
-        const tables = [new MemberTable(pool), new MemberTable(pool)] as const;
-        const models = [new Map<string, Model>(), new Map<string, Model>()] as const;
-        for (const [isSecond, change] of steps) {
-          apply(tables[isSecond ? 1 : 0], models[isSecond ? 1 : 0], change);
-        }
-        for (const [index, table] of tables.entries())
-          expectSame(table, models[index] ?? new Map());
-        expect(pool.size).toBe(new Set([...models[0].keys(), ...models[1].keys()]).size);
-        for (const table of tables) table.clear();
-        expect(pool.size).toBe(0);
-      }),
+      fc.property(
+        fc.array(fc.tuple(fc.boolean(), step), { maxLength: 100 }),
+        poolOptions,
+        (steps, it) => {
+          const pool = new MemberRecordPool(it);
+          const tables = [new MemberTable(pool), new MemberTable(pool)] as const;
+          const models = [new Map<string, Model>(), new Map<string, Model>()] as const;
+          for (const [isSecond, change] of steps) {
+            apply(tables[isSecond ? 1 : 0], models[isSecond ? 1 : 0], change);
+          }
+          for (const [index, table] of tables.entries())
+            expectSame(table, models[index] ?? new Map());
+          expect(pool.size).toBe(new Set([...models[0].keys(), ...models[1].keys()]).size);
+          for (const table of tables) table.clear();
+          expect(pool.size).toBe(0);
+        },
+      ),
     );
   });
 
@@ -133,7 +137,7 @@ describe("MemberRecordPool", () => {
       { meta: Uint8Array.of(1) },
       { address: Uint8Array.of(10, 0, 0, 2) },
       { versions: Uint8Array.of(1, 5, 3, 0, 0, 0) },
-      // The same bytes, but the border between address and metadata elsewhere.
+      // Moves the boundary between the address and the metadata.
       { address: new Uint8Array(16), meta: new Uint8Array(0) },
     ];
 
@@ -144,7 +148,7 @@ describe("MemberRecordPool", () => {
     expect(record.equals(describeMember())).toBe(true);
   });
 
-  it("gives back exactly what was announced, whatever the bytes", () => {
+  it("round-trips any member description", () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 512 }),

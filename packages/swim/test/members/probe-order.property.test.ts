@@ -45,7 +45,7 @@ describe("ProbeOrder", () => {
           else if (step.kind === "next") order.next(always);
           else if (order.size > 0) order.remove(step.row % order.size);
         }
-        // To the end of this round, then a whole one.
+        // Finish the current round so that the assertion covers one complete round.
         while (order.position < order.size) order.next(always);
         const everybody = Array.from({ length: order.size }, (_, row) => row);
         expect(round(order).toSorted((a, b) => a - b)).toEqual(everybody);
@@ -56,7 +56,7 @@ describe("ProbeOrder", () => {
   it("does not probe a member again in a round because others were removed", () => {
     fc.assert(
       fc.property(fc.integer({ min: 4, max: 30 }), fc.integer(), fc.nat(), (size, seed, victim) => {
-        // Follow members by a name of their own while rows are renumbered.
+        // Removal renumbers rows, so track each member by a stable ID.
         const order = orderOf(size, seed);
         const names = Array.from({ length: size }, (_, row) => row);
         const probed: number[] = [];
@@ -75,7 +75,7 @@ describe("ProbeOrder", () => {
     );
   });
 
-  it("skips members that need no probe, and ends when there are no others", () => {
+  it("skips ineligible members and returns undefined if none is eligible", () => {
     const order = orderOf(5, 7);
 
     expect(order.next((row) => row === 3)).toBe(3);
@@ -84,7 +84,7 @@ describe("ProbeOrder", () => {
     expect(new ProbeOrder(Math.random).next(always)).toBeUndefined();
   });
 
-  it("gives a new member a random place among those that remain", () => {
+  it("inserts a new member at a random position in the rest of the round", () => {
     const places = new Map<number, number>();
     for (let seed = 0; seed < 2_000; seed += 1) {
       const order = orderOf(3, seed);

@@ -78,7 +78,7 @@ describe("advertisedAddress", () => {
     ).toEqual({ address, port: 9 });
   });
 
-  it("prefers the machine's own network to the single address of a VPN", () => {
+  it("prefers a LAN address to a /32 VPN address", () => {
     const machine = [on("tun0", "10.8.0.6", 32), on("eth0", "192.168.1.20", 24)];
 
     expect(
@@ -92,7 +92,7 @@ describe("advertisedAddress", () => {
   });
 
   it.each(["127.0.0.1", "169.254.3.4", "8.8.8.8", "fe80::1", "2001:db8::1", "::1", "172.32.0.1"])(
-    "does not take %s for a private address",
+    "does not treat %s as a private address",
     (address) => {
       expect(() =>
         advertisedAddress({
@@ -105,7 +105,7 @@ describe("advertisedAddress", () => {
   );
 
   it.each(["10.1.2.3", "100.64.0.1", "172.31.255.255", "192.168.1.1", "198.19.0.1", "fd12::1"])(
-    "takes %s for a private address",
+    "treats %s as a private address",
     (address) => {
       expect(
         advertisedAddress({
@@ -118,7 +118,7 @@ describe("advertisedAddress", () => {
     },
   );
 
-  it("refuses a name", () => {
+  it("rejects a hostname", () => {
     expect(() =>
       advertisedAddress({ bindAddress: "127.0.0.1", boundPort: 9, advertiseAddress: "me.test" }),
     ).toThrow(TypeError);
@@ -126,7 +126,7 @@ describe("advertisedAddress", () => {
 });
 
 describe("machineAddresses", () => {
-  it("lists loopback and nothing that is not an address", () => {
+  it("lists only valid IP addresses, including loopback", () => {
     const addresses = machineAddresses();
 
     expect(addresses).toContainEqual(
@@ -139,7 +139,7 @@ describe("machineAddresses", () => {
 describe("defaultRouteInterface", () => {
   const header = "Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\n";
 
-  it("finds the route to everywhere", () => {
+  it("finds the interface of the default route", () => {
     const table =
       `${header}docker0\t000011AC\t00000000\t0001\t0\t0\t0\t0000FFFF\n` +
       `eth0\t00000000\t010011AC\t0003\t0\t0\t0\t00000000\n`;
@@ -147,14 +147,14 @@ describe("defaultRouteInterface", () => {
     expect(defaultRouteInterface(table)).toBe("eth0");
   });
 
-  it("finds none in a table without one", () => {
+  it("returns undefined if there is no default route", () => {
     expect(defaultRouteInterface(header)).toBeUndefined();
     expect(defaultRouteInterface("")).toBeUndefined();
   });
 });
 
 describe("routeCommandInterface", () => {
-  it("finds the interface in what macOS and BSD print", () => {
+  it("parses the route output of macOS and BSD", () => {
     const output =
       "   route to: default\ndestination: default\n       mask: default\n" +
       "    gateway: 192.168.1.1\n  interface: en0\n      flags: <UP,GATEWAY,DONE,STATIC>\n";
@@ -174,7 +174,7 @@ describe("parseBindAddress", () => {
     ["[::1]", "::1", 7_946],
     ["::", "::", 7_946],
     ["[fe80::1%eth0]:1", "fe80::1%eth0", 1],
-  ])("takes %s apart", (text, address, port) => {
+  ])("parses %s", (text, address, port) => {
     expect(parseBindAddress(text)).toEqual({ address, port });
   });
 
@@ -187,7 +187,7 @@ describe("parseBindAddress", () => {
     "[127.0.0.1",
     "1.2.3:1",
     "010.001.002.003:1",
-  ])("refuses %j and says what to give", (text) => {
+  ])("rejects %j and describes the expected format", (text) => {
     expect(() => parseBindAddress(text)).toThrow("expected an IP address and a port");
   });
 });
@@ -197,14 +197,17 @@ describe("mustNameSource", () => {
     ["10.0.0.1", 7_946, false],
     ["10.0.0.1", 7_947, true],
     ["203.0.113.5", 7_946, true],
-  ])("of a socket at 10.0.0.1:7946 that is known as %s:%i is %s", (address, port, expected) => {
-    const bound = { address: "10.0.0.1", port: 7_946 };
+  ])(
+    "for a socket bound to 10.0.0.1:7946 and advertised as %s:%i is %s",
+    (address, port, expected) => {
+      const bound = { address: "10.0.0.1", port: 7_946 };
 
-    expect(mustNameSource(bound, { address, port })).toBe(expected);
-  });
+      expect(mustNameSource(bound, { address, port })).toBe(expected);
+    },
+  );
 
   it.each(["0.0.0.0", "::", "::ffff:10.0.0.1", "fe80::1%eth0"])(
-    "is true of a socket at %s, whose address others do not see in this form",
+    "is true for a socket bound to %s, which differs from the advertised form",
     (address) => {
       const bound = { address, port: 7_946 };
       const advertised = advertisedAddress({
@@ -222,13 +225,13 @@ describe("mustNameSource", () => {
 describe("whereFound", () => {
   const bound = { address: "10.0.0.1", port: 7_946 };
 
-  it("leaves the source out of pings that come from there anyway", () => {
+  it("omits the ping source if the bound address is advertised", () => {
     const found = whereFound({ bound, advertise: undefined, isForeign: false });
 
     expect(found).toEqual({ bindPort: 7_946, advertiseEndpoint: bound, nameSource: false });
   });
 
-  it("names the source where another address is advertised, with the bound port unless told", () => {
+  it("includes the ping source for another advertised address, defaulting to the bound port", () => {
     const [plain, withPort] = ["10.9.9.9", "10.9.9.9:80"].map((advertise) =>
       whereFound({ bound, advertise, isForeign: false }),
     );
@@ -238,7 +241,7 @@ describe("whereFound", () => {
     expect([plain?.nameSource, withPort?.nameSource]).toEqual([true, true]);
   });
 
-  it("names the source over a transport of somebody else's", () => {
+  it("includes the ping source with a custom transport", () => {
     expect(whereFound({ bound, advertise: undefined, isForeign: true }).nameSource).toBe(true);
   });
 });

@@ -22,7 +22,7 @@ describe("nodeAead", () => {
     );
   });
 
-  it("opens nothing in which one bit has changed", () => {
+  it("rejects a ciphertext with one flipped bit", () => {
     fc.assert(
       fc.property(key, bytes, bytes, fc.nat(), (secret, plaintext, additionalData, bit) => {
         const sealed = nodeAead.seal(secret, nonce, plaintext, additionalData);
@@ -34,7 +34,7 @@ describe("nodeAead", () => {
     );
   });
 
-  it("opens nothing with another key, nonce or label, and nothing shorter than a tag", () => {
+  it("rejects the wrong key, nonce or label, and input shorter than a tag", () => {
     const secret = new Uint8Array(16);
     const sealed = nodeAead.seal(secret, nonce, nonce, nonce);
 
@@ -45,7 +45,7 @@ describe("nodeAead", () => {
     expect(nodeAead.open(secret, nonce, new Uint8Array(0), nonce)).toBeUndefined();
   });
 
-  it("refuses a key of another size", () => {
+  it("rejects an invalid key size", () => {
     expect(() => nodeAead.seal(new Uint8Array(15), nonce, nonce, nonce)).toThrow(
       "a key must be 16, 24 or 32 bytes, got 15",
     );
@@ -54,7 +54,7 @@ describe("nodeAead", () => {
     );
   });
 
-  it("is made ready without a key or a packet", () => {
+  it("can be warmed up without a key or a packet", () => {
     expect(prepareAead).not.toThrow();
   });
 });

@@ -1,11 +1,11 @@
-/** Calls as they come from plain JavaScript, where no compiler checks them. */
+/** Tests runtime argument validation, which protects callers that use plain JavaScript. */
 import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunningSwim } from "../../src/node/running-swim.ts";
 import { startSwim } from "../../src/node/start-swim.ts";
 
-/** What a program without types may pass. */
-type Untyped = (...words: readonly unknown[]) => Promise<unknown>;
+/** A signature that lets the tests pass arguments of the wrong type. */
+type Untyped = (...args: readonly unknown[]) => Promise<unknown>;
 
 describe("startSwim", () => {
   const start = startSwim as Untyped;
@@ -15,14 +15,14 @@ describe("startSwim", () => {
     [{ onReport: true }, "onReport must be a function, got true"],
     [{ profile: "lna", bind: "127.0.0.1:0" }, 'profile must be "lan", "wan" or "local", got "lna"'],
     ["127.0.0.1:7946", 'options of startSwim must be an object, got "127.0.0.1:7946"'],
-  ])("refuses %j and names it", async (options, message) => {
+  ])("rejects %j with a descriptive error", async (options, message) => {
     const given = typeof options === "object" ? { bind: "127.0.0.1:0", ...options } : options;
 
     await expect(start(given)).rejects.toThrow(message);
   });
 });
 
-describe("the calls of a member", () => {
+describe("RunningSwim methods", () => {
   let members: RunningSwim[] = [];
   beforeAll(async () => {
     members = await Promise.all(
@@ -31,7 +31,7 @@ describe("the calls of a member", () => {
   });
   afterAll(() => Promise.all(members.map((member) => member.close())));
 
-  it("take one address, and text for bytes", async () => {
+  it("accept a single address instead of an array, and a string instead of bytes", async () => {
     const [a, b] = members as [RunningSwim, RunningSwim];
     const received: string[] = [];
     const reading = (async () => {
@@ -59,9 +59,9 @@ describe("the calls of a member", () => {
     ["updateMeta", [{ a: 1 }], "meta must be a string or a Uint8Array, got a value of type Object"],
     ["ping", [undefined], "target of ping must be a member or a member name, got undefined"],
     ["sendReliable", ["b"], "payload must be a string or a Uint8Array, got undefined"],
-  ])("%s refuses %j and names it", async (call, words, message) => {
+  ])("%s rejects %j with a descriptive error", async (call, args, message) => {
     const [a] = members as [RunningSwim];
 
-    await expect((a[call] as Untyped).apply(a, [...words])).rejects.toThrow(message);
+    await expect((a[call] as Untyped).apply(a, [...args])).rejects.toThrow(message);
   });
 });

@@ -1,37 +1,37 @@
 import { describe, expect, it } from "vitest";
 import { bindSamePort, type SamePortOptions } from "../../src/node/transport/bind-same-port.ts";
 
-/** Sockets of a machine on which the second protocol's ports are taken a number of times. */
-function machine(takenTimes: number, code = "EADDRINUSE") {
+/** Creates fake bind functions. The second protocol fails to bind the first `takenTimes` times. */
+function fakeSockets(takenTimes: number, code = "EADDRINUSE") {
   const released: number[] = [];
-  const asked: number[] = [];
+  const requestedPorts: number[] = [];
   let nextPort = 100;
   const options: Omit<SamePortOptions<number, string>, "bindPort"> = {
     bindFirst: (port) => {
-      asked.push(port);
+      requestedPorts.push(port);
       return Promise.resolve(port === 0 ? (nextPort += 1) : port);
     },
     portOf: (port) => port,
     release: (port) => released.push(port),
     bindSecond: (port) =>
-      asked.length > takenTimes
+      requestedPorts.length > takenTimes
         ? Promise.resolve(`udp ${port}`)
         : Promise.reject(Object.assign(new Error(code), { code })),
   };
-  return { options, released, asked };
+  return { options, released, requestedPorts };
 }
 
 describe("bindSamePort", () => {
-  it("lets the first choose, and gives the second the same number (§15)", async () => {
-    const { options, released } = machine(0);
+  it("binds the second protocol to the ephemeral port of the first (§15)", async () => {
+    const { options, released } = fakeSockets(0);
 
     expect(await bindSamePort({ ...options, bindPort: 0 })).toEqual([101, "udp 101"]);
     expect(released).toEqual([]);
   });
 
   it("chooses another port if the second protocol's port is taken, up to ten times (§15)", async () => {
-    const nine = machine(9);
-    const ten = machine(10);
+    const nine = fakeSockets(9);
+    const ten = fakeSockets(10);
 
     expect(await bindSamePort({ ...nine.options, bindPort: 0 })).toEqual([110, "udp 110"]);
     await expect(bindSamePort({ ...ten.options, bindPort: 0 })).rejects.toThrow("EADDRINUSE");
@@ -40,23 +40,23 @@ describe("bindSamePort", () => {
   });
 
   it("tries a given port once", async () => {
-    const { options, asked, released } = machine(1);
+    const { options, requestedPorts, released } = fakeSockets(1);
 
     await expect(bindSamePort({ ...options, bindPort: 5 })).rejects.toThrow("EADDRINUSE");
-    expect(asked).toEqual([5]);
+    expect(requestedPorts).toEqual([5]);
     expect(released).toEqual([5]);
   });
 
   it("does not try again for another error", async () => {
-    const { options, asked } = machine(1, "EACCES");
+    const { options, requestedPorts } = fakeSockets(1, "EACCES");
 
     await expect(bindSamePort({ ...options, bindPort: 0 })).rejects.toThrow("EACCES");
-    expect(asked).toEqual([0]);
+    expect(requestedPorts).toEqual([0]);
   });
 
-  it("stops between two attempts when told to", async () => {
+  it("stops between attempts when aborted", async () => {
     const controller = new AbortController();
-    const { options, released } = machine(1);
+    const { options, released } = fakeSockets(1);
     const release = (port: number): void => {
       options.release(port);
       controller.abort("enough");

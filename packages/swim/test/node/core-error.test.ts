@@ -4,7 +4,7 @@ import { NodeDriver } from "../../src/node/driver/node-driver.ts";
 import { StubTransport } from "./support/stub-transport.ts";
 import { StubCore } from "./support/stub-core.ts";
 
-it("takes an error during input for a fault of the core, but not a caller's mistake", async () => {
+it("marks errors from input handling as core errors, but not errors from API calls", async () => {
   const [bug, mistake] = [new Error("bug"), new RangeError("mistake")];
   const core = new StubCore();
   core.handleDatagram = () => {

@@ -7,11 +7,11 @@ const swapped = Buffer.from(text, "utf16le").swap16();
 describe("decodeText", () => {
   it.each([
     ["UTF-8", Buffer.from(text)],
-    ["UTF-8 with a mark", Buffer.from(`\u{FEFF}${text}`)],
-    ["UTF-16 with a mark, as PowerShell writes it", Buffer.from(`\u{FEFF}${text}`, "utf16le")],
-    ["UTF-16 without a mark", Buffer.from(text, "utf16le")],
-    ["big-endian UTF-16 with a mark", Buffer.concat([Buffer.from([0xfe, 0xff]), swapped])],
-    ["big-endian UTF-16 without a mark", swapped],
+    ["UTF-8 with a BOM", Buffer.from(`\u{FEFF}${text}`)],
+    ["UTF-16 with a BOM, as PowerShell writes it", Buffer.from(`\u{FEFF}${text}`, "utf16le")],
+    ["UTF-16 without a BOM", Buffer.from(text, "utf16le")],
+    ["big-endian UTF-16 with a BOM", Buffer.concat([Buffer.from([0xfe, 0xff]), swapped])],
+    ["big-endian UTF-16 without a BOM", swapped],
   ])("reads %s", (_, bytes) => {
     expect(decodeText(bytes)).toEqual({ text });
   });
@@ -25,11 +25,11 @@ describe("decodeText", () => {
     ["caf\xe9", 1],
     ["one\ntwo\nthree \xff", 3],
     ["one\n\xe9\n\xe9\n", 2],
-  ])("names the first line of %j that is not UTF-8", (latin, line) => {
+  ])("reports the first line of %j that is not UTF-8", (latin, line) => {
     expect(decodeText(Buffer.from(latin, "latin1")).invalidLine).toBe(line);
   });
 
-  it("names the line of half a character in UTF-16", () => {
+  it("reports the line of a lone surrogate in UTF-16", () => {
     const bytes = Buffer.from("\u{FEFF}a\nb\u{D800}c\n", "utf16le");
 
     expect(decodeText(bytes).invalidLine).toBe(2);

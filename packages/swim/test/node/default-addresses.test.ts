@@ -25,7 +25,7 @@ describe("the default bind", () => {
   });
 
   it.runIf(hasIpv6)("fails, and keeps no socket, if the port is taken for IPv6", async () => {
-    // A port that the system chooses for IPv6 may be in use for IPv4.
+    // Use freePort() instead of port 0, because an ephemeral IPv6 port may be in use for IPv4.
     const port = await freePort();
     await using _six = await startSwim({ name: "six", bind: `[::1]:${port}` });
 
@@ -56,7 +56,7 @@ describe("a machine without a private address", () => {
     expect(() => advertisedAddress(machine)).toThrow("no private IP address found");
   });
 
-  it("avoids an address that expires", () => {
+  it("avoids a temporary IPv6 address", () => {
     const temporary = temporaryAddresses(
       "20010db80000000000000000000000aa 02 40 00 01     eth0\n20010db8000000000000000000000005 02 40 00 00     eth0\n",
     );

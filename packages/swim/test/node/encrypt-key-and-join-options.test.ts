@@ -26,7 +26,7 @@ describe("the options encryptKey and join", () => {
     ).rejects.toMatchObject({ code: "no-seed-answered" });
   });
 
-  it("close the member if nobody answers", async () => {
+  it("close the member if no seed responds", async () => {
     await using network = createTestNetwork();
     const transport = network.transport("lone");
     const close = vi.spyOn(transport, "close");
@@ -42,29 +42,32 @@ describe("the options encryptKey and join", () => {
     ["", "32 bytes, got 0"],
     ["AAAA", "32 bytes, got 3"],
     [`${encryptKey.slice(0, 9)} ${encryptKey.slice(9)}`, "encryptKey is not valid base64"],
-  ])("refuse the key %j", async (text, message) => {
+  ])("reject the key %j", async (text, message) => {
     await expect(startSwim({ bind: "127.0.0.1:0", encryptKey: text })).rejects.toThrow(message);
   });
 
   it.each([
     [{}, 1],
     [{ keyring: Keyring.create([], key) }, 0],
-  ])("warn of a key that is not set, unless a keyring is given: %#", async (beside, count) => {
-    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+  ])(
+    "warn of a key that is not set, unless a keyring is given: %#",
+    async (extraOptions, count) => {
+      using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
-    await (
-      await startSwim({ bind: "127.0.0.1:0", encryptKey: undefined as never, ...beside })
-    ).close();
+      await (
+        await startSwim({ bind: "127.0.0.1:0", encryptKey: undefined as never, ...extraOptions })
+      ).close();
 
-    const text = "encryptKey of startSwim is empty, so this member runs unencrypted";
-    expect(warned.mock.calls.map(([said]) => said)).toEqual([text].slice(0, count));
-  });
+      const text = "encryptKey of startSwim is empty, so this member runs unencrypted";
+      expect(warned.mock.calls.map(([said]) => said)).toEqual([text].slice(0, count));
+    },
+  );
 
   const other = new Uint8Array(16);
   it.each([
     ["an empty keyring gets the key", undefined, key, 0],
-    ["a keyring with the key stays", key, key, 0],
-    ["a keyring with another key counts, with a warning", other, other, 1],
+    ["a keyring that already has the key is unchanged", key, key, 0],
+    ["a keyring with another key takes precedence, with a warning", other, other, 1],
   ])("%s", async (_, primary, used, warningCount) => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
     const keyring = Keyring.create([], primary);

@@ -4,7 +4,7 @@ import { EventBuffer, type Overflow } from "../../src/node/driver/event-buffer.t
 
 type Item = number | Overflow;
 
-/** Reads what is there without waiting for more. */
+/** Collects items until the iterator ends. */
 async function drain(reader: AsyncIterableIterator<Item>): Promise<Item[]> {
   const items: Item[] = [];
   for await (const item of reader) items.push(item);
@@ -32,7 +32,7 @@ describe("EventBuffer", () => {
     expect(await Promise.all(readers.map(drain))).toEqual([[1], [1]]);
   });
 
-  it("answers a reader that waits", async () => {
+  it("resolves pending reads", async () => {
     const buffer = new EventBuffer<number>();
     const reader = buffer.subscribe();
     const [first, second] = [reader.next(), reader.next()];
@@ -44,7 +44,7 @@ describe("EventBuffer", () => {
     expect(await second).toEqual({ done: false, value: 2 });
   });
 
-  it("drops at its limit, and tells how many where they are missing", async () => {
+  it("drops events at its limit and marks the gap with an overflow count", async () => {
     const buffer = new EventBuffer<number>({ bufferLimit: 2 });
     const reader = buffer.subscribe();
     for (const event of [1, 2, 3, 4, 5]) buffer.push(event);
@@ -102,7 +102,7 @@ describe("EventBuffer", () => {
     expect(buffer.readerCount).toBe(0);
   });
 
-  it("refuses a limit that is not a positive whole number", () => {
+  it("rejects a limit that is not a positive whole number", () => {
     expect(() => new EventBuffer({ bufferLimit: 0 })).toThrow(RangeError);
     expect(() => new EventBuffer().subscribe({ bufferLimit: 1.5 })).toThrow(
       "bufferLimit must be an integer >= 1, got 1.5",
@@ -131,7 +131,7 @@ describe("EventBuffer", () => {
           }
           buffer.close();
           seen.push(...(await drain(reader)));
-          // Each event stands for itself, each overflow for as many as it counts.
+          // An event advances the expected number by one, and an overflow by its dropped count.
           let next = 1;
           const numbersSeen: number[] = [];
           const numbersDue: number[] = [];

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { LoopDelayMeter } from "../../src/node/driver/event-loop-delay.ts";
 
 describe("LoopDelayMeter", () => {
-  it("knows nothing at first", () => {
+  it("starts with all statistics at zero", () => {
     expect(new LoopDelayMeter().stats).toEqual({
       lastMs: 0,
       meanMs: 0,
@@ -11,7 +11,7 @@ describe("LoopDelayMeter", () => {
     });
   });
 
-  it("keeps the last, the greatest, and a decaying mean", () => {
+  it("tracks the last delay, the maximum and a moving average", () => {
     const meter = new LoopDelayMeter();
     for (const delayMs of [8, 16, 0]) meter.observe(delayMs);
 

@@ -1,4 +1,4 @@
-/** What programs do when they use this package for the first time. */
+/** Tests common first-time usage and the hints that common mistakes produce. */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { payloadText } from "@x/swim";
 import { endpointText, startSwim, type StartSwimOptions } from "@x/swim/node";
@@ -39,7 +39,7 @@ describe("members that stop together", () => {
     await expect(network.until(calls)).resolves.toHaveLength(2);
   });
 
-  it("do not end the wait while one is left to tell", async () => {
+  it("keep waiting for the leave broadcast while a live peer remains", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const [ann, ben, eve] = await network.startCluster(["ann", "ben", "eve"], {
       retransmitMultiplier: 100,
@@ -54,12 +54,12 @@ describe("members that stop together", () => {
 });
 
 describe("the option meta", () => {
-  it.each([startSwim, startSwimThread])("takes text", async (start) => {
-    await using own = await start({ name: "own", bind, meta: '{"city":"Zürich"}' });
+  it.each([startSwim, startSwimThread])("accepts a string", async (start) => {
+    await using local = await start({ name: "own", bind, meta: '{"city":"Zürich"}' });
     await using peer = await startSwim({
       name: "peer",
       bind,
-      join: endpointText(own.localEndpoint),
+      join: endpointText(local.localEndpoint),
     });
 
     expect(payloadText(peer.member("own")?.meta as Uint8Array)).toBe('{"city":"Zürich"}');
@@ -73,13 +73,13 @@ describe("the option meta", () => {
   });
 });
 
-describe("advice", () => {
+describe("the hint", () => {
   it.each([
     ["port", 'bind: "ADDRESS:PORT"'],
     ["seeds", "join"],
     ["metadata", "meta"],
     ["handleUserMessage", "delegate.handleUserMessage"],
-  ])("for the option %s names %s", async (name, meant) => {
+  ])("for the unknown option %s suggests %s", async (name, meant) => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
     await (await startSwim({ bind, [name]: 7001 } as StartSwimOptions)).close();
@@ -101,21 +101,21 @@ describe("advice", () => {
     [{ encryptKey: key }, { encryptKey: otherKey }, "key"],
     [{ encryptKey: key }, {}, "key"],
     [{}, { encryptKey: key }, "key"],
-  ])("for a join of %o by %o names the %s", async (ofSeed, own, word) => {
+  ])("for a seed with %o and a joiner with %o mentions the %s", async (ofSeed, local, word) => {
     await using seed = await startSwim({ name: "seed", bind, ...ofSeed });
 
     const started = startSwim({
       name: "own",
       bind,
       join: endpointText(seed.localEndpoint),
-      ...own,
+      ...local,
     });
 
     await expect(started).rejects.toThrow(`: check that all members have the same ${word};`);
   });
 });
 
-describe("an own transport", () => {
+describe("a custom transport", () => {
   it.each([
     [[1], true],
     [[0, 1], true],
@@ -123,7 +123,7 @@ describe("an own transport", () => {
     [[2, 4, 6], false],
     [[1_000_001, 1_000_002], false],
     [[-1, -2], false],
-  ])("that numbers accepted streams %j gets an error: %s", async (numbers, isRefused) => {
+  ])("that gives inbound streams the IDs %j causes an error: %s", async (numbers, isRejected) => {
     const transport = new StubTransport();
     await using swim = await startSwim({ name: "own", transport });
     const remote = swim.localEndpoint;
@@ -138,7 +138,7 @@ describe("an own transport", () => {
     }
 
     expect(message).toMatch(
-      isRefused ? /^RangeError: streamId .* must be an unused even number/ : /^$/,
+      isRejected ? /^RangeError: streamId .* must be an unused even number/ : /^$/,
     );
   });
 });

@@ -3,7 +3,7 @@ import { isMalformedIpv4 } from "../../src/address.ts";
 import { ipv4First, lookupHost } from "../../src/node/lookup/host-lookup.ts";
 
 describe("ipv4First", () => {
-  it("puts 127.0.0.1 before ::1, as people mean localhost, and keeps the order otherwise", () => {
+  it("sorts IPv4 before IPv6 and otherwise preserves the order", () => {
     expect(ipv4First(["::1", "127.0.0.1"])).toEqual(["127.0.0.1", "::1"]);
     expect(ipv4First(["fd00::2", "10.0.0.2", "fd00::1", "10.0.0.1"])).toEqual([
       "10.0.0.2",
@@ -19,7 +19,7 @@ describe("lookupHost", () => {
     expect((await lookupHost("localhost"))[0]).toBe("127.0.0.1");
   });
 
-  it("refuses what the C library would take for another address", async () => {
+  it("rejects shorthand IPv4 notation that libc would expand", async () => {
     await expect(lookupHost("10.1.2")).rejects.toMatchObject({ code: "ENOTFOUND" });
   });
 });

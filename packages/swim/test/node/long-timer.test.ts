@@ -22,7 +22,7 @@ describe("startLongTimer", () => {
     },
   );
 
-  it("never calls back once cancelled, in whichever part of the wait", () => {
+  it("can be cancelled partway through a long delay", () => {
     const callback = vi.fn<() => void>();
     const timer = startLongTimer(callback, 60 * DAY_MS);
 
@@ -33,13 +33,13 @@ describe("startLongTimer", () => {
     expect(callback).not.toHaveBeenCalled();
   });
 
-  it("refuses NaN, for which Node would fire at once", () => {
+  it("rejects NaN, for which Node would fire at once", () => {
     expect(() => startLongTimer(() => undefined, Number.NaN)).toThrow("delayMs");
   });
 });
 
 describe("longDelay", () => {
-  it("says whether the whole time has passed", async () => {
+  it("resolves to true after the full delay and to false if aborted", async () => {
     const whole = longDelay(30 * DAY_MS);
     const controller = new AbortController();
     const ended = longDelay(30 * DAY_MS, controller.signal);

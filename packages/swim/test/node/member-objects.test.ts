@@ -21,7 +21,7 @@ it("lists members that can be printed, spread, cloned and stored", async () => {
   expect(inspect(member)).toMatch(/name: 'web-2'[^]*198\.18\.0\.2/);
 });
 
-it("warns a program without reports that its name is taken", async () => {
+it("emits one process warning for a name conflict if onReport is not set", async () => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
   await using network = createTestNetwork();
   await network.start({ name: "web-1", onReport: () => undefined });

@@ -30,11 +30,11 @@ describe("NodeDriver", () => {
 
   it("performs directives in order, at the start and after every call", () => {
     const core = new StubCore();
-    const heard: string[] = [];
+    const received: string[] = [];
     core.emit("before");
     const driver = drive(core, {
-      onEvent: (event) => heard.push(event),
-      onReport: (report) => heard.push(`report ${report}`),
+      onEvent: (event) => received.push(event),
+      onReport: (report) => received.push(`report ${report}`),
     });
 
     driver.call(() => {
@@ -43,13 +43,13 @@ describe("NodeDriver", () => {
       core.emit("three");
     });
 
-    expect(heard).toEqual(["before", "one", "report two", "three"]);
+    expect(received).toEqual(["before", "one", "report two", "three"]);
   });
 
-  it("returns what the call returns, and throws what it throws after performing", () => {
+  it("propagates a call's result or error, and runs its directives in either case", () => {
     const core = new StubCore();
-    const heard: string[] = [];
-    const driver = drive(core, { onEvent: (event) => heard.push(event) });
+    const received: string[] = [];
+    const driver = drive(core, { onEvent: (event) => received.push(event) });
 
     expect(driver.call(() => 42)).toBe(42);
     expect(() =>
@@ -58,46 +58,46 @@ describe("NodeDriver", () => {
         throw new RangeError("caller's mistake");
       }),
     ).toThrow("caller's mistake");
-    expect(heard).toEqual(["told"]);
+    expect(received).toEqual(["told"]);
   });
 
   it("lets a listener call the core; its directives come after the earlier ones", () => {
     const core = new StubCore();
-    const heard: string[] = [];
+    const received: string[] = [];
     const driver = drive(core, {
       onEvent: (event) => {
-        heard.push(event);
+        received.push(event);
         if (event === "first") driver.call(() => core.emit("caused"));
       },
     });
 
     driver.call(() => core.emit("first", "second"));
 
-    expect(heard).toEqual(["first", "second", "caused"]);
+    expect(received).toEqual(["first", "second", "caused"]);
   });
 
   it("lets a hook call the core during a call, and carries out the directives at the end", () => {
     const core = new StubCore();
-    const heard: string[] = [];
-    const driver = drive(core, { onEvent: (event) => heard.push(event) });
+    const received: string[] = [];
+    const driver = drive(core, { onEvent: (event) => received.push(event) });
 
     driver.call(() => {
       core.emit("outer, begun");
       driver.call(() => core.emit("inner"));
-      expect(heard).toEqual([]);
+      expect(received).toEqual([]);
       core.emit("outer, done");
     });
 
-    expect(heard).toEqual(["outer, begun", "inner", "outer, done"]);
+    expect(received).toEqual(["outer, begun", "inner", "outer, done"]);
   });
 
   it("carries out the other directives when a listener throws, and does not hide the error", async () => {
     const core = new StubCore();
-    const heard: string[] = [];
+    const received: string[] = [];
     const driver = drive(core, {
       onEvent: (event) => {
         if (event === "bad") throw new Error("listener broke");
-        heard.push(event);
+        received.push(event);
       },
     });
     const before = process.listeners("uncaughtException");
@@ -110,11 +110,11 @@ describe("NodeDriver", () => {
     const seen = await uncaught;
     for (const listener of before) process.on("uncaughtException", listener);
 
-    expect(heard).toEqual(["good"]);
+    expect(received).toEqual(["good"]);
     expect(seen).toMatchObject({ message: "listener broke" });
   });
 
-  it("calls at the deadline, not before, and measures how late", async () => {
+  it("calls handleTimeout no earlier than the deadline and measures the delay", async () => {
     const core = new StubCore();
     const driver = drive(core);
     let firedAtMs = 0;
@@ -139,7 +139,7 @@ describe("NodeDriver", () => {
     expect(core.deadlineMs).toBe(Infinity);
   });
 
-  it("does not call for a deadline that moved away a little", async () => {
+  it("does not call handleTimeout early if the deadline is slightly postponed", async () => {
     const core = new StubCore();
     const driver = drive(core);
 
@@ -150,7 +150,7 @@ describe("NodeDriver", () => {
     expect(core.timesMs.every((timeMs) => timeMs >= movedMs)).toBe(true);
   });
 
-  it("moves the timer with a deadline that moved far away, or went", async () => {
+  it("cancels the old timer if the deadline is removed or postponed by a long time", async () => {
     const clock = new StubCore();
     const moved = [3_600_000, Infinity].map((far) => {
       const core = new StubCore();
@@ -160,7 +160,7 @@ describe("NodeDriver", () => {
       return driver;
     });
 
-    // Its timer is due after theirs would have been.
+    // Wait for a 5 ms timer, by which time the original 1 ms timers would have fired.
     drive(clock).call((nowMs) => (clock.deadlineMs = nowMs + 5));
     await until(() => clock.timeoutCount === 1);
 
@@ -197,7 +197,7 @@ describe("NodeDriver", () => {
     expect(roundCount).toBeLessThan(100_000);
   });
 
-  it("never lets the time go back, whatever the transport says", () => {
+  it("keeps time monotonic even if transport timestamps go backwards", () => {
     const core = new StubCore();
     const transport = new StubTransport();
     const driver = new NodeDriver(core, transport);
@@ -215,7 +215,7 @@ describe("NodeDriver", () => {
     const report = { kind: "accept-failed", message: "no descriptor left", retryMs: 5 } as const;
     drivers.push(
       new NodeDriver(new StubCore(), transport, {
-        onTransportReport: (fact) => reports.push(fact),
+        onTransportReport: (transportReport) => reports.push(transportReport),
       }),
     );
 
@@ -224,7 +224,7 @@ describe("NodeDriver", () => {
     expect(reports).toEqual([report]);
   });
 
-  it("can be closed twice; then it handles no input, carries out nothing, and refuses calls", async () => {
+  it("can be closed twice, then ignores input and rejects calls", async () => {
     const core = new StubCore();
     const transport = new StubTransport();
     const driver = new NodeDriver(core, transport);
@@ -244,22 +244,22 @@ describe("NodeDriver", () => {
 
   it("stops in the middle of a batch when a listener closes it", () => {
     const core = new StubCore();
-    const heard: string[] = [];
+    const received: string[] = [];
     const driver = drive(core, {
       onEvent: (event) => {
-        heard.push(event);
+        received.push(event);
         void driver.close();
       },
     });
 
     driver.call(() => core.emit("last words", "too late"));
 
-    expect(heard).toEqual(["last words"]);
+    expect(received).toEqual(["last words"]);
   });
 });
 
 describe("NodeDriver on sockets", () => {
-  it("knows its port before its core, and runs two cores that send to each other", async () => {
+  it("carries datagrams and streams between two cores on ephemeral ports", async () => {
     const [leftCore, rightCore] = [new StubCore(), new StubCore()];
     await using left = new NodeDriver(leftCore, await bindLoopback());
     await using right = new NodeDriver(rightCore, await bindLoopback());
@@ -281,7 +281,7 @@ describe("NodeDriver on sockets", () => {
     expect(rightCore.datagrams[0]?.source).toEqual(left.localEndpoint);
   });
 
-  it("has only one timer between two deadlines, which fires once", async () => {
+  it("uses a single timer however often the deadline moves", async () => {
     const core = new StubCore();
     await using driver = new NodeDriver(core, await bindLoopback());
     const timersBefore = timerCount();
@@ -293,7 +293,8 @@ describe("NodeDriver on sockets", () => {
     await until(() => core.timeoutCount === 1);
 
     expect(timersWaiting).toBe(1);
-    // Its first, earlier deadline and the last one. A timer that Node fires a little early is set again.
+    // The timer fires for the first and the last deadline. Either may fire twice, because the
+    // driver re-arms a timer that Node fires slightly early.
     expect(driver.loopDelay.sampleCount).toBeLessThanOrEqual(4);
   });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { PendingCalls } from "../../src/node/driver/pending-calls.ts";
 
 describe("PendingCalls", () => {
-  it("ends by the first answer, at once or later", async () => {
+  it("resolves with the first result, whether synchronous or asynchronous", async () => {
     const calls = new PendingCalls();
     let answer: (value: number) => void = () => undefined;
     const later = calls.add<number>(undefined, (settled) => (answer = settled));
@@ -16,7 +16,7 @@ describe("PendingCalls", () => {
     expect(calls.count).toBe(0);
   });
 
-  it("ends by its signal, with the signal's reason", async () => {
+  it("rejects with the abort reason", async () => {
     const calls = new PendingCalls();
     const controller = new AbortController();
     const waiting = calls
@@ -37,7 +37,7 @@ describe("PendingCalls", () => {
     expect(hasBegun).toBe(false);
   });
 
-  it("rejects with what beginning throws", async () => {
+  it("rejects if the start callback throws", async () => {
     const calls = new PendingCalls();
     const call = calls.add(undefined, () => {
       throw new RangeError("too long");
@@ -47,7 +47,7 @@ describe("PendingCalls", () => {
     expect(calls.count).toBe(0);
   });
 
-  it("ends all together", async () => {
+  it("rejects every pending call on rejectAll()", async () => {
     const calls = new PendingCalls();
     const waiting = [1, 2, 3].map(() =>
       calls.add(undefined, () => undefined).catch((reason: unknown) => reason),

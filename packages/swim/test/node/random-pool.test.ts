@@ -13,12 +13,15 @@ describe("fillRandom", () => {
     expect(seen.size).toBe(5_000);
   });
 
-  it.each([0, 1, 255, 256, 257, 100_000])("fills %i bytes and nothing beside them", (length) => {
-    const memory = new Uint8Array(length + 2);
-    fillRandom(memory.subarray(1, length + 1));
+  it.each([0, 1, 255, 256, 257, 100_000])(
+    "fills %i bytes without touching adjacent memory",
+    (length) => {
+      const memory = new Uint8Array(length + 2);
+      fillRandom(memory.subarray(1, length + 1));
 
-    expect([memory[0], memory[length + 1]]).toEqual([0, 0]);
-    // All values appear in enough random bytes.
-    expect(new Set(memory).size).toBeGreaterThanOrEqual(length >= 100_000 ? 256 : 1);
-  });
+      expect([memory[0], memory[length + 1]]).toEqual([0, 0]);
+      // A sample of 100,000 random bytes should contain all 256 values.
+      expect(new Set(memory).size).toBeGreaterThanOrEqual(length >= 100_000 ? 256 : 1);
+    },
+  );
 });

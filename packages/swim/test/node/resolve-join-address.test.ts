@@ -15,12 +15,12 @@ import { A, AAAA, CNAME, FakeDnsServer, type Answer } from "./support/dns-server
 const FD00_1 = [0xfd, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1];
 
 describe("resolveJoinAddress", () => {
-  let folder = "";
+  let directory = "";
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), "swim-dns-"));
+    directory = await mkdtemp(join(tmpdir(), "swim-dns-"));
   });
   afterAll(async () => {
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   });
 
   const systemKnows =
@@ -30,14 +30,14 @@ describe("resolveJoinAddress", () => {
   const systemKnowsNothing = (): Promise<string[]> =>
     Promise.reject(Object.assign(new Error("getaddrinfo ENOTFOUND"), { code: "ENOTFOUND" }));
 
-  /** Resolves with a DNS server that answers so. */
+  /** Resolves `text` against a fake DNS server that responds with `answer`. */
   const resolveWith = async (
     answer: Answer,
     text: string,
     options: Partial<ResolveOptions> = {},
   ): Promise<{ targets: JoinTarget[]; server: FakeDnsServer }> => {
     await using server = await FakeDnsServer.start(answer);
-    const dnsConfigPath = join(folder, `resolv-${server.endpoint.port}`);
+    const dnsConfigPath = join(directory, `resolv-${server.endpoint.port}`);
     await writeFile(dnsConfigPath, `# test\nnameserver 127.0.0.1:${server.endpoint.port}\n`);
     const targets = await resolveJoinAddress(text, {
       defaultPort: 7_946,
@@ -58,7 +58,7 @@ describe("resolveJoinAddress", () => {
     ["[fd00::1]", { endpoint: { address: "fd00::1", port: 7_946 } }],
     ["fd00::1", { endpoint: { address: "fd00::1", port: 7_946 } }],
     ["blue/[fe80::1%eth0]:80", { name: "blue", endpoint: { address: "fe80::1%eth0", port: 80 } }],
-  ])("asks nobody about the IP address %j (§9 rule 4)", async (text, expected) => {
+  ])("does no lookup for the IP address %j (§9 rule 4)", async (text, expected) => {
     const systemLookup = (): never => {
       throw new Error("asked");
     };
@@ -68,7 +68,7 @@ describe("resolveJoinAddress", () => {
     ]);
   });
 
-  it("asks the first server for IPv4 and IPv6 addresses, and gives IPv4 first (§9 rule 4)", async () => {
+  it("queries the first name server for A and AAAA records, and lists IPv4 first (§9 rule 4)", async () => {
     const { targets, server } = await resolveWith(
       { records: [AAAA(...FD00_1), A(10, 0, 0, 1), A(10, 0, 0, 2)] },
       "blue/seeds.example.test:99",
@@ -93,7 +93,7 @@ describe("resolveJoinAddress", () => {
     expect(server.questions[0]?.name).toBe("seeds.example.test.");
   });
 
-  it("asks again over TCP when the answer is cut off, and takes every address", async () => {
+  it("retries a truncated response over TCP and returns every address", async () => {
     const records = Array.from({ length: 200 }, (_, index) => A(10, 0, 0, index));
     const { targets, server } = await resolveWith({ records }, "many.test");
 
@@ -107,10 +107,10 @@ describe("resolveJoinAddress", () => {
     ["refuses", { rcode: 5 }],
     ["sends nonsense", { raw: Uint8Array.of(1, 2, 3) }],
     ["is silent", { behaviour: "silent" }],
-  ])("asks the system when the server %s", async (_title, answer) => {
+  ])("falls back to the system resolver when the server %s", async (_title, answer) => {
     const { targets, server } = await resolveWith(answer, "a.test", {
       systemLookup: systemKnows("10.9.9.9", "fd00::9"),
-      // What cannot be read is ignored, as if nothing had come.
+      // A malformed response is ignored, so it needs the same short timeout as a silent server.
       dnsTimeoutMs: answer.behaviour === "silent" || answer.raw ? 30 : 10_000,
     });
 
@@ -118,7 +118,7 @@ describe("resolveJoinAddress", () => {
     expect(addressesOf(targets)).toEqual(["10.9.9.9", "fd00::9"]);
   });
 
-  it("asks only the system about a name without a dot", async () => {
+  it("uses only the system resolver for a name without a dot", async () => {
     const { targets, server } = await resolveWith({ records: [A(10, 0, 0, 1)] }, "seed", {
       systemLookup: systemKnows("10.9.9.9"),
     });
@@ -127,10 +127,10 @@ describe("resolveJoinAddress", () => {
     expect(addressesOf(targets)).toEqual(["10.9.9.9"]);
   });
 
-  it("asks the system when the resolver file is missing", async () => {
+  it("uses the system resolver when resolv.conf is missing", async () => {
     const targets = await resolveJoinAddress("a.test", {
       defaultPort: 1,
-      dnsConfigPath: join(folder, "missing"),
+      dnsConfigPath: join(directory, "missing"),
       systemLookup: systemKnows("10.9.9.9"),
     });
 
@@ -138,7 +138,7 @@ describe("resolveJoinAddress", () => {
   });
 
   it.each(["010.001.002.003", "10.1.2:7946", "blue/127.1", "0x7f.0.0.1", "2130706433"])(
-    "refuses %j, which only looks like an IPv4 address, and asks nobody",
+    "rejects the malformed IPv4 address %j without a lookup",
     async (text) => {
       const systemLookup = (): never => {
         throw new Error("asked");
@@ -159,7 +159,7 @@ describe("resolveJoinAddress", () => {
     expect(targets[0]?.endpoint.port).toBe(5);
   });
 
-  it("tells what each resolver said when none knows the name", async () => {
+  it("includes each resolver's error when the lookup fails", async () => {
     const error: unknown = await resolveWith({ rcode: 2 }, "nope.test").catch(
       (reason: unknown) => reason,
     );
@@ -173,7 +173,7 @@ describe("resolveJoinAddress", () => {
   });
 
   it.each(["/10.0.0.1:1", "host:port", "host:65536", ":1", ""])(
-    "refuses %j as no address",
+    "rejects the invalid address %j",
     async (text) => {
       await expect(resolveJoinAddress(text, { defaultPort: 1 })).rejects.toMatchObject({
         code: "invalid-address",
@@ -183,7 +183,7 @@ describe("resolveJoinAddress", () => {
 
   it("rejects with the signal's reason while a server is silent", async () => {
     await using server = await FakeDnsServer.start({ behaviour: "silent" });
-    const dnsConfigPath = join(folder, "silent");
+    const dnsConfigPath = join(directory, "silent");
     await writeFile(dnsConfigPath, `nameserver 127.0.0.1:${server.endpoint.port}`);
     const controller = new AbortController();
     const { signal } = controller;
@@ -197,7 +197,7 @@ describe("resolveJoinAddress", () => {
     expect(await reason).toBe("enough");
   });
 
-  it("rejects with the signal's reason while the system thinks", async () => {
+  it("rejects with the signal's reason during a system lookup", async () => {
     const controller = new AbortController();
     const { signal } = controller;
     const systemLookup = (): Promise<string[]> => new Promise(() => controller.abort("enough"));
@@ -217,7 +217,7 @@ describe("firstNameServer", () => {
     ["nameserver nonsense\nnameserver 10.0.0.2", undefined],
     ["nameserver 127.0.0.1:99999", undefined],
     ["search test", undefined],
-  ])("finds in %j", (text, expected) => {
+  ])("parses %j", (text, expected) => {
     expect(firstNameServer(text)).toEqual(expected);
   });
 });

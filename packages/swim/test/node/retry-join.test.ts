@@ -3,7 +3,7 @@ import type { AddressOutcome } from "@x/swim/node";
 import { createTestNetwork } from "@x/swim/testing";
 
 describe("retryJoin of startSwim", () => {
-  it("says why it has not joined, survives a function that throws, and joins when it can", async () => {
+  it("reports each failed attempt, survives a throwing seed function, and eventually joins", async () => {
     await using network = createTestNetwork();
     const attempts: string[][] = [];
     const answers = [
@@ -43,7 +43,7 @@ describe("retryJoin of startSwim", () => {
     expect(member.isReady).toBe(true);
   });
 
-  it("does not bring back a member that has left, neither itself nor another", async () => {
+  it("does not rejoin a member that has left, from either side", async () => {
     await using network = createTestNetwork();
     const retryJoin = ["a", "b"];
     const a = await network.start({ name: "a", retryJoin });
@@ -57,7 +57,7 @@ describe("retryJoin of startSwim", () => {
     expect(a.allMembers.map(({ name }) => name)).toEqual(["a"]);
   });
 
-  it("tries each silent address in turn, and another cluster less and less often", async () => {
+  it("retries unreachable seeds in turn and backs off from a seed in another cluster", async () => {
     await using network = createTestNetwork();
     let strangerCount = 0;
     const onReport = ({ kind }: { readonly kind: string }): void =>

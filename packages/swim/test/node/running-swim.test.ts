@@ -11,7 +11,7 @@ import { startSwim, type StartSwimOptions } from "../../src/node/start-swim.ts";
 import type { SwimEvent } from "../../src/swim-event.ts";
 import type { Overflow } from "../../src/node/driver/event-buffer.ts";
 
-/** The local profile, ten times as fast: a crash is known within a second. */
+/** The local profile with ten times the probe rate, so a crash is detected within a second. */
 const QUICK: StartSwimOptions = {
   profile: "local",
   bind: "127.0.0.1:0",
@@ -42,7 +42,7 @@ describe("RunningSwim", () => {
     await Promise.all(started.splice(0).map((swim) => swim.close()));
   });
 
-  it("is alone at first, at the port the system chose", async () => {
+  it("starts as a single member on an ephemeral port", async () => {
     const swim = await start("alone");
 
     expect(swim.members.map(({ name, state }) => [name, state])).toEqual([["alone", "alive"]]);
@@ -76,7 +76,7 @@ describe("RunningSwim", () => {
     ]);
   });
 
-  it("tells joins and updates as events, in order", async () => {
+  it("emits join and update events in order", async () => {
     const [a, b] = [await start("a"), await start("b")];
     const events = collect(a);
 
@@ -86,15 +86,14 @@ describe("RunningSwim", () => {
     await until(() => String.fromCharCode(...(a.member("b")?.meta ?? [])) === "new");
     await a.close();
 
-    const told = (await events).filter(({ kind }) => kind.startsWith("member-"));
-    // On a busy machine a suspicion, soon refuted, may stand between the two.
-    expect(told.map(({ kind }) => kind).filter((kind) => kind !== "member-suspected")).toEqual([
-      "member-joined",
-      "member-updated",
-    ]);
+    const memberEvents = (await events).filter(({ kind }) => kind.startsWith("member-"));
+    // Ignore suspicions, because a busy machine can cause one between the join and the update.
+    expect(
+      memberEvents.map(({ kind }) => kind).filter((kind) => kind !== "member-suspected"),
+    ).toEqual(["member-joined", "member-updated"]);
   });
 
-  it("carries user messages both ways of sending", async () => {
+  it("delivers best-effort and reliable user messages", async () => {
     const [a, b] = await cluster(["a", "b"]);
     const events = collect(b);
     const received: Uint8Array[] = [];
@@ -132,9 +131,9 @@ describe("RunningSwim", () => {
   });
 
   it.each([
-    ["only if it is reached elsewhere than where it is bound", "127.0.0.1:7", true],
-    ["not where answers find it anyway", undefined, false],
-  ])("says in its pings where it is, %s", async (_, advertise, isNamed) => {
+    ["if the advertised and bound addresses differ", "127.0.0.1:7", true],
+    ["unless the bound address is advertised", undefined, false],
+  ])("includes its source address in pings %s", async (_, advertise, isNamed) => {
     const receiver = createSocket("udp4").bind(0, "127.0.0.1");
     await once(receiver, "listening");
     const swim = await start("a", {
@@ -155,7 +154,7 @@ describe("RunningSwim", () => {
     expect(bytes.includes("SourceNode")).toBe(true);
   });
 
-  it("refuses names it does not know", async () => {
+  it("rejects unknown member names", async () => {
     const a = await start("a");
 
     await expect(a.ping("ghost")).rejects.toMatchObject({ code: "unknown-member" });
@@ -165,7 +164,7 @@ describe("RunningSwim", () => {
     expect(() => a.send("ghost", Uint8Array.of(1))).toThrow(SwimError);
   });
 
-  it("rejects a join nobody answered, with every reason in the order given", async () => {
+  it("rejects a join if no seed responds, listing the failures in address order", async () => {
     const [a, gone] = [await start("a"), await start("gone")];
     const address = addressOf(gone);
     await gone.close();
@@ -195,7 +194,7 @@ describe("RunningSwim", () => {
     expect(await b.join([])).toBe(0);
   });
 
-  it("stops waiting when told to", async () => {
+  it("rejects calls whose signal is aborted", async () => {
     const a = await start("a");
     const signal = AbortSignal.abort("enough");
 
@@ -205,7 +204,7 @@ describe("RunningSwim", () => {
     await expect(startSwim({ ...QUICK, name: "b", signal })).rejects.toBe("enough");
   });
 
-  it("frees its port and ends what waits when it closes", async () => {
+  it("frees its port and settles pending calls on close", async () => {
     const [a, b] = [await start("a"), await start("b")];
     const { port } = a.localEndpoint;
     const iteration = a.events().next();
@@ -224,7 +223,7 @@ describe("RunningSwim", () => {
   });
 
   it("leaves no socket behind", async () => {
-    // Sockets of tests before may still be going.
+    // Take a baseline, because sockets from earlier tests may still be closing.
     const before = socketCount();
     const [a, b] = await cluster(["a", "b"]);
     await a?.sendReliable("b", Uint8Array.of(1));
@@ -262,7 +261,7 @@ describe("RunningSwim", () => {
     expect(overflow).toMatchObject({ kind: "overflow", droppedCount: 4 });
   });
 
-  it("encrypts its traffic, has a label, and refuses members without them", async () => {
+  it("rejects members that lack its encryption key or label", async () => {
     const key = new Uint8Array(32).fill(7);
     const secret = (): StartSwimOptions => ({ keyring: Keyring.create([], key), label: "blue" });
     const [a, b] = [await start("a", secret()), await start("b", secret())];
@@ -280,7 +279,7 @@ describe("RunningSwim", () => {
     expect(a.keyring?.primary).toEqual(key);
   });
 
-  it("rolls a new key through a running cluster", async () => {
+  it("rotates the key of a running cluster", async () => {
     const [oldKey, newKey] = [new Uint8Array(16).fill(1), new Uint8Array(16).fill(2)];
     const a = await start("a", { keyring: Keyring.create([], oldKey) });
     const b = await start("b", { keyring: Keyring.create([], oldKey) });
@@ -295,7 +294,7 @@ describe("RunningSwim", () => {
     await expect(a.sendReliable("b", Uint8Array.of(1))).resolves.toBeUndefined();
   });
 
-  it.runIf(hasIpv6)("lives on IPv6", async () => {
+  it.runIf(hasIpv6)("works over IPv6", async () => {
     const [a, b] = await cluster(["a", "b"], { bind: "[::1]:0" });
 
     expect(a?.member("b")?.endpoint).toEqual(b?.localEndpoint);
@@ -304,7 +303,7 @@ describe("RunningSwim", () => {
     await until(() => a?.member("b")?.state === "dead");
   });
 
-  it("runs on a transport that the user gives", async () => {
+  it("runs on a custom transport", async () => {
     const network: MemoryNetwork = new Map();
     const at = (port: number): StartSwimOptions => ({
       transport: new MemoryTransport(network, { address: "10.0.0.1", port }),
@@ -318,7 +317,7 @@ describe("RunningSwim", () => {
     await until(() => a.member("b")?.state === "dead");
   });
 
-  it("reports facts to whoever listens", async () => {
+  it("passes reports to onReport", async () => {
     const kinds = new Set<string>();
     const a = await start("a", { onReport: ({ kind }) => kinds.add(kind) });
     const b = await start("b");
@@ -329,7 +328,7 @@ describe("RunningSwim", () => {
     expect(kinds).toContain("stream-accepted");
   });
 
-  it("names the option that is wrong, and frees the port", async () => {
+  it("identifies an invalid option and frees the port", async () => {
     const port = (await freePort()).toString();
 
     await expect(
@@ -341,7 +340,7 @@ describe("RunningSwim", () => {
   });
 });
 
-/** Sockets this process holds. */
+/** Counts this process's open UDP and TCP handles. */
 function socketCount(): number {
   const kinds = new Set(["UDPWrap", "TCPServerWrap", "TCPSocketWrap"]);
   return process.getActiveResourcesInfo().filter((kind) => kinds.has(kind)).length;

@@ -28,7 +28,7 @@ describe("SocketTransport", () => {
     const transport = await bind(options);
     return { ...record(transport), transport };
   };
-  /** A plain connection from outside, which may misbehave. */
+  /** Opens a raw TCP client socket, which tests use to act as a misbehaving peer. */
   const dial = async (port: number, host = "127.0.0.1"): Promise<Socket> => {
     const socket = connect({ port, host, allowHalfOpen: true });
     socket.on("error", () => undefined);
@@ -36,8 +36,8 @@ describe("SocketTransport", () => {
     await once(socket, "connect");
     return socket;
   };
-  /** A connection the other side will refuse, before or after it stands. */
-  const dialInVain = async (port: number): Promise<void> => {
+  /** Connects and waits for the transport to drop the connection, during or after the handshake. */
+  const dialUntilClosed = async (port: number): Promise<void> => {
     const socket = connect({ port, host: "127.0.0.1" });
     socket.on("error", () => undefined);
     await new Promise((resolve) => socket.once("close", resolve));
@@ -61,8 +61,8 @@ describe("SocketTransport", () => {
     await expect(dial(port)).resolves.toBeDefined();
   });
 
-  it("rejects with the system's error when the port is taken, and gives the other one back", async () => {
-    // A port that the system chooses for UDP may belong to a TCP connection of another program.
+  it("rejects with EADDRINUSE if the UDP port is taken, and releases the TCP port", async () => {
+    // Use freePort() instead of port 0, because an ephemeral UDP port may be in use for TCP.
     const port = await freePort();
     const taken = createSocket("udp4");
     taken.bind({ port, address: "127.0.0.1" });
@@ -76,7 +76,7 @@ describe("SocketTransport", () => {
     server.close();
   });
 
-  it("refuses to bind a name", async () => {
+  it("rejects a hostname as the bind address", async () => {
     await expect(bind({ bindAddress: "localhost" })).rejects.toThrow(
       'bindAddress must be an IP address, got "localhost"',
     );
@@ -88,7 +88,7 @@ describe("SocketTransport", () => {
     );
   });
 
-  it("gives a receive buffer the system accepts", async () => {
+  it("sets the requested receive buffer size", async () => {
     const transport = await bind({ receiveBufferBytes: 64 * 1024 });
 
     expect(transport.receiveBufferBytes).toBeGreaterThanOrEqual(64 * 1024);
@@ -108,14 +108,14 @@ describe("SocketTransport", () => {
     });
   });
 
-  it("refuses connections beyond the limit from one address, and counts closed ones out", async () => {
+  it("enforces the per-source connection limit, not counting closed connections", async () => {
     const { transport, heard } = await recorded({ limits: { inboundStreamPerSourceLimit: 2 } });
     const { port } = transport.localEndpoint;
 
     await dial(port);
     await dial(port);
     await heard.accepted(1);
-    await dialInVain(port);
+    await dialUntilClosed(port);
     await until(() => heard.reports.length === 1);
     expect(heard.reports).toEqual([
       {
@@ -131,26 +131,30 @@ describe("SocketTransport", () => {
     expect(transport.openStreamCount).toBe(2);
   });
 
-  it("refuses connections beyond the limit of all addresses together", async () => {
+  it("enforces the total inbound connection limit", async () => {
     const { transport, heard } = await recorded({ limits: { inboundStreamLimit: 1 } });
 
     await dial(transport.localEndpoint.port);
     await heard.accepted();
-    await dialInVain(transport.localEndpoint.port);
+    await dialUntilClosed(transport.localEndpoint.port);
     await until(() => heard.reports.length === 1);
 
     expect(heard.reports).toMatchObject([{ reason: "inbound-stream-limit" }]);
     expect(transport.openStreamCount).toBe(1);
   });
 
-  it("resets a stream whose reader lets more pile up than the limit", async () => {
+  it("resets a stream whose write buffer exceeds the limit", async () => {
     const { transport, heard } = await recorded({ limits: { streamWriteLimitBytes: 1_000_000 } });
     const stuck = await dial(transport.localEndpoint.port);
     stuck.pause();
     const streamId = await heard.accepted();
 
-    // The kernel takes some megabytes before anything waits here.
-    for (let piece = 0; piece < 200 && heard.kindsOf(streamId).at(-1) !== "failed"; piece += 1) {
+    // Write repeatedly, because the kernel buffers several megabytes before the transport has to.
+    for (
+      let attempt = 0;
+      attempt < 200 && heard.kindsOf(streamId).at(-1) !== "failed";
+      attempt += 1
+    ) {
       transport.writeStream(streamId, new Uint8Array(900_000));
       await turns(1);
     }
@@ -160,13 +164,13 @@ describe("SocketTransport", () => {
     expect(transport.openStreamCount).toBe(0);
   });
 
-  it("bounds what waits on all streams together", async () => {
+  it("limits the total bytes buffered across all streams", async () => {
     const { transport, heard } = await recorded({ limits: { totalWriteLimitBytes: 1_500_000 } });
     for (let index = 0; index < 2; index += 1) (await dial(transport.localEndpoint.port)).pause();
     const ids = [await heard.accepted(0), await heard.accepted(1)];
     const failed = (): number => heard.streamEvents.filter(({ kind }) => kind === "failed").length;
 
-    for (let piece = 0; piece < 200 && failed() === 0; piece += 1) {
+    for (let attempt = 0; attempt < 200 && failed() === 0; attempt += 1) {
       for (const streamId of ids) transport.writeStream(streamId, new Uint8Array(900_000));
       await turns(1);
     }
@@ -174,7 +178,7 @@ describe("SocketTransport", () => {
     expect(failed()).toBeGreaterThan(0);
   });
 
-  it("says nothing of a failed write once the core has closed the stream", async () => {
+  it("does not report a failed write after the core has closed the stream", async () => {
     const { transport, heard } = await recorded({ limits: { streamWriteLimitBytes: 10 } });
     await dial(transport.localEndpoint.port);
     const streamId = await heard.accepted();
@@ -209,7 +213,7 @@ describe("SocketTransport", () => {
     await until(() => transport.openStreamCount === 0);
   });
 
-  it("hears the other side finish, and can still answer", async () => {
+  it("can still respond after the peer half-closes", async () => {
     const { transport, heard } = await recorded();
     const socket = await dial(transport.localEndpoint.port);
     const streamId = await heard.accepted();
@@ -228,7 +232,7 @@ describe("SocketTransport", () => {
     const { transport, heard } = await recorded();
     const acceptor = await recorded();
 
-    // Timers come before sockets in the event loop, so after a stall the dial is too late for sure.
+    // Block the event loop to force the timeout: Node runs expired timers before socket I/O.
     transport.openStream(1, acceptor.transport.localEndpoint, 1);
     const stallUntilMs = performance.now() + 10;
     while (performance.now() < stallUntilMs);
@@ -240,13 +244,13 @@ describe("SocketTransport", () => {
     expect(transport.openStreamCount).toBe(0);
   });
 
-  it("says in the reference's words why a dial failed", async () => {
+  it("reports a failed dial with memberlist's wording", async () => {
     const { transport, heard } = await recorded();
-    const deserted = await bind();
-    await deserted.close();
-    const { port } = deserted.localEndpoint;
+    const closed = await bind();
+    await closed.close();
+    const { port } = closed.localEndpoint;
 
-    transport.openStream(1, deserted.localEndpoint, 10_000);
+    transport.openStream(1, closed.localEndpoint, 10_000);
 
     expect(await heard.heard(1, "failed")).toMatchObject({
       failure: {
@@ -265,7 +269,7 @@ describe("SocketTransport", () => {
     expect(receiver.heard.datagrams.map(({ bytes }) => [...bytes])).toEqual([[7]]);
   });
 
-  it("fails what no socket can do: a name, port 0, another family", async () => {
+  it("reports failures for a hostname, port 0, the wrong IP family and an oversized datagram", async () => {
     const { transport, heard } = await recorded();
 
     transport.openStream(1, { address: "example.invalid", port: 1 }, 10_000);
@@ -284,11 +288,11 @@ describe("SocketTransport", () => {
     ]);
   });
 
-  it("speaks IPv4 and IPv6 when bound to every address, and shows IPv4 plainly", async () => {
+  it("handles IPv4 when bound to :: and reports unmapped addresses", async () => {
     const both = await SocketTransport.bind({ bindAddress: "::", bindPort: 0 }).catch(
       () => undefined,
     );
-    if (both === undefined) return; // A machine without IPv6.
+    if (both === undefined) return; // Skip the test on a machine without IPv6.
     opened.push(both);
     const { heard } = record(both);
     const other = await recorded();
@@ -307,7 +311,7 @@ describe("SocketTransport", () => {
     });
   });
 
-  it("reads a burst of datagrams without losing one the kernel has kept", async () => {
+  it("receives a burst of 200 datagrams in order and without loss", async () => {
     const [sender, receiver] = [await recorded(), await recorded()];
 
     for (let index = 0; index < 200; index += 1) {

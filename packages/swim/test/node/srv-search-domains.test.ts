@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseResolverFile, searchedNames } from "../../src/node/lookup/resolv-conf.ts";
 
-describe("the names that an SRV lookup asks for (resolv.conf(5))", () => {
+describe("SRV search domains (resolv.conf(5))", () => {
   const pod =
     "# made by the kubelet\r\nnameserver 10.96.0.10\r\nnameserver fd00::a\r\ndomain old\r\nsearch prod.svc.cluster.local  cluster.local ; two\r\noptions timeout:1 ndots:5\r\n";
 
@@ -22,7 +22,10 @@ describe("the names that an SRV lookup asks for (resolv.conf(5))", () => {
     [pod, "_s._tcp.serf.", ["_s._tcp.serf."]],
     ["search example.com", "_s._tcp", ["_s._tcp", "_s._tcp.example.com"]],
     ["search .", "_s._tcp", ["_s._tcp"]],
-  ])("completes a name in the order of the system (%#)", (file, name, names) => {
-    expect(searchedNames(name, parseResolverFile(file))).toEqual(names);
-  });
+  ])(
+    "applies search domains in the same order as the system resolver (%#)",
+    (file, name, names) => {
+      expect(searchedNames(name, parseResolverFile(file))).toEqual(names);
+    },
+  );
 });

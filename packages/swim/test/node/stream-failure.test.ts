@@ -14,11 +14,11 @@ describe("streamFailure", () => {
     ["ENETUNREACH", "unreachable", "dial tcp 10.0.0.1:7946: connect: network is unreachable"],
     ["ECONNRESET", "reset", "dial tcp 10.0.0.1:7946: connect: connection reset by peer"],
     ["ESTRANGE", "aborted", "dial tcp 10.0.0.1:7946: connect: boom ESTRANGE"],
-  ])("means by %s: %s", (code, expected, message) => {
+  ])("maps %s to %s", (code, expected, message) => {
     expect(streamFailure(systemError(code), "dial", REMOTE)).toEqual({ code: expected, message });
   });
 
-  it("says what was being done", () => {
+  it("includes the failed operation in the message", () => {
     expect(streamFailure(systemError("EPIPE"), "write", REMOTE).message).toBe(
       "write tcp 10.0.0.1:7946: write: broken pipe",
     );
@@ -37,7 +37,7 @@ describe("endpointText", () => {
 });
 
 describe("errorCode", () => {
-  it("is empty for what is no system error", () => {
+  it("is empty for anything but a system error", () => {
     expect(errorCode(systemError("EPERM"))).toBe("EPERM");
     expect(errorCode(new Error("plain"))).toBe("");
     expect(errorCode("text")).toBe("");

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from "vitest";
 import { systemClock, systemTimeOf } from "../../src/node/runtime/clock.ts";
 import { SuspendMeter } from "../../src/node/runtime/suspend-meter.ts";
 
-/** A machine whose uptime has whole seconds. */
+/** Fake system clocks. The uptime has a resolution of one second. */
 class Machine {
   monotonicMs = 70;
   dateMs = 1_800_000_000_000;
@@ -18,7 +18,7 @@ class Machine {
     },
   });
 
-  /** @returns the time slept so far. */
+  /** Advances the clocks and returns the total suspended time that the meter has detected. */
   pass({ awakeMs = 0, asleepMs = 0, dateStepMs = 0 }): number {
     this.monotonicMs += awakeMs;
     this.uptimeMs += awakeMs + asleepMs;
@@ -27,7 +27,7 @@ class Machine {
   }
 }
 
-describe("SleepMeter", () => {
+describe("SuspendMeter", () => {
   it("adds up the suspends", () => {
     const machine = new Machine();
 
@@ -39,7 +39,7 @@ describe("SleepMeter", () => {
   });
 
   it.each([1_500, 56 * 365 * 86_400_000, -3_600_000])(
-    "ignores a step of the date by %d ms",
+    "ignores a wall-clock step of %d ms",
     (dateStepMs) => {
       const machine = new Machine();
 
@@ -50,11 +50,11 @@ describe("SleepMeter", () => {
     },
   );
 
-  it("counts only the sleep if the date is set at the same time", () => {
+  it("counts only the suspend if the wall clock also steps", () => {
     expect(new Machine().pass({ asleepMs: 20_000, dateStepMs: 3_600_000 })).toBe(20_000);
   });
 
-  it("does not count a stop of the process between two readings", () => {
+  it("does not count a process pause between two clock readings", () => {
     const machine = new Machine();
     const beforeMs = machine.monotonicMs;
     machine.monotonicMs += 9_000;
@@ -64,7 +64,7 @@ describe("SleepMeter", () => {
     expect([machine.meter.suspendedMs(beforeMs), machine.pass({})]).toEqual([0, 0]);
   });
 
-  it("reads the uptime only after a jump of the date", () => {
+  it("rereads the uptime only after a wall-clock jump", () => {
     const machine = new Machine();
 
     for (let count = 0; count < 100; count += 1) machine.pass({ awakeMs: 30_000, dateStepMs: 15 });
@@ -80,7 +80,7 @@ describe("SleepMeter", () => {
   });
 });
 
-it("the system clock and the times of a transport go on when the monotonic clock has missed a minute", () => {
+it("the system clock and transport timestamps include a minute that the monotonic clock missed", () => {
   const trueMs = performance.now.bind(performance);
   const stopped = vi.spyOn(performance, "now").mockImplementation(() => trueMs() - 60_000);
 

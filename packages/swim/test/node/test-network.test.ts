@@ -8,7 +8,7 @@ const namesOf = (swim: RunningSwim): string[] => swim.members.map(({ name }) => 
 afterEach(() => void vi.useRealTimers());
 
 describe("a test network", () => {
-  it("lets members join by name and answer while its clock stands still", async () => {
+  it("lets members join by name and ping without advancing the clock", async () => {
     await using network = createTestNetwork();
     const first = await network.start({ name: NAMES[0] });
     const second = await startSwim({ name: "web-2", transport: network.transport("web-2") });
@@ -20,20 +20,23 @@ describe("a test network", () => {
     expect(network.clock.nowMs()).toBe(0);
   });
 
-  it.each(["real", "fake"])("shows a crash only as time passes, beside %s timers", async (kind) => {
-    if (kind === "fake") vi.useFakeTimers();
-    await using network = createTestNetwork();
-    const [first] = await network.startCluster(NAMES);
+  it.each(["real", "fake"])(
+    "detects a crash only as virtual time advances, with %s timers",
+    async (kind) => {
+      if (kind === "fake") vi.useFakeTimers();
+      await using network = createTestNetwork();
+      const [first] = await network.startCluster(NAMES);
 
-    network.crash("web-3");
-    await network.advance(0);
-    const before = first.member("web-3")?.state;
-    await network.advance(20_000);
+      network.crash("web-3");
+      await network.advance(0);
+      const before = first.member("web-3")?.state;
+      await network.advance(20_000);
 
-    expect([before, first.member("web-3")?.state]).toEqual(["alive", "dead"]);
-  });
+      expect([before, first.member("web-3")?.state]).toEqual(["alive", "dead"]);
+    },
+  );
 
-  it("stops the timers of a crashed member that the program has started itself", async () => {
+  it("stops the timers of a crashed member that was started with startSwim", async () => {
     const network = createTestNetwork();
     const swim = await startSwim({ name: "web-1", transport: network.transport("web-1") });
     const fired: string[] = [];
@@ -60,14 +63,14 @@ describe("a test network", () => {
     expect(restarted.localEndpoint).toEqual(second.localEndpoint);
   });
 
-  it("splits and heals", async () => {
+  it("partitions and heals", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const [first, , third] = await network.startCluster(NAMES);
 
     network.partition(["web-3"]);
     await network.until(() => first.members.length === 2 && third.members.length === 1);
-    const acrossTheCut = network.until(third.join("web-2"));
-    await expect(acrossTheCut).rejects.toThrow("no seed responded");
+    const joinAcrossPartition = network.until(third.join("web-2"));
+    await expect(joinAcrossPartition).rejects.toThrow("no seed responded");
     network.heal();
     await network.until(third.join("web-2"));
     await network.until(() => first.members.length === 3);
@@ -104,7 +107,7 @@ describe("a test network", () => {
     expect(await received(8)).not.toEqual(numbers);
   });
 
-  it("names what is wrong", async () => {
+  it("throws descriptive errors", async () => {
     await using network = createTestNetwork();
     const [first] = await network.startCluster(["web-1"]);
 

@@ -9,7 +9,7 @@ import { startSwimThread } from "@x/swim/thread";
 const bind = "127.0.0.1:0";
 const key = new Uint8Array(16).fill(1);
 
-it("does in a thread all that a member does without one", async () => {
+it("supports the same operations in a worker thread as in the main thread", async () => {
   await using plain = await startSwim({ name: "plain", bind, keyring: Keyring.create([], key) });
   const swim = await startSwimThread({ name: "thread", bind, keyring: Keyring.create([], key) });
   const events = swim.events();
@@ -17,14 +17,14 @@ it("does in a thread all that a member does without one", async () => {
   await swim.join(`127.0.0.1:${plain.localEndpoint.port}`);
   await swim.updateMeta("zone=a", { timeoutMs: 0 });
   await plain.sendReliable("thread", "hello");
-  const heard: string[] = [];
+  const received: string[] = [];
   for await (const event of events) {
-    heard.push(event.kind === "user-message" ? payloadText(event) : event.kind);
+    received.push(event.kind === "user-message" ? payloadText(event) : event.kind);
     if (event.kind === "user-message") break;
   }
   swim.keyring?.add(new Uint8Array(16));
 
-  expect(heard).toEqual(expect.arrayContaining(["member-joined", "hello"]));
+  expect(received).toEqual(expect.arrayContaining(["member-joined", "hello"]));
   expect(swim.member("plain")).toEqual(plain.localMember);
   expect(swim.keyring?.keys).toEqual([key, new Uint8Array(16)]);
   expect(() => swim.keyring?.remove(key)).toThrow(KeyringError);
@@ -38,7 +38,7 @@ it("does in a thread all that a member does without one", async () => {
   await expect(swim.ping("plain")).rejects.toMatchObject({ code: "shut-down" });
 });
 
-it("does not let its program wait for a thread that has died", async () => {
+it("fails calls instead of blocking when the worker thread has died", async () => {
   const code = `${threadCode};process.nextTick(() => { throw new Error("a bug"); });`;
   const thread = new MemberThread({ code, closedError: () => new Error("closed") });
   const waiting = thread.request("run", [], { bind });

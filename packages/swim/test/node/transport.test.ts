@@ -6,8 +6,8 @@ import { createTestNetwork } from "../../src/node/testing/index.ts";
 import type { Endpoint } from "../../src/core/protocol-core.ts";
 import { describeTransport } from "./support/transport-suite.ts";
 
-/** A port that was free a moment ago: bound and given back. */
-async function desertedPort(bindAddress: string): Promise<Endpoint> {
+/** Finds an unused endpoint by binding an ephemeral port and releasing it. */
+async function unusedEndpoint(bindAddress: string): Promise<Endpoint> {
   const transport = await SocketTransport.bind({ bindAddress, bindPort: 0 });
   await transport.close();
   return transport.localEndpoint;
@@ -16,14 +16,14 @@ async function desertedPort(bindAddress: string): Promise<Endpoint> {
 describeTransport({
   name: "sockets over IPv4",
   open: () => SocketTransport.bind({ bindAddress: "127.0.0.1", bindPort: 0 }),
-  deserted: () => desertedPort("127.0.0.1"),
+  deserted: () => unusedEndpoint("127.0.0.1"),
 });
 
 describe.runIf(hasIpv6)("with IPv6", () => {
   describeTransport({
     name: "sockets over IPv6",
     open: () => SocketTransport.bind({ bindAddress: "::1", bindPort: 0 }),
-    deserted: () => desertedPort("::1"),
+    deserted: () => unusedEndpoint("::1"),
   });
 });
 

@@ -3,10 +3,11 @@ import { Cluster } from "../support/cluster.ts";
 
 const MEMBERS = 8;
 
-describe("a member that hears the others but is not heard", () => {
-  // Its own suspicions end after 24 s and 8 s more. Then it would say that healthy members are dead.
+describe("a member that can receive but not send", () => {
+  // The partition heals around the time (24 s + 8 s) at which the muted member's suspicions expire
+  // and it could declare healthy members dead.
   it.each(Array.from({ length: 12 }, (_, index) => 31_000 + 500 * index))(
-    "makes nobody else call a healthy member dead, if it is heard again after %i ms",
+    "causes no false positives on other members if the partition heals after %i ms",
     (mutedMs) => {
       const cluster = new Cluster({ seed: mutedMs });
       const [mute, ...others] = cluster.addMany(MEMBERS);

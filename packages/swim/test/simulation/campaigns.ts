@@ -1,4 +1,4 @@
-/** How each story of this folder becomes a campaign. */
+/** Helpers for running each simulation scenario as a campaign over many random seeds. */
 import { Campaign } from "@x/simulator";
 import type { SimulatedCluster, Sighting } from "../support/simulate-cluster.ts";
 import { keptSeeds } from "./regression-seeds.ts";
@@ -12,17 +12,17 @@ const SIGHTINGS: readonly Sighting[] = [
   "reaped",
 ];
 
-/** A hundred seeds of a story, told in `<file>.sim.test.ts`. */
-export function campaignOf(story: keyof typeof keptSeeds, file: string): Campaign {
+/** Creates a 100-seed campaign for the scenario in `<file>.sim.test.ts`. */
+export function campaignOf(scenario: keyof typeof keptSeeds, file: string): Campaign {
   return new Campaign({
     file: `packages/swim/test/simulation/${file}.sim.test.ts`,
     seedCount: 100,
-    keptSeeds: keptSeeds[story],
+    keptSeeds: keptSeeds[scenario],
     environment: process.env,
   });
 }
 
-/** Adds what a cluster saw to what the campaign saw. */
+/** Adds a cluster's event counts to the campaign totals. */
 export function tally(campaign: Campaign, cluster: SimulatedCluster): void {
   for (const what of SIGHTINGS) campaign.count(what, cluster.sighted(what));
 }

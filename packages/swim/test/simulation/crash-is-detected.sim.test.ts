@@ -12,8 +12,8 @@ const OPTIONS = resolveSwimOptions({
   advertiseEndpoint: { address: "10.0.0.1", port: 7_946 },
 });
 
-/** Seven members of which one or two crash; the cluster once everybody knows. */
-function story(seed: number): SimulatedCluster {
+/** Crashes one or two of seven members and runs until every survivor has detected the crashes. */
+function runScenario(seed: number): SimulatedCluster {
   const random = new SeededRandom(seed).fork("story");
   const cluster = simulateCluster({
     seed,
@@ -34,18 +34,21 @@ function story(seed: number): SimulatedCluster {
 }
 
 describe("a crash", () => {
-  it.each(campaign.batches)("is known to all within the stated bound ($title)", (batch) => {
-    campaign.run(batch, (seed) => {
-      const cluster = story(seed);
-      // Long enough for the checkers to see it forgotten, and nobody else.
-      cluster.runFor(25_000);
-      expect(converged(cluster)).toBe(true);
-      tally(campaign, cluster);
-    });
-  });
+  it.each(campaign.batches)(
+    "is detected by every member within the detection bound ($title)",
+    (batch) => {
+      campaign.run(batch, (seed) => {
+        const cluster = runScenario(seed);
+        // Keep running so that the checkers can verify that only the crashed members are reaped.
+        cluster.runFor(25_000);
+        expect(converged(cluster)).toBe(true);
+        tally(campaign, cluster);
+      });
+    },
+  );
 
-  it("happens the same way twice from the same seed, and another way from another", () => {
-    const digestOf = (seed: number): string => story(seed).simulation.digest();
+  it("replays identically with the same seed and differently with another seed", () => {
+    const digestOf = (seed: number): string => runScenario(seed).simulation.digest();
 
     expect(digestOf(3)).toBe(digestOf(3));
     expect(digestOf(3)).not.toBe(digestOf(4));

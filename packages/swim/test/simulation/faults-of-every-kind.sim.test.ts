@@ -36,7 +36,7 @@ function survive(seed: number, plan: readonly Fault[]): SimulatedCluster {
   cluster.runUntil(converged);
   injectFaults(cluster, plan);
   cluster.runFor(planEndMs(plan) + 1);
-  // Reaped on both sides, then tried again: the longest way back.
+  // Allow for the slowest recovery, in which both sides reap each other and reconnect later.
   cluster.runUntil(converged, { withinMs: 240_000 });
   const agreed = (): boolean => agreeing(cluster);
   cluster.runUntil(agreed, { withinMs: 60_000 });
@@ -46,7 +46,8 @@ function survive(seed: number, plan: readonly Fault[]): SimulatedCluster {
 function planOf(seed: number): Fault[] {
   const random = new SeededRandom(seed).fork("faults");
   const plan = randomFaults(random, { members: NAMES, count: 6, withinMs: 40_000 });
-  // Nothing vouches for a plain packet: one changed byte may be any claim at all.
+  // Odd seeds run unencrypted, so skip corruption: without authentication, a changed byte could
+  // produce an arbitrary claim.
   return seed % 2 === 0 ? plan : plan.filter((fault) => !isCorruption(fault));
 }
 
@@ -54,7 +55,7 @@ function isCorruption(fault: Fault): boolean {
   return fault.kind === "impair" && (fault.rule.corruptRatio ?? 0) > 0;
 }
 
-/** The same failure with the smallest plan of faults. */
+/** Shrinks a failing fault plan and returns an error that includes the minimal plan. */
 function shrunk(seed: number, plan: readonly Fault[], error: unknown): Error {
   const items = smallestFailing(plan, (part) => survive(seed, part));
   const message = error instanceof Error ? error.message : String(error);

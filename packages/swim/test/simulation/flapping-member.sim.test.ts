@@ -7,7 +7,7 @@ const campaign = campaignOf("a flapping member", "flapping-member");
 
 describe("a flapping member", () => {
   it.each(campaign.batches)(
-    "that crashes and comes back again and again ends alive for all ($title)",
+    "that repeatedly crashes and restarts is eventually alive everywhere ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
         const random = new SeededRandom(seed).fork("story");
@@ -36,29 +36,32 @@ describe("a flapping member", () => {
     },
   );
 
-  it.each(campaign.batches)("whose links flap one way ends alive for all ($title)", (batch) => {
-    campaign.run(batch, (seed) => {
-      const random = new SeededRandom(seed).fork("links");
-      const cluster = simulateCluster({
-        seed,
-        memberCount: 6,
-        network: { latency: { kind: "uniform", minMs: 0.2, maxMs: 20 } },
-        replayHint: (failed) => campaign.replayCommand(failed),
-      });
-      cluster.runUntil(converged);
+  it.each(campaign.batches)(
+    "whose links flap in one direction is eventually alive everywhere ($title)",
+    (batch) => {
+      campaign.run(batch, (seed) => {
+        const random = new SeededRandom(seed).fork("links");
+        const cluster = simulateCluster({
+          seed,
+          memberCount: 6,
+          network: { latency: { kind: "uniform", minMs: 0.2, maxMs: 20 } },
+          replayHint: (failed) => campaign.replayCommand(failed),
+        });
+        cluster.runUntil(converged);
 
-      for (let round = 0; round < 6; round += 1) {
-        const isDeaf = random.chance(0.5);
-        const [from, to] = isDeaf ? (["all", ["m2"]] as const) : ([["m2"], "all"] as const);
-        cluster.impair({ from, to, lossRatio: 1 }).forMs(random.between(500, 8_000));
-        cluster.runFor(random.between(1_000, 10_000));
-      }
-      cluster.runUntil(converged, { withinMs: 120_000 });
-      const agreed = (): boolean => agreeing(cluster);
-      cluster.runUntil(agreed, { withinMs: 60_000 });
-      tally(campaign, cluster);
-    });
-  });
+        for (let round = 0; round < 6; round += 1) {
+          const isDeaf = random.chance(0.5);
+          const [from, to] = isDeaf ? (["all", ["m2"]] as const) : ([["m2"], "all"] as const);
+          cluster.impair({ from, to, lossRatio: 1 }).forMs(random.between(500, 8_000));
+          cluster.runFor(random.between(1_000, 10_000));
+        }
+        cluster.runUntil(converged, { withinMs: 120_000 });
+        const agreed = (): boolean => agreeing(cluster);
+        cluster.runUntil(agreed, { withinMs: 60_000 });
+        tally(campaign, cluster);
+      });
+    },
+  );
 
   it.runIf(campaign.runsAllSeeds)("was suspected and declared dead, and refuted it", () => {
     expect(campaign.counted("lives")).toBeGreaterThan(499);

@@ -24,7 +24,7 @@ describe("a mass join", () => {
           cluster.after(random.below(500), () => cluster.add(name));
         }
         cluster.runFor(500);
-        // A new member's connection request may be lost several times in a row, and it retries after 3 s.
+        // The limit allows for several lost connection attempts in a row, with a 3 s retry delay.
         const convergedMs = cluster.runUntil(converged, { withinMs: 20_000 });
         campaign.count("ms", convergedMs);
         const agreed = (): boolean => agreeing(cluster);
@@ -38,7 +38,7 @@ describe("a mass join", () => {
   );
 
   it.runIf(campaign.runsAllSeeds)(
-    "was told once to every member about everybody, itself included",
+    "emitted exactly one join event per member on every member",
     () => {
       expect(campaign.counted("joins")).toBe(20 * 20 * campaign.seedCount);
     },

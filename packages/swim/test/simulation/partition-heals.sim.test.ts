@@ -5,7 +5,7 @@ import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("a partition", "partition-heals");
 
-/** From a hiccup to so long that both sides have forgotten each other. */
+/** Partition durations. The longest gives both sides time to reap each other. */
 const DURATIONS_MS = [2_000, 10_000, 30_000, 60_000];
 
 describe("a partition", () => {
@@ -26,7 +26,7 @@ describe("a partition", () => {
 
       cluster.partition(group).forMs(durationMs);
       cluster.runFor(random.below(durationMs));
-      // Both sides live on: news that the other side must learn afterwards.
+      // Update metadata on each side, which the other side must learn once the partition heals.
       for (const name of [group[0] ?? "m3", cluster.names.find((one) => !group.includes(one))]) {
         const meta = Uint8Array.of(seed & 255);
         cluster.call(name ?? "m0", (core, nowMs) =>
@@ -40,10 +40,10 @@ describe("a partition", () => {
       cluster.runUntil(agreed, { withinMs: 60_000 });
 
       campaign.count(`healed after ${durationMs}`, rejoinedMs);
-      const newsCount = cluster.names.filter((of) =>
+      const updatedCount = cluster.names.filter((of) =>
         cluster.names.every((by) => cluster.core(by).member(of)?.meta[0] === (seed & 255)),
       ).length;
-      expect(newsCount).toBe(2);
+      expect(updatedCount).toBe(2);
       tally(campaign, cluster);
     });
   });

@@ -1,12 +1,12 @@
-/** Seeds that once failed, by story. They stay, each with what it found. */
+/** Regression seeds for each scenario, annotated with the bug that each seed exposed. */
 export const keptSeeds = {
   "a crash": [],
   "a partition": [],
-  // As below.
+  // Seed 126 exposed the same bug as seed 133 below.
   "a slow member": [126],
   "a mass join": [],
   "a flapping member": [
-    // A refutation in time, lost on its way to the accuser, left a healthy member dead.
+    // A healthy member was declared dead because its timely refutation never reached the accuser.
     133,
   ],
   "faults of every kind": [],

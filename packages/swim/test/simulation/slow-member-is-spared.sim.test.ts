@@ -7,7 +7,7 @@ const campaign = campaignOf("a slow member", "slow-member-is-spared");
 
 const FAULT_MS = 40_000;
 
-function cluster(seed: number): SimulatedCluster {
+function formCluster(seed: number): SimulatedCluster {
   const formed = simulateCluster({
     seed,
     memberCount: 7,
@@ -19,56 +19,57 @@ function cluster(seed: number): SimulatedCluster {
   return formed;
 }
 
-/** Pauses and continues again and again, like a process on an overloaded machine. */
+/** Repeatedly pauses and resumes `m3` to simulate CPU starvation. */
 function starve(
-  watched: SimulatedCluster,
+  cluster: SimulatedCluster,
   random: SeededRandom,
   times: { readonly longestStopMs: number; readonly shortestRunMs: number },
 ): void {
-  const endMs = watched.nowMs + FAULT_MS;
+  const endMs = cluster.nowMs + FAULT_MS;
   const pause = (): void => {
-    if (watched.nowMs >= endMs) return;
+    if (cluster.nowMs >= endMs) return;
     const stoppedMs = random.between(200, times.longestStopMs);
-    watched.pause("m3").forMs(stoppedMs);
-    watched.after(stoppedMs + random.between(times.shortestRunMs, 1_000), pause);
+    cluster.pause("m3").forMs(stoppedMs);
+    cluster.after(stoppedMs + random.between(times.shortestRunMs, 1_000), pause);
   };
   pause();
 }
 
 describe("a slow member", () => {
   it.each(campaign.batches)(
-    "that still answers in time is declared dead by nobody ($title)",
+    "that still responds in time is never declared dead ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
-        const watched = cluster(seed);
+        const cluster = formCluster(seed);
         const random = new SeededRandom(seed).fork("story");
 
-        // Its timers and packets keep it busy some eight times a second: above 110 ms it falls behind.
-        if (seed % 2 === 0) watched.slowDown("m3", random.between(40, 90)).forMs(FAULT_MS);
-        else starve(watched, random, { longestStopMs: 2_000, shortestRunMs: 500 });
-        watched.runFor(FAULT_MS + 5_000);
+        // Keep the delay below 110 ms. The member handles about eight timers and packets per
+        // second, so a longer delay would build a backlog.
+        if (seed % 2 === 0) cluster.slowDown("m3", random.between(40, 90)).forMs(FAULT_MS);
+        else starve(cluster, random, { longestStopMs: 2_000, shortestRunMs: 500 });
+        cluster.runFor(FAULT_MS + 5_000);
 
-        expect([...watched.heldDead]).toEqual([]);
-        watched.runUntil(converged);
-        tally(campaign, watched);
-        campaign.count("suspicions survived", watched.sighted("suspicions"));
+        expect([...cluster.heldDead]).toEqual([]);
+        cluster.runUntil(converged);
+        tally(campaign, cluster);
+        campaign.count("suspicions survived", cluster.sighted("suspicions"));
       });
     },
   );
 
   it.each(campaign.batches)(
-    "that is blocked most of the time does not make others dead ($title)",
+    "that is mostly paused does not get healthy members declared dead ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
-        const watched = cluster(seed);
+        const cluster = formCluster(seed);
         const random = new SeededRandom(seed).fork("story");
 
-        starve(watched, random, { longestStopMs: 6_000, shortestRunMs: 100 });
-        watched.runFor(FAULT_MS + 5_000);
+        starve(cluster, random, { longestStopMs: 6_000, shortestRunMs: 100 });
+        cluster.runFor(FAULT_MS + 5_000);
 
-        expect([...watched.heldDead].filter((name) => name !== "m3")).toEqual([]);
-        watched.runUntil(converged, { withinMs: 120_000 });
-        tally(campaign, watched);
+        expect([...cluster.heldDead].filter((name) => name !== "m3")).toEqual([]);
+        cluster.runUntil(converged, { withinMs: 120_000 });
+        tally(campaign, cluster);
       });
     },
   );

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RELIABLE_BYTES_LIMIT } from "../../src/streams/reliable-queue.ts";
 import { endpoint, CoreHarness } from "../support/core-harness.ts";
 
-/** Sends messages to the member with this number. @returns a list that gets the outcome of each. */
+/** Sends `count` messages to `endpoint(number)` and returns an array that collects the outcomes. */
 function send(
   core: CoreHarness,
   number: number,
@@ -21,7 +21,7 @@ function send(
   return outcomes;
 }
 
-/** This member reads and closes every connection, also those that are dialled meanwhile. */
+/** Accepts and closes every connection to `endpoint(number)`, including those dialled meanwhile. */
 function openAll(core: CoreHarness, number: number): void {
   for (let index = 0; index < core.dialled().length; index += 1) {
     const { streamId = 0, target } = core.dialled()[index] ?? {};
@@ -32,7 +32,7 @@ function openAll(core: CoreHarness, number: number): void {
 }
 
 describe("reliable messages", () => {
-  it("share a few connections at a time, and are all sent", () => {
+  it("are all sent, with at most 16 concurrent connections per receiver", () => {
     const core = new CoreHarness();
 
     const outcomes = send(core, 2, 100);
@@ -42,7 +42,7 @@ describe("reliable messages", () => {
     expect(outcomes).toEqual(Array(100).fill("sent"));
   });
 
-  it("of a burst wait for a receiver that does not read", () => {
+  it("stay queued while the receiver does not read", () => {
     const core = new CoreHarness();
     const outcomes = send(core, 2, 100);
 
@@ -53,7 +53,7 @@ describe("reliable messages", () => {
     expect(outcomes.length).toBeLessThan(16);
   });
 
-  it("open a limited number of connections to all receivers together", () => {
+  it("use at most 128 connections across all receivers", () => {
     const core = new CoreHarness();
 
     for (let number = 2; number < 250; number += 1) send(core, number, 1);
@@ -63,7 +63,7 @@ describe("reliable messages", () => {
     expect(core.dialled()).toHaveLength(129);
   });
 
-  it("for a machine that is gone delay no others, and all fail within one timeout", () => {
+  it("to an unreachable host all fail within one timeout, without delaying other receivers", () => {
     const core = new CoreHarness();
     const [gone, alive] = [send(core, 2, 500), send(core, 3, 1)];
 
@@ -74,7 +74,7 @@ describe("reliable messages", () => {
     expect(gone).toEqual(Array(500).fill("timed-out"));
   });
 
-  it("fail at once above the limit of bytes, until there is room again", () => {
+  it("fail immediately while the queue is at its byte limit", () => {
     const core = new CoreHarness();
     const quarter = new Uint8Array(RELIABLE_BYTES_LIMIT / 4);
 
@@ -84,7 +84,7 @@ describe("reliable messages", () => {
     expect(send(core, 2, 3, quarter)).toEqual([]);
   });
 
-  it("that wait fail when the member shuts down", () => {
+  it("that are still queued fail on shutdown", () => {
     const core = new CoreHarness();
     const outcomes = send(core, 2, 50);
 
@@ -93,7 +93,7 @@ describe("reliable messages", () => {
     expect(outcomes).toEqual(Array(50).fill("aborted"));
   });
 
-  it("are not compressed if they are long, which would keep the processor busy", () => {
+  it("are not compressed if they are large, to save CPU time", () => {
     const core = new CoreHarness();
     send(core, 2, 1, new Uint8Array(100_000));
 

@@ -1,8 +1,8 @@
 /**
- * A few members and a network in one process, in virtual time.
+ * A small deterministic simulator that connects several SWIM cores in virtual time.
  *
- * Datagrams and streams take `latencyMs`; `isBlocked` loses what it says. Everything is repeatable
- * from the seed.
+ * All traffic has a constant latency of `latencyMs`, and tests can drop traffic with `isBlocked`.
+ * The same seed always produces the same result.
  */
 import {
   resolveSwimOptions,
@@ -40,7 +40,7 @@ interface Scheduled {
 
 export class Cluster {
   readonly members = new Map<string, ClusterMember>();
-  /** Loses what goes from one to the other. */
+  /** Returns true to drop traffic from `from` to `to`. */
   isBlocked: (from: Endpoint, to: Endpoint, kind: "datagram" | "stream") => boolean = () => false;
   nowMs = 1_000;
   readonly random: () => number;
@@ -48,7 +48,7 @@ export class Cluster {
   readonly #environment: Partial<SwimEnvironment>;
   readonly #byEndpoint = new Map<string, ClusterMember>();
   readonly #scheduled: Scheduled[] = [];
-  /** The other end of each stream: `endpoint#id` to member and id. */
+  /** Maps `memberName#streamId` to the member and stream ID at the other end of the stream. */
   readonly #peers = new Map<
     string,
     { readonly member: ClusterMember; readonly streamId: number }
@@ -62,7 +62,7 @@ export class Cluster {
     this.#environment = environment;
   }
 
-  /** Starts a member, `127.0.0.<n>:7946` unless told otherwise. */
+  /** Starts a member. Its endpoint defaults to `127.0.0.<n>:7946`. */
   add(name: string, settings: MemberSettings = {}): ClusterMember {
     const { delegate = {}, ...input } = settings;
     const number = this.members.size + 1;
@@ -91,14 +91,14 @@ export class Cluster {
     return member;
   }
 
-  /** Stops without farewell. */
+  /** Simulates a crash by stopping a member without a graceful leave. */
   kill(member: ClusterMember): void {
     this.call(member, () => member.swim.shutdown(this.nowMs));
     this.#byEndpoint.delete(keyOf(member.endpoint));
     this.members.delete(member.name);
   }
 
-  /** Joins and runs until it is settled. @returns how many targets answered. */
+  /** Runs a join to completion and returns the number of targets that responded. */
   join(member: ClusterMember, ...targets: readonly (ClusterMember | Endpoint)[]): number {
     let joinedCount: number | undefined;
     const list = targets.map((target) => {
@@ -114,13 +114,13 @@ export class Cluster {
     return joinedCount ?? 0;
   }
 
-  /** Everybody joins the first member. */
+  /** Joins every other member to the first member. */
   joinAll(): void {
     const [first, ...others] = this.members.values();
     if (first !== undefined) for (const other of others) this.join(other, first);
   }
 
-  /** Calls into a core, then does what it asks for. */
+  /** Runs `action`, then executes the directives that the member's core produced. */
   call(member: ClusterMember, action: () => void): void {
     action();
     for (const directive of member.swim.takeDirectives()) {
@@ -149,12 +149,12 @@ export class Cluster {
     }
   }
 
-  /** Lets everything happen up to a moment from now. */
+  /** Runs the simulation for `durationMs` of virtual time. */
   runFor(durationMs: number): void {
     this.runUntil(() => false, durationMs);
   }
 
-  /** @returns whether the condition held in time. */
+  /** Runs until `condition` holds, and returns false if `withinMs` elapses first. */
   runUntil(condition: () => boolean, withinMs: number): boolean {
     const endMs = this.nowMs + withinMs;
     while (!condition()) {
@@ -185,7 +185,7 @@ export class Cluster {
   }
 
   #later(run: () => void): void {
-    // Constant latency: what is scheduled later is due later.
+    // Latency is constant, so appending keeps the queue sorted by due time.
     this.#scheduled.push({
       atMs: this.nowMs + this.#latencyMs,
       order: (this.#lastOrder += 1),
@@ -243,7 +243,7 @@ function peerKey(member: ClusterMember, streamId: number): string {
   return `${member.name}#${streamId}`;
 }
 
-/** Mulberry32: small, fast, and good enough to draw tests with. */
+/** Returns a seeded Mulberry32 PRNG, which is fast and good enough for tests. */
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

@@ -1,5 +1,6 @@
 /**
- * One core without a network: messages are put in, what it sends is read out, in virtual time.
+ * Drives a single SWIM core in virtual time, without a network. Tests inject messages and inspect
+ * the packets, events and reports that the core produces.
  */
 import {
   resolveSwimOptions,
@@ -40,7 +41,7 @@ export type CoreHarnessSettings = Partial<SwimOptionsInput> & {
   readonly environment?: Partial<SwimEnvironment>;
 };
 
-/** Timers are far away unless a test asks for them. */
+/** Probing, gossip and periodic push/pull are disabled unless a test enables them. */
 const QUIET = { probeIntervalMs: 0, gossipIntervalMs: 0, pushPullIntervalMs: 0 } as const;
 
 export class CoreHarness {
@@ -71,7 +72,7 @@ export class CoreHarness {
     this.call(() => this.swim.start(this.nowMs));
   }
 
-  /** Calls into the core and keeps what it asks for. */
+  /** Runs `action` and records the directives that the core produced. */
   call(action: () => void): void {
     action();
     for (const directive of this.swim.takeDirectives()) {
@@ -85,7 +86,7 @@ export class CoreHarness {
     }
   }
 
-  /** Receives one datagram with these messages. */
+  /** Delivers `messages` to the core in one datagram. */
   receive(messages: DatagramMessage | readonly DatagramMessage[], source = endpoint(9)): void {
     const list: readonly DatagramMessage[] = "kind" in messages ? [messages] : messages;
     const bytes = sealPacket(list.map(encodeMessage), this.#settings, {
@@ -95,7 +96,7 @@ export class CoreHarness {
     this.call(() => this.swim.handleDatagram({ bytes, source }, this.nowMs));
   }
 
-  /** Lets the timers up to a moment from now run, each at its time. */
+  /** Advances virtual time by `durationMs`, firing each timer at its deadline. */
   advance(durationMs: number): void {
     const endMs = this.nowMs + durationMs;
     while (this.swim.nextDeadlineMs() <= endMs) {
@@ -105,14 +106,14 @@ export class CoreHarness {
     this.nowMs = endMs;
   }
 
-  /** Empties what was sent since the last call. */
+  /** Returns and clears the list of sent packets. */
   takeSent(): readonly SentPacket[] {
     const sent = this.#sent;
     this.#sent = [];
     return sent;
   }
 
-  /** The messages of all packets sent since the last call. */
+  /** Like `takeSent`, but returns the messages inside the packets. */
   takeMessages(): readonly DatagramMessage[] {
     return this.takeSent().flatMap(({ messages }) => messages);
   }
@@ -128,7 +129,7 @@ export class CoreHarness {
     return messages;
   }
 
-  /** Accepts a connection that carries one message. @returns what the core wrote, and its stream. */
+  /** Sends `message` to the core on a new stream, and returns the stream ID and any reply. */
   dialWith(message: StreamMessage, remote = endpoint(9)): { id: StreamId; reply?: StreamMessage } {
     const bytes = encodeStream(message, this.#settings, { role: "dialler", compress: false });
     const id = this.accept(remote);
@@ -144,12 +145,12 @@ export class CoreHarness {
     return streamId;
   }
 
-  /** The streams the core has asked for. */
+  /** Returns all outbound streams that the core has requested. */
   dialled(): readonly { readonly streamId: StreamId; readonly target: Endpoint }[] {
     return this.directives.filter((directive) => directive.kind === "open-stream");
   }
 
-  /** The message the core wrote to a stream, as the other side reads it. */
+  /** Decodes the message that the core wrote to a stream. `role` is the reading peer's role. */
   written(streamId: StreamId, role: "dialler" | "acceptor"): StreamMessage | undefined {
     const reader = new StreamReader(this.#settings, role);
     for (const directive of this.directives) {
@@ -173,7 +174,7 @@ export class CoreHarness {
     this.call(() => this.swim.handleStream({ kind: "opened", streamId }, this.nowMs));
   }
 
-  /** Answers on a stream the core has dialled. */
+  /** Delivers a response on a stream that the core dialled. */
   answer(streamId: StreamId, message: StreamMessage): void {
     const bytes = encodeStream(message, this.#settings, { role: "acceptor", compress: false });
     this.call(() => this.swim.handleStream({ kind: "data", streamId, bytes }, this.nowMs));
@@ -183,7 +184,7 @@ export class CoreHarness {
     return this.reports.filter((report) => report.kind === kind) as never;
   }
 
-  /** `kind name` of each event, for short. */
+  /** Summarises each event as its kind followed by the member name, if it has one. */
   eventNames(): readonly string[] {
     return this.events.map((event) =>
       "member" in event ? `${event.kind} ${event.member.name}` : event.kind,
@@ -191,14 +192,14 @@ export class CoreHarness {
   }
 }
 
-/** `10.0.0.<number>:7946`. */
+/** Returns the endpoint `10.0.0.<number>:7946`. */
 export function endpoint(number: number): Endpoint {
   return { address: `10.0.0.${number}`, port: 7946 };
 }
 
 export const VERSIONS: Uint8Array = Uint8Array.of(1, 5, 2, 0, 0, 0);
 
-/** An alive claim of a member at `10.0.0.<number>:7946`. */
+/** Builds an alive claim for a member at `10.0.0.<number>:7946`. */
 export function aliveOf(
   node: string,
   number: number,
@@ -218,7 +219,7 @@ export function aliveOf(
   };
 }
 
-/** The push/pull entry of such a member. */
+/** Builds a push/pull record for a member at `10.0.0.<number>:7946`. */
 export function entryOf(
   name: string,
   number: number,

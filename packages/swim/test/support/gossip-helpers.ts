@@ -1,25 +1,25 @@
-/** Creates news for a single core, and lets it send all of it. */
+/** Helpers for filling, draining and inspecting the broadcast queue of a `CoreHarness`. */
 import type { DatagramMessage } from "@x/swim/wire";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./core-harness.ts";
 
-/** Members `m2`, `m3`, … at `10.0.0.2`, `10.0.0.3`, … */
+/** Adds `count` members named `m2`, `m3`, … at `10.0.0.2`, `10.0.0.3`, … */
 export function fillTable(core: CoreHarness, count: number): void {
   for (let number = 2; number < count + 2; number += 1) {
     core.receive(aliveOf(`m${number}`, number));
   }
 }
 
-/** Takes the rumours until none is left. */
+/** Empties the broadcast queue by pinging the core, which piggybacks broadcasts on its acks. */
 export function drainRumours(core: CoreHarness): void {
-  // What waits for a fast round is in no answer.
+  // Let a pending eager round run first, because acks do not carry the broadcasts reserved for it.
   core.advance(5);
-  for (let told = 0; told < 2_000 && core.swim.broadcastQueueDepth > 0; told += 1) {
+  for (let round = 0; round < 2_000 && core.swim.broadcastQueueDepth > 0; round += 1) {
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
   }
   core.takeSent();
 }
 
-/** A core in a cluster of so many others with nothing left to tell. */
+/** Creates a core with `memberCount` peers and an empty broadcast queue. */
 export function idleCore(memberCount: number, settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ compress: false, ...settings });
   fillTable(core, memberCount);
@@ -29,7 +29,7 @@ export function idleCore(memberCount: number, settings: CoreHarnessSettings = {}
   return core;
 }
 
-/** Regular rounds are far away. */
+/** Enables eager gossip, with an interval so long that periodic rounds do not interfere. */
 export const EAGER = {
   gossipIntervalMs: 600_000,
   gossipFanout: 3,
@@ -37,7 +37,7 @@ export const EAGER = {
   compress: false,
 } as const;
 
-/** The members `m<first>` to `m<first + count − 1>` have new metadata. */
+/** Delivers metadata updates for `count` consecutive members, starting at `m<first>`. */
 export function news(core: CoreHarness, first: number, count: number, meta?: Uint8Array): void {
   const incarnation = core.nowMs;
   meta ??= new TextEncoder().encode(`${incarnation}`);
@@ -49,7 +49,7 @@ export function namesIn(messages: readonly DatagramMessage[]): string[] {
   return messages.flatMap((message) => (message.kind === "alive" ? [message.node] : []));
 }
 
-/** How often each member is told of, in everything sent since the last time. */
+/** Consumes the sent packets and counts the alive messages about each member. */
 export function transmitCounts(core: CoreHarness): Map<string, number> {
   const counts = new Map<string, number>();
   for (const name of namesIn(core.takeMessages())) counts.set(name, (counts.get(name) ?? 0) + 1);

@@ -1,83 +1,79 @@
-/**
- * The real state of a simulated cluster.
- *
- * Checkers compare beliefs with it.
- */
+/** The actual state of a simulated cluster, against which checkers compare each member's view. */
 import type { Outage } from "@x/simulator";
 
-interface Life {
+interface ProcessState {
   readonly sinceMs: number;
   readonly isRunning: boolean;
 }
 
 export class GroundTruth {
-  readonly #lives = new Map<string, Life>();
+  readonly #processes = new Map<string, ProcessState>();
   readonly #outages = new Set<Outage>();
-  #troubledMs = 0;
-  #troubleStartMs: number | undefined;
-  #longestTroubleMs = 0;
+  #lastOutageMs = 0;
+  #outageStartMs: number | undefined;
+  #longestOutageMs = 0;
   #hasDrifted = false;
 
-  /** Some member's clock is not the cluster's. */
+  /** Whether clock drift has been injected into any member. */
   get hasDrifted(): boolean {
     return this.#hasDrifted;
   }
 
-  /** Every member there ever was. */
+  /** The names of all members, including stopped members. */
   get names(): Iterable<string> {
-    return this.#lives.keys();
+    return this.#processes.keys();
   }
 
   started(name: string, nowMs: number): void {
-    this.#lives.set(name, { sinceMs: nowMs, isRunning: true });
+    this.#processes.set(name, { sinceMs: nowMs, isRunning: true });
   }
 
   stopped(name: string, nowMs: number): void {
-    this.#lives.set(name, { sinceMs: nowMs, isRunning: false });
+    this.#processes.set(name, { sinceMs: nowMs, isRunning: false });
   }
 
   drifted(): void {
     this.#hasDrifted = true;
   }
 
-  /** Something is wrong between members until this is over. */
+  /** Records an outage. The cluster counts as disrupted until the outage ends. */
   suffers(outage: Outage, nowMs: number): Outage {
     this.#outages.add(outage);
-    this.#troubleStartMs ??= nowMs;
+    this.#outageStartMs ??= nowMs;
     return outage;
   }
 
-  /** Since when a member runs without a break; `undefined` if it does not. */
+  /** Returns when a member last started, or `undefined` if it is not running. */
   runningSinceMs(name: string): number | undefined {
-    const life = this.#lives.get(name);
-    return life?.isRunning === true ? life.sinceMs : undefined;
+    const state = this.#processes.get(name);
+    return state?.isRunning === true ? state.sinceMs : undefined;
   }
 
-  /** Since when a member is gone; `undefined` if it is not. */
+  /** Returns when a member stopped, or `undefined` if it is not stopped. */
   stoppedSinceMs(name: string): number | undefined {
-    const life = this.#lives.get(name);
-    return life?.isRunning === false ? life.sinceMs : undefined;
+    const state = this.#processes.get(name);
+    return state?.isRunning === false ? state.sinceMs : undefined;
   }
 
   /**
-   * Since when every running member can reach every other and none is paused or slow; `nowMs` if that
-   * is not so. Exact to the time between two questions.
+   * Returns when the last outage (such as a partition, pause or slowdown) ended, or `nowMs` during
+   * an outage. This method polls the outages, so its precision is the interval between calls.
    */
   calmSinceMs(nowMs: number): number {
     for (const outage of this.#outages) {
-      this.#troubledMs = nowMs;
+      this.#lastOutageMs = nowMs;
       if (outage.isOver) this.#outages.delete(outage);
     }
-    if (this.#troubleStartMs !== undefined) {
-      const lastsMs = this.#troubledMs - this.#troubleStartMs;
-      this.#longestTroubleMs = Math.max(this.#longestTroubleMs, lastsMs);
-      if (this.#outages.size === 0) this.#troubleStartMs = undefined;
+    if (this.#outageStartMs !== undefined) {
+      const durationMs = this.#lastOutageMs - this.#outageStartMs;
+      this.#longestOutageMs = Math.max(this.#longestOutageMs, durationMs);
+      if (this.#outages.size === 0) this.#outageStartMs = undefined;
     }
-    return this.#troubledMs;
+    return this.#lastOutageMs;
   }
 
-  /** How long members could not reach each other at worst, up to the last question. */
+  /** The longest continuous period of outages, as of the last call to `calmSinceMs`. */
   get longestTroubleMs(): number {
-    return this.#longestTroubleMs;
+    return this.#longestOutageMs;
   }
 }

@@ -1,4 +1,4 @@
-/** Settings of a member for tests: plain unless told otherwise. */
+/** Builds `PacketSettings` for tests, with no label or encryption by default. */
 import { Keyring } from "../../src/keyring.ts";
 import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
 import { encodeName } from "../../src/wire/utf8.ts";
@@ -7,20 +7,20 @@ import type { PacketSettings } from "../../src/wire/packet.ts";
 
 export interface PacketSettingsInput {
   readonly label?: string;
-  /** The first is the primary. */
+  /** Encryption keys. The first key is the primary key. */
   readonly keys?: readonly Uint8Array[];
   readonly protocolVersion?: number;
   readonly skipInboundLabelCheck?: boolean;
   readonly verifyIncoming?: boolean;
   readonly verifyOutgoing?: boolean;
-  /** Drawn instead of random bytes. */
+  /** A fixed nonce for every packet. By default, nonces come from a counter. */
   readonly nonce?: Uint8Array;
   readonly limits?: Partial<WireLimits>;
 }
 
 export function packetSettings(input: PacketSettingsInput = {}): PacketSettings {
   const keys = input.keys ?? [];
-  let drawn = 0;
+  let nonceCounter = 0;
   return {
     label: encodeName(input.label ?? ""),
     skipInboundLabelCheck: input.skipInboundLabelCheck ?? false,
@@ -30,9 +30,9 @@ export function packetSettings(input: PacketSettingsInput = {}): PacketSettings 
     protocolVersion: input.protocolVersion ?? 2,
     aead: nodeAead,
     fillRandom(bytes) {
-      drawn += 1;
+      nonceCounter += 1;
       if (input.nonce === undefined)
-        new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, drawn);
+        new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, nonceCounter);
       else bytes.set(input.nonce);
     },
     limits: { ...defaultWireLimits, ...input.limits },

@@ -1,9 +1,9 @@
-/** Exchanges of state with a lone core: the messages, and a join up to its answer. */
+/** Helpers for building push/pull messages and acting as the remote peer of a `CoreHarness`. */
 import type { StreamId } from "@x/swim";
 import type { AliveMessage, PushPullMessage, PushPullNode } from "@x/swim/wire";
 import { endpoint, entryOf, CoreHarness, type CoreHarnessSettings } from "./core-harness.ts";
 
-/** A push/pull with these members. */
+/** Builds a push/pull message with the given member records. */
 export function state(
   nodes: readonly PushPullNode[],
   more: Partial<PushPullMessage> = {},
@@ -11,14 +11,14 @@ export function state(
   return { kind: "push-pull", isJoin: false, nodes, userState: new Uint8Array(0), ...more };
 }
 
-/** So many members `m0`, `m1`, …, each at a port of its own. */
+/** Builds `count` member records with distinct ports, starting at `m<first>`. */
 export function entries(count: number, first = 0): PushPullNode[] {
   return Array.from({ length: count }, (_, index) =>
     entryOf(`m${first + index}`, 2, { port: 1 + first + index }),
   );
 }
 
-/** Joins one address. @returns the stream and what came of it. */
+/** Starts a join and returns its stream ID and a getter for its outcome. */
 export function startJoin(core: CoreHarness): { streamId: StreamId; outcome: () => unknown } {
   let outcome: unknown;
   core.call(() =>
@@ -29,21 +29,21 @@ export function startJoin(core: CoreHarness): { streamId: StreamId; outcome: () 
   return { streamId: core.dialled().at(-1)?.streamId ?? -1, outcome: () => outcome };
 }
 
-/** Joins one address, which answers with these members. */
+/** Starts a join and responds to it with the given member records. */
 export function answerJoin(core: CoreHarness, nodes: readonly PushPullNode[]): void {
   const { streamId } = startJoin(core);
   core.opened(streamId);
   core.answer(streamId, state(nodes, { isJoin: true }));
 }
 
-/** A core that has just joined a cluster of so many members. */
+/** Creates a core that has just joined a cluster of `count` members. */
 export function joined(count: number, settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness(settings);
   answerJoin(core, entries(count));
   return core;
 }
 
-/** Accepts the last connection the core asked for. @returns what it asks, and its stream. */
+/** Accepts the core's latest outbound stream and returns its ID and push/pull request. */
 export function asked(core: CoreHarness): {
   readonly streamId: number;
   readonly message: PushPullMessage;
@@ -55,7 +55,7 @@ export function asked(core: CoreHarness): {
   return { streamId, message };
 }
 
-/** Reads a state up to its end, where it is answered, and begins to be merged. */
+/** Steps the core until it has read an inbound push/pull and responded. Merging starts then. */
 export function stepUntilAnswered(core: CoreHarness, streamId: StreamId): void {
   for (let guard = 0; guard < 100; guard += 1) {
     if (core.written(streamId, "dialler") !== undefined) return;
@@ -64,7 +64,7 @@ export function stepUntilAnswered(core: CoreHarness, streamId: StreamId): void {
   throw new Error("the state was not answered");
 }
 
-/** The record of a push-pull that says the same as a claim. */
+/** Converts an alive claim to the equivalent push/pull record. */
 export function recordOf(claim: AliveMessage, wireState = 0): PushPullNode {
   const { address, incarnation, meta, node: name, port, versions } = claim;
   return { name, address, port, meta, incarnation, state: wireState, versions };

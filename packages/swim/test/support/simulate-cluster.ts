@@ -1,8 +1,8 @@
 /**
- * A cluster of real cores in virtual time, watched at every step.
+ * Deterministic simulation testing of real SWIM cores, with invariant checks after every step.
  *
- * The network, its faults and all chance come from `@x/simulator`; here are the members, and the
- * checkers none of them may offend.
+ * `@x/simulator` provides the network, fault injection and randomness. This file creates the
+ * members and installs the invariant checkers.
  */
 import {
   Simulation,
@@ -39,24 +39,24 @@ export interface ClusterSetup {
   readonly seed: number;
   readonly memberCount: number;
   readonly network?: NetworkOptions;
-  /** Default `local`, the profile with the shortest times. */
+  /** Options for every member. The profile defaults to `local`, which has the shortest timeouts. */
   readonly options?: Partial<SwimOptionsInput>;
-  /** AES-GCM with one key for all. */
+  /** Enables AES-GCM encryption with a key that all members share. */
   readonly isEncrypted?: boolean;
   readonly replayHint?: (seed: number) => string;
 }
 
-/** Counts of what happened, to check that the interesting cases occurred. */
+/** The event categories that are counted to verify that a campaign exercised them. */
 export type Sighting = "suspicions" | "refutations" | "deaths" | "departures" | "joins" | "reaped";
 
 export class SimulatedCluster implements FaultTarget {
   readonly simulation: Simulation<Swim, SwimEvent, SwimReport>;
   readonly truth: GroundTruth = new GroundTruth();
   readonly sightings = new Map<Sighting, number>();
-  /** Whom anybody ever held for dead. */
+  /** The names of members that any member has ever declared dead. */
   readonly heldDead = new Set<string>();
   readonly #setup: ClusterSetup;
-  readonly #lives = new Map<string, number>();
+  readonly #startCounts = new Map<string, number>();
 
   constructor(setup: ClusterSetup) {
     this.#setup = setup;
@@ -88,12 +88,12 @@ export class SimulatedCluster implements FaultTarget {
     return this.simulation.names;
   }
 
-  /** Members whose process runs. */
+  /** The names of the running members. */
   get running(): readonly string[] {
     return this.names.filter((name) => this.isRunning(name));
   }
 
-  /** Starts a member; it joins the first one that runs. */
+  /** Starts a member and joins it to the first running member. */
   add(name: string): void {
     const number = this.names.length + 1;
     const endpoint = { address: `10.0.${number >> 8}.${number & 255}`, port: 7_946 };
@@ -116,7 +116,7 @@ export class SimulatedCluster implements FaultTarget {
     this.simulation.runFor(durationMs);
   }
 
-  /** @returns how long it took, in virtual ms. */
+  /** Runs until `predicate` holds, and returns the elapsed virtual time in milliseconds. */
   runUntil(
     predicate: (cluster: SimulatedCluster) => boolean,
     { withinMs = 60_000 }: { readonly withinMs?: number } = {},
@@ -133,7 +133,7 @@ export class SimulatedCluster implements FaultTarget {
     return this.simulation.isRunning(name);
   }
 
-  /** Cuts these off from the others, both ways. Members in no group form one together. */
+  /** Partitions the groups from each other in both directions. Unlisted members form one group. */
   partition(groups: readonly (readonly string[])[] | readonly string[]): Outage {
     const isOneGroup = groups.every((group) => typeof group === "string");
     const all = isOneGroup ? [groups as readonly string[]] : (groups as readonly string[][]);
@@ -148,7 +148,7 @@ export class SimulatedCluster implements FaultTarget {
     return this.truth.suffers(this.simulation.pause(name), this.nowMs);
   }
 
-  /** Makes every message it handles take so much longer. */
+  /** Adds `serviceMs` of processing time to every message that the member handles. */
   slowDown(name: string, serviceMs: number): Outage {
     return this.truth.suffers(this.simulation.slowDown(name, serviceMs), this.nowMs);
   }
@@ -163,14 +163,14 @@ export class SimulatedCluster implements FaultTarget {
     this.truth.stopped(name, this.nowMs);
   }
 
-  /** A new life that knows nothing of the old one, and joins again. */
+  /** Restarts a member with empty state and rejoins the cluster. */
   restart(name: string): void {
     this.truth.started(name, this.nowMs);
     this.simulation.restart(name);
     this.#join(name);
   }
 
-  /** Says farewell and, when that is told, ends the process. */
+  /** Leaves gracefully, then stops the process once the leave has been broadcast. */
   leave(name: string): void {
     this.call(name, (core, nowMs) => {
       core.leave({ timeoutMs: 5_000 }, nowMs, () => this.after(0, () => this.crash(name)));
@@ -182,12 +182,12 @@ export class SimulatedCluster implements FaultTarget {
   }
 
   #startedCore(name: string, advertiseEndpoint: Endpoint, localMs: number): Swim {
-    const life = (this.#lives.get(name) ?? 0) + 1;
-    this.#lives.set(name, life);
-    const chance = this.simulation.randomFor(`${name} life ${life}`);
+    const life = (this.#startCounts.get(name) ?? 0) + 1;
+    this.#startCounts.set(name, life);
+    const rng = this.simulation.randomFor(`${name} life ${life}`);
     const swim = new Swim(this.#options(name, advertiseEndpoint), {
-      random: chance.toFunction(),
-      fillRandom: (bytes) => chance.fill(bytes),
+      random: rng.toFunction(),
+      fillRandom: (bytes) => rng.fill(bytes),
       aead: nodeAead,
     });
     swim.start(localMs);
@@ -205,47 +205,47 @@ export class SimulatedCluster implements FaultTarget {
     });
   }
 
-  /** As a user would: again until somebody answers. */
+  /** Joins the cluster and retries until a seed responds, as an application would. */
   #join(name: string): void {
     const seed = this.running.find((other) => other !== name);
     if (seed === undefined || !this.isRunning(name)) return;
     const { endpoint } = this.core(seed).localMember;
-    const life = this.#lives.get(name);
+    const life = this.#startCounts.get(name);
     this.call(name, (core, nowMs) =>
       core.join([{ endpoint, name: seed, text: seed }], nowMs, ({ joinedCount }) => {
         if (joinedCount > 0) return;
         this.after(JOIN_RETRY_MS, () => {
-          if (this.#lives.get(name) === life) this.#join(name);
+          if (this.#startCounts.get(name) === life) this.#join(name);
         });
       }),
     );
   }
 
   #observeEvent(event: SwimEvent): void {
-    if (event.kind === "member-joined") this.#sight("joins");
-    if (event.kind === "member-suspected") this.#sight("suspicions");
+    if (event.kind === "member-joined") this.#count("joins");
+    if (event.kind === "member-suspected") this.#count("suspicions");
     if (event.kind !== "member-left") return;
     const isDeath = event.member.state === "dead";
-    this.#sight(isDeath ? "deaths" : "departures");
+    this.#count(isDeath ? "deaths" : "departures");
     if (isDeath) this.heldDead.add(event.member.name);
   }
 
   #observeReport(report: SwimReport): void {
-    if (report.kind === "refuting") this.#sight("refutations");
-    if (report.kind === "member-reaped") this.#sight("reaped");
+    if (report.kind === "refuting") this.#count("refutations");
+    if (report.kind === "member-reaped") this.#count("reaped");
   }
 
-  #sight(what: Sighting): void {
+  #count(what: Sighting): void {
     this.sightings.set(what, this.sighted(what) + 1);
   }
 }
 
-/** A cluster whose members have just been started, each joining the first. */
+/** Creates a cluster in which every member has just started joining the first member. */
 export function simulateCluster(setup: ClusterSetup): SimulatedCluster {
   return new SimulatedCluster(setup);
 }
 
-/** Every running member lists exactly the running ones, as alive. */
+/** Returns whether every running member lists exactly the running members, all as alive. */
 export function converged(cluster: SimulatedCluster): boolean {
   const wanted = cluster.running.toSorted().join();
   return cluster.running.every((name) => {
@@ -256,7 +256,7 @@ export function converged(cluster: SimulatedCluster): boolean {
   });
 }
 
-/** All running members hold the same picture of everybody: state, incarnation, address, metadata. */
+/** Returns whether all running members agree on states, incarnations, addresses and metadata. */
 export function agreeing(cluster: SimulatedCluster): boolean {
   const views = cluster.running.map((name) =>
     cluster

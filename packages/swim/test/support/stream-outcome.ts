@@ -1,4 +1,4 @@
-/** Stream messages for tests, and what a reader makes of bytes, in one word. */
+/** Helpers for building stream messages and summarising how a `StreamReader` handles them. */
 import { WireError } from "../../src/wire/errors.ts";
 import type { PushPullMessage, PushPullNode, StreamMessage } from "../../src/wire/message.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
@@ -17,7 +17,7 @@ export const node: PushPullNode = {
   versions: Uint8Array.of(1, 5, 2, 2, 5, 4),
 };
 
-/** A push-pull of members that differ by name. */
+/** Builds a push/pull whose member records differ only in name. */
 export function pushPull(nodeCount: number, userStateBytes = 0): PushPullMessage {
   const nodes = Array.from({ length: nodeCount }, (_, i) => ({ ...node, name: `member-${i}` }));
   return {
@@ -28,7 +28,7 @@ export function pushPull(nodeCount: number, userStateBytes = 0): PushPullMessage
   };
 }
 
-/** The bytes a dialler sends. */
+/** Encodes a message as the dialling side sends it. */
 export function dialled(
   message: StreamMessage,
   settings = packetSettings(),
@@ -37,7 +37,10 @@ export function dialled(
   return encodeStream(message, settings, { role: "dialler", compress });
 }
 
-/** What a reader makes of bytes and, after them, of the end: the kind of message, or the code and whether it is answered. */
+/**
+ * Feeds `bytes` to a reader, ends the stream, and returns the message kind or the error code. The
+ * code has the suffix ", answered" if the error calls for a response.
+ */
 export function outcome(
   bytes: Uint8Array | string,
   settings: PacketSettings = packetSettings(),

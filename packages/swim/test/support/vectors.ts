@@ -1,9 +1,9 @@
-/** Vectors recorded from the reference implementation, and the notations they use. */
+/** Loads test vectors recorded from memberlist and expands their compact data notation. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { encodeName } from "../../src/wire/utf8.ts";
 
-/** Long data described instead of written out. */
+/** Vector data, given either literally or as a recipe for generating a long byte string. */
 export type Described =
   | string
   | null
@@ -47,7 +47,7 @@ export function sha256(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** A byte string: hex, or a description. */
+/** Expands vector data to bytes, treating a plain string as hex. */
 export function bytesOf(described: Described): Uint8Array {
   if (described === null) return new Uint8Array(0);
   if (typeof described === "string") return unhex(described);
@@ -57,12 +57,12 @@ export function bytesOf(described: Described): Uint8Array {
   return xorshift32(described.xorshift32, described.length, described.mask ?? 255);
 }
 
-/** The bytes of a text: as it stands, or a description. */
+/** Expands vector data to bytes, treating a plain string as UTF-8. */
 export function textBytesOf(described: Described): Uint8Array {
   return typeof described === "string" ? encodeName(described) : bytesOf(described);
 }
 
-/** A generator every language can have: reproducible bytes without shipping them. */
+/** Generates bytes with xorshift32, which is portable, so vectors need not store long inputs. */
 export function xorshift32(seed: number, length: number, mask = 255): Uint8Array {
   let x = seed;
   return Uint8Array.from({ length }, () => {

@@ -1,4 +1,4 @@
-/** Well-formed messages of every kind, for laws. */
+/** fast-check arbitraries that generate every kind of valid message for property tests. */
 import fc from "fast-check";
 import type {
   AckMessage,
@@ -19,7 +19,7 @@ import { decodeName } from "../../src/wire/utf8.ts";
 
 export const uint16: fc.Arbitrary<number> = fc.oneof(fc.nat(0xffff), fc.nat(300));
 export const uint32: fc.Arbitrary<number> = fc.oneof(fc.nat(0xffff_ffff), fc.nat(70_000));
-/** From raw bytes, so that names are valid text sometimes only. */
+/** Member names, including names decoded from bytes that are not valid UTF-8. */
 export const name: fc.Arbitrary<string> = fc.oneof(
   fc.string({ minLength: 1, maxLength: 40 }),
   fc.uint8Array({ minLength: 1, maxLength: 40 }).map((bytes) => decodeName(bytes)),
@@ -133,9 +133,9 @@ export const pushPull: fc.Arbitrary<PushPullMessage> = fc.record({
   userState: bytes,
 });
 
-/** What a dialler may send. */
+/** Stream messages that the dialling side may send. */
 export const request: fc.Arbitrary<StreamMessage> = fc.oneof(ping, pushPull, user);
-/** What an acceptor may answer. */
+/** Stream messages that the accepting side may send in response. */
 export const reply: fc.Arbitrary<StreamMessage> = fc.oneof(
   ack,
   pushPull,

@@ -8,7 +8,7 @@ import { packetSettings } from "../support/packet-settings.ts";
 const NACK = encodeMessage({ kind: "nack", sequenceNumber: 5 });
 const CHECKED = { checksum: true, compress: false };
 
-/** The kinds of the messages in a packet, and the codes of its faults. */
+/** Decodes a packet and returns its message kinds and error codes. */
 function opened(packet: Uint8Array, settings: PacketSettings): string[] {
   const results: string[] = [];
   openPacket(packet, settings, {
@@ -27,13 +27,16 @@ describe("CRC-32", () => {
     );
   });
 
-  it.each([[[NACK]], [[NACK, NACK]]])("lets cores with and without zlib talk", (parts) => {
-    const [plain, native] = [packetSettings(), { ...packetSettings(), crc32 }];
-    const kinds = parts.map(() => "nack");
+  it.each([[[NACK]], [[NACK, NACK]]])(
+    "interoperates between cores with and without zlib",
+    (parts) => {
+      const [plain, native] = [packetSettings(), { ...packetSettings(), crc32 }];
+      const kinds = parts.map(() => "nack");
 
-    expect(opened(sealPacket(parts, plain, CHECKED), native)).toEqual(kinds);
-    expect(opened(sealPacket(parts, native, CHECKED), plain)).toEqual(kinds);
-  });
+      expect(opened(sealPacket(parts, plain, CHECKED), native)).toEqual(kinds);
+      expect(opened(sealPacket(parts, native, CHECKED), plain)).toEqual(kinds);
+    },
+  );
 
   it("is calculated by the function in the settings", () => {
     const settings = { ...packetSettings(), crc32: () => 0x01020304 };

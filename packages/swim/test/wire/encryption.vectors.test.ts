@@ -12,8 +12,8 @@ function keyringOf(keys: readonly string[]): Keyring {
   return Keyring.create(raw, raw[0]);
 }
 
-describe("sealing, byte for byte as the reference does it (wire specification §4.1)", () => {
-  it.each(vectors.filter(({ op }) => op === "encrypt"))("seals and opens $name", (vector) => {
+describe("encryption matches memberlist byte for byte (wire specification §4.1)", () => {
+  it.each(vectors.filter(({ op }) => op === "encrypt"))("encrypts and decrypts $name", (vector) => {
     const input = vector.input as Record<"key" | "aad" | "plaintext" | "nonce", string> & {
       version: 0 | 1;
     };
@@ -30,13 +30,13 @@ describe("sealing, byte for byte as the reference does it (wire specification §
 
     expect(hex(sealed)).toBe(vector.bytes);
     const reopened = () => open(sealed, keyringOf([input.key]), unhex(input.aad), nodeAead);
-    // An empty plaintext is no message: refused before anyone looks for its type byte (wire specification §13).
+    // An empty plaintext has no type byte, so decryption rejects it (wire specification §13).
     if (plaintext.length === 0)
       expect(reopened).toThrow(expect.objectContaining({ code: "empty" }));
     else expect(hex(reopened())).toBe(input.plaintext);
   });
 
-  it.each(vectors.filter(({ op }) => op === "decrypt"))("opens or refuses $name", (vector) => {
+  it.each(vectors.filter(({ op }) => op === "decrypt"))("decrypts or rejects $name", (vector) => {
     const input = vector.input as { keys: readonly string[]; aad: string };
     const opened = () =>
       open(unhex(String(vector.bytes)), keyringOf(input.keys), unhex(input.aad), nodeAead);
@@ -45,7 +45,7 @@ describe("sealing, byte for byte as the reference does it (wire specification §
     else expect(opened).toThrow(WireError);
   });
 
-  it("refuses the packet that makes the reference crash: version 1 marked as version 0 (wire specification §17)", () => {
+  it("rejects a version 1 packet marked as version 0, which crashes memberlist (wire specification §17)", () => {
     const vector = vectors.find(({ name }) => name === "decrypt-v1-relabelled-v0");
     const keys = vector?.input["keys"] as readonly string[];
 
@@ -56,7 +56,7 @@ describe("sealing, byte for byte as the reference does it (wire specification §
   });
 
   it.each(vectors.filter(({ op }) => op === "encryptedLength"))(
-    "knows its length beforehand: $name",
+    "predicts the encrypted length: $name",
     (vector) => {
       const { version, plaintextLength } = vector.input as {
         version: 0 | 1;

@@ -12,7 +12,7 @@ import { hex, unhex } from "../support/vectors.ts";
 
 const ipv4 = fc.uint8Array({ minLength: 4, maxLength: 4 });
 const ipv6 = fc.uint8Array({ minLength: 16, maxLength: 16 });
-/** Groups are often zero, as in addresses people use. */
+/** IPv6 addresses with many zero groups, as is typical of real addresses. */
 const sparseIpv6 = fc
   .array(fc.oneof(fc.constant(0), fc.nat(0xffff)), { minLength: 8, maxLength: 8 })
   .map((groups) => Uint8Array.from(groups.flatMap((group) => [group >>> 8, group & 0xff])));
@@ -66,11 +66,11 @@ describe("addresses", () => {
     "::1.2.3",
     "[::1]",
     "localhost",
-  ])("refuses %j, which is none", (text) => {
+  ])("rejects the invalid address %j", (text) => {
     expect(() => addressBytes(text)).toThrow(RangeError);
   });
 
-  it("refuses bytes of another length", () => {
+  it("must be 4 or 16 bytes long", () => {
     expect(() => addressText(new Uint8Array(5))).toThrow(
       "an IP address must be 4 or 16 bytes, got 5",
     );
@@ -93,11 +93,11 @@ describe("addresses", () => {
     ["::1", true],
     ["fe80::1", true],
     ["::ffff:10.0.0.1", true],
-  ])("%s can be a member's: %s (wire specification §13)", (text, isMember) => {
+  ])("%s is a valid member address: %s (wire specification §13)", (text, isMember) => {
     expect(isMemberAddress(addressBytes(text))).toBe(isMember);
   });
 
-  it("of 0, 5 or 17 bytes can be no member's", () => {
+  it("of 0, 5 or 17 bytes are not valid member addresses", () => {
     expect([0, 5, 17].map((length) => isMemberAddress(new Uint8Array(length).fill(10)))).toEqual([
       false,
       false,
@@ -105,7 +105,7 @@ describe("addresses", () => {
     ]);
   });
 
-  it("round-trip through their text, which the platform reads too", () => {
+  it("round-trip through a string that Node also accepts", () => {
     fc.assert(
       fc.property(fc.oneof(ipv4, ipv6, sparseIpv6), (bytes) => {
         const text = addressText(bytes);
@@ -117,7 +117,7 @@ describe("addresses", () => {
     );
   });
 
-  it("are the same iff their text is", () => {
+  it("are equal exactly when their strings are equal", () => {
     fc.assert(
       fc.property(fc.oneof(ipv4, sparseIpv6), fc.oneof(ipv4, sparseIpv6), (a, b) => {
         expect(sameAddress(a, b)).toBe(addressText(a) === addressText(b));

@@ -6,7 +6,7 @@ import { xorshift32 } from "../support/vectors.ts";
 
 const mebibyte = 1_048_576;
 
-/** Few different bytes make long strings and many table entries, many make short ones. */
+/** Data with a varying alphabet size. Small alphabets produce long LZW matches. */
 const compressible = fc
   .tuple(fc.integer({ min: 1, max: 255 }), fc.integer({ min: 1, max: 0x7fff_ffff }), fc.nat(12_000))
   .map(([mask, seed, length]) => xorshift32(seed, length, mask));
@@ -36,7 +36,7 @@ describe("LZW", () => {
     );
   });
 
-  it("round-trips whatever was compressed before", () => {
+  it("carries no state over from a previous compression", () => {
     fc.assert(
       fc.property(compressible, fc.uint8Array({ maxLength: 50 }), (first, second) => {
         const alone = compressLzw(second);
@@ -48,7 +48,7 @@ describe("LZW", () => {
     );
   });
 
-  it("expands to the same when it is interrupted, and others are expanded meanwhile", () => {
+  it("decompresses incrementally while other data is decompressed in between", () => {
     fc.assert(
       fc.property(
         compressible,
@@ -67,7 +67,7 @@ describe("LZW", () => {
     );
   });
 
-  it("expands any bytes or throws WireError", () => {
+  it("decompresses arbitrary bytes or throws WireError", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
@@ -80,7 +80,7 @@ describe("LZW", () => {
     );
   });
 
-  it("expands changed bytes or throws WireError", () => {
+  it("decompresses corrupted data or throws WireError", () => {
     fc.assert(
       fc.property(compressible, fc.nat(), fc.nat(255), (bytes, position, value) => {
         const compressed = compressLzw(bytes);
@@ -95,7 +95,7 @@ describe("LZW", () => {
     );
   });
 
-  it("expands to exactly the limit, and to no byte more", () => {
+  it("enforces the output limit exactly", () => {
     const compressed = compressLzw(new Uint8Array(100_000));
 
     expect(decompressLzw(compressed, 100_000).length).toBe(100_000);
@@ -107,7 +107,7 @@ describe("LZW", () => {
     );
   });
 
-  it("takes 20 MiB and one byte, and refuses 40 MiB and one byte (wire specification §7)", () => {
+  it("accepts 20 MiB + 1 byte and rejects 40 MiB + 1 byte (wire specification §7)", () => {
     const limit = 40 * mebibyte;
 
     expect(decompressLzw(compressLzw(new Uint8Array(20 * mebibyte + 1)), limit).length).toBe(
@@ -119,8 +119,8 @@ describe("LZW", () => {
     );
   });
 
-  it("reads a writer that never clears: the table is full and stays (wire specification §7)", () => {
-    // Literals alone, in the widths of a table that fills up and is not cleared.
+  it("decodes a stream that fills the code table without clearing it (wire specification §7)", () => {
+    // Build a stream of literal codes whose width grows from 9 to 12 bits as the table fills.
     const bits: number[] = [];
     const push = (code: number, width: number): void => {
       for (let bit = 0; bit < width; bit += 1) bits.push((code >> bit) & 1);

@@ -6,9 +6,9 @@ import { bytesOf, hex, readVectors, sha256, unhex, type Described } from "../sup
 const vectors = readVectors("lzw");
 const limit = 41_943_040;
 
-describe("LZW, as the reference's compressor has it (wire specification §7)", () => {
+describe("LZW vectors recorded from memberlist (wire specification §7)", () => {
   it.each(vectors.filter(({ op }) => op === "compress"))(
-    "compresses to its bytes: $name",
+    "compresses to the recorded bytes: $name",
     (vector) => {
       const input = bytesOf(vector.input as Described);
       expect(sha256(input)).toBe(vector["inputSha256"]);
@@ -23,7 +23,7 @@ describe("LZW, as the reference's compressor has it (wire specification §7)", (
   );
 
   it.each(vectors.filter(({ op }) => op === "rollup"))(
-    "compresses every length to its bytes: $name",
+    "compresses every prefix to the recorded bytes: $name",
     (vector) => {
       const { from, to, ...described } = vector.input as { from: number; to: number };
       const input = bytesOf(described as unknown as Described);
@@ -41,7 +41,7 @@ describe("LZW, as the reference's compressor has it (wire specification §7)", (
   );
 
   it.each(vectors.filter(({ op }) => op === "decompress"))(
-    "expands or refuses as it does: $name",
+    "decompresses or rejects like memberlist: $name",
     (vector) => {
       const bytes = unhex(String(vector.bytes));
 

@@ -20,7 +20,7 @@ describe("messages", () => {
     );
   });
 
-  it("are written in one way only: decoding and encoding again gives the same bytes", () => {
+  it("have a canonical encoding", () => {
     fc.assert(
       fc.property(datagramMessage, (message) => {
         const encoded = encodeMessage(message);
@@ -31,7 +31,7 @@ describe("messages", () => {
     );
   });
 
-  it("are not changed by what comes behind them, user messages excepted", () => {
+  it("ignore trailing bytes, except for user messages", () => {
     fc.assert(
       fc.property(
         datagramMessage.filter(({ kind }) => kind !== "user"),
@@ -45,7 +45,7 @@ describe("messages", () => {
     );
   });
 
-  it("hold no memory of the bytes they were decoded from, user messages excepted", () => {
+  it("do not alias the input buffer, except for user messages", () => {
     fc.assert(
       fc.property(
         datagramMessage.filter(({ kind }) => kind !== "user"),
@@ -60,7 +60,7 @@ describe("messages", () => {
     );
   });
 
-  it("come from any bytes, or WireError is thrown", () => {
+  it("decode from arbitrary bytes or throw WireError", () => {
     fc.assert(
       fc.property(fc.nat(15), fc.uint8Array({ maxLength: 100 }), (type, body) => {
         try {
@@ -73,7 +73,7 @@ describe("messages", () => {
     );
   });
 
-  it("come from changed and cut recordings, or WireError is thrown", () => {
+  it("decode from mutated and truncated vectors or throw WireError", () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 });
     fc.assert(
       fc.property(fc.constantFrom(...recorded), changes, fc.nat(), (original, list, cut) => {

@@ -73,7 +73,7 @@ function messageOf(type: string, body: Body): DatagramMessage {
   }
 }
 
-/** Absent and zero source fields are the same. */
+/** Removes zero-valued source fields, which are equivalent to absent fields. */
 function withoutDefaults(message: DatagramMessage): unknown {
   return Object.fromEntries(
     Object.entries(message).filter(
@@ -84,15 +84,21 @@ function withoutDefaults(message: DatagramMessage): unknown {
 
 const messages = readVectors("swim-messages").filter(({ input }) => String(input["type"]) in types);
 
-/** The reference tells an absent byte string from an empty one. Nothing follows from it, so we always write nil. */
+/**
+ * Vectors in which memberlist encodes an empty byte string and our encoder writes nil. The
+ * difference has no effect on the receiver.
+ */
 const emptyIsWrittenAsNil = new Set([
   "ackResp-empty-payload",
   "alive-empty-meta-vsn",
   "alive-meta-0",
 ]);
 
-/** Accepted by the reference, refused by us, because no well-behaved member sends it. Wire specification §13. */
-const refusedHere: Readonly<Record<string, string>> = {
+/**
+ * Vectors that memberlist accepts but we reject, because no well-behaved member sends them (wire
+ * specification §13).
+ */
+const rejectedHere: Readonly<Record<string, string>> = {
   "ping-name-65535": "too-large: a name nobody could be pinged by",
   "ping-name-65536": "too-large: a name nobody could be pinged by",
   "indirectPing-min": "invalid-field: no address to ping",
@@ -100,7 +106,7 @@ const refusedHere: Readonly<Record<string, string>> = {
   "alive-min": "invalid-field: no name, no address",
 };
 
-describe("messages, byte for byte as the reference writes them (wire specification §10)", () => {
+describe("message encoding matches memberlist byte for byte (wire specification §10)", () => {
   it("has vectors of all seven kinds", () => {
     expect(new Set(messages.map(({ input }) => input["type"])).size).toBe(7);
   });
@@ -127,26 +133,29 @@ describe("messages, byte for byte as the reference writes them (wire specificati
     const bytes = typeof vector.bytes === "string" ? unhex(vector.bytes) : encodeMessage(message);
 
     expect(withoutDefaults(decodeBody(bytes))).toEqual(withoutDefaults(message));
-    const refused = refusedHere[vector.name];
-    if (refused === undefined) {
+    const rejection = rejectedHere[vector.name];
+    if (rejection === undefined) {
       expect(withoutDefaults(decodeMessage(bytes))).toEqual(withoutDefaults(message));
     } else {
       expect(() => decodeMessage(bytes)).toThrow(
-        expect.objectContaining({ code: refused.split(":")[0] }),
+        expect.objectContaining({ code: rejection.split(":")[0] }),
       );
     }
   });
 });
 
-/** Refused by memberlist 0.5.0, whose results these are; understood by newer members and by us. Wire specification §9. */
+/**
+ * Vectors recorded as errors with memberlist 0.5.0, but accepted by newer versions and by our
+ * decoder (wire specification §9).
+ */
 const understoodHere: Readonly<Record<string, unknown>> = {
   "bin8-name": { kind: "ping", sequenceNumber: 7, node: "n" },
   "bin8-key": { kind: "ping", sequenceNumber: 7, node: "n" },
 };
 
-describe("bodies no encoder of the reference writes (wire specification §9)", () => {
+describe("message bodies that memberlist never produces (wire specification §9)", () => {
   it.each(readVectors("swim-decode").filter(({ op }) => op === "decodeBody"))(
-    "are taken as it takes them: $name",
+    "are decoded or rejected like in memberlist: $name",
     (vector) => {
       const type = String(vector.input["type"]);
       const bytes = Uint8Array.of(types[type] ?? 0, ...unhex(String(vector.bytes)));

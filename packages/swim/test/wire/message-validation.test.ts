@@ -24,8 +24,8 @@ const node: PushPullNode = {
   versions: alive.versions,
 };
 
-/** What the receiver makes of a message: "taken", or the code it is refused with. */
-function fate(message: DatagramMessage): string {
+/** Encodes and decodes a message. Returns "taken" on success, and otherwise the error code. */
+function decodeResult(message: DatagramMessage): string {
   return codeOf(() => decodeMessage(encodeMessage(message)));
 }
 
@@ -41,18 +41,22 @@ function codeOf(action: () => unknown): string {
 const longName = "n".repeat(defaultWireLimits.nameBytes);
 
 describe("well-formed messages (wire specification §13)", () => {
-  it("have addresses that members can have", () => {
-    expect(fate(alive)).toBe("taken");
-    expect(fate({ ...alive, address: new Uint8Array(16).fill(0x20) })).toBe("taken");
+  it("have valid member addresses", () => {
+    expect(decodeResult(alive)).toBe("taken");
+    expect(decodeResult({ ...alive, address: new Uint8Array(16).fill(0x20) })).toBe("taken");
     for (const length of [0, 1, 5, 8, 15, 17]) {
-      expect(fate({ ...alive, address: new Uint8Array(length).fill(10) })).toBe("invalid-field");
+      expect(decodeResult({ ...alive, address: new Uint8Array(length).fill(10) })).toBe(
+        "invalid-field",
+      );
     }
-    expect(fate({ ...alive, address: Uint8Array.of(0, 0, 0, 0) })).toBe("invalid-field");
-    expect(fate({ ...alive, address: Uint8Array.of(224, 0, 0, 1) })).toBe("invalid-field");
-    expect(fate({ ...alive, address: Uint8Array.of(255, 255, 255, 255) })).toBe("invalid-field");
+    expect(decodeResult({ ...alive, address: Uint8Array.of(0, 0, 0, 0) })).toBe("invalid-field");
+    expect(decodeResult({ ...alive, address: Uint8Array.of(224, 0, 0, 1) })).toBe("invalid-field");
+    expect(decodeResult({ ...alive, address: Uint8Array.of(255, 255, 255, 255) })).toBe(
+      "invalid-field",
+    );
   });
 
-  it("ask for no packets to an address that no member can have", () => {
+  it("have a valid target address in an indirect ping", () => {
     const indirect = {
       kind: "indirect-ping",
       sequenceNumber: 1,
@@ -62,59 +66,79 @@ describe("well-formed messages (wire specification §13)", () => {
     } as const;
     const ping = { kind: "ping", sequenceNumber: 1, node: "b", sourcePort: 1 } as const;
 
-    expect(fate({ ...indirect, target: Uint8Array.of(10, 0, 0, 1) })).toBe("taken");
-    expect(fate({ ...indirect, target: Uint8Array.of(224, 0, 0, 1) })).toBe("invalid-field");
-    expect(fate({ ...indirect, target: new Uint8Array(0) })).toBe("invalid-field");
-    expect(fate({ ...ping, sourceAddress: Uint8Array.of(10, 0, 0, 1) })).toBe("taken");
-    expect(fate(ping)).toBe("taken");
-    // A wrong one is not believed, but the ping still has a sender who waits for its answer.
-    expect(fate({ ...ping, sourceAddress: Uint8Array.of(255, 255, 255, 255) })).toBe("taken");
+    expect(decodeResult({ ...indirect, target: Uint8Array.of(10, 0, 0, 1) })).toBe("taken");
+    expect(decodeResult({ ...indirect, target: Uint8Array.of(224, 0, 0, 1) })).toBe(
+      "invalid-field",
+    );
+    expect(decodeResult({ ...indirect, target: new Uint8Array(0) })).toBe("invalid-field");
+    expect(decodeResult({ ...ping, sourceAddress: Uint8Array.of(10, 0, 0, 1) })).toBe("taken");
+    expect(decodeResult(ping)).toBe("taken");
+    // A ping with an invalid source address is accepted, because its sender still needs an ack.
+    expect(decodeResult({ ...ping, sourceAddress: Uint8Array.of(255, 255, 255, 255) })).toBe(
+      "taken",
+    );
   });
 
   it("name the member they are about", () => {
-    expect(fate({ ...alive, node: "" })).toBe("invalid-field");
-    expect(fate({ kind: "suspect", incarnation: 1, node: "", from: "b" })).toBe("invalid-field");
-    expect(fate({ kind: "dead", incarnation: 1, node: "", from: "b" })).toBe("invalid-field");
-    expect(fate({ kind: "ping", sequenceNumber: 1, node: "" })).toBe("taken");
+    expect(decodeResult({ ...alive, node: "" })).toBe("invalid-field");
+    expect(decodeResult({ kind: "suspect", incarnation: 1, node: "", from: "b" })).toBe(
+      "invalid-field",
+    );
+    expect(decodeResult({ kind: "dead", incarnation: 1, node: "", from: "b" })).toBe(
+      "invalid-field",
+    );
+    expect(decodeResult({ kind: "ping", sequenceNumber: 1, node: "" })).toBe("taken");
   });
 
   it("have names up to the limit, counted in bytes", () => {
-    expect(fate({ ...alive, node: longName })).toBe("taken");
-    expect(fate({ ...alive, node: `${longName}n` })).toBe("too-large");
-    expect(fate({ ...alive, node: "é".repeat(defaultWireLimits.nameBytes / 2) })).toBe("taken");
-    expect(fate({ ...alive, node: `${"é".repeat(defaultWireLimits.nameBytes / 2)}n` })).toBe(
+    expect(decodeResult({ ...alive, node: longName })).toBe("taken");
+    expect(decodeResult({ ...alive, node: `${longName}n` })).toBe("too-large");
+    expect(decodeResult({ ...alive, node: "é".repeat(defaultWireLimits.nameBytes / 2) })).toBe(
+      "taken",
+    );
+    expect(
+      decodeResult({ ...alive, node: `${"é".repeat(defaultWireLimits.nameBytes / 2)}n` }),
+    ).toBe("too-large");
+    expect(decodeResult({ kind: "suspect", incarnation: 1, node: "a", from: `${longName}n` })).toBe(
       "too-large",
     );
-    expect(fate({ kind: "suspect", incarnation: 1, node: "a", from: `${longName}n` })).toBe(
+    expect(decodeResult({ kind: "ping", sequenceNumber: 1, node: `${longName}n` })).toBe(
       "too-large",
     );
-    expect(fate({ kind: "ping", sequenceNumber: 1, node: `${longName}n` })).toBe("too-large");
-    expect(fate({ kind: "ping", sequenceNumber: 1, node: "a", sourceNode: `${longName}n` })).toBe(
-      "too-large",
-    );
+    expect(
+      decodeResult({ kind: "ping", sequenceNumber: 1, node: "a", sourceNode: `${longName}n` }),
+    ).toBe("too-large");
   });
 
-  it("have 512 bytes of metadata at most: more drops the message and never shortens it", () => {
-    expect(fate({ ...alive, meta: new Uint8Array(512) })).toBe("taken");
-    expect(fate({ ...alive, meta: new Uint8Array(513) })).toBe("too-large");
+  it("have at most 512 bytes of metadata, which is never truncated to fit", () => {
+    expect(decodeResult({ ...alive, meta: new Uint8Array(512) })).toBe("taken");
+    expect(decodeResult({ ...alive, meta: new Uint8Array(513) })).toBe("too-large");
   });
 
-  it("have no versions or six, of which the spoken one is understood", () => {
-    expect(fate({ ...alive, versions: new Uint8Array(0) })).toBe("taken");
-    expect(fate({ ...alive, versions: Uint8Array.of(1, 5, 2, 2, 5, 4, 9, 9) })).toBe("taken");
+  it("have no versions or at least six, with the current protocol in the supported range", () => {
+    expect(decodeResult({ ...alive, versions: new Uint8Array(0) })).toBe("taken");
+    expect(decodeResult({ ...alive, versions: Uint8Array.of(1, 5, 2, 2, 5, 4, 9, 9) })).toBe(
+      "taken",
+    );
     for (const length of [1, 3, 5]) {
-      expect(fate({ ...alive, versions: new Uint8Array(length).fill(1) })).toBe("invalid-field");
+      expect(decodeResult({ ...alive, versions: new Uint8Array(length).fill(1) })).toBe(
+        "invalid-field",
+      );
     }
-    expect(fate({ ...alive, versions: Uint8Array.of(2, 5, 1, 0, 0, 0) })).toBe("invalid-field");
-    expect(fate({ ...alive, versions: Uint8Array.of(1, 5, 6, 0, 0, 0) })).toBe("invalid-field");
+    expect(decodeResult({ ...alive, versions: Uint8Array.of(2, 5, 1, 0, 0, 0) })).toBe(
+      "invalid-field",
+    );
+    expect(decodeResult({ ...alive, versions: Uint8Array.of(1, 5, 6, 0, 0, 0) })).toBe(
+      "invalid-field",
+    );
   });
 
-  it("are alive claims only from incarnation 1", () => {
-    expect(fate({ ...alive, incarnation: 0 })).toBe("invalid-field");
-    expect(fate({ kind: "suspect", incarnation: 0, node: "a", from: "b" })).toBe("taken");
+  it("have an incarnation of at least 1 in alive claims", () => {
+    expect(decodeResult({ ...alive, incarnation: 0 })).toBe("invalid-field");
+    expect(decodeResult({ kind: "suspect", incarnation: 0, node: "a", from: "b" })).toBe("taken");
   });
 
-  it("hold the same for the members of a push-pull, and one of four states", () => {
+  it("have push/pull records that pass the same checks and have a known state", () => {
     const check = (changed: Partial<PushPullNode>): string =>
       codeOf(() => checkPushPullNode({ ...node, ...changed }, defaultWireLimits));
 
@@ -131,7 +155,7 @@ describe("well-formed messages (wire specification §13)", () => {
 });
 
 describe("encodeMessage", () => {
-  it("refuses numbers their fields cannot hold, and encodes the next message all the same", () => {
+  it("throws on out-of-range numbers and still encodes the next message", () => {
     expect(() => encodeMessage({ kind: "nack", sequenceNumber: 2 ** 32 })).toThrow(RangeError);
     expect(() => encodeMessage({ kind: "nack", sequenceNumber: -1 })).toThrow(RangeError);
     expect(() => encodeMessage({ kind: "nack", sequenceNumber: 1.5 })).toThrow(RangeError);

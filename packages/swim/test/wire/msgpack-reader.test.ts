@@ -8,8 +8,8 @@ function reader(bytes: string): MsgpackReader {
   return new MsgpackReader(unhex(bytes));
 }
 
-/** The code of the WireError thrown; any other outcome fails the test. */
-function refusal(action: () => unknown): string {
+/** Returns the code of the `WireError` that `action` throws. Other errors propagate. */
+function errorCodeOf(action: () => unknown): string {
   try {
     action();
   } catch (error) {
@@ -48,20 +48,20 @@ describe("MsgpackReader (wire specification §9)", () => {
     expect(hex(reader(bytes).readRawCopy())).toBe("616263");
   });
 
-  it("reads byte strings written as arrays of small integers, but no text", () => {
+  it("accepts an array of small integers as bytes, but not as a string", () => {
     expect(hex(reader("9361cc6263").readRaw())).toBe("616263");
     expect(hex(reader("dc00020102").readRawCopy())).toBe("0102");
-    expect(refusal(() => reader("9161").readString())).toBe("malformed");
-    expect(refusal(() => reader("91cd0100").readRaw())).toBe("out-of-range");
-    expect(refusal(() => reader("dd7fffffff01").readRaw())).toBe("truncated");
-    expect(refusal(() => reader("93010203").readRaw(2))).toBe("too-large");
+    expect(errorCodeOf(() => reader("9161").readString())).toBe("malformed");
+    expect(errorCodeOf(() => reader("91cd0100").readRaw())).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("dd7fffffff01").readRaw())).toBe("truncated");
+    expect(errorCodeOf(() => reader("93010203").readRaw(2))).toBe("too-large");
   });
 
-  it("takes strings up to a limit", () => {
+  it("enforces the string length limit", () => {
     expect(reader("a3616263").readString(3)).toBe("abc");
-    expect(refusal(() => reader("a3616263").readString(2))).toBe("too-large");
-    expect(refusal(() => reader("a3616263").readRaw(2))).toBe("too-large");
-    expect(refusal(() => reader("dbffffffff61").readString())).toBe("truncated");
+    expect(errorCodeOf(() => reader("a3616263").readString(2))).toBe("too-large");
+    expect(errorCodeOf(() => reader("a3616263").readRaw(2))).toBe("too-large");
+    expect(errorCodeOf(() => reader("dbffffffff61").readString())).toBe("truncated");
   });
 
   it.each([
@@ -90,22 +90,22 @@ describe("MsgpackReader (wire specification §9)", () => {
     ["d3ffe0000000000000", -(2n ** 53n)],
   ])("reads the signed integer %s", (bytes, value) => {
     expect(reader(bytes).readSigned64()).toBe(value);
-    if (value < 0n) expect(refusal(() => reader(bytes).readUnsigned64())).toBe("out-of-range");
+    if (value < 0n) expect(errorCodeOf(() => reader(bytes).readUnsigned64())).toBe("out-of-range");
   });
 
-  it("checks the range before it makes a number of it", () => {
+  it("checks the range before converting to a number", () => {
     expect(reader("cfffffffffffffffff").readUnsigned64()).toBe(2n ** 64n - 1n);
-    expect(refusal(() => reader("cfffffffffffffffff").readUnsigned(Number.MAX_SAFE_INTEGER))).toBe(
-      "out-of-range",
-    );
-    expect(refusal(() => reader("cf0020000000000000").readUnsigned(Number.MAX_SAFE_INTEGER))).toBe(
-      "out-of-range",
-    );
-    expect(refusal(() => reader("cfffffffffffffffff").readSigned64())).toBe("out-of-range");
-    expect(refusal(() => reader("05").readUnsigned(4))).toBe("out-of-range");
-    expect(refusal(() => reader("ff").readUnsigned(255))).toBe("out-of-range");
-    expect(refusal(() => reader("03").readSigned(-2, 2))).toBe("out-of-range");
-    expect(refusal(() => reader("fd").readSigned(-2, 2))).toBe("out-of-range");
+    expect(
+      errorCodeOf(() => reader("cfffffffffffffffff").readUnsigned(Number.MAX_SAFE_INTEGER)),
+    ).toBe("out-of-range");
+    expect(
+      errorCodeOf(() => reader("cf0020000000000000").readUnsigned(Number.MAX_SAFE_INTEGER)),
+    ).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("cfffffffffffffffff").readSigned64())).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("05").readUnsigned(4))).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("ff").readUnsigned(255))).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("03").readSigned(-2, 2))).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("fd").readSigned(-2, 2))).toBe("out-of-range");
   });
 
   it("reads floats of both sizes and integers as floats", () => {
@@ -119,21 +119,21 @@ describe("MsgpackReader (wire specification §9)", () => {
   it("reads 0 and 1 as booleans, and nothing else", () => {
     expect(reader("00").readBoolean()).toBe(false);
     expect(reader("d001").readBoolean()).toBe(true);
-    expect(refusal(() => reader("02").readBoolean())).toBe("out-of-range");
-    expect(refusal(() => reader("ff").readBoolean())).toBe("out-of-range");
-    expect(refusal(() => reader("a131").readBoolean())).toBe("malformed");
+    expect(errorCodeOf(() => reader("02").readBoolean())).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("ff").readBoolean())).toBe("out-of-range");
+    expect(errorCodeOf(() => reader("a131").readBoolean())).toBe("malformed");
   });
 
-  it("refuses floats, strings and booleans as integers", () => {
+  it("rejects floats, strings and booleans as integers", () => {
     for (const bytes of ["cb401c000000000000", "a137", "c3", "90", "80", "c1", "c7"]) {
-      expect(refusal(() => reader(bytes).readUnsigned(255))).toBe("malformed");
+      expect(errorCodeOf(() => reader(bytes).readUnsigned(255))).toBe("malformed");
     }
   });
 
-  it("believes no count that the bytes cannot hold", () => {
-    expect(refusal(() => reader("dd7fffffff").readArrayHeader())).toBe("truncated");
-    expect(refusal(() => reader("df7fffffff").readMapHeader())).toBe("truncated");
-    expect(refusal(() => reader("93c0c0").readArrayHeader())).toBe("truncated");
+  it("rejects an element count that exceeds the remaining bytes", () => {
+    expect(errorCodeOf(() => reader("dd7fffffff").readArrayHeader())).toBe("truncated");
+    expect(errorCodeOf(() => reader("df7fffffff").readMapHeader())).toBe("truncated");
+    expect(errorCodeOf(() => reader("93c0c0").readArrayHeader())).toBe("truncated");
     expect(reader("93c0c0c0").readArrayHeader()).toBe(3);
   });
 
@@ -173,22 +173,22 @@ describe("MsgpackReader (wire specification §9)", () => {
     expect(record("82a5466972737401a54669727374c0")).toEqual({ First: 0 });
   });
 
-  it("takes 64 keys in a record, and not 65 (wire specification §13)", () => {
+  it("accepts 64 keys in a record but not 65 (wire specification §13)", () => {
     const keys = (count: number): string =>
       `de00${count.toString(16).padStart(2, "0")}${"a178c0".repeat(count)}`;
 
     expect(record(keys(64))).toEqual({});
-    expect(refusal(() => record(keys(65)))).toBe("too-many");
+    expect(errorCodeOf(() => record(keys(65)))).toBe("too-many");
   });
 
-  it("skips a value 32 levels deep, and refuses one of 33 (wire specification §13)", () => {
+  it("skips a value nested 32 levels deep but rejects 33 levels (wire specification §13)", () => {
     const nested = (depth: number): MsgpackReader => reader(`${"91".repeat(depth - 1)}90`);
 
     const deep = nested(32);
     deep.skip();
     expect(deep.remaining).toBe(0);
-    expect(refusal(() => nested(33).skip())).toBe("too-deep");
-    expect(refusal(() => reader(`${"81a178".repeat(33)}c0`).skip())).toBe("too-deep");
+    expect(errorCodeOf(() => nested(33).skip())).toBe("too-deep");
+    expect(errorCodeOf(() => reader(`${"81a178".repeat(33)}c0`).skip())).toBe("too-deep");
   });
 
   it.each([
@@ -232,16 +232,18 @@ describe("MsgpackReader (wire specification §9)", () => {
     "de0001a161c0",
     "df00000001a161c0",
     "810101",
-  ])("skips %s, no byte more and no byte less", (bytes) => {
+  ])("skips exactly the value %s", (bytes) => {
     const source = reader(`${bytes}2a`);
     source.skip();
     expect(source.readUnsigned(255)).toBe(42);
     for (let cut = 2; cut < bytes.length; cut += 2) {
-      expect(refusal(() => reader(bytes.slice(0, bytes.length - cut)).skip())).toBe("truncated");
+      expect(errorCodeOf(() => reader(bytes.slice(0, bytes.length - cut)).skip())).toBe(
+        "truncated",
+      );
     }
   });
 
-  it("reads nils at a stretch: up to the limit, the first other value, or the end", () => {
+  it("reads consecutive nils up to the limit, a non-nil value or the end of input", () => {
     const source = reader("c0c0c02ac0");
     expect(source.takeNils(2)).toBe(2);
     expect(source.takeNils(9)).toBe(1);
@@ -251,16 +253,16 @@ describe("MsgpackReader (wire specification §9)", () => {
     expect(source.takeNils(9)).toBe(0);
   });
 
-  it("refuses the one byte msgpack leaves undefined", () => {
-    expect(refusal(() => reader("c1").skip())).toBe("malformed");
-    expect(refusal(() => reader("c1").readString())).toBe("malformed");
+  it("rejects the reserved byte 0xc1", () => {
+    expect(errorCodeOf(() => reader("c1").skip())).toBe("malformed");
+    expect(errorCodeOf(() => reader("c1").readString())).toBe("malformed");
   });
 
   it("skips a million values in one go", () => {
     const source = new MsgpackReader(
       Uint8Array.of(0xdd, 0, 0x0f, 0x42, 0x40, ...new Uint8Array(0)),
     );
-    expect(refusal(() => source.skip())).toBe("truncated");
+    expect(errorCodeOf(() => source.skip())).toBe("truncated");
     const million = new Uint8Array(5 + 1_000_000).fill(0xc0);
     million.set([0xdd, 0, 0x0f, 0x42, 0x40]);
     const full = new MsgpackReader(million);

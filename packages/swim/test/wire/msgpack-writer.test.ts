@@ -63,7 +63,7 @@ describe("MsgpackWriter (wire specification §9)", () => {
     expect(written((writer) => writer.writeSigned(value))).toBe(bytes);
   });
 
-  it("refuses numbers no form can hold", () => {
+  it("rejects numbers that it cannot encode", () => {
     const writer = new MsgpackWriter();
 
     for (const value of [-1, 1.5, Number.NaN, Infinity, 2 ** 53]) {
@@ -97,7 +97,7 @@ describe("MsgpackWriter (wire specification §9)", () => {
     },
   );
 
-  it("writes text that is short in characters and long in bytes", () => {
+  it("chooses a string header by byte length rather than character count", () => {
     expect(written((writer) => writer.writeString("é".repeat(20)))).toBe(
       `da0028${"c3a9".repeat(20)}`,
     );
@@ -105,7 +105,7 @@ describe("MsgpackWriter (wire specification §9)", () => {
     expect(written((writer) => writer.writeString("\udcff"))).toBe("a1ff");
   });
 
-  it("tells absent from empty", () => {
+  it("distinguishes absent from empty byte strings", () => {
     expect(written((writer) => writer.writeRaw(undefined))).toBe("c0");
     expect(written((writer) => writer.writeRaw(new Uint8Array(0)))).toBe("a0");
   });
@@ -124,7 +124,7 @@ describe("MsgpackWriter (wire specification §9)", () => {
     expect(written((writer) => writer.writeKey(encodeKey("SeqNo")))).toBe("a55365714e6f");
   });
 
-  it("never touches a message again that it handed out", () => {
+  it("never overwrites a finished message", () => {
     const writer = new MsgpackWriter();
     const messages: Uint8Array[] = [];
     const lengths = [1, 100, 3000, 5, 9000, 20_000, 2, 2048, 8000, 700, 70_000, 3];
@@ -140,7 +140,7 @@ describe("MsgpackWriter (wire specification §9)", () => {
     expect(messages.map((message) => message[0])).toEqual([...lengths.keys()]);
   });
 
-  it("forgets what was begun and not finished", () => {
+  it("discards an unfinished message on reset()", () => {
     const writer = new MsgpackWriter();
     writer.writeString("lost");
 
@@ -150,13 +150,13 @@ describe("MsgpackWriter (wire specification §9)", () => {
     expect(hex(writer.finish())).toBe("01");
   });
 
-  it("writes nils at a stretch, beyond its slab as well", () => {
+  it("writes consecutive nils, even beyond the slab size", () => {
     expect(written((writer) => writer.writeNils(3))).toBe("c0c0c0");
     expect(written((writer) => writer.writeNils(0))).toBe("");
     expect(written((writer) => writer.writeNils(20_000))).toBe("c0".repeat(20_000));
   });
 
-  it("keeps no small message alive by a large slab", () => {
+  it("does not let a small message retain a large slab", () => {
     const writer = new MsgpackWriter();
     writer.writeBytes(new Uint8Array(10_000_000));
     writer.finish();
@@ -168,7 +168,7 @@ describe("MsgpackWriter (wire specification §9)", () => {
 });
 
 describe("encodeKey", () => {
-  it("refuses a name that needs a longer header", () => {
+  it("rejects a name that needs a longer header", () => {
     expect(() => encodeKey("x".repeat(32))).toThrow(
       "a field name must be at most 31 bytes, got 32",
     );

@@ -26,7 +26,7 @@ function roundTrip<Value>(
   expect(reader.remaining).toBe(0);
 }
 
-/** Everything the reader can be asked for; each must answer or throw WireError. */
+/** The read operations under test. Each must either succeed or throw `WireError`. */
 const reads: readonly ((reader: MsgpackReader) => unknown)[] = [
   (reader) => reader.readString(),
   (reader) => reader.readRaw(),
@@ -80,7 +80,7 @@ describe("msgpack", () => {
     );
   });
 
-  it("round-trips every text and every byte string", () => {
+  it("round-trips every string and byte string", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 300 }), rawBytes, (text, bytes) => {
         roundTrip(
@@ -157,7 +157,7 @@ describe("msgpack", () => {
     );
   });
 
-  it("reads any bytes or throws WireError, and never goes behind their end", () => {
+  it("reads arbitrary bytes within bounds or throws WireError", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(reads.length - 1), (bytes, choice) => {
         const reader = new MsgpackReader(bytes);
@@ -174,7 +174,7 @@ describe("msgpack", () => {
 });
 
 describe("MsgpackScanner", () => {
-  it("finds the same end however the bytes are cut into pieces", () => {
+  it("finds the end of a value regardless of chunk boundaries", () => {
     fc.assert(
       fc.property(
         json,

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { allocatePacket } from "../../src/wire/packet-allocator.ts";
 
-it("gives every packet zeros that no other packet shares", () => {
+it("allocates zero-filled packets that do not overlap", () => {
   const lengths = Array.from({ length: 200 }, (_, index) => (index * 137) % 3_000);
 
   const packets = lengths.map((length, index) => {

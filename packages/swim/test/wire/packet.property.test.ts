@@ -60,7 +60,7 @@ describe("packets", () => {
     );
   });
 
-  it("of any bytes never throw, and are refused with WireError", () => {
+  it("of arbitrary bytes report only WireError and never throw", () => {
     fc.assert(
       fc.property(settings, fc.uint8Array({ maxLength: 200 }), (using, bytes) => {
         for (const error of open(bytes, using).errors) expect(error).toBeInstanceOf(WireError);
@@ -69,7 +69,7 @@ describe("packets", () => {
     );
   });
 
-  it("of changed, cut, joined and wrapped recordings never throw", () => {
+  it("built from mutated and truncated vectors never throw", () => {
     const piece = fc
       .tuple(
         fc.constantFrom(...recorded),
@@ -82,18 +82,19 @@ describe("packets", () => {
         return bytes;
       });
     const pieces = fc.array(piece, { minLength: 1, maxLength: 5 });
-    const open_ = packetSettings({ keys, verifyIncoming: false });
+    const permissive = packetSettings({ keys, verifyIncoming: false });
     fc.assert(
       fc.property(pieces, fc.boolean(), (parts, compress) => {
         const packet = sealPacket(parts, packetSettings(), { compress, checksum: false });
 
-        for (const error of open(packet, open_).errors) expect(error).toBeInstanceOf(WireError);
+        for (const error of open(packet, permissive).errors)
+          expect(error).toBeInstanceOf(WireError);
       }),
       { numRuns: 3000 },
     );
   });
 
-  it("sealed for us open for nobody with another key or label", () => {
+  it("cannot be decrypted with another key or label", () => {
     const blue = packetSettings({ label: "blue", keys: [new Uint8Array(16).fill(1)] });
     const strangers = [
       packetSettings({ label: "blue", keys }),

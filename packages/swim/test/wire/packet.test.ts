@@ -19,7 +19,10 @@ const plain = { compress: false, checksum: false };
 const nack = (sequenceNumber: number): Uint8Array =>
   encodeMessage({ kind: "nack", sequenceNumber });
 
-/** Everything a packet turned out to hold, in order: numbers of nacks, kinds of others, codes of what was refused. */
+/**
+ * Decodes a packet and lists one entry per part: the sequence number of a nack, the kind of any
+ * other message, or the error code of a rejected part.
+ */
 function opened(
   bytes: Uint8Array,
   settings: PacketSettings = packetSettings(),
@@ -46,7 +49,7 @@ describe("sealPacket (wire specification §2)", () => {
     );
   });
 
-  it("takes 255 parts, and refuses none, 256, or one that is too long", () => {
+  it("accepts 255 parts, but rejects 0 parts, 256 parts or an oversized part", () => {
     const parts = Array.from({ length: maxCompoundParts }, (_, i) => nack(i));
 
     expect(opened(sealPacket(parts, packetSettings(), plain))).toEqual([...parts.keys()]);
@@ -72,7 +75,7 @@ describe("sealPacket (wire specification §2)", () => {
     expect(shorts.map((part) => sealed(part) === part.length)).toEqual([true, false]);
   });
 
-  it("compresses only what gets shorter", () => {
+  it("uses compression only if it reduces the size", () => {
     const nacks = Array.from({ length: 12 }, () => nack(1));
     const packed = sealPacket(nacks, packetSettings(), { compress: true, checksum: false });
 
@@ -83,7 +86,7 @@ describe("sealPacket (wire specification §2)", () => {
     expect(opened(packed)).toEqual(nacks.map(() => 1));
   });
 
-  it("stays within the budget it announces, whatever is switched on", () => {
+  it("stays within packetOverheadBytes for any label and encryption settings", () => {
     for (const protocolVersion of [1, 2]) {
       for (const label of ["", "blue"]) {
         for (const keys of [[], [key]]) {
@@ -99,7 +102,7 @@ describe("sealPacket (wire specification §2)", () => {
     }
   });
 
-  it("counts label, encryption, checksum and compound head (wire specification §12)", () => {
+  it("includes the label, encryption, checksum and compound header in the overhead (wire specification §12)", () => {
     expect(packetOverheadBytes(packetSettings())).toBe(7);
     expect(packetOverheadBytes(packetSettings({ label: "blue" }))).toBe(13);
     expect(packetOverheadBytes(packetSettings({ keys: [key] }))).toBe(36);
@@ -130,7 +133,7 @@ describe("sealPacket (wire specification §2)", () => {
     ).toBe(hex(nack(1)));
   });
 
-  it("needs an aead once there is a key, and says so", () => {
+  it("throws if there is a key but no AEAD implementation", () => {
     const { aead: _, ...settings } = packetSettings({ keys: [key] });
 
     expect(() => sealPacket([nack(1)], settings, plain)).toThrow(
@@ -140,7 +143,7 @@ describe("sealPacket (wire specification §2)", () => {
 });
 
 describe("openPacket: label and encryption (wire specification §3, §4.2)", () => {
-  it("drops what belongs to another cluster", () => {
+  it("drops packets with a wrong or malformed label", () => {
     const blue = packetSettings({ label: "blue" });
     const packet = sealPacket([nack(1)], blue, plain);
 
@@ -153,7 +156,7 @@ describe("openPacket: label and encryption (wire specification §3, §4.2)", () 
     expect(opened(unhex("f4ff626c7565"), blue)).toEqual(["truncated"]);
   });
 
-  it("takes no label at all where labels were stripped before, and keeps it in the encryption", () => {
+  it("expects no label header with skipInboundLabelCheck, but still authenticates the label", () => {
     const blue = packetSettings({ label: "blue", keys: [key] });
     const stripped = packetSettings({ label: "blue", keys: [key], skipInboundLabelCheck: true });
     const packet = sealPacket([nack(1)], blue, plain);
@@ -165,7 +168,7 @@ describe("openPacket: label and encryption (wire specification §3, §4.2)", () 
     ).toEqual(["undecryptable"]);
   });
 
-  it("reads with every key, also the old format", () => {
+  it("decrypts both encryption versions with any installed key", () => {
     for (const protocolVersion of [1, 2]) {
       const packet = sealPacket(
         [nack(1)],
@@ -176,17 +179,17 @@ describe("openPacket: label and encryption (wire specification §3, §4.2)", () 
     }
   });
 
-  it("refuses plaintext while a key exists, unless told to take it", () => {
+  it("rejects plaintext when it has a key, unless verifyIncoming is off", () => {
     const ping = encodeMessage({ kind: "ping", sequenceNumber: 1, node: "a".repeat(60) });
 
     expect(opened(nack(1), packetSettings({ keys: [key] }))).toEqual(["undecryptable"]);
     expect(opened(ping, packetSettings({ keys: [key] }))).toEqual(["undecryptable"]);
     expect(opened(nack(1), packetSettings({ keys: [key], verifyIncoming: false }))).toEqual([1]);
-    // Type 0, ping, is also encryption version 0: only the tag can tell them apart.
+    // A leading 0 can mean a ping or encryption version 0, so only the GCM tag distinguishes them.
     expect(opened(ping, packetSettings({ keys: [key], verifyIncoming: false }))).toEqual(["ping"]);
   });
 
-  it("takes what arrives in a Buffer, and hands out plain bytes", () => {
+  it("accepts a Buffer and returns plain Uint8Array payloads", () => {
     const settings = packetSettings({ keys: [key] });
     const packet = Buffer.from(
       sealPacket([encodeMessage({ kind: "user", payload: key })], settings, plain),
@@ -215,7 +218,7 @@ describe("openPacket: checksum (wire specification §6)", () => {
     }
   });
 
-  it("knows the header only outermost and only in full", () => {
+  it("accepts only a complete checksum header at the outermost level", () => {
     const packet = sealPacket([nack(1)], packetSettings(), { compress: false, checksum: true });
 
     expect(opened(packet.subarray(0, 4))).toEqual(["misplaced-type"]);
@@ -225,7 +228,7 @@ describe("openPacket: checksum (wire specification §6)", () => {
 });
 
 describe("openPacket: hostile content (wire specification §13)", () => {
-  it("drops the empty and the unknown", () => {
+  it("drops empty packets and unknown or misplaced message types", () => {
     expect(opened(new Uint8Array(0))).toEqual(["empty"]);
     for (const type of [14, 99, 243, 255])
       expect(opened(Uint8Array.of(type, 0x80))).toEqual(["unknown-type"]);
@@ -233,11 +236,11 @@ describe("openPacket: hostile content (wire specification §13)", () => {
       expect(opened(Uint8Array.of(type, 0x80))).toEqual(["misplaced-type"]);
   });
 
-  it("takes an empty user message", () => {
+  it("accepts an empty user message", () => {
     expect(opened(Uint8Array.of(8))).toEqual(["user"]);
   });
 
-  it("handles the neighbours of a bad part", () => {
+  it("delivers the valid parts around an invalid part", () => {
     const packet = compound(
       nack(1),
       unhex("0bc1"),
@@ -259,14 +262,14 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     ]);
   });
 
-  it("handles the parts before a cut, and reports the cut once", () => {
+  it("delivers the complete parts of a truncated packet and reports one error", () => {
     const packet = compound(nack(1), nack(2), nack(3), nack(4));
 
     expect(opened(packet.subarray(0, packet.length - 10))).toEqual([1, 2, "parts-missing"]);
     expect(opened(packet.subarray(0, 9))).toEqual(["truncated"]);
   });
 
-  it("opens envelopes 4 deep, and not 5", () => {
+  it("accepts four levels of nesting but not five", () => {
     let packet = nack(1);
     for (let depth = 1; depth <= 4; depth += 1) packet = compound(packet);
     expect(opened(packet)).toEqual([1]);
@@ -278,7 +281,7 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     expect(opened(compressEnvelope(packet))).toEqual(["too-deep"]);
   });
 
-  it("expands a datagram to its limit, and not by a byte more", () => {
+  it("enforces the decompressed size limit exactly", () => {
     const limit = 1000;
     const settings = packetSettings({ limits: { datagramExpandedBytes: limit } });
     const user = (bytes: number): Uint8Array => compressEnvelope(new Uint8Array(bytes).fill(8));
@@ -293,11 +296,11 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     ]);
   });
 
-  it("counts the bytes of envelopes that fail at their end, too", () => {
+  it("counts failed decompressions towards the size limit", () => {
     const bad = compressEnvelope(new Uint8Array(500_000).fill(8));
-    // The end code is cut off: it expands to nearly everything, and then fails.
-    const cut = Uint8Array.of(...bad.subarray(0, bad.length - 2), 0, 0);
-    const packet = compound(cut, cut, cut, cut, cut, nack(1));
+    // Zero the LZW end code so that decompression fails after producing almost all of its output.
+    const truncated = Uint8Array.of(...bad.subarray(0, bad.length - 2), 0, 0);
+    const packet = compound(truncated, truncated, truncated, truncated, truncated, nack(1));
 
     const found = opened(packet);
 
@@ -311,13 +314,13 @@ describe("openPacket: hostile content (wire specification §13)", () => {
 
     const found = opened(packet);
 
-    // The outer compound counts, and so do the 16 inner ones it takes to come that far.
+    // The outer compound and the first 16 inner compounds also count towards the limit.
     expect(found.filter((kind) => kind === "user").length).toBe(4096 - 1 - 16);
     expect(found.at(-1)).toBe("too-many");
     expect(found.filter((kind) => kind === "too-many").length).toBe(1);
   });
 
-  it("tells an unknown compression algorithm from bad data", () => {
+  it("distinguishes an unknown compression algorithm from corrupt data", () => {
     expect(opened(unhex("0982a4416c676f01a3427566a3000302"))).toEqual(["unknown-algorithm"]);
     expect(opened(unhex("0982a4416c676f00a3427566a3000302"))).toEqual(["empty"]);
     expect(opened(unhex("0982a4416c676f00a3427566a3ffffff"))).toEqual(["malformed"]);
@@ -347,7 +350,7 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     expect(encoded).toEqual([hex(nack(1)), hex(odd)]);
   });
 
-  it("opens the largest datagram there is", () => {
+  it("decodes a datagram close to the maximum UDP size", () => {
     const payload = xorshift32(7, 65_000);
 
     expect(opened(encodeMessage({ kind: "user", payload }))).toEqual(["user"]);

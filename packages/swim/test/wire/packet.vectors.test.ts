@@ -17,7 +17,7 @@ import {
   type Vector,
 } from "../support/vectors.ts";
 
-/** The parts of a compound message, and how many are missing. */
+/** Splits a compound message into its parts and counts the truncated parts. */
 function splitCompound(bytes: Uint8Array): { parts: Uint8Array[]; truncatedCount: number } {
   const parts: Uint8Array[] = [];
   const truncatedCount = walkCompound(bytes, (start, end) => {
@@ -28,7 +28,7 @@ function splitCompound(bytes: Uint8Array): { parts: Uint8Array[]; truncatedCount
 }
 
 const messages = readVectors("swim-messages");
-const odd = readVectors("swim-decode");
+const edgeCases = readVectors("swim-decode");
 
 function ofType(type: string): readonly Vector[] {
   const found = messages.filter(({ input }) => input["type"] === type);
@@ -56,7 +56,7 @@ describe("compound, byte for byte (wire specification §8)", () => {
   });
 
   it.each(ofType("compounds"))(
-    "joins at most 255 parts, as the reference splits them: $name",
+    "matches memberlist's compounds of at most 255 parts: $name",
     (vector) => {
       const parts = (vector.input["parts"] as string[]).map(unhex);
       const packets: string[] = [];
@@ -64,7 +64,7 @@ describe("compound, byte for byte (wire specification §8)", () => {
       for (let at = 0; at < parts.length; at += 255) {
         const some = parts.slice(at, at + 255);
         const packet = sealPacket(some, packetSettings(), { compress: false, checksum: false });
-        // One part goes bare here; the reference would wrap it.
+        // Add a compound header to a single part, because memberlist wraps it and we do not.
         packets.push(
           some.length === 1
             ? `070100${hex(Uint8Array.of(packet.length))}${hex(packet)}`
@@ -76,8 +76,8 @@ describe("compound, byte for byte (wire specification §8)", () => {
     },
   );
 
-  it.each(odd.filter(({ op }) => op === "decodeCompound"))(
-    "takes odd bytes as the reference does: $name",
+  it.each(edgeCases.filter(({ op }) => op === "decodeCompound"))(
+    "handles unusual input like memberlist: $name",
     (vector) => {
       const split = () => splitCompound(unhex(`07${String(vector.bytes)}`));
 
@@ -92,7 +92,7 @@ describe("compound, byte for byte (wire specification §8)", () => {
 });
 
 describe("compression, byte for byte (wire specification §7)", () => {
-  it.each(ofType("compress"))("wraps and opens $name", (vector) => {
+  it.each(ofType("compress"))("compresses and decompresses $name", (vector) => {
     const payload = bytesOf(vector.input["payload"] as Described);
 
     const envelope = compressEnvelope(payload);
@@ -102,8 +102,8 @@ describe("compression, byte for byte (wire specification §7)", () => {
     expect(hex(openCompressEnvelope(envelope, 1_048_576))).toBe(hex(payload));
   });
 
-  it.each(odd.filter(({ op }) => op === "decompress"))(
-    "takes odd bytes as the reference does: $name",
+  it.each(edgeCases.filter(({ op }) => op === "decompress"))(
+    "handles unusual input like memberlist: $name",
     (vector) => {
       const opened = () => openCompressEnvelope(unhex(`09${String(vector.bytes)}`), 1_048_576);
 
@@ -127,8 +127,8 @@ describe("label, byte for byte (wire specification §3)", () => {
     expect(decodeName(readLabel(packet))).toBe(label);
   });
 
-  it.each(odd.filter(({ op }) => op === "removeLabel"))(
-    "takes odd bytes as the reference does: $name",
+  it.each(edgeCases.filter(({ op }) => op === "removeLabel"))(
+    "handles unusual input like memberlist: $name",
     (vector) => {
       const bytes = unhex(String(vector.bytes));
 
@@ -142,14 +142,17 @@ describe("label, byte for byte (wire specification §3)", () => {
     },
   );
 
-  it.each(odd.filter(({ op }) => op === "addLabel"))("refuses to write $name", (vector) => {
-    const settings = packetSettings({ label: String(vector.input["label"]) });
+  it.each(edgeCases.filter(({ op }) => op === "addLabel"))(
+    "throws when writing $name",
+    (vector) => {
+      const settings = packetSettings({ label: String(vector.input["label"]) });
 
-    const packet = () =>
-      sealPacket([Uint8Array.of(0)], settings, { compress: false, checksum: false });
+      const packet = () =>
+        sealPacket([Uint8Array.of(0)], settings, { compress: false, checksum: false });
 
-    expect(packet).toThrow("a label must be at most 255 bytes");
-  });
+      expect(packet).toThrow("a label must be at most 255 bytes");
+    },
+  );
 });
 
 describe("whole datagrams, byte for byte (wire specification §2)", () => {
@@ -166,7 +169,7 @@ describe("whole datagrams, byte for byte (wire specification §2)", () => {
     ...readVectors("swim-encryption").filter(({ op }) => op === "packet"),
   ];
 
-  it.each(packets)("seals and opens $name", (vector) => {
+  it.each(packets)("encodes and decodes $name", (vector) => {
     const input = vector.input as Record<"label" | "payload" | "key", string> &
       Record<"protocolVersion" | "recipientProtocolMax", number> & { compress: boolean };
     const settings = packetSettings({
@@ -176,7 +179,7 @@ describe("whole datagrams, byte for byte (wire specification §2)", () => {
       ...(typeof vector["nonce"] === "string" && { nonce: unhex(vector["nonce"]) }),
     });
     const found: string[] = [];
-    const refused: WireError[] = [];
+    const rejected: WireError[] = [];
 
     const packet = sealPacket([unhex(input.payload)], settings, {
       compress: input.compress,
@@ -185,11 +188,11 @@ describe("whole datagrams, byte for byte (wire specification §2)", () => {
     openPacket(packet, settings, {
       handleMessage: (message, encoded) =>
         found.push(`${message.kind} ${hex(encoded) === hex(encodeMessage(message))}`),
-      handleRejected: (error) => refused.push(error),
+      handleRejected: (error) => rejected.push(error),
     });
 
     expect(hex(packet)).toBe(vector.bytes);
-    expect(refused).toEqual([]);
+    expect(rejected).toEqual([]);
     expect(found).toEqual(
       Array.from({ length: input.payload.startsWith("07") ? 4 : 1 }, () => "alive true"),
     );

@@ -57,7 +57,7 @@ describe("record", () => {
 });
 
 describe("RecordFormat", () => {
-  it("keeps a program's own default for a missing field, but not for nil", () => {
+  it("keeps a custom default for a missing field, but not for nil", () => {
     const format = new RecordFormat(() => ({ port: 7946 }), { port: ["Port", unsigned(0xffff)] });
 
     expect([read(format, {}), read(format, { Port: null })]).toEqual([{ port: 7946 }, { port: 0 }]);

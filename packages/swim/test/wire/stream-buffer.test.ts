@@ -1,4 +1,4 @@
-/** Memory of streams: what is in it, and what is kept of it. */
+/** Tests `StreamBuffer` and the pool that reuses its memory across streams. */
 import { describe, expect, it } from "vitest";
 import { POOL_LIMIT_BYTES, pooledBytes, StreamBuffer } from "../../src/wire/stream-buffer.ts";
 
@@ -8,8 +8,8 @@ function filled(length: number, value: number): Uint8Array {
   return new Uint8Array(length).fill(value);
 }
 
-describe("the memory of a stream", () => {
-  it("holds what was appended, in order, and no trace of a stream before", () => {
+describe("a stream buffer", () => {
+  it("holds the appended bytes in order and exposes no data from a previous stream", () => {
     const first = new StreamBuffer();
     for (let part = 0; part < 8; part += 1) first.append(filled(16 * KIB, 7));
     first.release();
@@ -42,7 +42,7 @@ describe("the memory of a stream", () => {
     third.release();
   });
 
-  it("is kept up to a limit, the larger pieces rather than the smaller ones", () => {
+  it("is pooled up to a total size limit, with larger buffers preferred", () => {
     const buffers = Array.from({ length: 12 }, (_, index) => {
       const buffer = new StreamBuffer();
       buffer.append(filled((index + 1) * 100 * KIB, index));
@@ -64,7 +64,7 @@ describe("the memory of a stream", () => {
     expect(pooledBytes()).toBe(before);
   });
 
-  it("is not kept if it is small or belongs to another owner", () => {
+  it("is not pooled if it is small or was allocated elsewhere", () => {
     const before = pooledBytes();
     const small = new StreamBuffer();
     small.append(filled(4 * KIB, 1));
@@ -75,7 +75,7 @@ describe("the memory of a stream", () => {
     expect(pooledBytes()).toBe(before);
   });
 
-  it("is left alone while what it is replaced by lies within it", () => {
+  it("is not pooled when it is replaced by a view of itself", () => {
     const buffer = new StreamBuffer();
     buffer.append(filled(64 * KIB, 5));
     const before = pooledBytes();

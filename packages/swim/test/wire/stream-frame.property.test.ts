@@ -19,20 +19,20 @@ const settings = fc
   .map(packetSettings);
 const steps = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 20 });
 
-/** The message, or the code of the error; any other outcome is thrown. */
+/** Reads `bytes` in chunks and returns the message or the `WireError` code. */
 function read(
   bytes: Uint8Array,
   using: PacketSettings,
   role: StreamRole,
-  pieces: readonly number[],
+  chunkSizes: readonly number[],
   maxNodes = Infinity,
 ): StreamMessage | string {
   const reader = new StreamReader(using, role);
   try {
     for (let at = 0, i = 0; at < bytes.length; i += 1) {
-      const piece = pieces[i % pieces.length] ?? 1;
-      reader.push(bytes.subarray(at, at + piece), maxNodes);
-      at += piece;
+      const chunkSize = chunkSizes[i % chunkSizes.length] ?? 1;
+      reader.push(bytes.subarray(at, at + chunkSize), maxNodes);
+      at += chunkSize;
     }
     reader.end();
     while (reader.advance(maxNodes));
@@ -49,7 +49,7 @@ const recorded = readVectors("swim-streams")
   .map(unhex);
 
 describe("streams", () => {
-  it("round-trip under all settings, however they are cut and sliced", () => {
+  it("round-trip for any settings, chunk sizes and slice sizes", () => {
     const exchange = fc.oneof(
       fc.record({ message: request, role: fc.constant("dialler" as const) }),
       fc.record({ message: reply, role: fc.constant("acceptor" as const) }),
@@ -61,37 +61,37 @@ describe("streams", () => {
         fc.boolean(),
         steps,
         fc.integer({ min: 1, max: 5 }),
-        (using, { message, role }, compress, pieces, maxNodes) => {
+        (using, { message, role }, compress, chunkSizes, maxNodes) => {
           const bytes = encodeStream(message, using, { role, compress });
           const reader = role === "dialler" ? "acceptor" : "dialler";
 
           expect(read(bytes, using, reader, [bytes.length])).toEqual(message);
-          expect(read(bytes, using, reader, pieces, maxNodes)).toEqual(message);
+          expect(read(bytes, using, reader, chunkSizes, maxNodes)).toEqual(message);
         },
       ),
       { numRuns: 500 },
     );
   });
 
-  it("of any bytes end in a message or in WireError", () => {
+  it("of arbitrary bytes yield a message or a WireError", () => {
     fc.assert(
       fc.property(
         settings,
         fc.constantFrom(0, 2, 6, 8, 9, 10, 13),
         fc.uint8Array({ maxLength: 100 }),
         steps,
-        (using, type, rest, pieces) => {
+        (using, type, rest, chunkSizes) => {
           const bytes = Uint8Array.of(type, ...rest);
 
-          read(bytes, using, "acceptor", pieces);
-          read(bytes, using, "dialler", pieces);
+          read(bytes, using, "acceptor", chunkSizes);
+          read(bytes, using, "dialler", chunkSizes);
         },
       ),
       { numRuns: 2000 },
     );
   });
 
-  it("of changed and cut recordings end the same way, however they are cut into pieces", () => {
+  it("of mutated and truncated vectors yield the same result for any chunk sizes", () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 });
     const open = packetSettings({ verifyIncoming: false });
     fc.assert(
@@ -100,13 +100,13 @@ describe("streams", () => {
         changes,
         fc.nat(3),
         steps,
-        (original, list, cut, pieces) => {
+        (original, list, cut, chunkSizes) => {
           const bytes = original.slice(0, original.length - Math.min(cut, original.length - 1));
           for (const [position, value] of list) bytes[position % bytes.length] = value;
 
           for (const role of ["dialler", "acceptor"] as const) {
             const whole = read(bytes, open, role, [bytes.length]);
-            expect(read(bytes, open, role, pieces, 1)).toEqual(whole);
+            expect(read(bytes, open, role, chunkSizes, 1)).toEqual(whole);
           }
         },
       ),

@@ -23,7 +23,7 @@ describe("encodeStream (wire specification §2, §11)", () => {
     expect(hex(encodeStream(ack, blue, { role: "acceptor", compress: false }))).toMatch(/^02/);
   });
 
-  it("compresses only what gets shorter", () => {
+  it("uses compression only if it reduces the size", () => {
     expect(dialled(pushPull(100), packetSettings(), true)[0]).toBe(9);
     expect(dialled(pushPull(0), packetSettings(), true)[0]).toBe(6);
   });
@@ -37,7 +37,7 @@ describe("encodeStream (wire specification §2, §11)", () => {
     },
   );
 
-  it("refuses a user message above 20 MiB, and cuts an error text at 1 KiB", () => {
+  it("rejects a user message above 20 MiB and truncates an error message to 1 KiB", () => {
     const limits = { userMessageBytes: 100, errorTextBytes: 10 };
     const settings = packetSettings({ limits });
 
@@ -58,7 +58,7 @@ describe("encodeStream (wire specification §2, §11)", () => {
 });
 
 describe("StreamReader", () => {
-  it("knows by itself when the message is complete, and ignores what follows", () => {
+  it("detects the end of the message and ignores trailing bytes", () => {
     const reader = new StreamReader(packetSettings(), "acceptor");
     const bytes = dialled(pushPull(2, 5));
 
@@ -72,7 +72,7 @@ describe("StreamReader", () => {
     expect(reader.message()).toEqual(pushPull(2, 5));
   });
 
-  it("takes requests from a dialler and replies from an acceptor, and nothing else (wire specification §1)", () => {
+  it("accepts only the message types that are valid for its role (wire specification §1)", () => {
     const ack = "0282a75061796c6f6164c0a55365714e6f01";
     const ping = "0082a44e6f6465a162a55365714e6f01";
 
@@ -113,7 +113,7 @@ describe("StreamReader", () => {
     ).toBe("push-pull");
   });
 
-  it("answers what is wrong with the encryption (wire specification §4.3)", () => {
+  it("requests an error reply for encryption errors (wire specification §4.3)", () => {
     const sealed = packetSettings({ keys: [key] });
     const request = dialled(pushPull(1), sealed);
 
@@ -128,13 +128,13 @@ describe("StreamReader", () => {
     expect(outcome("0a00000000", sealed)).toBe("empty, answered");
     expect(outcome("0a0000000102", sealed)).toBe("unknown-algorithm, answered");
     expect(outcome(request.subarray(0, 40), sealed)).toBe("truncated");
-    // There is no way back to plaintext once a frame was begun.
+    // An encrypted frame never falls back to plaintext, even with `verifyIncoming` off.
     expect(outcome(request, packetSettings({ keys: [otherKey], verifyIncoming: false }))).toBe(
       "undecryptable, answered",
     );
   });
 
-  it("says what is wrong with the encryption in the words operators search for", () => {
+  it("uses the encryption error messages that operators search for", () => {
     const sealed = packetSettings({ keys: [key] });
     const textOf = (request: Uint8Array, settings: PacketSettings): string => {
       try {
@@ -157,7 +157,7 @@ describe("StreamReader", () => {
     );
   });
 
-  it("answers nobody as a dialler", () => {
+  it("never requests an error reply on the dialling side", () => {
     expect(outcome(dialled(pushPull(1)), packetSettings({ keys: [key] }), "dialler")).toBe(
       "not-encrypted",
     );
@@ -173,7 +173,7 @@ describe("StreamReader", () => {
     );
   });
 
-  it("answers what is wrong with the compression, and takes it once", () => {
+  it("requests an error reply for compression errors, and rejects nested compression", () => {
     const twice = compressEnvelope(compressEnvelope(dialled(pushPull(0))));
 
     expect(outcome(compressEnvelope(dialled(pushPull(3))))).toBe("push-pull");
@@ -186,10 +186,10 @@ describe("StreamReader", () => {
     expect(outcome("0982a4416c676f00a3427566a30003")).toBe("truncated");
   });
 
-  it("does not wait for more once an envelope was opened", () => {
-    const cut = dialled(pushPull(2)).subarray(0, 50);
+  it("rejects an incomplete message inside a complete compression envelope", () => {
+    const truncated = dialled(pushPull(2)).subarray(0, 50);
 
-    expect(outcome(compressEnvelope(cut))).toBe("truncated");
+    expect(outcome(compressEnvelope(truncated))).toBe("truncated");
     const frame = encodeStream({ kind: "error", error: "" }, packetSettings(), {
       role: "acceptor",
       compress: false,
@@ -211,7 +211,7 @@ describe("StreamReader", () => {
     expect(reader.message()).toBeUndefined();
   });
 
-  it("leaves impossible members out and keeps the others (wire specification §13)", () => {
+  it("skips invalid member records and keeps the valid records (wire specification §13)", () => {
     const reader = new StreamReader(packetSettings(), "acceptor");
     const nodes = [
       node,
@@ -242,7 +242,7 @@ describe("StreamReader", () => {
     expect(reader.message()).toEqual(message);
   });
 
-  it("expands a large push-pull in slices, and counts what has been expanded so far", () => {
+  it("decompresses a large push/pull in slices and tracks the decompressed size", () => {
     const message = pushPull(10_000, 10);
     const packed = dialled(message, packetSettings(), true);
     const plainBytes = dialled(message).length;
@@ -252,14 +252,14 @@ describe("StreamReader", () => {
     const held = [reader.expandedBytes];
     while (reader.advance(256)) held.push(reader.expandedBytes);
 
-    // What one code stands for may come out beyond a slice.
+    // A slice may exceed its limit by the output of one LZW code, which is at most 4,096 bytes.
     const slices = held.map((bytes, index) => bytes - (held[index - 1] ?? 0));
     expect(Math.max(...slices)).toBeLessThanOrEqual(256 * 512 + 4_096);
     expect(reader.expandedBytes).toBe(plainBytes);
     expect(reader.message()).toEqual(message);
   });
 
-  it("decodes in slices what the other side has finished writing", () => {
+  it("continues decoding in slices after the stream has ended", () => {
     const bytes = dialled(pushPull(30));
     const whole = new StreamReader(packetSettings(), "acceptor");
     whole.push(bytes, 10);
@@ -267,22 +267,22 @@ describe("StreamReader", () => {
     while (whole.advance(10));
     expect(whole.message()).toEqual(pushPull(30));
 
-    const cut = new StreamReader(packetSettings(), "acceptor");
-    cut.push(bytes.subarray(0, bytes.length - 1), 10);
-    cut.end();
+    const truncated = new StreamReader(packetSettings(), "acceptor");
+    truncated.push(bytes.subarray(0, bytes.length - 1), 10);
+    truncated.end();
     expect(() => {
-      while (cut.advance(10));
+      while (truncated.advance(10));
     }).toThrow(expect.objectContaining({ code: "truncated" }));
   });
 
-  it("completes a ping of the wrong form with an error and without an answer", () => {
+  it("rejects a malformed ping without an error reply", () => {
     expect(outcome("0082a44e6f6465a162a55365714e6fff")).toBe("out-of-range");
     expect(outcome("0081a44e6f646501")).toBe("malformed");
   });
 });
 
 describe("errorReply", () => {
-  it("says what is wrong with the request, in few words", () => {
+  it("contains the message of the WireError", () => {
     const reply = errorReply(
       new WireError("no-key", "the message is encrypted, but encryption is not configured here"),
     );

@@ -44,7 +44,7 @@ function bytesSent(vector: Vector, side: Side): Uint8Array {
   return unhex((vector.bytes as Record<Side, string>)[side]);
 }
 
-/** The nonce the reference drew, found in what it sent. */
+/** Extracts the nonce from an encrypted frame recorded from memberlist. */
 function nonceIn(bytes: Uint8Array, label: string, side: Side): Uint8Array {
   const start = side === "client" && label !== "" ? 2 + Buffer.byteLength(label) : 0;
   return bytes.slice(start + 6, start + 18);
@@ -66,7 +66,7 @@ function pushPullOf(
   return { kind: "push-pull", isJoin, nodes, userState: bytesOf(side.userState) };
 }
 
-/** What one side sent, as the recording describes it. */
+/** Builds the message that `side` sent from the vector's input fields. */
 function messageOf(vector: Vector, side: Side): StreamMessage {
   const input = vector.input;
   if (vector.kind === "userMsg") return { kind: "user", payload: unhex(String(input["message"])) };
@@ -89,11 +89,11 @@ function read(
   bytes: Uint8Array,
   settings: PacketSettings,
   role: "dialler" | "acceptor",
-  pieceBytes: number,
+  chunkBytes: number,
 ): StreamMessage | undefined {
   const reader = new StreamReader(settings, role);
-  for (let at = 0; at < bytes.length; at += pieceBytes)
-    reader.push(bytes.slice(at, at + pieceBytes));
+  for (let at = 0; at < bytes.length; at += chunkBytes)
+    reader.push(bytes.slice(at, at + chunkBytes));
   reader.end();
   return reader.message();
 }
@@ -110,7 +110,7 @@ const halves = vectors
       .map((side) => ({ name: `${vector.name}, ${side}`, vector, side })),
   );
 
-describe("streams recorded between reference members (wire specification §11)", () => {
+describe("streams recorded between memberlist nodes (wire specification §11)", () => {
   it("has recordings of every kind", () => {
     expect(new Set(vectors.map(({ kind }) => kind))).toEqual(
       new Set(["pushPull", "ping", "userMsg", "error"]),
@@ -138,11 +138,12 @@ describe("streams recorded between reference members (wire specification §11)",
     const encoded = encodeStream(message, settings, { role, compress });
 
     if (compress && compressEnvelope(plain).length >= plain.length) {
-      // Deviation: the reference compresses what only gets longer; we send it as it is.
+      // Deviation: we skip compression if it does not shrink the message, but memberlist does not.
       expect(encoded.length).toBeLessThanOrEqual(bytes.length);
       expect(encoded).toEqual(encodeStream(message, settings, { role, compress: false }));
     } else if (JSON.stringify(vector.input).includes('"Meta":""')) {
-      // The reference tells empty metadata from absent; nothing follows from it, so we write nil for both.
+      // memberlist encodes empty and absent metadata differently. We write nil for both, because
+      // the difference has no effect on the receiver.
       expect(hex(withoutCompression(encoded))).toBe(
         hex(withoutCompression(bytes)).replaceAll("a44d657461a0", "a44d657461c0"),
       );
@@ -155,20 +156,20 @@ describe("streams recorded between reference members (wire specification §11)",
 describe("requests that fail (wire specification §11.4)", () => {
   const failures = vectors.filter(({ kind }) => kind === "error");
 
-  it.each(failures)("are answered iff the reference answers: $name", (vector) => {
+  it.each(failures)("get an error reply exactly when memberlist sends one: $name", (vector) => {
     const settings = settingsOf(vector);
     const reader = new StreamReader(settings, "acceptor");
-    const refused: WireError[] = [];
+    const rejected: WireError[] = [];
 
     try {
       reader.push(bytesSent(vector, "client"));
       reader.end();
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      refused.push(error);
+      rejected.push(error);
     }
 
-    const [error] = refused;
+    const [error] = rejected;
     expect(error).toBeInstanceOf(WireError);
     expect(error !== undefined && reader.needsErrorReply(error)).toBe(vector["response"] !== null);
   });

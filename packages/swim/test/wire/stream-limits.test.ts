@@ -14,25 +14,25 @@ const header = (nodes: string, userStateLength: string): string =>
   `0683a44a6f696ec2a54e6f646573${nodes}ac5573657253746174654c656e${userStateLength}`;
 
 describe("StreamReader's limits (wire specification §13)", () => {
-  it("refuses a header of too many members or too much user state before a byte of them came", () => {
+  it("rejects excessive member counts and user state sizes from the header alone", () => {
     expect(outcome(header("ce00100001", "00"))).toBe("too-many");
     expect(outcome(header("ce00989680", "00"))).toBe("too-many");
     expect(outcome(header("00", "ce01400001"))).toBe("too-large");
     expect(outcome(header("00", "ce01c9c380"))).toBe("too-large");
     expect(outcome(header("ff", "00"))).toBe("out-of-range");
     expect(outcome(header("00", "d3ffffffffffffffff"))).toBe("out-of-range");
-    // At the limits themselves it waits for what was announced.
+    // Values exactly at the limits are accepted, so the reader fails only on the missing body.
     expect(outcome(header("ce00100000", "00"))).toBe("truncated");
     expect(outcome(header("00", "ce01400000"))).toBe("truncated");
   });
 
-  it("refuses a user message above 20 MiB by its header", () => {
+  it("rejects a user message above 20 MiB by its header", () => {
     expect(outcome("0881aa557365724d73674c656ece01c9c380")).toBe("too-large");
     expect(outcome("0881aa557365724d73674c656ece01400001")).toBe("too-large");
     expect(outcome("0881aa557365724d73674c656ece01400000")).toBe("truncated");
   });
 
-  it("allocates nothing for what is only announced", () => {
+  it("does not preallocate memory for the sizes declared in a header", () => {
     const before = process.memoryUsage().arrayBuffers;
     const readers = [
       header("ce00100000", "ce01400000"),
@@ -51,7 +51,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(mebibyte);
   });
 
-  it("takes a push-pull of the total size, and not one byte more", () => {
+  it("enforces pushPullBytes exactly", () => {
     const bytes = dialled(pushPull(10, 100));
     const limit = (pushPullBytes: number): PacketSettings =>
       packetSettings({ limits: { pushPullBytes } });
@@ -62,7 +62,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     expect(outcome(compressEnvelope(bytes), limit(bytes.length - 2))).toBe("too-large");
   });
 
-  it("takes a record of its size, and not one byte more", () => {
+  it("enforces recordBytes exactly", () => {
     const error = encodeStream({ kind: "error", error: "x".repeat(30) }, packetSettings(), {
       role: "acceptor",
       compress: false,
@@ -77,7 +77,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     expect(outcome(`0081a158db7fffffff${"00".repeat(65_536)}`)).toBe("too-large");
   });
 
-  it("takes an encrypted frame and a compressed message of its size, and not one byte more", () => {
+  it("enforces frameBytes exactly for encrypted and compressed messages", () => {
     const sealed = dialled(pushPull(3), packetSettings({ keys: [key] }));
     const compressed = compressEnvelope(dialled(pushPull(3)));
     const limit = (frameBytes: number, keys: Uint8Array[] = []): PacketSettings =>
@@ -90,7 +90,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     expect(defaultWireLimits.frameBytes).toBe(20 * mebibyte);
   });
 
-  it("expands a compressed message to its limit, and to no byte more", () => {
+  it("enforces decompressedBytes exactly", () => {
     const bytes = dialled({ kind: "user", payload: new Uint8Array(1000) });
     const limit = (decompressedBytes: number): PacketSettings =>
       packetSettings({ limits: { decompressedBytes } });
@@ -107,7 +107,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     );
   });
 
-  it("cuts a received error text at 1 KiB", () => {
+  it("truncates a received error message to 1 KiB", () => {
     const reader = new StreamReader(packetSettings(), "dialler");
 
     reader.push(unhex(`0d81a54572726f72da0800${"78".repeat(2048)}`));
@@ -115,9 +115,9 @@ describe("StreamReader's limits (wire specification §13)", () => {
     expect(reader.message()).toEqual({ kind: "error", error: "x".repeat(1024) });
   });
 
-  it("scans each byte once, so that single bytes cost no more", () => {
-    // An envelope with a million values that come one by one. Starting over at each would take
-    // 5·10¹¹ steps, which no test outlives.
+  it("scans in linear time when bytes arrive one at a time", () => {
+    // Push a million values one at a time. Rescanning from the start after each value would take
+    // 5·10¹¹ steps and time the test out.
     const reader = new StreamReader(packetSettings(), "acceptor");
     const value = Uint8Array.of(0xc0);
 

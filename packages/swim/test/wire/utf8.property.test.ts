@@ -29,7 +29,7 @@ describe("names", () => {
     );
   });
 
-  it("agree with UTF-8 where there is any", () => {
+  it("match standard UTF-8 for well-formed strings", () => {
     fc.assert(
       fc.property(text, (name) => {
         const bytes = new TextEncoder().encode(name);
@@ -61,7 +61,7 @@ describe("names", () => {
     );
   });
 
-  it("have the length that is told beforehand", () => {
+  it("encode to the length that nameByteLength predicts", () => {
     fc.assert(
       fc.property(
         fc.string({ unit: "binary" }),
@@ -75,13 +75,13 @@ describe("names", () => {
     );
   });
 
-  it("replace lone surrogates that stand for no byte, as the platform does", () => {
+  it("encode lone surrogates as U+FFFD unless they escape a raw byte", () => {
     expect(encodeName("\ud800")).toEqual(Uint8Array.of(0xef, 0xbf, 0xbd));
     expect(encodeName("\udc00")).toEqual(Uint8Array.of(0xef, 0xbf, 0xbd));
     expect(encodeName("\udc80")).toEqual(Uint8Array.of(0x80));
   });
 
-  it("are decoded from a part of the bytes, long ones too", () => {
+  it("decode from a byte range, even when long", () => {
     const long = "n".repeat(20_000);
 
     expect(decodeName(encodeName(`ab${long}cd`), 2, 20_002)).toBe(long);

@@ -1,4 +1,4 @@
-/** The vectors printed in the wire specification itself (§14), which current reference members produce or accept. */
+/** Tests the examples in wire specification §14, which current memberlist produces or accepts. */
 import { describe, expect, it } from "vitest";
 import { Keyring } from "../../src/keyring.ts";
 import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
@@ -63,12 +63,12 @@ const messages: readonly [string, DatagramMessage, string][] = [
 ];
 
 describe("the vectors of the wire specification (§14)", () => {
-  it.each(messages)("%s is encoded to its bytes, and decoded from them", (_, message, bytes) => {
+  it.each(messages)("%s encodes to and decodes from the specified bytes", (_, message, bytes) => {
     expect(hex(encodeMessage(message))).toBe(bytes);
     expect(decodeMessage(unhex(bytes))).toEqual(message);
   });
 
-  it("a push-pull is read from the bytes of current members, which write lengths as signed integers", () => {
+  it("a push/pull decodes with signed lengths, as current memberlist writes them", () => {
     const header = "0683a44a6f696ec3a54e6f64657301ac5573657253746174654c656ed1012c";
     const node =
       "87a441646472a47f000001ab496e6361726e6174696f6e01a44d657461c0a44e616d65a473656c66a4506f7274cd8b95" +
@@ -95,7 +95,7 @@ describe("the vectors of the wire specification (§14)", () => {
     });
   });
 
-  it("user message, error, compound and checksum are written to their bytes", () => {
+  it("user message, error, compound and checksum are written to the specified bytes", () => {
     const user = { kind: "user", payload: new Uint8Array(5) } as const;
     const error = { kind: "error", error: "boom" } as const;
     const stream = { role: "acceptor", compress: false } as const;
@@ -118,7 +118,7 @@ describe("the vectors of the wire specification (§14)", () => {
     ["a", "0982a4416c676f00a3427566a400c30404"],
     ["testing", "0982a4416c676f00a3427566ab00e9949943278d9b330101"],
     ["a".repeat(32), "0982a4416c676f00a3427566ac00c3081c48b0a0c183040302"],
-  ])("%j is compressed to its bytes", (text, bytes) => {
+  ])("%j is compressed to the specified bytes", (text, bytes) => {
     expect(hex(compressEnvelope(new TextEncoder().encode(text)))).toBe(bytes);
   });
 
@@ -135,7 +135,7 @@ describe("the vectors of the wire specification (§14)", () => {
     [1, `0a0000003a${blue}`, `01${common}40b2337d3ff77fe85eea1b222aabad0d`],
     [0, "0a0000003d", `00${common}0612aef373f8ac006b6372b6e37745aaaf55a0`],
   ] as const)(
-    "version %i with additional data %j is sealed to its bytes, and opened from them",
+    "version %i with additional data %j encrypts to and decrypts from the specified bytes",
     (version, data, bytes) => {
       expect(hex(seal(version, key, nonce, unhex(suspect), unhex(data), nodeAead))).toBe(bytes);
       expect(hex(open(unhex(bytes), Keyring.create([], key), unhex(data), nodeAead))).toBe(suspect);

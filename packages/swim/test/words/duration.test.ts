@@ -15,7 +15,7 @@ describe("parseDuration (agent specification §1)", () => {
     ["1us", 0.001],
     ["1µs", 0.001],
     ["3ns", 0.000_003],
-  ])("reads %s", (text, ms) => {
+  ])("parses %s", (text, ms) => {
     expect(parseDuration(text).ms).toBe(ms);
   });
 
@@ -27,7 +27,7 @@ describe("parseDuration (agent specification §1)", () => {
     [".s", 'time: invalid duration ".s"'],
     ["-", 'time: invalid duration "-"'],
     ["9999999999h", 'time: invalid duration "9999999999h"'],
-  ])("refuses %j in the reference's words", (text, message) => {
+  ])("rejects %j with Go's error message", (text, message) => {
     expect(() => parseDuration(text)).toThrow(new DurationError(message));
   });
 });
@@ -40,7 +40,7 @@ describe("durationText", () => {
     [1_500, "1.5s"],
     [90_000, "1m30s"],
     [3_600_000, "1h0m0s"],
-  ])("writes %i ms as %s", (ms, text) => {
+  ])("formats %i ms as %s", (ms, text) => {
     expect(durationText(ms)).toBe(text);
   });
 });

@@ -9,38 +9,39 @@ const [near, far] = ["near", "far"].map((name) =>
   pool.record(pool.hold(name), { address: none, port: 7_946, meta: none, versions: none }),
 ) as [MemberRecord, MemberRecord];
 
-/** A packet has room for three events. */
+/** Creates a batcher whose packets fit three of the 100-byte test events. */
 function forwarder() {
   const timers = new TimerTable();
   const sent: string[] = [];
   const sendTo = ({ name }: MemberRecord, parts: readonly Uint8Array[]): void =>
-    void sent.push(`${name} ${parts.map(([mark]) => mark).join()}`);
-  const gathering = new BurstBatcher(
+    void sent.push(`${name} ${parts.map(([eventId]) => eventId).join()}`);
+  const batcher = new BurstBatcher(
     timers,
     { packetBytes: 310 },
     { sendTo, sendToAll: (targets, parts) => targets.forEach((each) => sendTo(each, parts)) },
   );
-  const forward = (mark: number, nowMs: number, targets = [near]): void => {
+  const forward = (eventId: number, nowMs: number, targets = [near]): void => {
     timers.runDue(nowMs);
-    gathering.forward(targets, [new Uint8Array(100).fill(mark)], nowMs);
+    batcher.forward(targets, [new Uint8Array(100).fill(eventId)], nowMs);
   };
   return { forward, sent, timers };
 }
 
-describe("Gathering", () => {
+describe("BurstBatcher", () => {
   it("forwards each event of a steady stream at once", () => {
     const { forward, sent } = forwarder();
 
-    for (let mark = 1; mark <= 100; mark += 1) {
-      forward(mark, 10 * mark);
-      expect(sent.at(-1)).toBe(`near ${mark}`);
+    for (let eventId = 1; eventId <= 100; eventId += 1) {
+      forward(eventId, 10 * eventId);
+      expect(sent.at(-1)).toBe(`near ${eventId}`);
     }
   });
 
-  it("lets a burst share packets, in order, and gives each target only its own events", () => {
+  it("batches a burst per target, preserving order", () => {
     const { forward, sent, timers } = forwarder();
 
-    for (let mark = 1; mark <= 7; mark += 1) forward(mark, 0, mark % 3 ? [near] : [near, far]);
+    for (let eventId = 1; eventId <= 7; eventId += 1)
+      forward(eventId, 0, eventId % 3 ? [near] : [near, far]);
     expect(sent).toEqual(["near 1", "near 2", "near 3,4,5"]);
     timers.runDue(10);
 
@@ -49,7 +50,7 @@ describe("Gathering", () => {
 
   it("forwards at once again after a quiet time", () => {
     const { forward, sent } = forwarder();
-    for (let mark = 1; mark <= 7; mark += 1) forward(mark, 0);
+    for (let eventId = 1; eventId <= 7; eventId += 1) forward(eventId, 0);
 
     forward(8, 100);
 

@@ -2,58 +2,61 @@ import { describe, expect, it } from "vitest";
 import { TimerTable } from "../../../src/core/timer-table.ts";
 import { ChurnThrottle } from "../../../src/gossip/strategies/churn-throttle.ts";
 
-/** News at the time 0, in a cluster that had `before` members long ago. */
-function changes(
+/**
+ * Records `count` updates at time 0. The cluster has `after` members, and had `before` members a
+ * minute earlier.
+ */
+function throttleAfter(
   count: number,
   before: number,
   after: number,
   timers = new TimerTable(),
   sender = { mayCompress: true },
 ): ChurnThrottle {
-  const many = new ChurnThrottle(timers, sender);
-  many.note(before, -60_000);
-  for (let index = 0; index < count; index += 1) many.note(after, 0);
-  return many;
+  const throttle = new ChurnThrottle(timers, sender);
+  throttle.note(before, -60_000);
+  for (let index = 0; index < count; index += 1) throttle.note(after, 0);
+  return throttle;
 }
 
-describe("ManyChanges", () => {
-  const pauseAfter = (count: number, before: number, after: number): number =>
-    changes(count, before, after).batchDelayMs(0);
+describe("ChurnThrottle", () => {
+  const batchDelayAfter = (count: number, before: number, after: number): number =>
+    throttleAfter(count, before, after).batchDelayMs(0);
 
-  it("lets a single change leave at once, and so one after a quiet time", () => {
-    expect(pauseAfter(1, 99, 100)).toBe(0);
-    expect(changes(100, 1, 100).batchDelayMs(10_000)).toBe(0);
+  it("does not delay a single update or the first update after a quiet period", () => {
+    expect(batchDelayAfter(1, 99, 100)).toBe(0);
+    expect(throttleAfter(100, 1, 100).batchDelayMs(10_000)).toBe(0);
   });
 
-  it("pauses the longer the more updates there are, but for less than a tenth of a second", () => {
-    const [few, many] = [pauseAfter(10, 100, 100), pauseAfter(500, 100, 100)];
+  it("increases the delay with the update rate, staying below 100 ms", () => {
+    const [few, many] = [batchDelayAfter(10, 100, 100), batchDelayAfter(500, 100, 100)];
 
     expect(few).toBeGreaterThan(10);
     expect(many).toBeGreaterThan(few);
     expect(many).toBeLessThan(100);
   });
 
-  it("pauses longer for joins, the more so the larger the cluster, but at most for 400 ms", () => {
-    const [small, larger] = [pauseAfter(9, 1, 10), pauseAfter(39, 1, 40)];
+  it("delays joins longer in larger clusters, up to 400 ms", () => {
+    const [small, larger] = [batchDelayAfter(9, 1, 10), batchDelayAfter(39, 1, 40)];
 
-    expect(small).toBeGreaterThan(2 * pauseAfter(10, 10, 10) + 20);
+    expect(small).toBeGreaterThan(2 * batchDelayAfter(10, 10, 10) + 20);
     expect(larger).toBeGreaterThan(small);
-    expect(pauseAfter(999, 1, 1_000)).toBe(400);
+    expect(batchDelayAfter(999, 1, 1_000)).toBe(400);
   });
 
-  it("pauses as for updates once the cluster has stopped growing", () => {
-    const many = changes(999, 1, 1_000);
+  it("returns to the shorter delay once the cluster stops growing", () => {
+    const throttle = throttleAfter(999, 1, 1_000);
 
-    expect(many.batchDelayMs(300)).toBe(400);
-    expect(many.batchDelayMs(600)).toBeLessThan(100);
+    expect(throttle.batchDelayMs(300)).toBe(400);
+    expect(throttle.batchDelayMs(600)).toBeLessThan(100);
   });
 
   it("switches compression off for a second", () => {
     const [timers, sender] = [new TimerTable(), { mayCompress: true }];
-    changes(1, 9, 10, timers, sender);
+    throttleAfter(1, 9, 10, timers, sender);
     expect(sender.mayCompress).toBe(true);
 
-    changes(9, 1, 10, timers, sender).note(11, 100);
+    throttleAfter(9, 1, 10, timers, sender).note(11, 100);
     timers.runDue(1_099);
     expect(sender.mayCompress).toBe(false);
     timers.runDue(1_100);

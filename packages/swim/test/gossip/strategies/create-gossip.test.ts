@@ -5,20 +5,20 @@ import { resolveSwimOptions } from "../../../src/option-defaults.ts";
 import { endpoint } from "../../support/core-harness.ts";
 
 it.each([
-  { eagerGossip: true, isOwn: false, muchNewsMs: 7 },
-  { eagerGossip: true, isOwn: true, muchNewsMs: -Infinity },
-  { eagerGossip: false, isOwn: false, muchNewsMs: -Infinity },
-])("only the fast policy notices much news, and only those of others: %j", (row) => {
-  const { eagerGossip, isOwn, muchNewsMs } = row;
+  { eagerGossip: true, isOwn: false, lastBurstMs: 7 },
+  { eagerGossip: true, isOwn: true, lastBurstMs: -Infinity },
+  { eagerGossip: false, isOwn: false, lastBurstMs: -Infinity },
+])("only eager gossip detects bursts, and only in updates about other members: %j", (row) => {
+  const { eagerGossip, isOwn, lastBurstMs } = row;
   const options = resolveSwimOptions({ name: "self", advertiseEndpoint: endpoint(1), eagerGossip });
   const context = createContext(options, { random: () => 0, fillRandom() {} }, {});
-  const { strategy: spread } = createGossip(context, () => {});
+  const { strategy } = createGossip(context, () => {});
 
   for (let count = 0; count < 20; count += 1) {
-    spread.updateQueued({ row: 0, payload: Uint8Array.of(1), isOwn, topic: "join" }, 7);
+    strategy.updateQueued({ row: 0, payload: Uint8Array.of(1), isOwn, topic: "join" }, 7);
   }
 
-  expect(spread.lastBurstMs).toBe(muchNewsMs);
+  expect(strategy.lastBurstMs).toBe(lastBurstMs);
 });
 
 it.each([
@@ -29,7 +29,7 @@ it.each([
   { topic: "change", count: 100, memberCount: 100, callCount: 0 },
   { topic: "suspicion", count: 4, memberCount: 250, callCount: 0 },
   { topic: "suspicion", count: 20, memberCount: 250, callCount: 1 },
-] as const)("a large cluster catches up once after a mass join or a cut: %j", (row) => {
+] as const)("a large cluster catches up once after a mass join or a partition: %j", (row) => {
   const { callCount, count, memberCount, topic } = row;
   const options = resolveSwimOptions({ name: "self", advertiseEndpoint: endpoint(1) });
   const context = createContext(options, { random: () => 0, fillRandom() {} }, {});
@@ -39,10 +39,10 @@ it.each([
     context.table.add(`m${number}`, { address, port: 7_946, meta: none, versions: none });
   }
   const callsMs: number[] = [];
-  const { strategy: spread } = createGossip(context, (nowMs) => callsMs.push(nowMs));
+  const { strategy } = createGossip(context, (nowMs) => callsMs.push(nowMs));
 
   for (let nowMs = 0; nowMs < count; nowMs += 1) {
-    spread.updateQueued({ row: 0, payload: Uint8Array.of(1), isOwn: false, topic }, nowMs);
+    strategy.updateQueued({ row: 0, payload: Uint8Array.of(1), isOwn: false, topic }, nowMs);
   }
 
   expect(callsMs).toHaveLength(callCount);

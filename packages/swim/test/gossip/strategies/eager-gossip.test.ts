@@ -1,4 +1,4 @@
-/** Fast rounds: when they come, and to whom they send. */
+/** Tests the timing and targets of eager gossip rounds. */
 import type { Endpoint } from "@x/swim";
 import type { DatagramMessage } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
@@ -18,7 +18,7 @@ import {
 
 const ping = { kind: "ping", sequenceNumber: 1, node: "self" } as const;
 
-describe("a fast round", () => {
+describe("an eager round", () => {
   it("is not repeated while there are no other members", () => {
     const core = new CoreHarness(EAGER);
 
@@ -28,7 +28,7 @@ describe("a fast round", () => {
     expect(core.swim.broadcastQueueDepth).toBe(1);
   });
 
-  it("also sends older news that has transmissions left", () => {
+  it("includes older broadcasts that have transmissions left", () => {
     const core = idleCore(110, EAGER);
     news(core, 2, 1);
     core.advance(0);
@@ -37,15 +37,16 @@ describe("a fast round", () => {
     news(core, 3, 1);
     core.advance(5);
 
-    // Ring steps of 111 members. The first news has five of twelve transmissions left.
-    const told = transmitCounts(core);
-    expect([told.get("m3"), told.get("m2")]).toEqual([7, 7]);
+    // A ring of 111 members gives seven targets. The m2 update had five of its 12 transmissions
+    // left, so this round removes it from the queue.
+    const counts = transmitCounts(core);
+    expect([counts.get("m3"), counts.get("m2")]).toEqual([7, 7]);
     expect(core.swim.broadcastQueueDepth).toBe(1);
   });
 
-  it("has all new news, in several packets if need be", () => {
+  it("sends every fresh broadcast, using several packets if necessary", () => {
     const core = idleCore(20, EAGER);
-    // Two of these fill a packet.
+    // With 500 bytes of metadata each, two updates fill a packet.
     news(core, 2, 10, new Uint8Array(500));
 
     core.advance(0);
@@ -53,7 +54,7 @@ describe("a fast round", () => {
     expect(transmitCounts(core).size).toBe(10);
   });
 
-  it("leaves news to regular rounds above the rate limit", () => {
+  it("leaves updates above the rate limit to periodic rounds", () => {
     const core = idleCore(20, { ...EAGER, eagerGossipPerSecond: 5, gossipIntervalMs: 200 });
     news(core, 2, 1);
     core.advance(0);
@@ -80,7 +81,8 @@ describe("a fast round", () => {
       }).flat();
     const gone = (addresses: string[]): string[] => addresses.filter((one) => /\.[234]$/.test(one));
 
-    // Three targets among five live members, and two dead ones: 1.2 of these in each round.
+    // With a fanout of 3, five live members and two dead members, a round reaches 3 / 5 × 2 = 1.2
+    // dead members on average.
     const early = gone(receivers());
     expect(new Set(early)).toEqual(new Set(["10.0.0.2", "10.0.0.3"]));
     expect(early.length).toBeGreaterThan(20);
@@ -89,7 +91,7 @@ describe("a fast round", () => {
     expect(gone(receivers())).toEqual([]);
   });
 
-  it("sends its news itself: answers to pings have it only afterwards", () => {
+  it("sends a fresh update before any ack piggybacks it", () => {
     const core = idleCore(20, EAGER);
     news(core, 2, 1);
 
@@ -103,8 +105,8 @@ describe("a fast round", () => {
   });
 });
 
-describe("during trouble", () => {
-  /** @returns whether the claim was sent before the next regular round. */
+describe("during packet loss", () => {
+  /** Delivers a claim and returns whether it is forwarded before the next periodic round. */
   function isSentAtOnce(core: CoreHarness, kind: "suspect" | "dead", node: string): boolean {
     core.takeSent();
     core.receive({ kind, incarnation: 100, node, from: "m7" });
@@ -121,7 +123,7 @@ describe("during trouble", () => {
     expect(isSentAtOnce(core, "dead", "m6")).toBe(true);
   });
 
-  it("a suspicion that waits for a round goes with the next ack", () => {
+  it("a deferred suspicion is piggybacked on the next ack", () => {
     const core = idleCore(20, EAGER);
     suspectFive(core);
 
@@ -132,7 +134,7 @@ describe("during trouble", () => {
     );
   });
 
-  it("every second regular round is left out, but none while our own refutation waits", () => {
+  it("every second periodic round is skipped unless a local refutation is queued", () => {
     const roundsIn = (isAccused: boolean): number => {
       const delegate = { takeBroadcasts: () => [Uint8Array.of(1)] };
       const core = idleCore(20, {
@@ -151,12 +153,12 @@ describe("during trouble", () => {
     expect([roundsIn(false), roundsIn(true)]).toEqual([1, 2]);
   });
 
-  it("nothing waits in a small cluster, where regular rounds miss members too often", () => {
+  it("nothing is deferred in a small cluster, where periodic rounds often miss members", () => {
     expect(suspectFive(idleCore(7, EAGER))).toEqual([true, true, true, true, true]);
   });
 });
 
-describe("while many members come or leave", () => {
+describe("during high churn", () => {
   function busyCore(): CoreHarness {
     const core = idleCore(20, EAGER);
     news(core, 2, 10);
@@ -166,7 +168,7 @@ describe("while many members come or leave", () => {
     return core;
   }
 
-  it("news waits a moment for more, and half of its transmissions are left to regular rounds", () => {
+  it("updates are batched, and half of their transmissions are left to periodic rounds", () => {
     const core = busyCore();
 
     core.advance(10);
@@ -176,7 +178,7 @@ describe("while many members come or leave", () => {
     expect(transmitCounts(core).get("m12")).toBe(4);
   });
 
-  it("all news of one pause shares one round", () => {
+  it("all updates within one batch delay share a round", () => {
     const core = busyCore();
     news(core, 13, 1);
 
@@ -188,12 +190,12 @@ describe("while many members come or leave", () => {
   });
 
   it.each([
-    { memberCount: 40, changeCount: 10, exchangeCount: 1 },
-    { memberCount: 40, changeCount: 1, exchangeCount: 0 },
-    { memberCount: 20, changeCount: 10, exchangeCount: 0 },
+    { memberCount: 40, changeCount: 10, pushPullCount: 1 },
+    { memberCount: 40, changeCount: 1, pushPullCount: 0 },
+    { memberCount: 20, changeCount: 10, pushPullCount: 0 },
   ])(
     "a large cluster catches up after a mass join: %j",
-    ({ changeCount, exchangeCount, memberCount }) => {
+    ({ changeCount, pushPullCount, memberCount }) => {
       const core = idleCore(memberCount, { ...EAGER, pushPullIntervalMs: 36_000_000 });
       core.receive(aliveOf("m2", 2, { incarnation: 5 }));
       core.advance(30_000);
@@ -202,19 +204,19 @@ describe("while many members come or leave", () => {
       for (let at = 0; at < changeCount; at += 1) core.receive(aliveOf(`new-${at}`, 100 + at));
       core.advance(5_000);
 
-      expect(core.reportsOf("push-pull-started").length - before).toBe(exchangeCount);
+      expect(core.reportsOf("push-pull-started").length - before).toBe(pushPullCount);
     },
   );
 
-  it("a claim about ourselves does not wait, and takes the other news along", () => {
+  it("a claim about the local member flushes the batch immediately", () => {
     const core = busyCore();
     const meta = Uint8Array.of(1);
     core.call(() => core.swim.updateMeta(meta, { timeoutMs: 0 }, core.nowMs, () => {}));
 
     core.advance(5);
 
-    const told = transmitCounts(core);
-    expect([told.get("self"), told.get("m12")]).toEqual([4, 4]);
+    const counts = transmitCounts(core);
+    expect([counts.get("self"), counts.get("m12")]).toEqual([4, 4]);
   });
 });
 
@@ -223,31 +225,31 @@ describe("events", () => {
   const event = (first: number, length = 1) =>
     ({ kind: "user", payload: new Uint8Array(length).fill(first) }) as const;
 
-  /** A core among 15 others. Its layer above judges a message by its first byte. */
+  /** Creates a core with 15 peers whose delegate classifies user messages by their first byte. */
   function eventCore(settings: CoreHarnessSettings = {}) {
-    const waiting: Uint8Array[] = [];
+    const queued: Uint8Array[] = [];
     const core: CoreHarness = idleCore(15, {
       ...EAGER,
       delegate: {
         judgeUserMessage(payload) {
           if (payload[0] !== NEW) return { kind: payload[0] === KNOWN ? "duplicate" : "refused" };
-          waiting.push(payload);
-          return { kind: "new", countAsSent: () => waiting.splice(waiting.indexOf(payload), 1) };
+          queued.push(payload);
+          return { kind: "new", countAsSent: () => queued.splice(queued.indexOf(payload), 1) };
         },
-        takeBroadcasts: () => waiting.splice(0, 1),
-        hasBroadcasts: () => waiting.length > 0,
-        hasFreshBroadcasts: () => waiting.length > 0,
+        takeBroadcasts: () => queued.splice(0, 1),
+        hasBroadcasts: () => queued.length > 0,
+        hasFreshBroadcasts: () => queued.length > 0,
       },
       ...settings,
     });
     const send = (count = 1): void =>
       core.call(() => {
-        for (let index = 0; index < count; index += 1) waiting.push(event(NEW).payload);
+        for (let index = 0; index < count; index += 1) queued.push(event(NEW).payload);
         core.swim.requestGossip(core.nowMs, false, count);
       });
     return { core, send };
   }
-  /** The first bytes of the user messages in each packet that has some, and its receiver. */
+  /** Returns each sent packet's target and the first byte of each user message in the packet. */
   const sentEvents = (core: CoreHarness): { to: string; firsts: (number | undefined)[] }[] =>
     core
       .takeSent()
@@ -260,7 +262,10 @@ describe("events", () => {
       .filter(({ firsts }) => firsts.length > 0);
   const targets = (core: CoreHarness): string[] => sentEvents(core).map(({ to }) => to);
 
-  /** For each other member: how many packets we send at once, and how many later, if it sends these messages. */
+  /**
+   * Delivers `messages` to a fresh core from each of its 15 peers. Returns, per sender, how many
+   * packets the core forwards immediately and how many within the next 5 ms.
+   */
   function forwardings(messages: readonly DatagramMessage[], settings: CoreHarnessSettings = {}) {
     return Array.from({ length: 15 }, (_, index) => {
       const { core } = eventCore(settings);
@@ -271,11 +276,11 @@ describe("events", () => {
       return { source, atOnce, later: targets(core).length };
     });
   }
-  /** The member that leaves half of the ring to us. */
+  /** Returns the peer whose broadcasts give the core its largest subtree, half of the ring. */
   const farSender = (): Endpoint | undefined =>
     forwardings([event(NEW)]).find(({ atOnce }) => atOnce === 3)?.source;
 
-  it("of our own go to all our targets in the ring", () => {
+  it("that originate locally go to every tree target", () => {
     const { core, send } = eventCore();
 
     send();
@@ -284,21 +289,22 @@ describe("events", () => {
     expect(targets(core)).toHaveLength(4);
   });
 
-  it("are passed on in the same moment to those that their sender has left to us, and only once", () => {
+  it("are forwarded immediately and only once to the subtree implied by the sender", () => {
     const sent = forwardings([event(NEW)]);
 
-    // Four members have us as a target: 1, 2, 4 and 8 places ahead. What others send is not from the ring.
+    // The core is a tree target of four peers, at ring distances 1, 2, 4 and 8. Packets from the
+    // other 11 peers do not count as tree traffic.
     const fromRing = sent.filter(({ later }) => later === 0).map(({ atOnce }) => atOnce);
     expect(fromRing.toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3]);
     const fromOthers = sent.filter(({ later }) => later > 0);
     expect(fromOthers).toMatchObject(Array(11).fill({ atOnce: 0, later: 4 }));
   });
 
-  it("on a ping go to all our targets, whoever sends it", () => {
+  it("piggybacked on a ping go to every tree target, regardless of the sender", () => {
     expect(forwardings([ping, event(NEW)]).map(({ later }) => later)).toEqual(Array(15).fill(4));
   });
 
-  it("are passed on with the known ones of their packet, but without the refused ones", () => {
+  it("are forwarded with the duplicates in their packet, but without rejected events", () => {
     const { core } = eventCore();
 
     core.receive([event(KNOWN), event(REFUSED), event(NEW)], farSender());
@@ -306,7 +312,7 @@ describe("events", () => {
     expect(sentEvents(core).map(({ firsts }) => firsts)).toEqual(Array(3).fill([KNOWN, NEW]));
   });
 
-  it("of a packet that is larger than ours are packed anew", () => {
+  it("are repacked if their packet exceeds the local size limit", () => {
     const { core } = eventCore();
 
     core.receive([event(NEW, 800), event(NEW, 800)], farSender());
@@ -316,7 +322,7 @@ describe("events", () => {
     expect(sentEvents(core).map(({ firsts }) => firsts)).toEqual(Array(8).fill([NEW]));
   });
 
-  it("that we know are passed on only while the collector may be sending ours", () => {
+  it("that are duplicates are forwarded only while a collector batch may be in flight", () => {
     const { core, send } = eventCore();
     const source = farSender();
     const forwardedCount = (first: number): number => {
@@ -339,10 +345,13 @@ describe("events", () => {
     expect(Math.max(...sent.map(({ atOnce }) => atOnce))).toBe(2);
   });
 
-  /** A core that has sent a burst of ten events, and knows that the members from this number on are plain. */
-  function afterMixedBurst(firstPlain: number) {
+  /**
+   * Marks the members numbered `firstStandardPeer` and above as standard-gossip peers, sends a
+   * burst of ten events, and counts the packets per target.
+   */
+  function afterMixedBurst(firstStandardPeer: number) {
     const { core, send } = eventCore({ eagerGossipPerSecond: 120 });
-    for (let number = firstPlain; number < 17; number += 1) {
+    for (let number = firstStandardPeer; number < 17; number += 1) {
       core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
     }
     send(10);
@@ -354,22 +363,22 @@ describe("events", () => {
       core,
       send,
       targetCount: new Set(sent).size,
-      plainCounts: countsOf(sent.filter((number) => number >= firstPlain)),
-      otherCounts: countsOf(sent.filter((number) => number < firstPlain)),
+      standardCounts: countsOf(sent.filter((number) => number >= firstStandardPeer)),
+      eagerCounts: countsOf(sent.filter((number) => number < firstStandardPeer)),
     };
   }
 
-  it("go to plain members only within half of the rate limit, and to the others all the same", () => {
-    const { otherCounts, plainCounts, targetCount } = afterMixedBurst(7);
+  it("go to standard-gossip peers only up to half the rate limit, but still go to eager peers", () => {
+    const { eagerCounts, standardCounts, targetCount } = afterMixedBurst(7);
 
-    expect(plainCounts).toEqual(new Set([Math.floor(60 / targetCount)]));
-    expect(Math.max(...plainCounts)).toBeLessThan(10);
-    expect(otherCounts).toEqual(new Set([10]));
+    expect(standardCounts).toEqual(new Set([Math.floor(60 / targetCount)]));
+    expect(Math.max(...standardCounts)).toBeLessThan(10);
+    expect(eagerCounts).toEqual(new Set([10]));
   });
 
-  it("are left to pings and rounds above half of the rate limit, if all targets are plain", () => {
-    const { core, plainCounts, send } = afterMixedBurst(2);
-    expect(plainCounts).toEqual(new Set([4]));
+  it("above half the rate limit are left to pings and rounds if no target is an eager peer", () => {
+    const { core, standardCounts, send } = afterMixedBurst(2);
+    expect(standardCounts).toEqual(new Set([4]));
     send();
 
     for (let count = 0; count < 10; count += 1) core.receive(ping);
@@ -377,7 +386,7 @@ describe("events", () => {
     expect(targets(core)).toHaveLength(11 - 4);
   });
 
-  it("of a first burst go along the ring, and those after it only to the collector", () => {
+  it("use the tree for the first burst and the collector for later bursts", () => {
     const { core, send } = eventCore();
     const receivers = Array.from({ length: 3 }, () => {
       send(50);
@@ -389,7 +398,7 @@ describe("events", () => {
     expect(new Set(receivers.slice(1).flat()).size).toBe(1);
   });
 
-  it("wait a moment for more before they go to the collector, unless they fill several packets", () => {
+  it("are batched for the collector unless they already fill several packets", () => {
     const { core, send } = eventCore();
     const sentWithin = (count: number, durationMs: number): number => {
       send(count);
@@ -407,7 +416,7 @@ describe("events", () => {
     expect(sentWithin(100, 5)).toBeGreaterThan(0);
   });
 
-  it("that did not come along the ring go to the collector while there are many", () => {
+  it("from outside the tree go to the collector at high event rates", () => {
     const { core } = eventCore();
 
     core.receive([ping, ...Array.from({ length: 20 }, () => event(NEW))]);
@@ -416,9 +425,10 @@ describe("events", () => {
     expect(new Set(targets(core)).size).toBe(1);
   });
 
-  it("are gathered if we are the collector, and then go to everybody together", () => {
+  it("are batched by the collector and then broadcast together", () => {
     const { core } = eventCore();
-    // A member with the plain policy is no collector, and we serve its part of the ring too.
+    // Pings without the capability bit mark all peers as standard-gossip peers. The core therefore
+    // becomes the collector and covers their subtrees.
     for (let number = 2; number < 17; number += 1) {
       core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
     }
@@ -434,7 +444,7 @@ describe("events", () => {
     expect(new Set(targets(core)).size).toBe(15);
   });
 
-  it("are not gathered while there are few, even if we are the collector", () => {
+  it("are not batched by the collector at low event rates", () => {
     const { core, send } = eventCore();
     for (let number = 2; number < 17; number += 1) {
       core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
@@ -451,8 +461,8 @@ describe("events", () => {
 
   it.each([
     ["alone", 1, [KNOWN]],
-    ["with older ones while there are many", 20, [NEW]],
-  ])("leave %s, if the layer above can tell them apart", (_what, count, firsts) => {
+    ["with older events at high rates", 20, [NEW]],
+  ])("are sent %s if the delegate implements takeFreshBroadcasts", (_what, count, firsts) => {
     const delegate = {
       takeFreshBroadcasts: () => [Uint8Array.of(KNOWN)],
       takeBroadcasts: () => [Uint8Array.of(NEW)],
@@ -465,8 +475,8 @@ describe("events", () => {
     expect(sentEvents(core)[0]?.firsts).toEqual(firsts);
   });
 
-  it("in a steady stream replace the regular rounds, but not while news about members waits", () => {
-    const sentInStream = (isOwn: boolean, alsoNews: boolean): number => {
+  it("in a steady stream replace periodic rounds unless a membership update is queued", () => {
+    const sentInStream = (isOwn: boolean, withMemberUpdate: boolean): number => {
       const delegate = {
         judgeUserMessage: () => ({ kind: "new", countAsSent() {} }) as const,
         takeBroadcasts: () => [Uint8Array.of(NEW)],
@@ -475,7 +485,7 @@ describe("events", () => {
       const source = isOwn ? undefined : farSender();
       for (let step = 0; step < 20; step += 1) {
         if (step === 10) core.takeSent();
-        if (step === 10 && alsoNews) news(core, 2, 1);
+        if (step === 10 && withMemberUpdate) news(core, 2, 1);
         if (isOwn) core.call(() => core.swim.requestGossip(core.nowMs));
         else core.receive(event(NEW), source);
         core.advance(100);
@@ -487,7 +497,7 @@ describe("events", () => {
     expect(sentInStream(false, true)).toBeGreaterThan(34);
   });
 
-  it("and new metadata go to our part of the ring; other news about members to all our targets", () => {
+  it("and metadata updates go to the subtree, while other updates go to every tree target", () => {
     const source = farSender();
     const receiverCount = (...messages: DatagramMessage[]): number => {
       const core = idleCore(15, EAGER);
@@ -517,7 +527,7 @@ describe("events", () => {
     expect(targets(core)).toHaveLength(laterCount);
   });
 
-  it("that can wait go with the next ack", () => {
+  it("that are not urgent are piggybacked on the next ack", () => {
     const delegate = { takeBroadcasts: () => [Uint8Array.of(NEW)], hasFreshBroadcasts: () => true };
     const core = idleCore(15, { ...EAGER, delegate });
     core.call(() => core.swim.requestGossip(core.nowMs, true));
@@ -527,7 +537,7 @@ describe("events", () => {
     expect(targets(core)).toHaveLength(1);
   });
 
-  it("from another port of a member's machine have not come along the ring", () => {
+  it("from a member's IP address but another port do not count as tree traffic", () => {
     const { core } = eventCore();
 
     core.receive(event(NEW), { ...endpoint(2), ...farSender(), port: 1 });
@@ -535,7 +545,7 @@ describe("events", () => {
     expect(targets(core)).toEqual([]);
   });
 
-  it("get one more target when the cluster has outgrown the ring's longest step", () => {
+  it("gain a target when the cluster size passes a power of two", () => {
     const { core, send } = eventCore();
     core.receive(aliveOf("m17", 17));
     core.advance(100);
@@ -546,7 +556,7 @@ describe("events", () => {
     expect(targets(core)).toHaveLength(5);
   });
 
-  it("do not crowd out news about members, nor give it more targets", () => {
+  it("do not change the transmission count of a membership update", () => {
     const delegate = { takeFreshBroadcasts: () => [Uint8Array.of(NEW)] };
     const core = idleCore(15, { ...EAGER, delegate });
     for (let number = 2; number < 17; number += 1) {
@@ -556,21 +566,21 @@ describe("events", () => {
     news(core, 2, 1);
     core.advance(0);
 
-    // Sixteen members send everything eight times.
+    // The retransmit limit for 16 members is 8.
     expect(transmitCounts(core).get("m2")).toBe(8);
   });
 
-  it("of a layer that gives no verdicts go to all our targets", () => {
-    const waiting: Uint8Array[] = [];
+  it("go to every tree target if the delegate does not implement judgeUserMessage", () => {
+    const queued: Uint8Array[] = [];
     const core: CoreHarness = idleCore(15, {
       ...EAGER,
       delegate: {
         handleUserMessage(payload, nowMs) {
-          waiting.push(payload);
+          queued.push(payload);
           core.swim.requestGossip(nowMs);
         },
-        takeBroadcasts: () => waiting.splice(0),
-        hasFreshBroadcasts: () => waiting.length > 0,
+        takeBroadcasts: () => queued.splice(0),
+        hasFreshBroadcasts: () => queued.length > 0,
       },
     });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { EventCollector } from "../../../src/gossip/strategies/event-collector.ts";
 
-/** After three seconds with so many events per second. */
+/** Returns a collector that has seen `perSecond` events per second for three seconds. */
 function collectorAt(perSecond: number): EventCollector {
   const collector = new EventCollector();
   for (let index = 0; index < 3 * perSecond; index += 1) {
@@ -10,8 +10,8 @@ function collectorAt(perSecond: number): EventCollector {
   return collector;
 }
 
-describe("Collector", () => {
-  it("is used from about sixteen events per second on, and gathers a little earlier", () => {
+describe("EventCollector", () => {
+  it("is used above about 16 events per second, and starts batching at a slightly lower rate", () => {
     const rates = [1, 10, 14, 20, 100].map((perSecond) => {
       const collector = collectorAt(perSecond);
       return [collector.isBatching(3_000), collector.isUsed(3_000)];
@@ -26,7 +26,7 @@ describe("Collector", () => {
     ]);
   });
 
-  it("waits the longer the more events there are, up to 200 ms", () => {
+  it("increases the batch delay with the event rate, up to 200 ms", () => {
     const [few = 0, more = 0, most] = [20, 100, 1_000].map((perSecond) =>
       collectorAt(perSecond).batchDelayMs(3_000),
     );
@@ -36,7 +36,7 @@ describe("Collector", () => {
     expect(most).toBe(200);
   });
 
-  it("does not wait for more than a few packets of events, counted since the last round", () => {
+  it("is full after a few packets of events, until the next round", () => {
     const collector = new EventCollector();
 
     expect(Array.from({ length: 10 }, () => collector.isFullWith(10))).toContain(true);
@@ -44,7 +44,7 @@ describe("Collector", () => {
     expect(collector.isFullWith(10)).toBe(false);
   });
 
-  it("expects events back only shortly after there were many", () => {
+  it("assumes that a batch is in flight only shortly after a high event rate", () => {
     expect(collectorAt(1).mayHaveBatchInFlight(3_000)).toBe(false);
     expect([3_500, 9_000].map((nowMs) => collectorAt(100).mayHaveBatchInFlight(nowMs))).toEqual([
       true,
@@ -52,7 +52,7 @@ describe("Collector", () => {
     ]);
   });
 
-  it("replaces regular rounds only while there are some events, and the ring brings them", () => {
+  it("skips periodic rounds only while events arrive steadily through the tree", () => {
     const busy = collectorAt(10);
     expect(busy.skipsRound(200, 3_000)).toBe(false);
     busy.noteTreeTraffic(3_000);

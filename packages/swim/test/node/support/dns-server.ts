@@ -1,11 +1,11 @@
-/** A DNS server on loopback, for UDP and TCP. The test sets its answers. */
+/** A fake DNS server on loopback that serves a configured response over UDP and TCP. */
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import type { Endpoint } from "../../../src/core/protocol-core.ts";
 import { bindSamePort } from "../../../src/node/transport/bind-same-port.ts";
 
-/** No datagram of ours is longer; a longer answer says that it is cut off. */
+/** UDP responses above this size are truncated. */
 const DATAGRAM_LIMIT_BYTES = 512;
 const FLAG_TRUNCATED = 0x0200;
 
@@ -25,11 +25,11 @@ export const AAAA = (...data: number[]): DnsRecord => ({ type: 28, data });
 const CNAME_TYPE = 5;
 export const CNAME = (...data: number[]): DnsRecord => ({ type: CNAME_TYPE, data });
 
-/** What to send instead of a proper answer. */
+/** Configures how the server responds to every query. */
 export interface Answer {
   readonly records?: readonly DnsRecord[];
   readonly rcode?: number;
-  /** Sent as they are. */
+  /** Bytes to send verbatim instead of a DNS response. */
   readonly raw?: Uint8Array;
   readonly behaviour?: "silent";
 }
@@ -48,7 +48,7 @@ export class FakeDnsServer implements AsyncDisposable {
     tcp.on("connection", (socket) => this.#serveConnection(socket));
     udp.on("message", (message, { port, address }) => {
       const reply = this.#reply(message, "udp");
-      if (reply !== undefined) udp.send(cutOff(reply), port, address);
+      if (reply !== undefined) udp.send(truncateForUdp(reply), port, address);
     });
   }
 
@@ -108,8 +108,8 @@ export class FakeDnsServer implements AsyncDisposable {
   }
 }
 
-/** What a server sends if the answer does not fit: the header and the question, marked. */
-function cutOff(reply: Buffer): Buffer {
+/** Reduces an oversized response to its header and question, and sets the TC flag. */
+function truncateForUdp(reply: Buffer): Buffer {
   if (reply.length <= DATAGRAM_LIMIT_BYTES) return reply;
   const header = Buffer.from(reply.subarray(0, questionEnd(reply)));
   header.writeUInt16BE(header.readUInt16BE(2) | FLAG_TRUNCATED, 2);
@@ -137,14 +137,14 @@ function readQuestion(message: Buffer, transport: Question["transport"]): Questi
 
 function buildAnswer(message: Buffer, question: Question, answer: Answer): Buffer {
   const { records = [], rcode = 0 } = answer;
-  // As real servers do: records of the type that was asked for, and the names that lead there.
-  const asked = records.filter(({ type }) => type === question.type || type === CNAME_TYPE);
+  // Like a real server, return CNAME records as well as records of the queried type.
+  const matching = records.filter(({ type }) => type === question.type || type === CNAME_TYPE);
   const header = Buffer.from(message.subarray(0, questionEnd(message)));
   header.writeUInt16BE(0x8180 | rcode, 2);
-  header.writeUInt16BE(asked.length, 6);
+  header.writeUInt16BE(matching.length, 6);
   header.writeUInt32BE(0, 8);
-  const answers = asked.map(({ type, data }) =>
-    // The name is a pointer to the question's; class IN, a minute to live.
+  const answers = matching.map(({ type, data }) =>
+    // The name is a compression pointer to the question. The class is IN and the TTL is 60 s.
     Buffer.from([0xc0, 12, 0, type, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]),
   );
   return Buffer.concat([header, ...answers]);

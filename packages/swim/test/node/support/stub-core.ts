@@ -1,4 +1,4 @@
-/** Very small protocol cores: the driver must need nothing else from a core. */
+/** A minimal `ProtocolCore` that records its input, for testing the driver in isolation. */
 import type { Directive } from "../../../src/core/directive.ts";
 import type {
   Datagram,
@@ -7,7 +7,7 @@ import type {
   StreamEvent,
 } from "../../../src/core/protocol-core.ts";
 
-type Want = Directive<string, string>;
+type StubDirective = Directive<string, string>;
 
 export class StubCore implements ProtocolCore<string, string> {
   readonly datagrams: Datagram[] = [];
@@ -16,11 +16,11 @@ export class StubCore implements ProtocolCore<string, string> {
   readonly timesMs: number[] = [];
   timeoutCount = 0;
   deadlineMs = Infinity;
-  /** Called on each input, while the core is busy. */
+  /** Called synchronously from each input handler. */
   onInput: (kind: "datagram" | "failure" | "stream" | "timeout") => void = () => undefined;
-  #outbox: Want[] = [];
+  #outbox: StubDirective[] = [];
 
-  want(...directives: Want[]): void {
+  want(...directives: StubDirective[]): void {
     this.#outbox.push(...directives);
   }
 
@@ -58,7 +58,7 @@ export class StubCore implements ProtocolCore<string, string> {
     return this.deadlineMs;
   }
 
-  takeDirectives(): readonly Want[] {
+  takeDirectives(): readonly StubDirective[] {
     const taken = this.#outbox;
     this.#outbox = [];
     return taken;

@@ -1,4 +1,4 @@
-/** A handler of a transport that records all events, so that tests can wait for them. */
+/** A `TransportHandler` that records all events so that tests can wait for them. */
 import { until } from "@x/test-support";
 import type {
   Datagram,
@@ -20,7 +20,7 @@ export class Recorder implements TransportHandler {
   readonly timesMs: number[] = [];
   /** Called with each stream event, for tests that must answer at once. */
   onStream: (event: StreamEvent) => void = () => undefined;
-  /** Events that came while a method of the transport was running: there must be none. */
+  /** Counts events delivered re-entrantly from a transport method. Must stay 0. */
   reentrantCount = 0;
   #isInside = false;
 
@@ -44,7 +44,7 @@ export class Recorder implements TransportHandler {
     this.reports.push(report);
   }
 
-  /** Runs a method of the transport under watch. */
+  /** Runs `work` and counts any event that it delivers synchronously as re-entrant. */
   inside(work: () => void): void {
     this.#isInside = true;
     try {
@@ -58,7 +58,7 @@ export class Recorder implements TransportHandler {
     return this.streamEvents.filter((event) => event.streamId === streamId).map(({ kind }) => kind);
   }
 
-  /** Everything a stream delivered, in one piece. */
+  /** Returns all bytes received on a stream, concatenated. */
   bytesOf(streamId: StreamId): Uint8Array {
     const chunks = this.streamEvents.flatMap((event) =>
       event.kind === "data" && event.streamId === streamId ? [event.bytes] : [],

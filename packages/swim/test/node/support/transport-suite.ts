@@ -10,7 +10,7 @@ import { turns } from "./event-loop-turns.ts";
 export interface TransportCase {
   readonly name: string;
   readonly open: () => Promise<Transport>;
-  /** An address of the same kind where nobody listens. */
+  /** Returns an endpoint on the same network that has no listener. */
   readonly deserted: () => Promise<Endpoint>;
 }
 
@@ -46,7 +46,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(new Uint8Array(left.heard.datagrams[0]?.bytes ?? [])).toEqual(Uint8Array.of(7));
     });
 
-    it("gives away the memory of a datagram for good", async () => {
+    it("never reuses the buffer of a delivered datagram", async () => {
       const [left, right] = [await recorded(), await recorded()];
 
       for (let value = 0; value < 50; value += 1) {
@@ -60,7 +60,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       );
     });
 
-    it("opens a stream, tells both sides once, and carries bytes both ways in order", async () => {
+    it("opens a stream, notifies both sides once, and carries bytes both ways in order", async () => {
       const [dialler, acceptor] = [await recorded(), await recorded()];
 
       dialler.transport.openStream(1, acceptor.transport.localEndpoint, TIMEOUT_MS);
@@ -93,7 +93,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(Buffer.compare(acceptor.heard.bytesOf(acceptedId), long)).toBe(0);
     });
 
-    it("still carries the answer after the other side has closed", async () => {
+    it("delivers data that the peer wrote just before closing", async () => {
       const [dialler, acceptor] = [await recorded(), await recorded()];
       acceptor.heard.onStream = (event) => {
         if (event.kind !== "data") return;
@@ -110,7 +110,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(dialler.heard.kindsOf(1).at(-1)).toBe("ended");
     });
 
-    it("fails a dial to where nobody listens", async () => {
+    it("fails a dial to an endpoint without a listener", async () => {
       const dialler = await recorded();
 
       dialler.transport.openStream(1, await deserted(), TIMEOUT_MS);
@@ -135,7 +135,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(acceptor.heard.kindsOf(acceptedId)).toEqual(["accepted", "failed"]);
     });
 
-    it("tells nothing of a stream that was closed", async () => {
+    it("emits no events for a closed stream", async () => {
       const [dialler, acceptor] = [await recorded(), await recorded()];
       dialler.transport.openStream(1, acceptor.transport.localEndpoint, TIMEOUT_MS);
       await dialler.heard.heard(1, "opened");
@@ -149,7 +149,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(dialler.heard.kindsOf(1)).toEqual(["opened"]);
     });
 
-    it("ignores numbers it does not know", async () => {
+    it("ignores unknown stream IDs", async () => {
       const transport = (await recorded()).transport;
 
       expect(() => {
@@ -159,7 +159,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       }).not.toThrow();
     });
 
-    it("never calls the handler during a call of the driver", async () => {
+    it("never calls the handler re-entrantly", async () => {
       const { transport, heard } = await recorded();
       const nowhere = await deserted();
 
@@ -176,7 +176,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(heard.reentrantCount).toBe(0);
     });
 
-    it("tells times that never run backwards", async () => {
+    it("reports monotonic timestamps", async () => {
       const { transport, heard } = await recorded();
 
       transport.openStream(1, transport.localEndpoint, TIMEOUT_MS);

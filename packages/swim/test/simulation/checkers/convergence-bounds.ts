@@ -1,20 +1,21 @@
 /**
- * How long a cluster may be wrong about a member when the network works again.
+ * Upper bounds on how long membership may take to converge once the network is healthy.
  *
- * Source: behaviour specification §4 to §8; the sums are ours.
+ * Source: behaviour specification §4 to §8 for the timings. The formulas are derived here.
  */
 import type { SwimOptions } from "@x/swim";
 import { suspicionBounds } from "../../../src/claims/suspicion.ts";
 
-/** Rounds of gossip after which news has reached everybody in a small cluster, losses included. */
+/** Gossip rounds needed to reach every member of a small cluster, allowing for packet loss. */
 const SPREAD_ROUNDS = 30;
 
 /**
- * Within this time all others consider a crashed member dead or left.
+ * Returns the time within which every member must consider a crashed member dead or left.
  *
- * One turn through the members takes at most `2n − 1` probes (a member may come last in one turn
- * and first in the next). Probes of the dead are the slow ones, up to the health multiplier of the
- * interval each. Then the suspicion runs its longest, and the news spreads.
+ * Round-robin probing reaches a member within `2n − 1` probes, because the member may be first in
+ * one cycle and last in the next. Each probe of a dead member can take up to
+ * `awarenessMaxMultiplier` intervals. The bound adds the maximum suspicion timeout and the time
+ * needed to gossip the result.
  */
 export function detectionBoundMs(
   memberCount: number,
@@ -22,22 +23,23 @@ export function detectionBoundMs(
   options: SwimOptions,
 ): number {
   const { awarenessMaxMultiplier, gossipIntervalMs, probeIntervalMs } = options;
-  const turnMs = (2 * memberCount - 1) * probeIntervalMs;
+  const probeCycleMs = (2 * memberCount - 1) * probeIntervalMs;
   const slowMs = deadCount * awarenessMaxMultiplier * probeIntervalMs;
   const { maxMs } = suspicionBounds(memberCount, options);
-  return turnMs + slowMs + maxMs + SPREAD_ROUNDS * gossipIntervalMs;
+  return probeCycleMs + slowMs + maxMs + SPREAD_ROUNDS * gossipIntervalMs;
 }
 
 /**
- * Within this time nobody holds a running member for dead, `troubleMs` being how long they could
- * not reach each other.
+ * Returns the time within which all false positives must be corrected after an outage that lasted
+ * `outageMs`.
  *
- * Suspicions time out, exchanges of state reach members that are considered dead, and reaped members are
- * contacted again after at most twice the time for which they were lost.
+ * The bound allows for suspicions to time out, for push/pulls to reach members that are considered
+ * dead, and for reaped members to be retried. The retry backoff is at most twice the time for which
+ * the member was lost.
  */
-export function recoveryBoundMs(troubleMs: number, options: SwimOptions): number {
+export function recoveryBoundMs(outageMs: number, options: SwimOptions): number {
   const { gossipToTheDeadMs, lostMemberRetryMs, pushPullIntervalMs, streamTimeoutMs } = options;
   return (
-    gossipToTheDeadMs + lostMemberRetryMs + 2 * troubleMs + 4 * pushPullIntervalMs + streamTimeoutMs
+    gossipToTheDeadMs + lostMemberRetryMs + 2 * outageMs + 4 * pushPullIntervalMs + streamTimeoutMs
   );
 }

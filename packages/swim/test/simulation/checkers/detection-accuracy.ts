@@ -1,6 +1,6 @@
 /**
- * A running, reachable member is not held dead, nor forgotten, for longer than the stated bound, and
- * never believes itself dead.
+ * Checks failure detector accuracy: a running, reachable member is never considered dead or unknown
+ * for longer than `recoveryBoundMs`, and never considers itself dead.
  */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
@@ -15,13 +15,13 @@ export function detectionAccuracy(truth: GroundTruth, options: SwimOptions): Che
       if (state !== "alive" && !(core.isLeaving && state === "left")) {
         return `${name} believes itself ${state}`;
       }
-      const calmMs = truth.calmSinceMs(nowMs);
+      const stableSinceMs = truth.calmSinceMs(nowMs);
       const boundMs = recoveryBoundMs(truth.longestTroubleMs, options);
-      const ownMs = truth.runningSinceMs(name) ?? nowMs;
-      const bothCalmMs = Math.max(calmMs, ownMs);
-      if (nowMs - bothCalmMs <= boundMs) return undefined;
+      const startedMs = truth.runningSinceMs(name) ?? nowMs;
+      const observingSinceMs = Math.max(stableSinceMs, startedMs);
+      if (nowMs - observingSinceMs <= boundMs) return undefined;
       for (const other of truth.names) {
-        const sinceMs = Math.max(bothCalmMs, truth.runningSinceMs(other) ?? nowMs);
+        const sinceMs = Math.max(observingSinceMs, truth.runningSinceMs(other) ?? nowMs);
         if (nowMs - sinceMs <= boundMs) continue;
         const belief = core.member(other)?.state ?? "unknown";
         if (belief !== "dead" && belief !== "unknown") continue;

@@ -1,4 +1,4 @@
-/** Checks that no member considers a crashed one alive after the stated time. */
+/** Checks failure detector completeness: every member detects a crash within `detectionBoundMs`. */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
 import type { GroundTruth } from "../../support/ground-truth.ts";
@@ -8,8 +8,8 @@ export function detectionCompleteness(truth: GroundTruth, options: SwimOptions):
   return {
     name: "the crashed are found",
     observe({ name, core, nowMs }) {
-      const ownMs = truth.runningSinceMs(name) ?? nowMs;
-      const sinceMs = Math.max(truth.calmSinceMs(nowMs), ownMs);
+      const startedMs = truth.runningSinceMs(name) ?? nowMs;
+      const sinceMs = Math.max(truth.calmSinceMs(nowMs), startedMs);
       const gone = [...truth.names].filter((other) => truth.stoppedSinceMs(other) !== undefined);
       if (gone.length === 0) return undefined;
       const boundMs = detectionBoundMs(core.estimatedSize + gone.length, gone.length, options);

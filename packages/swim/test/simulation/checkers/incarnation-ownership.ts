@@ -7,7 +7,7 @@ import type { Checker } from "@x/simulator";
 import type { Swim } from "@x/swim";
 
 export function incarnationOwnership(): Checker<Swim> {
-  /** Over all lives of each member. */
+  /** The highest incarnation that each member has announced, across restarts. */
   const announced = new Map<string, number>();
   return {
     name: "only the member raises its incarnation",

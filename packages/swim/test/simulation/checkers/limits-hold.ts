@@ -1,11 +1,14 @@
-/** Everything that can grow stays within its named limit. Source: behaviour specification §14. */
+/**
+ * Checks that the broadcast queue, member table, health score and datagram sizes stay within their
+ * limits. Source: behaviour specification §14.
+ */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
 
-/** How often the slow checks run. */
+/** The datagram size check is slow, so it runs only once per this many steps. */
 const STEPS_BETWEEN_TRAFFIC = 64;
 
-/** @param tooLargeCount - datagrams of a member that were longer than the path allows. */
+/** @param tooLargeCount - Returns how many of a member's datagrams exceeded the path MTU. */
 export function limitsHold(
   options: SwimOptions,
   tooLargeCount: (name: string) => number,
@@ -15,7 +18,7 @@ export function limitsHold(
   return {
     name: "limits hold",
     observe({ name, core }) {
-      // Own claims have a queue of their own, of eight places.
+      // Claims about the local member use a separate queue with eight slots.
       const depth = core.broadcastQueueDepth;
       if (depth > broadcastQueueLimit + 8) return `${name} holds ${depth} rumours`;
       if (core.estimatedSize > memberLimit) return `${name} holds ${core.estimatedSize} records`;

@@ -1,7 +1,8 @@
 /**
- * The incarnation a member holds of another never falls while it holds a record.
+ * Checks that the incarnation in a member record never decreases. A name that moves to another
+ * address counts as a new member.
  *
- * A name that went to another address is another member. Source: behaviour specification §2, §3.1.
+ * Source: behaviour specification §2, §3.1.
  */
 import type { Checker } from "@x/simulator";
 import type { Member, Swim } from "@x/swim";

@@ -1,24 +1,24 @@
 /**
- * No timer is lost: each core asks to be woken at least once per probe interval (gossip rounds pause
- * while there is nothing to tell), and goes on probing.
+ * Checks that no timer is lost: each core must keep probing and must have a deadline within one
+ * probe interval. The gossip interval cannot be the bound, because idle gossip rounds pause.
  */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
 import type { GroundTruth } from "../../support/ground-truth.ts";
 
-/** How often the traffic of a member is read. */
+/** The interval at which each member's sent datagram count is sampled. */
 const SAMPLE_MS = 2_000;
-/** For rounding errors. */
+/** Allows for floating-point rounding errors. */
 const TOLERANCE_MS = 0.001;
 
 interface Sample {
   readonly atMs: number;
   readonly sentCount: number;
-  /** When it was last seen to have sent something. */
+  /** The last sample time at which the member had sent something or was not expected to. */
   readonly sentMs: number;
 }
 
-/** @param sentCount - datagrams a member has sent. */
+/** @param sentCount - Returns how many datagrams a member has sent. */
 export function noLostTimers(
   truth: GroundTruth,
   options: SwimOptions,
@@ -38,8 +38,9 @@ export function noLostTimers(
       const last = samples.get(core);
       if (last !== undefined && nowMs - last.atMs < SAMPLE_MS) return undefined;
       const sent = sentCount(name);
-      const hasReason = core.memberCount > 1 && truth.calmSinceMs(nowMs) < (last?.atMs ?? nowMs);
-      const isSilent = last !== undefined && hasReason && last.sentCount === sent;
+      const shouldBeSending =
+        core.memberCount > 1 && truth.calmSinceMs(nowMs) < (last?.atMs ?? nowMs);
+      const isSilent = last !== undefined && shouldBeSending && last.sentCount === sent;
       const sentMs = isSilent ? last.sentMs : nowMs;
       samples.set(core, { atMs: nowMs, sentCount: sent, sentMs });
       if (nowMs - sentMs <= silenceMs) return undefined;

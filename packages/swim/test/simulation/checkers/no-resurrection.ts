@@ -1,5 +1,6 @@
 /**
- * Checks that no member comes back, or is no longer a suspect, without a greater incarnation.
+ * Checks that a member recovers from the suspect, dead or left state only with a higher
+ * incarnation.
  *
  * Source: SWIM §4.2; behaviour specification §3.1.
  */
