@@ -138,5 +138,6 @@ describe("serf completion", () => {
     expect(await runCli(["completion", "csh"], terminal)).toBe(1);
 
     expect(terminal.stdout).toBe("Specify a shell: bash, zsh or fish\n");
+    expect(await runCli(["completion", "toString"], terminal)).toBe(1);
   });
 });

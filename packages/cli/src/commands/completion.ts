@@ -11,6 +11,12 @@ import {
   zshCompletion,
 } from "../format/completion-script.ts";
 
+const GENERATORS = new Map([
+  ["bash", bashCompletion],
+  ["zsh", zshCompletion],
+  ["fish", fishCompletion],
+]);
+
 /** Creates the `serf completion` command, which completes the commands in `entries`. */
 export function completionCommand(entries: readonly CommandEntry[]): Command {
   return {
@@ -25,7 +31,7 @@ export function completionCommand(entries: readonly CommandEntry[]): Command {
       const { terminal, positional } = invocation;
       const [shell = ""] = positional;
       if (shell === "members") return printNames(invocation);
-      const make = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
+      const make = GENERATORS.get(shell);
       if (make === undefined) return fail(terminal, "Specify a shell: bash, zsh or fish");
       const commands: CompletedCommand[] = [];
       for (const { name, synopsis, load } of entries) {

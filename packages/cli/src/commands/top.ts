@@ -68,6 +68,8 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
     const stream = client.events("*", { signal: quit });
     await stream.ready;
     const following = follow(stream, events);
+    // A stream error is reported after the loop. Until then, it must not be an unhandled rejection.
+    following.catch(() => {});
     while (!stream.isEnded) {
       await delay(REFRESH_MS, undefined, { signal: quit }).catch(() => {});
       if (!quit.aborted) await show();
