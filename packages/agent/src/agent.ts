@@ -297,7 +297,10 @@ export class Agent {
    */
   async startRpc(
     authKey: string,
-    options: { readonly servicesToken?: string } = {},
+    options: {
+      /** A restricted token for clients that register and drain services. Default: none. */
+      readonly servicesToken?: string;
+    } = {},
   ): Promise<void> {
     const { config, metrics } = this.#parts;
     if (config.disableRpc) return;

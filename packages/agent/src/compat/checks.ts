@@ -102,7 +102,7 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
         checks.map((each) => ({
           ...each,
           ...(each.kind === "script" && { script: commandOf(each) }),
-          // Where a value has come from makes no difference.
+          // Ignore the fields that only record how the check was written.
           form: undefined,
           isTimeoutDefault: undefined,
           isRedirectDefault: undefined,

@@ -168,7 +168,7 @@ describe("Agent", () => {
         authKey: "secret",
       });
 
-      // The test would not wait so long.
+      // The query must end early, because its timeout exceeds the test's timeout.
       const query = client.query({ name: "load", timeoutMs: 600_000, ...filter });
       const answers: string[] = [];
       for await (const answer of query) answers.push(answer.kind);

@@ -3,31 +3,42 @@ import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /** The gateway settings of `AgentConfig`. */
 export interface GatewayConfig {
-  /** Address of the gateway's HTTP server: `host:port`. An empty string disables it. */
+  /**
+   * Address of the gateway's HTTP server: `host:port`. An empty string disables it. Default: empty.
+   */
   readonly httpAddress?: string;
-  /** Host names besides `localhost` under which browsers may open the HTTP gateway. */
+  /**
+   * Host names besides `localhost` under which browsers may open the HTTP gateway. Default: empty.
+   */
   readonly httpNames?: readonly string[];
-  /** A read-only token for the HTTP gateway. An empty string disables it. */
+  /** A read-only token for the HTTP gateway. An empty string disables it. Default: empty. */
   readonly httpReadToken?: string;
-  /** The path of a file that contains the read-only token. */
+  /** The path of a file that contains the read-only token. Default: empty. */
   readonly httpReadTokenFile?: string;
-  /** The certificate chain of the HTTP gateway, as PEM. An empty string means no HTTPS. */
+  /**
+   * The certificate chain of the HTTP gateway, as PEM. An empty string means no HTTPS. Default:
+   * empty.
+   */
   readonly httpCertFile?: string;
-  /** The PEM private key for the HTTP gateway's certificate. */
+  /** The PEM private key for the HTTP gateway's certificate. Default: empty. */
   readonly httpKeyFile?: string;
-  /** Address of the gateway's DNS server, UDP and TCP: `host:port`. An empty string disables it. */
+  /**
+   * Address of the gateway's DNS server, UDP and TCP: `host:port`. An empty string disables it.
+   * Default: empty.
+   */
   readonly dnsAddress?: string;
-  /** The domain of the members' DNS names. */
+  /** The domain of the members' DNS names. Default `serf.`. */
   readonly dnsDomain?: string;
   /**
    * A tag name, such as `zone`. DNS prefers instances that share this tag's value with the agent.
+   * Default: empty.
    */
   readonly dnsPreferredTag?: string;
-  /** The TTL of DNS responses, in whole seconds. */
+  /** The TTL of DNS responses, in whole seconds. Default 0. */
   readonly dnsTtlSeconds?: number;
-  /** The `host:port` of the Consul-compatible API. An empty string disables it. */
+  /** The `host:port` of the Consul-compatible API. An empty string disables it. Default: empty. */
   readonly consulAddress?: string;
-  /** The datacenter name used in the Consul-compatible API and in DNS names. */
+  /** The datacenter name used in the Consul-compatible API and in DNS names. Default `dc1`. */
   readonly consulDatacenter?: string;
 }
 

@@ -5,32 +5,64 @@ const DAY_MS = 24 * 3_600_000;
 
 /** The join and leave settings of `AgentConfig`. */
 export interface JoiningConfig {
+  /**
+   * Addresses of members to join at startup. The port defaults to the `bind` port. The agent exits
+   * if no member responds. Default: empty.
+   */
   readonly startJoin: readonly string[];
+  /**
+   * Members to join, with retries until one responds. An entry is an address, a host name or SRV
+   * name (`_serf._tcp.example.com`) that is resolved on every attempt, or `file:PATH` or
+   * `exec:COMMAND` to read addresses from a file or from a command's output. Default: empty.
+   */
   readonly retryJoin: readonly string[];
+  /** Interval between `retryJoin` attempts, at least 1 s. Default 30,000 ms. */
   readonly retryIntervalMs: number;
-  /** The maximum number of join attempts, or 0 for no limit. */
+  /** The maximum number of join attempts, or 0 for no limit. Default 0. */
   readonly retryMaxAttempts: number;
   /**
    * Stops polling the `retryJoin` seeds after the first successful join, as HashiCorp Serf does.
+   * Default false.
    */
   readonly retryJoinOnce?: boolean;
+  /** Replay user events that were sent before the join. Default false. */
   readonly replayOnJoin: boolean;
   /**
    * How long an agent with seeds waits for a peer before it reports ready anyway, in milliseconds.
+   * Default 60,000 ms.
    */
   readonly readyTimeoutMs?: number;
-  /** Cluster name for mDNS discovery. An empty string disables it. */
+  /** Cluster name for mDNS discovery. An empty string disables it. Default: empty. */
   readonly discover: string;
+  /** Network interface for mDNS discovery. Default: empty. */
   readonly mdnsInterface: string;
+  /** Do not send mDNS queries over IPv4. Default false. */
   readonly mdnsDisableIpv4: boolean;
+  /** Do not send mDNS queries over IPv6. Default false. */
   readonly mdnsDisableIpv6: boolean;
+  /**
+   * Snapshot file that stores the known members, so that the agent can rejoin after a restart.
+   * Default: empty.
+   */
   readonly snapshotPath: string;
+  /** Rejoin the cluster from the snapshot even after a graceful leave. Default false. */
   readonly rejoinAfterLeave: boolean;
+  /** Leave the cluster gracefully on `SIGTERM` before shutting down. Default false. */
   readonly leaveOnTerminate: boolean;
+  /** Shut down without leaving the cluster on `SIGINT` (Ctrl-C). Default false. */
   readonly skipLeaveOnInterrupt: boolean;
+  /** Timeout for broadcasting a leave or a tag change, at least 1 s. Default 5,000 ms. */
   readonly broadcastTimeoutMs: number;
+  /** Interval between attempts to reconnect to failed members. Default 30,000 ms. */
   readonly reconnectIntervalMs: number;
+  /**
+   * How long a failed member stays in the member list before it is reaped. Default 86,400,000 ms.
+   */
   readonly reconnectTimeoutMs: number;
+  /**
+   * How long a member that left stays in the member list before it is reaped. Default 86,400,000
+   * ms.
+   */
   readonly tombstoneTimeoutMs: number;
 }
 

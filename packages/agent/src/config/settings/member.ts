@@ -7,31 +7,50 @@ export const defaultRpcAddress = "127.0.0.1:7373";
 
 /** The identity, service, handler and RPC settings of `AgentConfig`. */
 export interface MemberConfig {
-  /** Unique name in the cluster. An empty string means the host name. */
+  /** Unique name in the cluster. An empty string means the host name. Default: empty. */
   readonly nodeName: string;
+  /**
+   * Reject member names that are longer than 128 bytes or contain characters other than letters,
+   * digits, dots and hyphens. Default false.
+   */
   readonly validateNodeNames: boolean;
+  /**
+   * Only log name conflicts. By default, the cluster votes and the member that loses shuts down.
+   * Default false.
+   */
   readonly disableNameResolution: boolean;
+  /** Tags of this member, as an object with string values. Default: empty. */
   readonly tags: Readonly<Record<string, string>>;
+  /** File that persists tags changed at runtime. Default: empty. */
   readonly tagsFile: string;
-  /** Deprecated: becomes the tag `role`. */
+  /** Deprecated: becomes the tag `role`. Default: empty. */
   readonly role: string;
-  /** The services of this member, with their checks. */
+  /** The services of this member, with their checks. Default: empty. */
   readonly services?: readonly ServiceEntry[];
+  /** Event handler scripts, in the form `[FILTER=]SCRIPT`. Default: empty. */
   readonly eventHandlers: readonly string[];
-  /** The event handler timeout in milliseconds, or 0 for no timeout. */
+  /** The event handler timeout in milliseconds, or 0 for no timeout. Default 0. */
   readonly handlerTimeoutMs: number;
+  /**
+   * Address of the RPC server. Any client with access to it has full control of the cluster.
+   * Default `127.0.0.1:7373`.
+   */
   readonly rpcAddress: string;
+  /** Auth token that RPC clients must present. Default: empty. */
   readonly rpcAuth: string;
   /**
    * A file with the RPC token, so that the token is neither in the configuration nor in process
-   * lists.
+   * lists. Default: empty.
    */
   readonly rpcAuthFile: string;
-  /** A restricted token for registration, heartbeats and drains. An empty string disables it. */
+  /**
+   * A restricted token for registration, heartbeats and drains. An empty string disables it.
+   * Default: empty.
+   */
   readonly servicesToken?: string;
-  /** The path of a file that contains the services token. */
+  /** The path of a file that contains the services token. Default: empty. */
   readonly servicesTokenFile?: string;
-  /** Do not start the RPC server. */
+  /** Do not start the RPC server. Default false. */
   readonly disableRpc: boolean;
 }
 

@@ -4,14 +4,17 @@ import { legacySetting, type Settings } from "./setting.ts";
 
 /** The logging and metrics settings of `AgentConfig`. */
 export interface MonitoringConfig {
+  /** Minimum log level. Default `INFO`. */
   readonly logLevel: string;
-  /** `text` or `json`. */
+  /** `text` or `json`. Default `text`. */
   readonly logFormat: string;
+  /** Also send logs to syslog. Default false. */
   readonly enableSyslog: boolean;
+  /** Syslog facility, used with `enableSyslog`. Default `LOCAL0`. */
   readonly syslogFacility: string;
-  /** The metrics collector's `host:port`. An empty string disables this sink. */
+  /** Address of a statsite server to send metrics to (TCP). Default: empty. */
   readonly statsiteAddress: string;
-  /** The metrics collector's `host:port`. An empty string disables this sink. */
+  /** Address of a statsd server to send metrics to (UDP). Default: empty. */
   readonly statsdAddress: string;
 }
 

@@ -9,42 +9,63 @@ export const PACKET_BYTES = { min: 800, max: 65_507 } as const;
 
 /** The gossip network settings of `AgentConfig`. */
 export interface NetworkConfig {
-  /** The gossip listen address: `host`, `host:port`, `[v6]` or `[v6]:port`. */
+  /** The gossip listen address: `host`, `host:port`, `[v6]` or `[v6]:port`. Default `0.0.0.0`. */
   readonly bind: string;
-  /** Network interface to bind to, or an empty string for none. */
+  /** Network interface to bind to, or an empty string for none. Default: empty. */
   readonly interfaceName: string;
-  /** The address that others connect to. An empty string means the bind address. */
+  /** The address that others connect to. An empty string means the bind address. Default: empty. */
   readonly advertise: string;
-  /** Base64 of 16, 24 or 32 bytes. An empty string means no encryption. */
+  /** Base64 of 16, 24 or 32 bytes. An empty string means no encryption. Default: empty. */
   readonly encryptKey: string;
+  /**
+   * File that stores the encryption keys, with the primary key first. Changes made with `serf keys`
+   * are saved to this file. Default: empty.
+   */
   readonly keyringFile: string;
   /**
    * Rejects unencrypted messages. Disable this while rolling out encryption to a running cluster.
+   * Default true.
    */
   readonly encryptVerifyIncoming?: boolean;
   /**
    * Encrypts outgoing messages. Disable this while rolling out encryption to a running cluster.
+   * Default true.
    */
   readonly encryptVerifyOutgoing?: boolean;
-  /** Only members with the same label can talk to each other, or an empty string for none. */
+  /**
+   * Only members with the same label can talk to each other, or an empty string for none. Default:
+   * empty.
+   */
   readonly label?: string;
-  /** `lan`, `wan` or `local`. */
+  /** `lan`, `wan` or `local`. Default `lan`. */
   readonly profile: string;
-  /** Version of Serf's protocol, 2 to 5. */
+  /** Version of Serf's protocol, 2 to 5. Default 5. */
   readonly protocol: number;
+  /** Compress messages sent to other members. Default true. */
   readonly enableCompression: boolean;
-  /** The maximum size in bytes of a compound UDP packet, excluding IP and UDP headers. */
+  /**
+   * The maximum size in bytes of a compound UDP packet, excluding IP and UDP headers. Default
+   * 1,400.
+   */
   readonly packetSizeBytes?: number;
-  /** The maximum size of a user event in bytes, up to 9216. */
+  /** The maximum size of a user event in bytes, up to 9216. Default 512. */
   readonly userEventSizeLimit: number;
+  /** Maximum size of a query in bytes. Default 1,024. */
   readonly querySizeLimit: number;
+  /** Maximum size of a query response in bytes. Default 1,024. */
   readonly queryResponseSizeLimit: number;
+  /** Disable network coordinates, which estimate round-trip times. Default false. */
   readonly disableCoordinates: boolean;
-  /** Reports every failure and recovery of a flapping member, as HashiCorp Serf does. */
+  /**
+   * Reports every failure and recovery of a flapping member, as HashiCorp Serf does. Default false.
+   */
   readonly disableFlapDamping: boolean;
-  /** Uses only standard gossip rounds and piggybacking. This also disables event anti-entropy. */
+  /**
+   * Uses only standard gossip rounds and piggybacking. This also disables event anti-entropy.
+   * Default false.
+   */
   readonly disableEagerGossip?: boolean;
-  /** Do not treat a refused connection as evidence of failure. */
+  /** Do not treat a refused connection as evidence of failure. Default false. */
   readonly ignoreRefusals?: boolean;
 }
 

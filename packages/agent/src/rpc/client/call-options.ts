@@ -15,7 +15,9 @@ export interface SubscribeOptions extends Cancellable {
 export interface MembersFilter {
   /** Tag → RE2 expression for its value. A missing tag counts as empty. */
   readonly tags?: RpcTags;
+  /** An RE2 expression for the member's status. Default: any status. */
   readonly status?: string;
+  /** An RE2 expression for the member's name. Default: any name. */
   readonly name?: string;
 }
 
@@ -23,9 +25,11 @@ export interface MembersFilter {
 export interface RpcQuery {
   readonly name: string;
   readonly payload?: RpcPayload;
+  /** The names of the members to query. Default: all members. */
   readonly filterNodes?: readonly string[];
+  /** Selects members by an RE2 expression for each tag. Default: no filter. */
   readonly filterTags?: RpcTags;
-  /** Ask every member for an ack. */
+  /** Ask every member for an ack. Default false. */
   readonly ack?: boolean;
   /** The number of members that relay a copy of each response, from 0 to 255. Default 0. */
   readonly relayFactor?: number;
@@ -35,6 +39,8 @@ export interface RpcQuery {
 
 /** A change of tags. */
 export interface TagChange {
+  /** The tags to add or overwrite. */
   readonly set?: RpcTags;
+  /** The names of the tags to remove. */
   readonly deleted?: readonly string[];
 }

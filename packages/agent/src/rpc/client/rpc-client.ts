@@ -135,7 +135,10 @@ export class RpcClient implements AsyncDisposable {
    */
   async join(
     addresses: string | readonly string[],
-    options: { readonly replay?: boolean } & Cancellable = {},
+    options: {
+      /** Deliver recent user events that were sent before the join. Default false. */
+      readonly replay?: boolean;
+    } & Cancellable = {},
   ): Promise<number> {
     checkOptions("join", options, ["replay"]);
     const body = {
@@ -154,7 +157,10 @@ export class RpcClient implements AsyncDisposable {
   /** Marks a failed member as left. With `prune`, removes the member completely. */
   async forceLeave(
     name: string,
-    options: { readonly prune?: boolean } & Cancellable = {},
+    options: {
+      /** Remove the member from the member list completely. Default false. */
+      readonly prune?: boolean;
+    } & Cancellable = {},
   ): Promise<void> {
     checkOptions("forceLeave", options, ["prune"]);
     await this.#session.command(
@@ -168,7 +174,10 @@ export class RpcClient implements AsyncDisposable {
   async userEvent(
     name: string,
     payload?: RpcPayload,
-    options: { readonly coalesce?: boolean } & Cancellable = {},
+    options: {
+      /** Allow receivers to deliver only the newest event with this name. Default false. */
+      readonly coalesce?: boolean;
+    } & Cancellable = {},
   ): Promise<void> {
     checkOptions("userEvent", options, ["coalesce"]);
     const Coalesce = booleanOf("coalesce", options.coalesce);
