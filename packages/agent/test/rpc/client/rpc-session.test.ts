@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { RpcSession } from "../../../src/rpc/client/rpc-session.ts";
+import { CALL_LIMIT, RpcSession } from "../../../src/rpc/client/rpc-session.ts";
 
 /** A fake socket that accepts all data and counts the writes. */
 class CountingSocket extends Socket {
@@ -35,6 +35,40 @@ describe("RpcSession", () => {
     const settled = Promise.allSettled(calls);
     await session.close();
     expect(new Set((await settled).map(({ status }) => status))).toEqual(new Set(["rejected"]));
+  });
+
+  it("rejects a call beyond the limit of pending calls", async () => {
+    const session = new RpcSession(new CountingSocket(), { writeTimeoutMs: 60_000 });
+    const pending = Promise.allSettled(
+      Array.from({ length: CALL_LIMIT }, () => session.call("stats", null, {})),
+    );
+
+    await expect(session.call("stats", null, {})).rejects.toMatchObject({ code: "too-many-calls" });
+
+    await session.close();
+    expect((await pending).at(-1)).toMatchObject({ reason: { code: "client-closed" } });
+  });
+
+  it("times out and disconnects if a write never completes", async () => {
+    class StalledSocket extends Socket {
+      override _write(): void {}
+    }
+    const socket = new StalledSocket();
+    const session = new RpcSession(socket, { writeTimeoutMs: 1 });
+
+    await expect(session.call("stats", null, {})).rejects.toMatchObject({ code: "timed-out" });
+    expect(socket.destroyed).toBe(true);
+  });
+
+  it("sends nothing for a subscription whose signal is already aborted", async () => {
+    const socket = new CountingSocket();
+    const session = new RpcSession(socket, { writeTimeoutMs: 1_000 });
+    const signal = AbortSignal.abort(new Error("cancelled"));
+
+    const { ready } = session.subscribe("stream", { Type: "*" }, 1, { signal }, () => {});
+
+    await expect(ready).rejects.toThrow("cancelled");
+    expect(socket.writeCount).toBe(0);
   });
 
   it.each([
