@@ -45,8 +45,8 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
   it.each([
     ["another version", Uint8Array.from([2, ...encodePingPayload(ORIGIN).subarray(1)]), 10],
     ["another dimension", encodePingPayload({ ...ORIGIN, vector: [0] }), 10],
-    ["what is not finite", encodePingPayload({ ...ORIGIN, error: Number.NaN }), 10],
-    ["bytes that are none", Uint8Array.from([1, 0xc1]), 10],
+    ["a non-finite value", encodePingPayload({ ...ORIGIN, error: Number.NaN }), 10],
+    ["malformed bytes", Uint8Array.from([1, 0xc1]), 10],
     ["a round trip of eleven seconds", encodePingPayload(ORIGIN), 11_000],
   ])("rejects and reports %s, and keeps sending its own coordinate", (_what, payload, rttMs) => {
     const { parts, coordinates } = exchange();

@@ -399,7 +399,7 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
   it("waits after its intent and leaves once, even if the intent spreads at once", () => {
     const parts = new SerfParts().joined("bar");
     leaving(parts);
-    for (let told = 0; told < 4; told += 1) parts.packet();
+    for (let transmission = 0; transmission < 4; transmission += 1) parts.packet();
     expect(parts.packet()).toEqual([]);
 
     parts.advance(449);
@@ -492,7 +492,7 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     expect(parts.context.state).toBe("leaving");
     expect(parts.swim.leaves).toHaveLength(0);
 
-    for (let told = 0; told < 4; told += 1) {
+    for (let transmission = 0; transmission < 4; transmission += 1) {
       expect(parts.packet()).toMatchObject([{ kind: "leave", node: "self", lamportTime: 1n }]);
     }
     expect(parts.swim.leaves).toHaveLength(1);
@@ -612,7 +612,7 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     );
 
     expect(parts.settle().status("bar")).toBe("left");
-    for (let told = 0; told < 4; told += 1) parts.packet();
+    for (let transmission = 0; transmission < 4; transmission += 1) parts.packet();
 
     expect(outcomes).toEqual([false]);
     expect(parts.story().at(-1)).toBe("member-leave bar");

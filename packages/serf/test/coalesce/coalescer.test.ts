@@ -9,7 +9,7 @@ import { SerfParts } from "../support/serf-parts.ts";
 const periods = { coalescePeriodMs: 3000, quiescentPeriodMs: 1000 };
 
 /** A policy that keeps every user event in order, so that only the timing is under test. */
-function gatheringAll(limit = Infinity): CoalescePolicy {
+function keepAllPolicy(limit = Infinity): CoalescePolicy {
   let gathered: SerfEvent[] = [];
   return {
     accepts: (event) => event.kind === "user",
@@ -29,11 +29,11 @@ describe("Coalescer", () => {
   it("rejects a non-numeric period", () => {
     const wrong = { ...periods, coalescePeriodMs: "3000" as never };
 
-    expect(() => new Coalescer(gatheringAll(), wrong)).toThrow(TypeError);
+    expect(() => new Coalescer(keepAllPolicy(), wrong)).toThrow(TypeError);
   });
 
   it("delivers after the quiescent period without a new event (§13)", () => {
-    const coalescer = new Coalescer(gatheringAll(), periods);
+    const coalescer = new Coalescer(keepAllPolicy(), periods);
 
     expect(coalescer.nextDeadlineMs()).toBe(Infinity);
     expect(coalescer.handle(userEvent("a", 1n), 100)).toEqual([]);
@@ -46,7 +46,7 @@ describe("Coalescer", () => {
   });
 
   it("delivers after the coalesce period, even if events keep coming (§13)", () => {
-    const coalescer = new Coalescer(gatheringAll(), periods);
+    const coalescer = new Coalescer(keepAllPolicy(), periods);
     for (let atMs = 0; atMs < 3000; atMs += 500) coalescer.handle(userEvent("a", 1n), atMs);
 
     expect(coalescer.nextDeadlineMs()).toBe(3000);
@@ -54,7 +54,7 @@ describe("Coalescer", () => {
   });
 
   it("immediately delivers events that its policy does not accept", () => {
-    const coalescer = new Coalescer(gatheringAll(), periods);
+    const coalescer = new Coalescer(keepAllPolicy(), periods);
     const joined = memberEvent("member-join", member("a"));
     coalescer.handle(userEvent("a", 1n), 0);
 
@@ -62,7 +62,7 @@ describe("Coalescer", () => {
   });
 
   it("closes an overdue window before it opens the next one", () => {
-    const coalescer = new Coalescer(gatheringAll(), periods);
+    const coalescer = new Coalescer(keepAllPolicy(), periods);
     coalescer.handle(userEvent("a", 1n), 0);
 
     expect(coalescer.handle(userEvent("b", 2n), 5000)).toEqual([userEvent("a", 1n)]);
@@ -70,7 +70,7 @@ describe("Coalescer", () => {
   });
 
   it("delivers at once if its policy is full", () => {
-    const coalescer = new Coalescer(gatheringAll(2), periods);
+    const coalescer = new Coalescer(keepAllPolicy(2), periods);
     coalescer.handle(userEvent("a", 1n), 0);
 
     expect(coalescer.handle(userEvent("b", 2n), 0)).toHaveLength(2);
@@ -78,7 +78,7 @@ describe("Coalescer", () => {
   });
 
   it("delivers everything at shutdown", () => {
-    const coalescer = new Coalescer(gatheringAll(), periods);
+    const coalescer = new Coalescer(keepAllPolicy(), periods);
     coalescer.handle(userEvent("a", 1n), 0);
 
     expect(coalescer.flush()).toEqual([userEvent("a", 1n)]);
@@ -87,7 +87,7 @@ describe("Coalescer", () => {
 
   it("throws for an invalid period", () => {
     expect(
-      () => new Coalescer(gatheringAll(), { coalescePeriodMs: 0, quiescentPeriodMs: 1 }),
+      () => new Coalescer(keepAllPolicy(), { coalescePeriodMs: 0, quiescentPeriodMs: 1 }),
     ).toThrow(RangeError);
   });
 });
@@ -98,12 +98,12 @@ describe("Coalescer, with arbitrary arrival times", () => {
   it("loses nothing, keeps the order, and holds nothing longer than the coalesce period", () => {
     fc.assert(
       fc.property(gaps, (gapsMs) => {
-        const coalescer = new Coalescer(gatheringAll(), periods);
+        const coalescer = new Coalescer(keepAllPolicy(), periods);
         const sentAtMs: number[] = [];
-        const told: { time: bigint; atMs: number }[] = [];
+        const delivered: { time: bigint; atMs: number }[] = [];
         const note = (events: readonly SerfEvent[], atMs: number): void => {
           for (const event of events) {
-            if (event.kind === "user") told.push({ time: event.lamportTime, atMs });
+            if (event.kind === "user") delivered.push({ time: event.lamportTime, atMs });
           }
         };
         let nowMs = 0;
@@ -121,8 +121,8 @@ describe("Coalescer, with arbitrary arrival times", () => {
         }
         advanceTo(nowMs + 10_000);
 
-        expect(told.map(({ time }) => Number(time))).toEqual(gapsMs.map((_, index) => index));
-        for (const { time, atMs } of told) {
+        expect(delivered.map(({ time }) => Number(time))).toEqual(gapsMs.map((_, index) => index));
+        for (const { time, atMs } of delivered) {
           expect(atMs - (sentAtMs[Number(time)] ?? NaN)).toBeLessThanOrEqual(3000);
         }
       }),
@@ -200,13 +200,13 @@ describe("UserEventCoalescer", () => {
       fc.property(fc.array(event), (events) => {
         const coalescer = new UserEventCoalescer();
         for (const each of events) coalescer.add(each);
-        const told = coalescer.take();
+        const delivered = coalescer.take();
 
         for (const name of ["a", "b"]) {
           const ofName = events.filter((each) => each.name === name);
           const isNewest = (time: bigint): boolean =>
             ofName.every(({ lamportTime }) => lamportTime <= time);
-          expect(told.filter((each) => each.name === name)).toEqual(
+          expect(delivered.filter((each) => each.name === name)).toEqual(
             ofName.filter(({ lamportTime }) => isNewest(lamportTime)),
           );
         }

@@ -4,7 +4,7 @@ import { MemberCoalescer } from "../../src/coalesce/member-coalescer.ts";
 import type { MemberEvent, MemberEventKind, QueryEvent } from "../../src/serf-event.ts";
 import { member, memberEvent, userEvent } from "../support/members.ts";
 
-function told(coalescer: MemberCoalescer, ...events: readonly MemberEvent[]): string[] {
+function coalesce(coalescer: MemberCoalescer, ...events: readonly MemberEvent[]): string[] {
   for (const event of events) coalescer.add(event);
   return coalescer
     .take()
@@ -20,7 +20,7 @@ describe("MemberCoalescer", () => {
     const coalescer = new MemberCoalescer();
 
     expect(
-      told(
+      coalesce(
         coalescer,
         memberEvent("member-join", a),
         memberEvent("member-join", b),
@@ -32,12 +32,12 @@ describe("MemberCoalescer", () => {
 
   it("does not deliver the same event twice in a row", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-join", a));
 
-    expect(told(coalescer, memberEvent("member-failed", a), memberEvent("member-join", a))).toEqual(
-      [],
-    );
-    expect(told(coalescer, memberEvent("member-failed", a))).toEqual(["member-failed a"]);
+    expect(
+      coalesce(coalescer, memberEvent("member-failed", a), memberEvent("member-join", a)),
+    ).toEqual([]);
+    expect(coalesce(coalescer, memberEvent("member-failed", a))).toEqual(["member-failed a"]);
   });
 
   it("does not let an update hide a join or a failure (§20 item 13)", () => {
@@ -50,16 +50,16 @@ describe("MemberCoalescer", () => {
       memberEvent("member-update", newA),
     ]);
     expect(
-      told(coalescer, memberEvent("member-failed", newA), memberEvent("member-update", newA)),
+      coalesce(coalescer, memberEvent("member-failed", newA), memberEvent("member-update", newA)),
     ).toEqual(["member-failed a"]);
   });
 
   it("delivers joins before updates", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", b));
+    coalesce(coalescer, memberEvent("member-join", b));
 
     expect(
-      told(
+      coalesce(
         coalescer,
         memberEvent("member-update", b),
         memberEvent("member-join", a),
@@ -71,10 +71,10 @@ describe("MemberCoalescer", () => {
 
   it("drops an update from before a join", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-failed", a));
+    coalesce(coalescer, memberEvent("member-failed", a));
 
     expect(
-      told(
+      coalesce(
         coalescer,
         memberEvent("member-join", a),
         memberEvent("member-update", newA),
@@ -86,24 +86,24 @@ describe("MemberCoalescer", () => {
 
   it("delivers each update once (§20 item 13)", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-join", a));
 
-    expect(told(coalescer, memberEvent("member-update", newA))).toEqual(["member-update a"]);
-    expect(told(coalescer, memberEvent("member-join", b))).toEqual(["member-join b"]);
-    expect(told(coalescer, memberEvent("member-update", newA))).toEqual(["member-update a"]);
-    expect(told(coalescer)).toEqual([]);
+    expect(coalesce(coalescer, memberEvent("member-update", newA))).toEqual(["member-update a"]);
+    expect(coalesce(coalescer, memberEvent("member-join", b))).toEqual(["member-join b"]);
+    expect(coalesce(coalescer, memberEvent("member-update", newA))).toEqual(["member-update a"]);
+    expect(coalesce(coalescer)).toEqual([]);
   });
 
   it("delivers the update of an unknown member", () => {
     const coalescer = new MemberCoalescer();
 
-    expect(told(coalescer, memberEvent("member-update", a))).toEqual(["member-update a"]);
+    expect(coalesce(coalescer, memberEvent("member-update", a))).toEqual(["member-update a"]);
     expect(coalescer.rememberedCount).toBe(0);
   });
 
   it("delivers an update if a member came back changed within a window", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-join", a));
     coalescer.add(memberEvent("member-failed", a));
     coalescer.add(memberEvent("member-join", newA));
 
@@ -112,10 +112,10 @@ describe("MemberCoalescer", () => {
 
   it("keeps an update from before a short failure within the window", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-join", a));
 
     expect(
-      told(
+      coalesce(
         coalescer,
         memberEvent("member-update", newA),
         memberEvent("member-failed", newA),
@@ -131,9 +131,9 @@ describe("MemberCoalescer", () => {
     "delivers both the failure and the join of a member that returns at another %s",
     (_what, back) => {
       const coalescer = new MemberCoalescer();
-      told(coalescer, memberEvent("member-join", newA));
+      coalesce(coalescer, memberEvent("member-join", newA));
 
-      const events = told(
+      const events = coalesce(
         coalescer,
         memberEvent("member-failed", newA),
         memberEvent("member-join", back),
@@ -150,26 +150,26 @@ describe("MemberCoalescer", () => {
     ["as it was", member("a", { tags: { role: "web" } }), false],
   ] as const)(
     "delivers an update only if the tags changed, for a member that returns %s: %s",
-    (_how, back, isNews) => {
+    (_how, back, isChanged) => {
       const coalescer = new MemberCoalescer();
-      told(coalescer, memberEvent("member-join", newA));
+      coalesce(coalescer, memberEvent("member-join", newA));
 
-      const events = told(
+      const events = coalesce(
         coalescer,
         memberEvent("member-failed", newA),
         memberEvent("member-join", back),
       );
 
-      expect(events).toEqual(isNews ? ["member-update a"] : []);
+      expect(events).toEqual(isChanged ? ["member-update a"] : []);
     },
   );
 
   it("keeps an update with unchanged tags that precedes a short failure in the same window", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-join", a));
 
     expect(
-      told(
+      coalesce(
         coalescer,
         memberEvent("member-update", a),
         memberEvent("member-failed", a),
@@ -180,30 +180,30 @@ describe("MemberCoalescer", () => {
 
   it("drops updates of members whose departure was delivered", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
-    told(coalescer, memberEvent("member-failed", a));
+    coalesce(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-failed", a));
 
-    expect(told(coalescer, memberEvent("member-update", newA))).toEqual([]);
+    expect(coalesce(coalescer, memberEvent("member-update", newA))).toEqual([]);
   });
 
   it("forgets a reaped member, and delivers its next join", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
-    told(coalescer, memberEvent("member-failed", a));
+    coalesce(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-failed", a));
 
-    expect(told(coalescer, memberEvent("member-reap", a))).toEqual(["member-reap a"]);
+    expect(coalesce(coalescer, memberEvent("member-reap", a))).toEqual(["member-reap a"]);
     expect(coalescer.rememberedCount).toBe(0);
-    expect(told(coalescer, memberEvent("member-join", a))).toEqual(["member-join a"]);
+    expect(coalesce(coalescer, memberEvent("member-join", a))).toEqual(["member-join a"]);
   });
 
   it.each(["member-leave", "member-failed"] as const)(
     "delivers %s before a reap in the same window",
     (kind) => {
       const coalescer = new MemberCoalescer();
-      told(coalescer, memberEvent("member-join", a), memberEvent("member-failed", b));
+      coalesce(coalescer, memberEvent("member-join", a), memberEvent("member-failed", b));
 
       expect(
-        told(
+        coalesce(
           coalescer,
           memberEvent("member-reap", b),
           memberEvent(kind, a),
@@ -216,12 +216,12 @@ describe("MemberCoalescer", () => {
 
   it("delivers no second departure when a member that is known to have failed is pruned", () => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
-    told(coalescer, memberEvent("member-failed", a));
+    coalesce(coalescer, memberEvent("member-join", a));
+    coalesce(coalescer, memberEvent("member-failed", a));
 
-    expect(told(coalescer, memberEvent("member-leave", a), memberEvent("member-reap", a))).toEqual([
-      "member-reap a",
-    ]);
+    expect(
+      coalesce(coalescer, memberEvent("member-leave", a), memberEvent("member-reap", a)),
+    ).toEqual(["member-reap a"]);
   });
 
   it("is full at its limit of members, not of events", () => {
@@ -236,10 +236,10 @@ describe("MemberCoalescer", () => {
 
   it("remembers members up to the limit, and delivers events of forgotten ones again", () => {
     const coalescer = new MemberCoalescer(undefined, 1);
-    told(coalescer, memberEvent("member-join", a, b));
+    coalesce(coalescer, memberEvent("member-join", a, b));
 
     expect(coalescer.rememberedCount).toBe(1);
-    expect(told(coalescer, memberEvent("member-join", a))).toEqual(["member-join a"]);
+    expect(coalesce(coalescer, memberEvent("member-join", a))).toEqual(["member-join a"]);
   });
 
   it("accepts only member events", () => {
@@ -359,8 +359,8 @@ describe.each([{ address: "127.0.0.2" }, { port: 7947 }])("a member that moves: 
   const moved = member("a", place);
   const afterJoin = (...events: readonly MemberEvent[]): string[] => {
     const coalescer = new MemberCoalescer();
-    told(coalescer, memberEvent("member-join", a));
-    return told(coalescer, ...events);
+    coalesce(coalescer, memberEvent("member-join", a));
+    return coalesce(coalescer, ...events);
   };
 
   it.each(["member-failed", "member-leave"] as const)("gets its %s and its join", (kind) => {

@@ -35,7 +35,7 @@ describe("payloadBytes", () => {
 });
 
 describe("normaliseTags", () => {
-  it("takes an object or a Map", () => {
+  it("accepts an object or a Map", () => {
     expect(normaliseTags("tags", { role: "web" })).toEqual({ role: "web" });
     expect(normaliseTags("tags", new Map([["role", "web"]]))).toEqual({ role: "web" });
   });

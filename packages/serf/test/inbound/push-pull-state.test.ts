@@ -26,29 +26,33 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
       .leaveIntent("gone", 4n)
       .departed("gone");
 
-    const told = decodeMessageOf("push-pull", parts.pushPull.encode());
+    const remoteState = decodeMessageOf("push-pull", parts.pushPull.encode());
 
-    expect(told).toMatchObject({ lamportTime: 5n, eventLamportTime: 1n, queryLamportTime: 1n });
-    expect(told.leftMembers).toEqual(["gone"]);
-    expect(new Map(told.statusTimes)).toEqual(
+    expect(remoteState).toMatchObject({
+      lamportTime: 5n,
+      eventLamportTime: 1n,
+      queryLamportTime: 1n,
+    });
+    expect(remoteState.leftMembers).toEqual(["gone"]);
+    expect(new Map(remoteState.statusTimes)).toEqual(
       new Map([
         ["self", 0n],
         ["bar", 0n],
         ["gone", 4n],
       ]),
     );
-    expect(told.events).toHaveLength(512);
+    expect(remoteState.events).toHaveLength(512);
   });
 
   it.each(["self", "bar"])(
     "does not suppress the leave intent of %s when the push/pull arrives first",
     (node) => {
-      const teller = new SerfParts().joined("bar");
-      teller.context.state = "leaving";
-      teller.leaveIntent(node, 4n);
+      const sender = new SerfParts().joined("bar");
+      sender.context.state = "leaving";
+      sender.leaveIntent(node, 4n);
       const reader = new SerfParts({ options: { name: "reader" } }).joined(node);
 
-      reader.pushPull.merge(teller.pushPull.encode(), false, reader.nowMs);
+      reader.pushPull.merge(sender.pushPull.encode(), false, reader.nowMs);
       reader.leaveIntent(node, 4n);
 
       expect(reader.context.registry.find(node)?.status).toBe("leaving");
@@ -168,9 +172,9 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
 
   it("does not raise the times of members that have left", () => {
     const parts = new SerfParts().joined("gone").leaveIntent("gone", 4n).departed("gone");
-    const told = { statusTimes: new Map([["gone", 4n]]), leftMembers: ["gone"] };
+    const remoteState = { statusTimes: new Map([["gone", 4n]]), leftMembers: ["gone"] };
 
-    for (let round = 0; round < 5; round += 1) parts.pushPull.merge(state(told), false, 0);
+    for (let round = 0; round < 5; round += 1) parts.pushPull.merge(state(remoteState), false, 0);
 
     expect(parts.statusTime("gone")).toBe(4n);
     expect(parts.context.clocks.member.time).toBe(5n);
@@ -179,11 +183,11 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
   it("announces itself if another member lists it as left, once per broadcast timeout", () => {
     const parts = new SerfParts().joined("bar").joinIntent("self", 30n);
     parts.context.queues.clear();
-    const told = state({ statusTimes: new Map([["self", 3n]]), leftMembers: ["self"] });
+    const remoteState = state({ statusTimes: new Map([["self", 3n]]), leftMembers: ["self"] });
 
-    parts.pushPull.merge(told, false, parts.nowMs);
+    parts.pushPull.merge(remoteState, false, parts.nowMs);
     const timeAfterFirst = parts.statusTime("self");
-    parts.pushPull.merge(told, false, parts.nowMs);
+    parts.pushPull.merge(remoteState, false, parts.nowMs);
 
     expect(parts.packet()).toMatchObject([{ kind: "join", node: "self", lamportTime: 31n }]);
     expect(parts.statusTime("self")).toBe(timeAfterFirst);
@@ -233,11 +237,11 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
   it("reports a cluster merge, but not for single new members or during cluster formation", () => {
     const names = (...list: readonly string[]): Uint8Array =>
       state({ statusTimes: new Map(list.map((name) => [name, 1n])), leftMembers: ["gone"] });
-    const merged = (told: Uint8Array, atMs: number, metMs = atMs): number => {
+    const merged = (remoteState: Uint8Array, atMs: number, metMs = atMs): number => {
       const parts = new SerfParts().joined("bar");
       parts.context.nowMs = metMs;
       for (const name of ["a", "b"]) parts.joined(name);
-      parts.pushPull.merge(told, false, atMs);
+      parts.pushPull.merge(remoteState, false, atMs);
       return parts.settle().reported("clusters-merged").length;
     };
 
@@ -260,11 +264,15 @@ describe("a cluster merge", () => {
    * Merges a state into a member, and returns its `clusters-merged` reports. The member has known
    * `own` since it started, and learns of a and b 30 s later.
    */
-  function mergers(own: readonly string[], told: Uint8Array, afterMs = 0): readonly unknown[] {
+  function mergers(
+    own: readonly string[],
+    remoteState: Uint8Array,
+    afterMs = 0,
+  ): readonly unknown[] {
     const parts = new SerfParts();
     for (const name of own) parts.joined(name);
     parts.advance(30_000).joined("a").joined("b").advance(afterMs);
-    parts.pushPull.merge(told, false, parts.nowMs);
+    parts.pushPull.merge(remoteState, false, parts.nowMs);
     return parts.settle().reported("clusters-merged");
   }
 
@@ -314,8 +322,8 @@ describe("a cluster merge", () => {
 });
 
 describe("the first sync", () => {
-  function exchangeCount(parts: SerfParts, told: Uint8Array): number {
-    parts.pushPull.merge(told, false, parts.nowMs);
+  function exchangeCount(parts: SerfParts, remoteState: Uint8Array): number {
+    parts.pushPull.merge(remoteState, false, parts.nowMs);
     return parts.settle().reported("state-exchanged").length;
   }
 
@@ -332,12 +340,12 @@ describe("the first sync", () => {
   it.each([
     ["lists no members", ["bar"], listing()],
     ["has no list of members", ["bar"], state({ statusTimes: undefined })],
-    ["leaves this member alone", [], listing("bar")],
-  ])("is not triggered by a state that %s", (_what, others, told) => {
+    ["adds no peers", [], listing("bar")],
+  ])("is not triggered by a state that %s", (_what, others, remoteState) => {
     const parts = new SerfParts();
     for (const name of others) parts.joined(name);
 
-    expect(exchangeCount(parts, told)).toBe(0);
+    expect(exchangeCount(parts, remoteState)).toBe(0);
     expect(parts.context.firstSync.atMs).toBeUndefined();
   });
 
@@ -373,7 +381,7 @@ describe("the first sync", () => {
       return parts.pushPull.encode();
     });
 
-    const counts = written.toReversed().map((told) => exchangeCount(parts, told));
+    const counts = written.toReversed().map((remoteState) => exchangeCount(parts, remoteState));
 
     expect(counts).toEqual([...Array<number>(16).fill(0), 1]);
   });
@@ -382,12 +390,12 @@ describe("the first sync", () => {
 describe("a remote clock above MAX_UNCHECKED_TIME", () => {
   it.each([
     [
-      "is taken from a join, many steps at once",
+      "is adopted on a join, even several steps ahead",
       { takeOldEvents: () => "deliver" },
       2n * STEP_LIMIT,
       true,
     ],
-    ["is not taken from any other exchange", false, 10n, false],
+    ["is not adopted on a periodic push/pull", false, 10n, false],
   ] as const)("%s", (_what, joins, step, isTaken) => {
     const parts = new SerfParts();
 

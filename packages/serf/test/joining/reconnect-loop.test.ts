@@ -51,7 +51,7 @@ describe("an unreachable seed", () => {
   });
 
   it.each([
-    ["no other has answered, so that the caller must join again", []],
+    ["the whole join failed, so the caller must retry", []],
     ["another address of its host name has answered", [at(2, silent.text)]],
   ])("is not retried if %s", (_, answered) => {
     expect(secondsOfJoins(afterJoin(answered), 10)).toEqual([]);

@@ -22,7 +22,7 @@ function keyAnswer(overrides: Partial<KeyResponseMessage> = {}): Uint8Array {
 }
 
 /** A member with two peers that exposes its keyring and records the outcomes of key operations. */
-class KeyStory {
+class KeyHarness {
   readonly keyring: Keyring;
   readonly parts: SerfParts;
   readonly keys: KeyManager;
@@ -69,112 +69,112 @@ class KeyStory {
 
 describe("KeyManager (Serf specification §12)", () => {
   it("installs a key on every member, and completes when all have responded", () => {
-    const story = new KeyStory();
+    const harness = new KeyHarness();
 
-    story.keys.install(TEXT, {}, 0, story.settled);
-    story.parts.advance(0);
-    story.answer("bar", keyAnswer()).answer("baz", keyAnswer());
+    harness.keys.install(TEXT, {}, 0, harness.settled);
+    harness.parts.advance(0);
+    harness.answer("bar", keyAnswer()).answer("baz", keyAnswer());
 
-    expect(story.outcome()).toMatchObject({ memberCount: 3, responseCount: 3, errorCount: 0 });
-    expect(story.outcome().error).toBeUndefined();
-    expect(story.outcome().primaryKeys).toEqual(new Map([["", 3]]));
-    expect(story.keyring.keys).toEqual([KEY, OTHER]);
+    expect(harness.outcome()).toMatchObject({ memberCount: 3, responseCount: 3, errorCount: 0 });
+    expect(harness.outcome().error).toBeUndefined();
+    expect(harness.outcome().primaryKeys).toEqual(new Map([["", 3]]));
+    expect(harness.keyring.keys).toEqual([KEY, OTHER]);
   });
 
   it("reports which members failed and why, with HashiCorp Serf's messages", () => {
-    const story = new KeyStory();
-    story.keys.use(TEXT, {}, 0, story.settled);
-    story.parts.advance(0);
+    const harness = new KeyHarness();
+    harness.keys.use(TEXT, {}, 0, harness.settled);
+    harness.parts.advance(0);
 
-    story.answer("bar", keyAnswer()).answer("baz", new Uint8Array([99]));
+    harness.answer("bar", keyAnswer()).answer("baz", new Uint8Array([99]));
 
-    expect(story.outcome().error).toBe("2/3 nodes reported failure");
-    expect(story.outcome().messages.get("self")).toBe("Requested key is not in the keyring");
-    expect(story.outcome().messages.has("baz")).toBe(true);
-    expect(story.outcome().messages.has("bar")).toBe(false);
+    expect(harness.outcome().error).toBe("2/3 nodes reported failure");
+    expect(harness.outcome().messages.get("self")).toBe("Requested key is not in the keyring");
+    expect(harness.outcome().messages.has("baz")).toBe(true);
+    expect(harness.outcome().messages.has("bar")).toBe(false);
   });
 
   it("lists the members that did not respond in time", () => {
-    const story = new KeyStory();
-    story.keys.install(TEXT, {}, 0, story.settled);
-    story.parts.advance(0);
-    story.answer("bar", keyAnswer());
+    const harness = new KeyHarness();
+    harness.keys.install(TEXT, {}, 0, harness.settled);
+    harness.parts.advance(0);
+    harness.answer("bar", keyAnswer());
 
-    story.parts.advance(3_200);
+    harness.parts.advance(3_200);
 
-    expect(story.outcome().error).toBe("2/3 nodes reported success");
-    expect(story.outcome().messages).toEqual(new Map([["baz", "No answer in time"]]));
+    expect(harness.outcome().error).toBe("2/3 nodes reported success");
+    expect(harness.outcome().messages).toEqual(new Map([["baz", "No answer in time"]]));
   });
 
   it("lists every key with the number of members that hold it, and the primary ones", () => {
-    const story = new KeyStory();
-    story.keys.list({}, 0, story.settled);
-    story.parts.advance(0);
+    const harness = new KeyHarness();
+    harness.keys.list({}, 0, harness.settled);
+    harness.parts.advance(0);
     const primaryKey = encodeBase64(KEY);
 
-    story
+    harness
       .answer("bar", keyAnswer({ keys: [primaryKey, TEXT], primaryKey }))
       .answer("baz", keyAnswer({ keys: [primaryKey], primaryKey, message: "truncated" }));
 
-    expect(story.outcome().keys).toEqual(
+    expect(harness.outcome().keys).toEqual(
       new Map([
         [primaryKey, 3],
         [TEXT, 1],
       ]),
     );
-    expect(story.outcome().primaryKeys).toEqual(new Map([[primaryKey, 3]]));
-    expect(story.outcome().messages).toEqual(new Map([["baz", "truncated"]]));
-    expect(story.outcome().error).toBeUndefined();
+    expect(harness.outcome().primaryKeys).toEqual(new Map([[primaryKey, 3]]));
+    expect(harness.outcome().messages).toEqual(new Map([["baz", "truncated"]]));
+    expect(harness.outcome().error).toBeUndefined();
   });
 
   it("rejects invalid base64 with HashiCorp Serf's message", () => {
-    const story = new KeyStory();
-    expect(() => story.keys.install("!", {}, 0, story.settled)).toThrow(
+    const harness = new KeyHarness();
+    expect(() => harness.keys.install("!", {}, 0, harness.settled)).toThrow(
       "illegal base64 data at input byte 0",
     );
   });
 
   it("rejects an out-of-range relay factor without blocking later operations", () => {
-    const story = new KeyStory();
+    const harness = new KeyHarness();
 
-    expect(() => story.keys.install(TEXT, { relayFactor: 256 }, 0, story.settled)).toThrow(
+    expect(() => harness.keys.install(TEXT, { relayFactor: 256 }, 0, harness.settled)).toThrow(
       "relayFactor must be an integer from 0 to 255, got 256",
     );
-    story.keys.use(TEXT, {}, 0, story.settled);
+    harness.keys.use(TEXT, {}, 0, harness.settled);
 
-    expect(story.query().name).toBe("_serf_use-key");
+    expect(harness.query().name).toBe("_serf_use-key");
   });
 
   it("lists all keys of a keyring that does not fit in a datagram", () => {
-    const story = new KeyStory();
+    const harness = new KeyHarness();
     for (let number = 3; number < 62; number += 1) {
-      story.keyring.add(new Uint8Array(32).fill(number));
+      harness.keyring.add(new Uint8Array(32).fill(number));
     }
-    story.keys.list({}, 0, story.settled);
-    story.query();
+    harness.keys.list({}, 0, harness.settled);
+    harness.query();
 
-    story.parts.advance(60_000);
+    harness.parts.advance(60_000);
 
-    expect(story.outcome().keys.size).toBe(60);
-    expect(story.outcome().messages.has("self")).toBe(false);
+    expect(harness.outcome().keys.size).toBe(60);
+    expect(harness.outcome().messages.has("self")).toBe(false);
   });
 
   it("runs list operations concurrently, but each change exclusively", () => {
-    const story = new KeyStory();
-    story.keys.list({}, 0, story.settled);
-    story.keys.list({}, 0, story.settled);
-    story.keys.install(TEXT, {}, 0, story.settled);
-    story.keys.list({}, 0, story.settled);
-    expect(story.parts.queries.outstandingCount).toBe(2);
+    const harness = new KeyHarness();
+    harness.keys.list({}, 0, harness.settled);
+    harness.keys.list({}, 0, harness.settled);
+    harness.keys.install(TEXT, {}, 0, harness.settled);
+    harness.keys.list({}, 0, harness.settled);
+    expect(harness.parts.queries.outstandingCount).toBe(2);
 
-    story.parts.advance(3_200);
-    expect(story.outcomes).toHaveLength(2);
-    expect(story.parts.queries.outstandingCount).toBe(1);
-    story.parts.advance(3_200);
-    expect(story.outcomes).toHaveLength(3);
-    story.parts.advance(3_200);
+    harness.parts.advance(3_200);
+    expect(harness.outcomes).toHaveLength(2);
+    expect(harness.parts.queries.outstandingCount).toBe(1);
+    harness.parts.advance(3_200);
+    expect(harness.outcomes).toHaveLength(3);
+    harness.parts.advance(3_200);
 
-    expect(story.outcomes).toHaveLength(4);
+    expect(harness.outcomes).toHaveLength(4);
   });
 });
 
@@ -184,51 +184,51 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     ["remove", KEY, "Removing the primary key is not allowed"],
     ["install", new Uint8Array(5), "key size must be 16, 24 or 32 bytes"],
   ] as const)("rejects an invalid %s request", (operation, key, text) => {
-    const story = new KeyStory();
-    story.keys[operation](encodeBase64(key), {}, 0, story.settled);
+    const harness = new KeyHarness();
+    harness.keys[operation](encodeBase64(key), {}, 0, harness.settled);
 
-    story.parts.advance(3_200);
+    harness.parts.advance(3_200);
 
-    expect(story.outcome().messages.get("self")).toBe(text);
-    expect(story.keyring.keys).toEqual([KEY]);
+    expect(harness.outcome().messages.get("self")).toBe(text);
+    expect(harness.keyring.keys).toEqual([KEY]);
   });
 
   it("treats removing an absent key and installing an existing key as success", () => {
-    const story = new KeyStory();
-    story.keys.remove(TEXT, {}, 0, story.settled);
-    story.keys.install(encodeBase64(KEY), {}, 0, story.settled);
+    const harness = new KeyHarness();
+    harness.keys.remove(TEXT, {}, 0, harness.settled);
+    harness.keys.install(encodeBase64(KEY), {}, 0, harness.settled);
 
-    story.parts.advance(10_000);
+    harness.parts.advance(10_000);
 
-    expect(story.outcomes.map(({ errorCount }) => errorCount)).toEqual([0, 0]);
+    expect(harness.outcomes.map(({ errorCount }) => errorCount)).toEqual([0, 0]);
   });
 
   it("applies a keyring change only after it is saved", () => {
     let finish: ((failure?: string) => void) | undefined;
-    const story = new KeyStory((_keys, settled) => (finish = settled));
-    story.keys.install(TEXT, {}, 0, story.settled);
-    expect(story.keyring.keys).toEqual([KEY]);
+    const harness = new KeyHarness((_keys, settled) => (finish = settled));
+    harness.keys.install(TEXT, {}, 0, harness.settled);
+    expect(harness.keyring.keys).toEqual([KEY]);
 
     finish?.();
 
-    expect(story.keyring.keys).toEqual([KEY, OTHER]);
+    expect(harness.keyring.keys).toEqual([KEY, OTHER]);
   });
 
   it("keeps the old keyring and reports the error if saving fails", () => {
-    const story = new KeyStory((_keys, settled) => settled("disk full"));
-    story.keys.install(TEXT, {}, 0, story.settled);
+    const harness = new KeyHarness((_keys, settled) => settled("disk full"));
+    harness.keys.install(TEXT, {}, 0, harness.settled);
 
-    story.parts.advance(3_200);
+    harness.parts.advance(3_200);
 
-    expect(story.keyring.keys).toEqual([KEY]);
-    expect(story.outcome().messages.get("self")).toBe("disk full");
+    expect(harness.keyring.keys).toEqual([KEY]);
+    expect(harness.outcome().messages.get("self")).toBe("disk full");
   });
 
   it("serialises operations while a save is pending", () => {
     const saved: { keys: readonly Uint8Array[]; settled: (failure?: string) => void }[] = [];
-    const story = new KeyStory((keys, settled) => saved.push({ keys, settled }));
+    const harness = new KeyHarness((keys, settled) => saved.push({ keys, settled }));
     const ask = (id: number, operation: string, key: Uint8Array): void => {
-      story.parts.receive({
+      harness.parts.receive({
         kind: "query",
         lamportTime: 9n,
         id,
@@ -251,13 +251,13 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     saved[1]?.settled();
 
     expect(saved[1]?.keys).toEqual([OTHER, KEY]);
-    expect(story.keyring.primary).toEqual(OTHER);
+    expect(harness.keyring.primary).toEqual(OTHER);
   });
 
   it("limits the number of changes queued behind a slow save", () => {
-    const story = new KeyStory(() => undefined);
+    const harness = new KeyHarness(() => undefined);
     for (let id = 0; id < 100; id += 1) {
-      story.parts.receive({
+      harness.parts.receive({
         kind: "query",
         lamportTime: 9n,
         id,
@@ -273,7 +273,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
       });
     }
 
-    const refused = story.parts.takeSent();
+    const refused = harness.parts.takeSent();
 
     // Of the 100 requests, one is being saved and 64 are queued.
     expect(refused).toHaveLength(35);

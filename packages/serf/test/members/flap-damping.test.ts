@@ -48,7 +48,7 @@ describe("a flapping member", () => {
 
   it("stays failed after its second return, until it has been stable for 30 s", () => {
     const parts = flap(crowd(), "bar", 2);
-    const told = parts.story();
+    const eventsBefore = parts.story();
 
     parts.advance(29_999);
     expect(parts.status("bar")).toBe("failed");
@@ -58,7 +58,7 @@ describe("a flapping member", () => {
     parts.advance(1);
     expect(parts.status("bar")).toBe("alive");
     expect(parts.membership.isHeld("bar")).toBe(false);
-    expect(parts.story()).toEqual([...told, "member-join bar"]);
+    expect(parts.story()).toEqual([...eventsBefore, "member-join bar"]);
     expect(parts.reports.at(-1)).toMatchObject({ change: "join", isForced: false });
   });
 
@@ -94,13 +94,13 @@ describe("a flapping member", () => {
 
   it("restarts its stability period when suspected, without an event", () => {
     const parts = flap(crowd(), "bar", 2);
-    const told = parts.story();
+    const eventsBefore = parts.story();
 
     suspected(parts.advance(20_000)).advance(60_000);
     expect(parts.status("bar")).toBe("failed");
     refuted(parts).advance(29_999);
     expect(parts.status("bar")).toBe("failed");
-    expect(parts.story()).toEqual(told);
+    expect(parts.story()).toEqual(eventsBefore);
 
     parts.advance(1);
     expect(parts.status("bar")).toBe("alive");
@@ -108,14 +108,14 @@ describe("a flapping member", () => {
 
   it("causes no events for further failures while it is held", () => {
     const parts = flap(crowd(), "bar", 2);
-    const told = parts.story();
+    const eventsBefore = parts.story();
 
     flap(parts, "bar", 20);
 
-    expect(parts.story()).toEqual(told);
+    expect(parts.story()).toEqual(eventsBefore);
     expect(parts.status("bar")).toBe("failed");
     parts.advance(30_000);
-    expect(parts.story()).toEqual([...told, "member-join bar"]);
+    expect(parts.story()).toEqual([...eventsBefore, "member-join bar"]);
   });
 
   it("is held again if it fails soon after its release", () => {
@@ -203,7 +203,7 @@ describe("a flapping member", () => {
 
   it("causes events only after its release, with its newest tags", () => {
     const parts = flap(crowd(), "bar", 2);
-    const told = parts.story();
+    const eventsBefore = parts.story();
 
     const member = parts.swim.member("bar");
     if (member === undefined) throw new Error("bar is gone");
@@ -211,8 +211,8 @@ describe("a flapping member", () => {
     const update = { kind: "member-updated", member, previous } as const;
     parts.membership.handleSwimEvent(update, parts.nowMs);
 
-    expect(parts.settle().story()).toEqual(told);
-    expect(parts.advance(30_000).story()).toEqual([...told, "member-join bar"]);
+    expect(parts.settle().story()).toEqual(eventsBefore);
+    expect(parts.advance(30_000).story()).toEqual([...eventsBefore, "member-join bar"]);
   });
 });
 
@@ -516,12 +516,12 @@ describe("the flap history", () => {
 
   it("causes no events after shutdown", () => {
     const parts = flap(crowd(), "bar", 2);
-    const told = parts.story();
+    const eventsBefore = parts.story();
 
     parts.context.state = "shutdown";
     parts.context.timers.clear();
 
-    expect(parts.advance(60_000).story()).toEqual(told);
+    expect(parts.advance(60_000).story()).toEqual(eventsBefore);
   });
 });
 

@@ -4,7 +4,7 @@ import { seededRandom } from "../support/serf-parts.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 
 /** Creates a registry that contains one member with the given status. */
-function tableWith(status: "alive" | "leaving" | "failed" | "left"): {
+function registryWith(status: "alive" | "leaving" | "failed" | "left"): {
   registry: MemberRegistry;
   entry: RegistryEntry;
 } {
@@ -24,12 +24,12 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     ["failed", "ignored"],
     ["left", "ignored"],
   ] as const)("%s, and SWIM sees it dead: %s", (status, transition) => {
-    const { registry } = tableWith(status);
+    const { registry } = registryWith(status);
     expect(registry.departed(swimMember("bar"), false, 5)).toBe(transition);
   });
 
   it("accepts a departure that the member announced, even if its intent was lost", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
 
     expect(registry.departed(swimMember("bar"), true, 5)).toBe("left");
 
@@ -43,7 +43,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     ["failed", "left", "left"],
     ["left", "time-only", "left"],
   ] as const)("%s, and a newer leave intent: %s", (status, transition, after) => {
-    const { registry, entry } = tableWith(status);
+    const { registry, entry } = registryWith(status);
 
     expect(registry.acceptLeave(entry, 9n, 5)).toBe(transition);
 
@@ -57,7 +57,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     ["failed", "time-only", "failed"],
     ["left", "time-only", "left"],
   ] as const)("%s, and a newer join intent: %s", (status, transition, after) => {
-    const { registry, entry } = tableWith(status);
+    const { registry, entry } = registryWith(status);
 
     expect(registry.acceptJoin(entry, 9n, 5)).toBe(transition);
 
@@ -68,7 +68,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
   it.each(["alive", "leaving", "failed", "left"] as const)(
     "%s, and SWIM sees it alive: alive, with the status time untouched",
     (status) => {
-      const { registry, entry } = tableWith(status);
+      const { registry, entry } = registryWith(status);
       const timeBefore = entry.statusTime;
 
       registry.joined(swimMember("bar", { incarnation: 2 }), 0n, 7);
@@ -90,7 +90,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
   });
 
   it("restarts the tombstone timeout when a failed member turns out to have left", () => {
-    const { registry, entry } = tableWith("failed");
+    const { registry, entry } = registryWith("failed");
 
     registry.acceptLeave(entry, 9n, 500);
 
@@ -100,7 +100,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
 
 describe("MemberRegistry, table", () => {
   it("increments the revision only for changes that are visible in the member list", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
     const revisions = [registry.revision];
     const note = (): void => void revisions.push(registry.revision);
 
@@ -135,7 +135,7 @@ describe("MemberRegistry, table", () => {
   });
 
   it("stores when a member's status changed", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
     expect(entry.isPrunePending).toBe(false);
     registry.joined(swimMember("bar"), 0n, 50);
     expect(entry.changedAtMs).toBe(0);
@@ -160,7 +160,7 @@ describe("MemberRegistry, table", () => {
   });
 
   it("stops sampling after three attempts per member if no member is eligible", () => {
-    const { registry } = tableWith("alive");
+    const { registry } = registryWith("alive");
     registry.joined(swimMember("baz"), 0n, 0);
     let draws = 0;
     const random = (): number => {
@@ -173,7 +173,7 @@ describe("MemberRegistry, table", () => {
   });
 
   it("returns objects that later changes do not affect", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
     const before = entry.member;
 
     registry.acceptLeave(entry, 9n, 0);
@@ -218,7 +218,7 @@ describe("MemberRegistry, table", () => {
   });
 
   it("returns an empty sample if the registry is empty or no member is eligible", () => {
-    const { registry } = tableWith("alive");
+    const { registry } = registryWith("alive");
     expect(
       new MemberRegistry().sample(
         3,
@@ -233,15 +233,15 @@ describe("MemberRegistry, table", () => {
 describe("MemberRegistry, watchers", () => {
   /** Adds a watcher, and returns a function that drains the notifications it has received. */
   function watched(registry: MemberRegistry): () => string[] {
-    const told: string[] = [];
+    const notifications: string[] = [];
     registry.watch((name, member, isSuspected) =>
-      told.push(`${name} ${member?.status ?? "erased"}${isSuspected ? " suspected" : ""}`),
+      notifications.push(`${name} ${member?.status ?? "erased"}${isSuspected ? " suspected" : ""}`),
     );
-    return () => told.splice(0);
+    return () => notifications.splice(0);
   }
 
   it("are notified of each change until they unsubscribe", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
     const take = watched(registry);
     const late: string[] = [];
     const stop = registry.watch((name) => late.push(name));
@@ -255,7 +255,7 @@ describe("MemberRegistry, watchers", () => {
   });
 
   it("are notified once when a suspicion starts and once when it ends", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
     const take = watched(registry);
 
     for (const isSuspected of [true, false, false]) registry.setSuspected(entry, isSuspected);
@@ -264,7 +264,7 @@ describe("MemberRegistry, watchers", () => {
   });
 
   it("are notified of existing suspicions on subscribing, and any change clears a suspicion", () => {
-    const { registry, entry } = tableWith("alive");
+    const { registry, entry } = registryWith("alive");
     registry.setSuspected(entry, true);
     const take = watched(registry);
 
@@ -274,7 +274,7 @@ describe("MemberRegistry, watchers", () => {
   });
 
   it("are not notified when a failed member is suspected", () => {
-    const { registry, entry } = tableWith("failed");
+    const { registry, entry } = registryWith("failed");
     const take = watched(registry);
 
     registry.setSuspected(entry, true);

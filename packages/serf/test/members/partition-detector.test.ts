@@ -14,15 +14,15 @@ function fail(member: SerfParts, ...names: readonly string[]): void {
 }
 
 /** Formats the partition reports, such as `detected m0,m1 (9 present)`. */
-function story(member: SerfParts): string[] {
-  const told = (report: SerfReport): string[] => {
+function partitionReports(member: SerfParts): string[] {
+  const format = (report: SerfReport): string[] => {
     if (report.kind !== "partition-detected" && report.kind !== "partition-healed") return [];
     const names = report.members.map(({ name }) => name).join();
     return report.kind === "partition-detected"
       ? [`detected ${names} (${report.presentCount} present)`]
       : [`healed ${names} (${report.missingCount} missing)`];
   };
-  return member.settle().reports.flatMap(told);
+  return member.settle().reports.flatMap(format);
 }
 
 describe("PartitionDetector", () => {
@@ -35,7 +35,7 @@ describe("PartitionDetector", () => {
     for (const name of ["m0", "m1", "m2", "m3", "m5"]) member.joined(name).advance(500);
     member.advance(60_000);
 
-    expect(story(member)).toEqual([
+    expect(partitionReports(member)).toEqual([
       "detected m0,m1,m2,m3,m4 (6 present)",
       "healed m0,m1,m2,m3 (1 missing)",
     ]);
@@ -44,11 +44,11 @@ describe("PartitionDetector", () => {
   it("delays the report briefly to collect further failures", () => {
     const member = parts();
     fail(member, "m0", "m1", "m2");
-    expect(story(member)).toEqual([]);
+    expect(partitionReports(member)).toEqual([]);
 
     member.advance(4_500);
 
-    expect(story(member)).toEqual(["detected m0,m1,m2 (8 present)"]);
+    expect(partitionReports(member)).toEqual(["detected m0,m1,m2 (8 present)"]);
   });
 
   it("does not apply flap damping to members that were partitioned twice", () => {
@@ -83,7 +83,7 @@ describe("PartitionDetector", () => {
 
     for (const name of ["m0", "m1", "m2", "m3", "m4"]) member.departed(name).advance(40_000);
 
-    expect(story(member)).toEqual([]);
+    expect(partitionReports(member)).toEqual([]);
   });
 
   it("ignores members that return immediately or leave gracefully", () => {
@@ -94,7 +94,7 @@ describe("PartitionDetector", () => {
     for (const name of ["m5", "m6", "m7", "m8"]) member.departed(name, "left");
     member.advance(60_000);
 
-    expect(story(member)).toEqual([]);
+    expect(partitionReports(member)).toEqual([]);
   });
 
   it("keeps tracking a partition after the unreachable members are reaped", () => {
@@ -106,11 +106,11 @@ describe("PartitionDetector", () => {
       member.membership.erase(entry, member.nowMs, false);
     }
     member.advance(60_000);
-    expect(story(member)).toHaveLength(1);
+    expect(partitionReports(member)).toHaveLength(1);
     for (const name of ["m0", "m1", "m2"]) member.joined(name);
     member.advance(60_000);
 
-    expect(story(member).at(-1)).toBe("healed m0,m1,m2 (1 missing)");
+    expect(partitionReports(member).at(-1)).toBe("healed m0,m1,m2 (1 missing)");
   });
 
   it("ends a partition when new members replace the reaped members, and detects the next", () => {
@@ -126,7 +126,7 @@ describe("PartitionDetector", () => {
     fail(member, "m4", "m5", "m6");
     member.advance(60_000);
 
-    expect(story(member)).toEqual([
+    expect(partitionReports(member)).toEqual([
       "detected m0,m1,m2,m3 (7 present)",
       "healed  (0 missing)",
       "detected m4,m5,m6 (8 present)",
@@ -139,6 +139,6 @@ describe("PartitionDetector", () => {
     fail(member, "m0", "m1", "m2", "m3", "m4");
     member.advance(60_000);
 
-    expect(story(member)).toEqual([]);
+    expect(partitionReports(member)).toEqual([]);
   });
 });

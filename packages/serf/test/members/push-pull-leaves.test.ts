@@ -7,12 +7,12 @@ import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 /** Creates a peer that has seen `web` fail and then be force-left at Lamport time 5. */
-function teller(prune: boolean): SerfParts {
+function peerAfterForceLeave(prune: boolean): SerfParts {
   const parts = new SerfParts({ options: { name: "teller" } });
   return parts.joined("web").departed("web").leaveIntent("web", 5n, prune);
 }
 
-function hear(reader: SerfParts, from: SerfParts): SerfParts {
+function mergeState(reader: SerfParts, from: SerfParts): SerfParts {
   reader.pushPull.merge(from.pushPull.encode(), false, reader.nowMs);
   return reader.settle();
 }
@@ -35,20 +35,22 @@ function prunedOf(parts: SerfParts): readonly string[] {
 
 describe.each([false, true])("a leave in another member's state (prune %s)", (prune) => {
   it("does not affect a member that is locally known to be alive", () => {
-    const reader = hear(new SerfParts().joined("web"), teller(prune));
+    const reader = mergeState(new SerfParts().joined("web"), peerAfterForceLeave(prune));
 
     expect([reader.status("web"), reader.statusTime("web")]).toEqual(["alive", 0n]);
     expect(reader.departed("web").status("web")).toBe("failed");
   });
 
   it("does not affect a member that joins later", () => {
-    expect(hear(new SerfParts(), teller(prune)).joined("web").status("web")).toBe("alive");
+    expect(
+      mergeState(new SerfParts(), peerAfterForceLeave(prune)).joined("web").status("web"),
+    ).toBe("alive");
   });
 
   it("applies to a failed member, unless the member has a newer join intent", () => {
     const statusAfter = (joinTime: bigint): string | undefined => {
       const reader = new SerfParts().joined("web").joinIntent("web", joinTime).departed("web");
-      return hear(reader, teller(prune)).status("web");
+      return mergeState(reader, peerAfterForceLeave(prune)).status("web");
     };
 
     expect([statusAfter(5n), statusAfter(6n)]).toEqual([prune ? undefined : "left", "failed"]);
@@ -56,7 +58,7 @@ describe.each([false, true])("a leave in another member's state (prune %s)", (pr
 
   it("makes the death of a suspect a leave, unless the suspect refutes", () => {
     const suspecting = (): SerfParts =>
-      hear(setSuspected(new SerfParts().joined("web"), true), teller(prune));
+      mergeState(setSuspected(new SerfParts().joined("web"), true), peerAfterForceLeave(prune));
 
     expect(suspecting().status("web")).toBe("alive");
     expect(suspecting().departed("web").story()).toEqual(["member-join web", "member-leave web"]);
@@ -64,9 +66,9 @@ describe.each([false, true])("a leave in another member's state (prune %s)", (pr
   });
 
   it("is refuted by the member itself with a later Lamport time", () => {
-    const web = hear(
+    const web = mergeState(
       new SerfParts({ options: { name: "web" } }).joined("web").joined("teller"),
-      teller(prune),
+      peerAfterForceLeave(prune),
     );
 
     expect(web.statusTime("web")).toBeGreaterThan(6n);
@@ -76,7 +78,7 @@ describe.each([false, true])("a leave in another member's state (prune %s)", (pr
 
 describe("a member that is listed as left", () => {
   it("keeps its leave time after a join intent, which is rebroadcast once", () => {
-    const parts = teller(false).joined("other");
+    const parts = peerAfterForceLeave(false).joined("other");
     parts.context.queues.clear();
 
     expect(parts.joinIntent("web", 6n).packet()).toMatchObject([{ kind: "join", node: "web" }]);
@@ -87,27 +89,32 @@ describe("a member that is listed as left", () => {
   });
 
   it("gets the join intent's time when SWIM reports it alive", () => {
-    expect(teller(false).joinIntent("web", 6n).joined("web").statusTime("web")).toBe(6n);
+    expect(peerAfterForceLeave(false).joinIntent("web", 6n).joined("web").statusTime("web")).toBe(
+      6n,
+    );
   });
 });
 
 describe("a pruned member", () => {
   it("is listed as pruned only by members that erased it themselves", () => {
-    const erasing = hear(new SerfParts().joined("web").departed("web", "left"), teller(true));
+    const erasing = mergeState(
+      new SerfParts().joined("web").departed("web", "left"),
+      peerAfterForceLeave(true),
+    );
 
     expect(erasing.story().at(-1)).toBe("member-reap web");
     expect(prunedOf(erasing)).toEqual(["web"]);
-    expect(prunedOf(hear(new SerfParts(), teller(true)))).toEqual([]);
+    expect(prunedOf(mergeState(new SerfParts(), peerAfterForceLeave(true)))).toEqual([]);
   });
 
   it("is erased even after a newer force-leave from a member that missed the prune", () => {
     const reader = new SerfParts().joined("web").departed("web").leaveIntent("web", 9n);
 
-    expect(hear(reader, teller(true)).status("web")).toBeUndefined();
+    expect(mergeState(reader, peerAfterForceLeave(true)).status("web")).toBeUndefined();
   });
 
   it("is no longer listed as pruned after it rejoins or its tombstone expires", () => {
-    const old = teller(true);
+    const old = peerAfterForceLeave(true);
     const reaper = new Reaper(old.context, old.membership, old.intents);
 
     reaper.reap(86_400_000);
@@ -115,11 +122,11 @@ describe("a pruned member", () => {
     reaper.reap(86_400_001);
 
     expect(prunedOf(old)).toEqual([]);
-    expect(prunedOf(teller(true).joined("web"))).toEqual([]);
+    expect(prunedOf(peerAfterForceLeave(true).joined("web"))).toEqual([]);
   });
 
   it("is evicted from the pruned list when the list is full", () => {
-    const parts = teller(true);
+    const parts = peerAfterForceLeave(true);
 
     for (let index = 0; index < pushPullStateLimits.prunedCount; index += 1) {
       parts.joined(`m${index}`).departed(`m${index}`).leaveIntent(`m${index}`, 6n, true);
@@ -134,6 +141,6 @@ describe("a pruned member", () => {
     const target = { endpoint: { address: "10.0.0.2", port: 7946 }, text: "web" };
     reader.context.missing.start([{ name: "web", address: "10.0.0.2:7946", target }]);
 
-    expect(hear(reader, teller(true)).context.missing.list()).toEqual([]);
+    expect(mergeState(reader, peerAfterForceLeave(true)).context.missing.list()).toEqual([]);
   });
 });

@@ -138,9 +138,13 @@ describe("an untyped direct query", () => {
   });
 
   it.each([
-    ["drops the failure of an earlier handler", failure, false],
-    ["gets bytes that only begin like a failure", failure.subarray(0, -1), true],
-    ["gets another extension of that number", Uint8Array.of(0xc7, 1, 0x45, 0), true],
+    ["drops a handler error from an earlier release", failure, false],
+    ["receives bytes that only start like a handler error", failure.subarray(0, -1), true],
+    [
+      "receives other data with the same MessagePack extension type",
+      Uint8Array.of(0xc7, 1, 0x45, 0),
+      true,
+    ],
   ])("%s", async (_, bytes, isAnswer) => {
     const { network, asker, asked } = await pair();
     void (async () => {

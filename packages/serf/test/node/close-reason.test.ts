@@ -15,7 +15,7 @@ it("closeReason is undefined while running, and `requested` after `close`", asyn
 
 it.each([
   ["with a warning", {}, 1],
-  ["without a warning if the program takes reports", { onReport: () => undefined }, 0],
+  ["without a warning if onReport is set", { onReport: () => undefined }, 0],
 ])("closeReason reports a lost name conflict, %s", async (_, options, warningCount) => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
   await using network = createTestNetwork();

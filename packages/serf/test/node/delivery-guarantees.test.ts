@@ -50,14 +50,14 @@ describe("a job that starts, sends and leaves at once", () => {
       const { serf } = await start(network, "job", { retryJoin: ["web-1"] });
       await network.advance(1_000);
       network.partition(["web-1"]);
-      const told: number[] = [];
+      const unsentCounts: number[] = [];
 
       for (const name of ["a", "b", "c"]) serf.userEvent(name);
-      await network.until(serf.leave({ onUnsent: (count) => told.push(count) }), {
+      await network.until(serf.leave({ onUnsent: (count) => unsentCounts.push(count) }), {
         withinMs: 6_000,
       });
 
-      expect(told).toEqual([3]);
+      expect(unsentCounts).toEqual([3]);
     },
   );
 });

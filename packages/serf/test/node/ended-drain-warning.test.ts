@@ -7,7 +7,11 @@ afterEach(() => void vi.restoreAllMocks());
 
 it.each<[string, (serf: StartedSerf) => Promise<void>, readonly string[]]>([
   ["setTags warns", (serf) => serf.setTags({ role: "web" }), ["DRAIN_ENDED"]],
-  ["setTags may be told to", (serf) => serf.setTags({ role: "web" }, { mayEndDrain: true }), []],
+  [
+    "setTags does not warn with mayEndDrain",
+    (serf) => serf.setTags({ role: "web" }, { mayEndDrain: true }),
+    [],
+  ],
   ["updateTags does not warn", (serf) => serf.updateTags(endDrain("web")), []],
 ])("ending a drain: %s", async (_, end, codes) => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();

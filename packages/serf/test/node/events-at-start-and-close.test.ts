@@ -65,10 +65,10 @@ describe("a member with a snapshot", () => {
   it.each(starts)(
     "buffers user events until the first consumer subscribes, with $title",
     async ({ start }) => {
-      const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
-      onTestFinished(() => rmSync(folder, { recursive: true }));
+      const directory = mkdtempSync(join(tmpdir(), "late-reader-"));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
       await using seed = await startSerf({ name: "seed", bind });
-      const snapshotPath = join(folder, "snapshot");
+      const snapshotPath = join(directory, "snapshot");
       const serf = await start({ name: "late", bind, snapshotPath });
       await serf.join(`127.0.0.1:${seed.localMember.endpoint.port}`);
       // These two calls subscribe internally, and must not count as the application's first consumer.
@@ -91,15 +91,15 @@ describe("a member with a snapshot", () => {
   it.each(starts)(
     "delivers the events from its downtime to a late consumer, with $title",
     async ({ start }) => {
-      const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
-      onTestFinished(() => rmSync(folder, { recursive: true }));
+      const directory = mkdtempSync(join(tmpdir(), "late-reader-"));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
       const shared = { bind: `${loopback.host}:0`, encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
       await using seed = await startSerf({ name: "seed", ...shared });
       const options = {
         ...shared,
         name: "ip-10-0-1-185.eu-west-1.compute.internal",
         join: `${loopback.host}:${seed.localMember.endpoint.port}`,
-        snapshotPath: join(folder, "snapshot"),
+        snapshotPath: join(directory, "snapshot"),
       };
       const first = await start(options);
       seed.userEvent("before");
@@ -127,14 +127,14 @@ it("close() reports events submitted after leave() as unsent", async () => {
   await using network = createTestNetwork({ latencyMs: 1 });
   await network.start({ name: "seed" });
   const serf = await network.start({ name: "job", join: "seed" });
-  const told: number[] = [];
+  const unsentReports: number[] = [];
   serf.userEvent("in time");
   await network.until(serf.leave());
 
   for (const name of "ab") serf.userEvent(name);
-  await serf.close({ onUnsent: (count) => told.push(count) });
+  await serf.close({ onUnsent: (count) => unsentReports.push(count) });
 
-  expect(told).toEqual([2]);
+  expect(unsentReports).toEqual([2]);
 });
 
 describe("close() reports events that are still waiting for the first join", () => {
@@ -142,12 +142,12 @@ describe("close() reports events that are still waiting for the first join", () 
 
   it.each(starts)("with $title, once", async ({ start }) => {
     const serf = await start({ name: "job", bind, retryJoin: ["127.0.0.1:1"] });
-    const told: number[] = [];
+    const unsentReports: number[] = [];
     for (const name of "ab") serf.userEvent(name);
 
-    for (const _ of "12") await serf.close({ onUnsent: (count) => told.push(count) });
+    for (const _ of "12") await serf.close({ onUnsent: (count) => unsentReports.push(count) });
 
-    expect(told).toEqual([2]);
+    expect(unsentReports).toEqual([2]);
   });
 
   it("with a process warning, even after the hold period has ended", async () => {
@@ -165,12 +165,12 @@ describe("close() reports events that are still waiting for the first join", () 
   it("unless leave() has done so", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const serf = await network.start({ name: "job", retryJoin });
-    const told: string[] = [];
+    const unsentReports: string[] = [];
     serf.userEvent("deploy");
 
-    await network.until(serf.leave({ onUnsent: () => told.push("leave") }));
-    await serf.close({ onUnsent: () => told.push("close") });
+    await network.until(serf.leave({ onUnsent: () => unsentReports.push("leave") }));
+    await serf.close({ onUnsent: () => unsentReports.push("close") });
 
-    expect(told).toEqual(["leave"]);
+    expect(unsentReports).toEqual(["leave"]);
   });
 });

@@ -105,7 +105,7 @@ describe("a snapshot on a real disk", () => {
   it.each([
     ["Windows line ends", (text: string) => text.replaceAll("\n", "\r\n")],
     ["line ends of an old Mac", (text: string) => text.replaceAll("\n", "\r")],
-    ["blanks behind each line", (text: string) => text.replaceAll("\n", "  \n")],
+    ["trailing spaces", (text: string) => text.replaceAll("\n", "  \n")],
     ["a byte-order mark", (text: string) => `\ufeff${text}`],
     ["UTF-16, as PowerShell writes it", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le")],
   ])("can be read and appended to after being saved with %s", async (_, save) => {

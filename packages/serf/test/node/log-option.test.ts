@@ -13,7 +13,7 @@ import { pino } from "pino";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 
 const bind = "127.0.0.1:0";
-const PATIENCE = { timeout: 30_000, interval: 10 };
+const POLL_OPTIONS = { timeout: 30_000, interval: 10 };
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -60,7 +60,7 @@ describe.each([
       expect(seen).toEqual(
         expect.arrayContaining(["push-pull-started", "stream-dialled", "state-sent-bytes"]),
       );
-    }, PATIENCE);
+    }, POLL_OPTIONS);
   });
 
   it("keeps running and warns once if the logger throws or rejects", async () => {

@@ -63,7 +63,7 @@ describe("a path probe", () => {
     expect([...asker.sizes, ...other.sizes].filter((bytes) => bytes > 1_400)).toEqual([]);
   });
 
-  it("says why a handshake has failed", async () => {
+  it("reports why a handshake failed", async () => {
     const { other, probe } = await pair();
 
     expect(await probe({ path: "handshake" })).toEqual(["ack"]);

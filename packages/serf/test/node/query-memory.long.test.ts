@@ -26,9 +26,9 @@ console.log(kept.length, Math.round(((await usedBytes()) - before) / 1_048_576))
 `;
 
 it("open queries retain no names or payloads, and a bounded amount of response data", async () => {
-  const words = ["--expose-gc", "--input-type=module", "--eval", PROGRAM];
+  const nodeArguments = ["--expose-gc", "--input-type=module", "--eval", PROGRAM];
 
-  const { stdout } = await promisify(execFile)(process.execPath, words, {
+  const { stdout } = await promisify(execFile)(process.execPath, nodeArguments, {
     cwd: import.meta.dirname,
   });
 

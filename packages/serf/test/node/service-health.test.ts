@@ -73,7 +73,7 @@ describe("a health check function", () => {
     expect(setTags.mock.calls.map(([tags]) => tags)).toEqual([{ "service.web": `80:${state}` }]);
   });
 
-  it("fails if it throws, and says why once", async () => {
+  it("fails if it throws, and warns once with the error", async () => {
     const { announce, seenAfter } = await cluster();
 
     await announce({

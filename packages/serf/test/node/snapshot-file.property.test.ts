@@ -36,7 +36,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const steps = fc.array(step, { maxLength: 30 });
 
 /** A model of a fault-free snapshot that records the state after each line. */
-class IdealFile {
+class ModelFile {
   readonly states: RecoveredSnapshot[] = [];
   readonly #log: SnapshotLog;
 
@@ -67,13 +67,13 @@ class IdealFile {
   }
 }
 
-interface Story {
-  readonly ideal: IdealFile;
+interface RunResult {
+  readonly model: ModelFile;
   /** Number of model states that the last successful flush made durable. */
   readonly safeCount: number;
 }
 
-async function tell(disk: MemoryFilesystem, story: readonly Step[]): Promise<Story> {
+async function runSteps(disk: MemoryFilesystem, script: readonly Step[]): Promise<RunResult> {
   const clock = new ManualClock();
   let safeCount = 1;
   const file = await openSnapshot({
@@ -82,17 +82,17 @@ async function tell(disk: MemoryFilesystem, story: readonly Step[]): Promise<Sto
     clock,
     minimumCompactionBytes: 60,
   });
-  const ideal = new IdealFile(file.recovered);
+  const model = new ModelFile(file.recovered);
   let memberTime = file.recovered.lamportTime + 1n;
-  for (const each of story) {
+  for (const each of script) {
     if (each.kind === "record") {
       memberTime += 1n;
       file.record(each.event, memberTime);
-      ideal.record(each.event, memberTime);
+      model.record(each.event, memberTime);
     } else if (each.kind === "wait") {
       await clock.advance(each.forMs);
     } else {
-      const recordedCount = ideal.states.length;
+      const recordedCount = model.states.length;
       const outcome = await file.flush().then(
         () => "safe",
         () => "failed",
@@ -100,7 +100,7 @@ async function tell(disk: MemoryFilesystem, story: readonly Step[]): Promise<Sto
       if (outcome === "safe") safeCount = recordedCount;
     }
   }
-  return { ideal, safeCount };
+  return { model, safeCount };
 }
 
 async function recover(disk: MemoryFilesystem): Promise<RecoveredSnapshot> {
@@ -119,15 +119,15 @@ function visible(state: RecoveredSnapshot): unknown {
   };
 }
 
-function expectExplained(recovered: RecoveredSnapshot, { ideal, safeCount }: Story): void {
-  const possible = ideal.states.slice(safeCount - 1).map(visible);
+function expectConsistent(recovered: RecoveredSnapshot, { model, safeCount }: RunResult): void {
+  const possible = model.states.slice(safeCount - 1).map(visible);
   expect(possible).toContainEqual(visible(recovered));
 }
 
 describe("a snapshot file", () => {
   const lives = fc.array(
     fc.record({
-      story: steps,
+      script: steps,
       bytesUntilKill: fc.integer({ min: 0, max: 800 }),
       keptRatio: fc.double({ min: 0, max: 1, noNaN: true }),
     }),
@@ -138,12 +138,12 @@ describe("a snapshot file", () => {
     await fc.assert(
       fc.asyncProperty(lives, async (all) => {
         let disk = new MemoryFilesystem();
-        for (const { story, bytesUntilKill } of all) {
+        for (const { script, bytesUntilKill } of all) {
           disk.bytesUntilKill = bytesUntilKill;
-          const told = await tell(disk, story);
+          const result = await runSteps(disk, script);
           disk = disk.afterKill();
 
-          expectExplained(await recover(disk.afterKill()), told);
+          expectConsistent(await recover(disk.afterKill()), result);
         }
       }),
       { numRuns: 200 },
@@ -154,12 +154,12 @@ describe("a snapshot file", () => {
     await fc.assert(
       fc.asyncProperty(lives, async (all) => {
         let disk = new MemoryFilesystem();
-        for (const { story, bytesUntilKill, keptRatio } of all) {
+        for (const { script, bytesUntilKill, keptRatio } of all) {
           disk.bytesUntilKill = bytesUntilKill;
-          const told = await tell(disk, story);
+          const result = await runSteps(disk, script);
           disk = disk.afterPowerLoss(keptRatio);
 
-          expectExplained(await recover(disk.afterKill()), told);
+          expectConsistent(await recover(disk.afterKill()), result);
         }
       }),
       { numRuns: 200 },
@@ -176,7 +176,7 @@ describe("a snapshot file", () => {
         async (before, during, freeBytes, faults) => {
           const disk = new MemoryFilesystem();
           const clock = new ManualClock();
-          const ideal = new IdealFile();
+          const model = new ModelFile();
           const file = await openSnapshot({
             path,
             filesystem: disk,
@@ -184,14 +184,14 @@ describe("a snapshot file", () => {
             minimumCompactionBytes: 60,
           });
           let memberTime = 1n;
-          const run = async (story: readonly Step[]): Promise<void> => {
-            for (const each of story) {
+          const run = async (script: readonly Step[]): Promise<void> => {
+            for (const each of script) {
               if (each.kind === "wait") await clock.advance(each.forMs);
               if (each.kind === "flush") await file.flush().catch(() => undefined);
               if (each.kind !== "record") continue;
               memberTime += 1n;
               file.record(each.event, memberTime);
-              ideal.record(each.event, memberTime);
+              model.record(each.event, memberTime);
             }
           };
           await run(before);
@@ -203,7 +203,7 @@ describe("a snapshot file", () => {
           await clock.advance(31_000);
           await file.flush();
 
-          const last = ideal.states.at(-1);
+          const last = model.states.at(-1);
           expect(visible(await recover(disk.afterPowerLoss(0)))).toEqual(last && visible(last));
         },
       ),

@@ -13,16 +13,16 @@ const path = "/data/snap";
 const a = member("a", { port: 1 });
 const joined = memberEvent("member-join", a);
 
-interface Bench {
+interface Harness {
   readonly file: SnapshotFile;
   readonly disk: MemoryFilesystem;
   readonly clock: ManualClock;
   readonly reports: SnapshotReport[];
 }
 
-async function bench(
+async function createHarness(
   options: Partial<SnapshotFileOptions> & { readonly disk?: MemoryFilesystem } = {},
-): Promise<Bench> {
+): Promise<Harness> {
   const disk = options.disk ?? new MemoryFilesystem();
   const clock = new ManualClock();
   const reports: SnapshotReport[] = [];
@@ -41,7 +41,7 @@ const kindsOf = (reports: readonly SnapshotReport[]): readonly string[] =>
 
 describe("SnapshotFile", () => {
   it("flushes a line within 500 ms even if no other line follows (§20 item 28)", async () => {
-    const { file, disk, clock } = await bench();
+    const { file, disk, clock } = await createHarness();
     file.record(joined, 3n);
 
     await clock.advance(499);
@@ -52,7 +52,7 @@ describe("SnapshotFile", () => {
   });
 
   it("flushes immediately when 4 KiB are pending", async () => {
-    const { file, disk, clock } = await bench();
+    const { file, disk, clock } = await createHarness();
     for (let time = 1n; time <= 300n; time++) file.record(userEvent("u", time), 0n);
 
     await clock.advance(0);
@@ -60,10 +60,10 @@ describe("SnapshotFile", () => {
   });
 
   it("recovers its contents and appends to them", async () => {
-    const first = await bench();
+    const first = await createHarness();
     first.file.record(joined, 3n);
     await first.file.close(3n);
-    const second = await bench({ disk: first.disk });
+    const second = await createHarness({ disk: first.disk });
 
     expect([...second.file.recovered.alive]).toEqual([["a", "127.0.0.1:1"]]);
     expect(second.file.recovered.lamportTime).toBe(2n);
@@ -73,7 +73,7 @@ describe("SnapshotFile", () => {
   });
 
   it("does not change `recovered` when new events are recorded", async () => {
-    const { file } = await bench();
+    const { file } = await createHarness();
     file.record(joined, 3n);
 
     expect(file.recovered.alive.size).toBe(0);
@@ -83,7 +83,7 @@ describe("SnapshotFile", () => {
   it("truncates a torn last line before appending (§20 item 26)", async () => {
     const disk = new MemoryFilesystem();
     disk.write(path, "alive: a 127.0.0.1:1\nclock: 4\nalive: b 127.");
-    const { file, reports } = await bench({ disk });
+    const { file, reports } = await createHarness({ disk });
     file.record(userEvent("u", 1n), 0n);
     await file.flush();
 
@@ -92,20 +92,20 @@ describe("SnapshotFile", () => {
   });
 
   it("makes a leave durable before resolving (§14)", async () => {
-    const { file, disk } = await bench();
+    const { file, disk } = await createHarness();
     file.record(joined, 0n);
     await file.leave();
 
     expect(disk.text(path)).toBe("alive: a 127.0.0.1:1\nleave\n");
-    const { file: again } = await bench({ disk: disk.afterPowerLoss(0) });
+    const { file: again } = await createHarness({ disk: disk.afterPowerLoss(0) });
     expect(again.recovered.alive.size).toBe(0);
   });
 
   it("keeps its state across a leave with rejoinAfterLeave", async () => {
-    const { file, disk } = await bench({ rejoinAfterLeave: true });
+    const { file, disk } = await createHarness({ rejoinAfterLeave: true });
     file.record(joined, 9n);
     await file.leave();
-    const { file: again } = await bench({ disk, rejoinAfterLeave: true });
+    const { file: again } = await createHarness({ disk, rejoinAfterLeave: true });
 
     expect([...again.recovered.alive.keys()]).toEqual(["a"]);
     expect(again.recovered.hasIgnoredLeave).toBe(true);
@@ -113,7 +113,7 @@ describe("SnapshotFile", () => {
   });
 
   it("records the clock a last time when it is closed, and nothing afterwards", async () => {
-    const { file, disk, clock } = await bench();
+    const { file, disk, clock } = await createHarness();
     file.record(joined, 0n);
     await file.close(10n);
     file.record(userEvent("u", 1n), 10n);
@@ -132,7 +132,7 @@ describe("compaction", () => {
   };
 
   it("shrinks the file without changing its state (§14)", async () => {
-    const { file, disk, reports } = await bench({ minimumCompactionBytes: 200 });
+    const { file, disk, reports } = await createHarness({ minimumCompactionBytes: 200 });
     file.record(joined, 5n);
     recordMany(file);
     await file.flush();
@@ -145,7 +145,7 @@ describe("compaction", () => {
   });
 
   it("syncs the new file before the rename, and the directory after it", async () => {
-    const { file, disk } = await bench({ minimumCompactionBytes: 200 });
+    const { file, disk } = await createHarness({ minimumCompactionBytes: 200 });
     recordMany(file);
     disk.log.length = 0;
     await file.flush();
@@ -164,7 +164,7 @@ describe("compaction", () => {
   it.each(["open", "rename"] as const)(
     "rewrites the file in place if it cannot %s a temporary file",
     async (operation) => {
-      const { file, disk, reports } = await bench({ minimumCompactionBytes: 200 });
+      const { file, disk, reports } = await createHarness({ minimumCompactionBytes: 200 });
       disk.faultCode = operation === "open" ? "EACCES" : "EBUSY";
       disk.faults.add(operation);
       recordMany(file);
@@ -179,7 +179,7 @@ describe("compaction", () => {
   );
 
   it("keeps using the old file on failure, and retries after 30 s", async () => {
-    const { file, disk, clock, reports } = await bench({ minimumCompactionBytes: 200 });
+    const { file, disk, clock, reports } = await createHarness({ minimumCompactionBytes: 200 });
     disk.faults.add("rename");
     recordMany(file);
     await file.flush();
@@ -207,7 +207,7 @@ describe("compaction", () => {
       `${path}.compact`,
       "alive: a 127.0.0.1:1\nclock: 4\nevent-clock: 5\nquery-clock: 6\n",
     );
-    const { file } = await bench({ disk });
+    const { file } = await createHarness({ disk });
 
     expect([...file.recovered.alive.keys()]).toEqual(["a"]);
     expect(file.recovered.queryLamportTime).toBe(6n);
@@ -217,7 +217,7 @@ describe("compaction", () => {
   it("discards an incomplete .compact file", async () => {
     const disk = new MemoryFilesystem();
     disk.write(`${path}.compact`, "alive: a 127.0.0.1:1\nclock: 4\n");
-    const { file } = await bench({ disk });
+    const { file } = await createHarness({ disk });
 
     expect(file.recovered.alive.size).toBe(0);
     expect(disk.text(`${path}.compact`)).toBeUndefined();
@@ -230,7 +230,7 @@ describe("compaction", () => {
       `${path}.compact`,
       "alive: old 127.0.0.1:1\nclock: 1\nevent-clock: 1\nquery-clock: 1\n",
     );
-    const { file } = await bench({ disk });
+    const { file } = await createHarness({ disk });
 
     expect([...file.recovered.alive.keys()]).toEqual(["new"]);
   });
@@ -238,7 +238,7 @@ describe("compaction", () => {
 
 describe("a full disk", () => {
   it("loses nothing acknowledged, and everything is written once there is room", async () => {
-    const { file, disk, clock, reports } = await bench();
+    const { file, disk, clock, reports } = await createHarness();
     file.record(joined, 3n);
     await file.flush();
     disk.freeBytes = 10;
@@ -249,7 +249,7 @@ describe("a full disk", () => {
       "cannot append to /data/snap, rewriting it: no space left on device",
       "cannot rewrite /data/snap: no space left on device",
     ]);
-    const { file: meanwhile } = await bench({ disk: disk.afterKill() });
+    const { file: meanwhile } = await createHarness({ disk: disk.afterKill() });
     expect([...meanwhile.recovered.alive.keys()]).toEqual(["a"]);
     expect(meanwhile.recovered.problems).toEqual([]);
 
@@ -265,7 +265,7 @@ describe("a full disk", () => {
   });
 
   it("is retried every 30 s indefinitely, without a growing backlog", async () => {
-    const { file, disk, clock, reports } = await bench({ pendingLimit: 1000 });
+    const { file, disk, clock, reports } = await createHarness({ pendingLimit: 1000 });
     disk.freeBytes = 0;
     for (let second = 0; second < 300; second++) {
       file.record(userEvent("u", BigInt(second + 1)), 0n);
@@ -281,7 +281,7 @@ describe("a full disk", () => {
   });
 
   it("makes flush and leave reject", async () => {
-    const { file, disk } = await bench();
+    const { file, disk } = await createHarness();
     disk.freeBytes = 0;
     file.record(joined, 0n);
 
@@ -289,12 +289,12 @@ describe("a full disk", () => {
     await expect(file.leave()).rejects.toThrow("ENOSPC");
     disk.freeBytes = Infinity;
     await file.leave();
-    const { file: again } = await bench({ disk: disk.afterPowerLoss(0) });
+    const { file: again } = await createHarness({ disk: disk.afterPowerLoss(0) });
     expect(again.recovered.alive.size).toBe(0);
   });
 
   it("makes close reject, but the file still closes", async () => {
-    const { file, disk, clock } = await bench();
+    const { file, disk, clock } = await createHarness();
     disk.freeBytes = 0;
 
     file.record(joined, 0n);
@@ -306,7 +306,7 @@ describe("a full disk", () => {
 
 describe("a disk that cannot sync", () => {
   it("is not trusted again until the file was rewritten", async () => {
-    const { file, disk, reports } = await bench();
+    const { file, disk, reports } = await createHarness();
     disk.faults.add("sync");
     file.record(joined, 0n);
     await expect(file.flush()).rejects.toThrow("sync fails");
@@ -314,12 +314,12 @@ describe("a disk that cannot sync", () => {
     await file.flush();
 
     expect(kindsOf(reports)).toEqual(["sync-failed", "compacted"]);
-    const { file: again } = await bench({ disk: disk.afterPowerLoss(0) });
+    const { file: again } = await createHarness({ disk: disk.afterPowerLoss(0) });
     expect([...again.recovered.alive.keys()]).toEqual(["a"]);
   });
 
   it("fails a flush until the directory is synced too", async () => {
-    const { file, disk, reports } = await bench({ minimumCompactionBytes: 10 });
+    const { file, disk, reports } = await createHarness({ minimumCompactionBytes: 10 });
     disk.faults.add("syncDirectory");
     file.record(userEvent("u", 7n), 0n);
     await expect(file.flush()).rejects.toThrow("syncDirectory fails");
@@ -327,14 +327,14 @@ describe("a disk that cannot sync", () => {
     await file.flush();
 
     expect(kindsOf(reports)).toEqual(["compacted", "sync-failed", "sync-failed"]);
-    const { file: again } = await bench({ disk: disk.afterPowerLoss(0) });
+    const { file: again } = await createHarness({ disk: disk.afterPowerLoss(0) });
     expect(again.recovered.eventLamportTime).toBe(7n);
   });
 });
 
 describe("a disk that hangs", () => {
   it("does not block recording or queue more writes, and catches up afterwards", async () => {
-    const { file, disk, clock, reports } = await bench({ pendingLimit: 1000 });
+    const { file, disk, clock, reports } = await createHarness({ pendingLimit: 1000 });
     let release = (): void => undefined;
     disk.hang = new Promise((resolve) => (release = resolve));
     for (let time = 1n; time <= 600n; time++) {
@@ -358,7 +358,7 @@ describe("openSnapshot", () => {
     const disk = new MemoryFilesystem();
     disk.faults.add("open");
 
-    await expect(bench({ disk })).rejects.toThrow("open fails");
+    await expect(createHarness({ disk })).rejects.toThrow("open fails");
   });
 
   it("rejects when a torn line cannot be truncated", async () => {
@@ -366,14 +366,14 @@ describe("openSnapshot", () => {
     disk.write(path, "alive: a");
     disk.faults.add("truncate");
 
-    await expect(bench({ disk })).rejects.toThrow("truncate fails");
+    await expect(createHarness({ disk })).rejects.toThrow("truncate fails");
   });
 
   it("makes a newly created file survive a power loss", async () => {
-    const { file, disk } = await bench();
+    const { file, disk } = await createHarness();
     file.record(joined, 0n);
     await file.flush();
-    const { file: again } = await bench({ disk: disk.afterPowerLoss(0) });
+    const { file: again } = await createHarness({ disk: disk.afterPowerLoss(0) });
 
     expect([...again.recovered.alive.keys()]).toEqual(["a"]);
   });

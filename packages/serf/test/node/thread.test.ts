@@ -6,7 +6,7 @@ import { startSerfThread } from "@x/serf/thread";
 import { Keyring } from "@x/swim";
 
 const bind = "127.0.0.1:0";
-const PATIENCE = { timeout: 30_000, interval: 10 };
+const POLL_OPTIONS = { timeout: 30_000, interval: 10 };
 
 async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const found: Item[] = [];
@@ -39,7 +39,7 @@ describe("a member in a worker thread", () => {
     await serf.join(`127.0.0.1:${plain.localMember.endpoint.port}`, { onOutcomes: outcomes });
     await serf.setTags(new Map([["role", "web"]]));
     await expect
-      .poll(() => plain.members, PATIENCE)
+      .poll(() => plain.members, POLL_OPTIONS)
       .toEqual(expect.arrayContaining([...serf.members]));
     await serf.roomForEvent();
     expect(serf.hasRoomForEvent).toBe(true);
@@ -87,7 +87,7 @@ describe("a member in a worker thread", () => {
     });
 
     await expect
-      .poll(() => outcomes, PATIENCE)
+      .poll(() => outcomes, POLL_OPTIONS)
       .toContainEqual(expect.objectContaining({ kind: "joined" }));
     expect(JSON.stringify(outcomes)).toContain("no list yet");
   });
@@ -101,7 +101,7 @@ describe("a member in a worker thread", () => {
     await using serf = await startSerfThread({ bind, ...more });
     const stop = new AbortController();
     const aborted = all(serf.query("slow", "", { signal: stop.signal, timeoutMs: 60_000 }));
-    await expect.poll(() => queries.at(-1)?.kind, PATIENCE).toBe("query");
+    await expect.poll(() => queries.at(-1)?.kind, POLL_OPTIONS).toBe("query");
     const answer = (): unknown =>
       (queries.at(-1) as SerfEvent & { kind: "query" }).respond("x".repeat(9_000));
 

@@ -49,10 +49,10 @@ describe("a typed event", () => {
   it.each([
     ["text", "version 2"],
     ["nothing", ""],
-    ["a byte that begins no value", Uint8Array.of(0xc1)],
+    ["an invalid type byte", Uint8Array.of(0xc1)],
     ["an array that claims four billion items", Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff)],
     ["arrays within arrays", new Uint8Array(400).fill(0x91)],
-    ["a value that `parse` refuses", Uint8Array.of(0xc3)],
+    ["a value that `parse` rejects", Uint8Array.of(0xc3)],
   ])("reports %s as undecodable, and keeps receiving", async (_, payload) => {
     const count = defineEvent("count", { parse: parseNumber });
     const [serf] = await createTestNetwork().startCluster(["web-1"]);

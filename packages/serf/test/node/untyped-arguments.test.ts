@@ -59,7 +59,7 @@ describe("a member called from plain JavaScript", () => {
     });
   });
 
-  it("takes tags from a Map", async () => {
+  it("accepts tags as a Map", async () => {
     expect(serf.localMember.tags).toEqual({ role: "web" });
 
     await serf.setTags(new Map([["role", "db"]]));

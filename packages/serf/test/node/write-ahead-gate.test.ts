@@ -32,88 +32,88 @@ describe("WriteAheadGate", () => {
   it("delivers at once when nothing is to be written", () => {
     const record = new SlowRecord();
     record.isSettled = true;
-    const heard: number[] = [];
-    const gate = new WriteAheadGate<number>({ record, deliver: (event) => heard.push(event) });
+    const delivered: number[] = [];
+    const gate = new WriteAheadGate<number>({ record, deliver: (event) => delivered.push(event) });
 
     gate.push(1);
 
-    expect(heard).toEqual([1]);
+    expect(delivered).toEqual([1]);
     expect(record.writeCount).toBe(0);
   });
 
   it("holds each event until it is written, and batches the events that arrive during a write", async () => {
     const record = new SlowRecord();
-    const heard: number[] = [];
-    const gate = new WriteAheadGate<number>({ record, deliver: (event) => heard.push(event) });
+    const delivered: number[] = [];
+    const gate = new WriteAheadGate<number>({ record, deliver: (event) => delivered.push(event) });
 
     for (let event = 1; event <= 100; event += 1) gate.push(event);
-    expect(heard).toEqual([]);
+    expect(delivered).toEqual([]);
     await record.endWrite(0);
-    expect(heard).toEqual([1]);
+    expect(delivered).toEqual([1]);
     record.isSettled = true;
     gate.push(101);
-    expect(heard).toEqual([1]);
+    expect(delivered).toEqual([1]);
     await record.endWrite(1);
 
-    expect(heard).toEqual(Array.from({ length: 100 }, (_, index) => index + 1));
+    expect(delivered).toEqual(Array.from({ length: 100 }, (_, index) => index + 1));
     await record.endWrite(2);
-    expect(heard).toHaveLength(101);
+    expect(delivered).toHaveLength(101);
     expect(record.writeCount).toBe(3);
   });
 
   it("reports a write that stalls for a second, and bypasses the file until it recovers", async () => {
     const record = new SlowRecord();
-    const heard: number[] = [];
+    const delivered: number[] = [];
     const reasons: string[] = [];
     const gate = new WriteAheadGate<number>({
       record,
-      deliver: (event) => heard.push(event),
+      deliver: (event) => delivered.push(event),
       onBypass: (reason) => reasons.push(reason),
     });
 
     gate.push(1);
     gate.push(2);
     vi.advanceTimersByTime(999);
-    expect(heard).toEqual([]);
+    expect(delivered).toEqual([]);
     vi.advanceTimersByTime(1);
-    expect(heard).toEqual([1, 2]);
+    expect(delivered).toEqual([1, 2]);
     gate.push(3);
-    expect(heard).toEqual([1, 2, 3]);
+    expect(delivered).toEqual([1, 2, 3]);
     expect(reasons).toEqual([
       "events waited 1000 ms for the write: delivering them before the snapshot is written",
     ]);
 
     await record.endWrite(0);
     gate.push(4);
-    expect(heard).toEqual([1, 2, 3]);
+    expect(delivered).toEqual([1, 2, 3]);
     await record.endWrite(1);
-    expect(heard).toEqual([1, 2, 3, 4]);
+    expect(delivered).toEqual([1, 2, 3, 4]);
   });
 
   it("holds no more than its limit", () => {
     const record = new SlowRecord();
-    const heard: number[] = [];
+    const delivered: number[] = [];
     const gate = new WriteAheadGate<number>({
       record,
-      deliver: (event) => heard.push(event),
+      deliver: (event) => delivered.push(event),
       heldLimit: 3,
     });
 
     gate.push(1);
     gate.push(2);
-    expect(heard).toEqual([]);
+    expect(delivered).toEqual([]);
     gate.push(3);
 
-    expect(heard).toEqual([1, 2, 3]);
+    expect(delivered).toEqual([1, 2, 3]);
   });
 
   it("keeps the order when a delivery causes events, and when it is released early", async () => {
     const record = new SlowRecord();
-    const heard: number[] = [];
+    const delivered: number[] = [];
     const gate = new WriteAheadGate<number>({
       record,
       deliver: (event) => {
-        heard.push(event);
+        delivered.push(event);
         if (event === 1) gate.push(4);
       },
     });
@@ -123,9 +123,9 @@ describe("WriteAheadGate", () => {
     gate.push(3);
     gate.release();
 
-    expect(heard).toEqual([1, 2, 3, 4]);
+    expect(delivered).toEqual([1, 2, 3, 4]);
     await record.endWrite(0);
-    expect(heard).toHaveLength(4);
+    expect(delivered).toHaveLength(4);
   });
 });
 
@@ -160,10 +160,10 @@ describe("a snapshot behind a write-ahead gate", () => {
       clock: new ManualClock(),
       onReport: ({ kind }) => kinds.push(kind),
     });
-    const heard: bigint[] = [];
+    const delivered: bigint[] = [];
     const gate = new WriteAheadGate<bigint>({
       record: file,
-      deliver: (event) => heard.push(event),
+      deliver: (event) => delivered.push(event),
     });
     disk.freeBytes = 0;
 
@@ -173,7 +173,7 @@ describe("a snapshot behind a write-ahead gate", () => {
       await settle();
     }
 
-    expect(heard).toEqual([7n, 8n, 9n]);
+    expect(delivered).toEqual([7n, 8n, 9n]);
     expect(kinds[0]).toBe("append-failed");
   });
 

@@ -13,8 +13,8 @@ describe("a query filtered to a few member names", () => {
   });
 
   it.each<[string, QueryParameters]>([
-    ["a member that the asker does not know", { filterNodes: ["bar", "unknown"] }],
-    ["a member that has failed for the asker", { filterNodes: ["gone"] }],
+    ["a member that the sender does not know", { filterNodes: ["bar", "unknown"] }],
+    ["a member that the sender lists as failed", { filterNodes: ["gone"] }],
     ["relays", { filterNodes: ["bar"], relayFactor: 1 }],
   ])("is gossiped if it involves %s", (_, parameters) => {
     const parts = new SerfParts().joined("bar").joined("gone").departed("gone");

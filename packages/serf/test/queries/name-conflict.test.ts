@@ -102,7 +102,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     ["a draw with a higher first byte", [OWN, HIGHER_STILL], 0],
     ["a draw with a higher port", [OWN, { address: OWN, port: 17_946 }], 0],
     ["a majority for it that is counted late", [HIGHER, OWN, OWN], 0],
-    ["votes for what is no address", [NO_ADDRESS, NO_ADDRESS, NO_ADDRESS], 0],
+    ["votes for an invalid address", [NO_ADDRESS, NO_ADDRESS, NO_ADDRESS], 0],
     ["votes for no address at all", [{ address: undefined, port: 1 }], 0],
   ] as const)("%s: shut down %s → %d", (_what, votes, lost) => {
     expect(new Vote().notice().cast(...votes).lostCount).toBe(lost);

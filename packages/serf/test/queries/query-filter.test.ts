@@ -185,12 +185,12 @@ describe("QueryFilterMatcher", () => {
 
   it("rejects expensive expressions, whether or not they are cached", () => {
     const matcher = new QueryFilterMatcher();
-    const dear = tagFilter("tag", "a{1000}b{1000}c{1000}".repeat(40));
+    const expensive = tagFilter("tag", "a{1000}b{1000}c{1000}".repeat(40));
     const heavy = ["a{700}", "b{700}", "c{700}", "d{700}"].map((each) =>
       tagFilter("tag", `${each}|x`),
     );
 
-    expect(matcher.matches([dear], "m", { tag: "x" })).toBe(false);
+    expect(matcher.matches([expensive], "m", { tag: "x" })).toBe(false);
     expect(matcher.cachedCount).toBe(0);
     expect(matcher.matches(heavy.slice(0, 3), "m", { tag: "x" })).toBe(true);
     expect(matcher.matches(heavy, "m", { tag: "x" })).toBe(false);
@@ -201,7 +201,7 @@ describe("QueryFilterMatcher", () => {
   it("stops at the work limit, however many filters share the work", () => {
     const matcher = new QueryFilterMatcher();
     const cheap = tagFilter("tag", "a");
-    const dear = tagFilter("tag", ".{300}$");
+    const expensive = tagFilter("tag", ".{300}$");
 
     expect(
       matcher.matches(
@@ -210,10 +210,10 @@ describe("QueryFilterMatcher", () => {
         { tag: longest },
       ),
     ).toBe(true);
-    expect(matcher.matches([dear], "m", { tag: longest })).toBe(true);
+    expect(matcher.matches([expensive], "m", { tag: longest })).toBe(true);
     expect(
       matcher.matches(
-        Array.from({ length: 50 }, () => dear),
+        Array.from({ length: 50 }, () => expensive),
         "m",
         { tag: longest },
       ),

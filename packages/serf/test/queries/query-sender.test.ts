@@ -9,7 +9,7 @@ import { encodeFilters } from "../../src/wire/filter-codec.ts";
 import { QueryFlag, QueryResponseFlag } from "../../src/wire/message.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
-class Question {
+class SentQuery {
   readonly parts: SerfParts;
   readonly acks: string[] = [];
   readonly answers: string[] = [];
@@ -58,7 +58,7 @@ function fits(ask: () => unknown): boolean {
   }
 }
 
-function three(setup: SerfPartsSetup = {}): SerfParts {
+function withTwoPeers(setup: SerfPartsSetup = {}): SerfParts {
   return new SerfParts(setup).joined("bar").joined("baz");
 }
 
@@ -76,59 +76,59 @@ describe("Queries, sending (Serf specification §10.1)", () => {
   });
 
   it("queues the query, delivers it to itself, and moves the clock", () => {
-    const parts = three();
+    const parts = withTwoPeers();
     parts.events.length = 0;
 
-    const question = new Question(parts);
+    const query = new SentQuery(parts);
 
     expect(parts.settle().story()).toEqual(["query load"]);
     expect(parts.packet()).toMatchObject([{ kind: "query", name: "load", sourceNode: "self" }]);
-    expect(question.handle.lamportTime).toBe(1n);
+    expect(query.handle.lamportTime).toBe(1n);
     expect(parts.context.clocks.query.time).toBe(2n);
   });
 
   it("caps the timeout at the maximum of the wire format", () => {
-    const parts = three();
+    const parts = withTwoPeers();
 
-    new Question(parts, { timeoutMs: Number.MAX_SAFE_INTEGER });
+    new SentQuery(parts, { timeoutMs: Number.MAX_SAFE_INTEGER });
 
     expect(parts.packet()).toMatchObject([{ kind: "query", timeoutNs: 2n ** 63n - 1n }]);
   });
 
   it("generates IDs below 2^31", () => {
-    const parts = three({ environment: { random: () => 0.999_999_999_9 } });
-    expect(new Question(parts).handle.id).toBeLessThan(2 ** 31);
+    const parts = withTwoPeers({ environment: { random: () => 0.999_999_999_9 } });
+    expect(new SentQuery(parts).handle.id).toBeLessThan(2 ** 31);
   });
 
   it("rejects an oversized query, and accepts it with a higher limit", () => {
     const ask = (parts: SerfParts, bytes: number): void => {
       parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
     };
-    expect(() => ask(three(), 1_024)).toThrow("query exceeds limit of 1024 bytes");
-    expect(() => ask(three({ options: { querySizeLimit: 4_096 } }), 1_100)).not.toThrow();
-    expect(() => ask(three({ options: { querySizeLimit: 4_096 } }), 1_400)).toThrow(
+    expect(() => ask(withTwoPeers(), 1_024)).toThrow("query exceeds limit of 1024 bytes");
+    expect(() => ask(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_100)).not.toThrow();
+    expect(() => ask(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_400)).toThrow(
       "does not fit into a packet",
     );
   });
 
   it("is not supported below version 4", () => {
-    const parts = three({ options: { protocolVersion: 3 } });
-    expect(() => new Question(parts)).toThrow(
+    const parts = withTwoPeers({ options: { protocolVersion: 3 } });
+    expect(() => new SentQuery(parts)).toThrow(
       new SerfError("query-unsupported", "Feature not supported"),
     );
   });
 
   it("limits the number of running queries", () => {
-    const parts = three({ options: { outstandingQueryLimit: 2 } });
-    const first = new Question(parts);
-    new Question(parts);
-    const third = (): unknown => new Question(parts);
+    const parts = withTwoPeers({ options: { outstandingQueryLimit: 2 } });
+    const first = new SentQuery(parts);
+    new SentQuery(parts);
+    const third = (): unknown => new SentQuery(parts);
     expect(third).toThrow("2 queries are waiting for responses");
     expect(third).toThrow(expect.objectContaining({ code: "query-limit" }));
 
     first.handle.close();
 
-    expect(() => new Question(parts)).not.toThrow();
+    expect(() => new SentQuery(parts)).not.toThrow();
   });
 
   it.each([
@@ -138,14 +138,14 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     [{ relayFactor: -1 }, "relayFactor must be an integer from 0 to 255, got -1"],
     [{ relayFactor: 1.5 }, "relayFactor must be an integer from 0 to 255, got 1.5"],
   ])("rejects %o", (parameters, message) => {
-    const ask = (): unknown => new Question(three(), parameters);
+    const ask = (): unknown => new SentQuery(withTwoPeers(), parameters);
 
     expect(ask).toThrow(RangeError);
     expect(ask).toThrow(message);
   });
 
   it("encodes the filters, flags and reply address, and copies the payload", () => {
-    const parts = three({ environment: { random: () => 0.5 } });
+    const parts = withTwoPeers({ environment: { random: () => 0.5 } });
     const payload = new Uint8Array([1, 2]);
     const filters = { filterNodes: ["bar"], filterTags: { role: "^" } };
 
@@ -174,13 +174,19 @@ describe("Queries, sending (Serf specification §10.1)", () => {
 
   it("enforces querySizeLimit exactly", () => {
     const lengthOf = (bytes: number): number => {
-      const parts = three();
+      const parts = withTwoPeers();
       parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
       return parts.context.queues.take(0, 65_535)[0]?.length ?? 0;
     };
     const limit = lengthOf(500);
     const ask = (querySizeLimit: number): unknown =>
-      three({ options: { querySizeLimit } }).queries.ask("n", new Uint8Array(500), {}, {}, 0);
+      withTwoPeers({ options: { querySizeLimit } }).queries.ask(
+        "n",
+        new Uint8Array(500),
+        {},
+        {},
+        0,
+      );
 
     expect(() => ask(limit)).not.toThrow();
     expect(() => ask(limit - 1)).toThrow(SerfError);
@@ -189,7 +195,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
 
   it("enforces the packet size limit exactly", () => {
     const ask = (bytes: number): unknown =>
-      three({ options: { querySizeLimit: 4_096 } }).queries.ask(
+      withTwoPeers({ options: { querySizeLimit: 4_096 } }).queries.ask(
         "n",
         new Uint8Array(bytes),
         {},
@@ -198,7 +204,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
       );
     let most = 1_000;
     while (fits(() => ask(most + 1))) most += 1;
-    const parts = three({ options: { querySizeLimit: 4_096 } });
+    const parts = withTwoPeers({ options: { querySizeLimit: 4_096 } });
 
     parts.queries.ask("n", new Uint8Array(most), {}, {}, 0);
 
@@ -208,10 +214,10 @@ describe("Queries, sending (Serf specification §10.1)", () => {
   });
 
   it("is an error after shutdown", () => {
-    const parts = three();
+    const parts = withTwoPeers();
     parts.context.state = "shutdown";
 
-    expect(() => new Question(parts)).toThrow(
+    expect(() => new SentQuery(parts)).toThrow(
       new SerfError("not-alive", "cannot send a query after shutdown: start a new member"),
     );
   });
@@ -219,23 +225,23 @@ describe("Queries, sending (Serf specification §10.1)", () => {
 
 describe("Queries, collecting (Serf specification §10.5)", () => {
   it("delivers each member's ack and response once", () => {
-    const question = new Question(three(), { ack: true, endEarly: false });
+    const query = new SentQuery(withTwoPeers(), { ack: true, endEarly: false });
 
     for (let copy = 0; copy < 2; copy += 1) {
-      question.respond("bar", "ack");
-      question.respond("bar", "answer");
+      query.respond("bar", "ack");
+      query.respond("bar", "answer");
     }
 
-    expect(question.acks).toEqual(["bar"]);
-    expect(question.answers).toEqual(["bar"]);
-    expect(question.parts.reported("response-dropped")).toMatchObject([
+    expect(query.acks).toEqual(["bar"]);
+    expect(query.answers).toEqual(["bar"]);
+    expect(query.parts.reported("response-dropped")).toMatchObject([
       { from: "bar", reason: "duplicate-ack" },
       { from: "bar", reason: "duplicate-response" },
     ]);
   });
 
   it("works without listener callbacks", () => {
-    const parts = three();
+    const parts = withTwoPeers();
     const handle = parts.queries.ask("load", undefined, { ack: true, filterNodes: ["bar"] }, {}, 0);
     const message = {
       kind: "query-response",
@@ -251,26 +257,26 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
   });
 
   it("accepts a response at the deadline, but not after it even if the timer is late", () => {
-    const question = new Question(three(), { timeoutMs: 1_000 });
-    const { id, lamportTime } = question.handle;
+    const query = new SentQuery(withTwoPeers(), { timeoutMs: 1_000 });
+    const { id, lamportTime } = query.handle;
     const answer = (from: string, nowMs: number): void =>
-      question.parts.queries.handleResponse(
+      query.parts.queries.handleResponse(
         { kind: "query-response", lamportTime, id, from, flags: 0, payload: undefined },
         nowMs,
       );
 
-    answer("bar", question.handle.deadlineMs);
-    answer("baz", question.handle.deadlineMs + 1);
+    answer("bar", query.handle.deadlineMs);
+    answer("baz", query.handle.deadlineMs + 1);
 
-    expect(question.answers).toEqual(["bar"]);
-    expect(question.ends).toEqual(["deadline"]);
+    expect(query.answers).toEqual(["bar"]);
+    expect(query.ends).toEqual(["deadline"]);
   });
 
   it("ends once, when closed or when the member shuts down", () => {
-    const closed = new Question(three());
+    const closed = new SentQuery(withTwoPeers());
     closed.handle.close();
     closed.handle.close();
-    const open = new Question(three());
+    const open = new SentQuery(withTwoPeers());
     open.parts.queries.endAll();
 
     expect(closed.ends).toEqual(["closed"]);
@@ -279,76 +285,76 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
   });
 
   it("drops unrequested acks, and responses with another ID", () => {
-    const question = new Question(three(), {}, "serf.version");
+    const query = new SentQuery(withTwoPeers(), {}, "serf.version");
 
-    question.respond("bar", "ack");
-    question.respond("bar", "answer", question.handle.id + 1);
+    query.respond("bar", "ack");
+    query.respond("bar", "answer", query.handle.id + 1);
 
-    expect(question.acks).toEqual([]);
-    expect(question.answers).toEqual([]);
-    expect(question.parts.reported("response-dropped")).toMatchObject([
+    expect(query.acks).toEqual([]);
+    expect(query.answers).toEqual([]);
+    expect(query.parts.reported("response-dropped")).toMatchObject([
       { reason: "ack-unwanted" },
       { reason: "unknown-query" },
     ]);
   });
 
   it("requests acks on the wire, and hides them from a caller that wants none", () => {
-    const question = new Question(three(), { filterNodes: ["bar", "baz"] });
+    const query = new SentQuery(withTwoPeers(), { filterNodes: ["bar", "baz"] });
     const flags = QueryFlag.ack | QueryFlag.noBroadcast | QueryFlag.direct;
-    expect(question.parts.takeSent()[0]).toMatchObject({ message: { flags } });
+    expect(query.parts.takeSent()[0]).toMatchObject({ message: { flags } });
 
-    question.respond("bar", "ack");
-    question.respond("bar", "ack");
-    expect(question.handle.missing()).toEqual(["bar", "baz"]);
-    question.respond("bar", "answer");
-    question.respond("baz", "answer");
+    query.respond("bar", "ack");
+    query.respond("bar", "ack");
+    expect(query.handle.missing()).toEqual(["bar", "baz"]);
+    query.respond("bar", "answer");
+    query.respond("baz", "answer");
 
-    expect([question.acks, question.ends]).toEqual([[], ["all-answered"]]);
-    expect(question.parts.reported("response-dropped")).toEqual([]);
+    expect([query.acks, query.ends]).toEqual([[], ["all-answered"]]);
+    expect(query.parts.reported("response-dropped")).toEqual([]);
   });
 
   it("requests no hidden acks during a burst of queries, or if retransmission is off", () => {
     const requestsAcks = (parts: SerfParts, ack = false): boolean => {
-      new Question(parts, { filterNodes: ["bar"], ack });
+      new SentQuery(parts, { filterNodes: ["bar"], ack });
       const message = parts.takeSent()[0]?.message;
       return message?.kind === "query" && (message.flags & QueryFlag.ack) !== 0;
     };
-    const parts = three();
+    const parts = withTwoPeers();
 
     expect(Array.from({ length: 65 }, () => requestsAcks(parts)).indexOf(false)).toBe(64);
     expect(requestsAcks(parts, true)).toBe(true);
-    expect(requestsAcks(three({ options: { reaskMemberLimit: 0 } }))).toBe(false);
+    expect(requestsAcks(withTwoPeers({ options: { reaskMemberLimit: 0 } }))).toBe(false);
   });
 
   it("requests a lost ack with a copy that a restarted member filters out", () => {
-    const question = new Question(three(), { ack: true, timeoutMs: 1_000 });
-    question.respond("bar", "answer");
+    const query = new SentQuery(withTwoPeers(), { ack: true, timeoutMs: 1_000 });
+    query.respond("bar", "answer");
     const flags = QueryFlag.ack | QueryFlag.noBroadcast;
 
-    expect(question.parts.advance(400).takeSent()).toMatchObject([
+    expect(query.parts.advance(400).takeSent()).toMatchObject([
       { to: "bar", message: { flags, filters: encodeFilters({ nodes: ["self"] }) } },
       { to: "baz", message: { flags, filters: undefined } },
     ]);
   });
 
   it("ends at the deadline, and ignores later responses", () => {
-    const question = new Question(three(), { timeoutMs: 1_000 });
-    question.parts.advance(999);
-    question.respond("bar", "answer");
-    expect(question.ends).toEqual([]);
+    const query = new SentQuery(withTwoPeers(), { timeoutMs: 1_000 });
+    query.parts.advance(999);
+    query.respond("bar", "answer");
+    expect(query.ends).toEqual([]);
 
-    question.parts.advance(1);
-    question.respond("baz", "answer");
+    query.parts.advance(1);
+    query.respond("baz", "answer");
 
-    expect(question.ends).toEqual(["deadline"]);
-    expect(question.answers).toEqual(["bar"]);
-    expect(question.parts.queries.outstandingCount).toBe(0);
+    expect(query.ends).toEqual(["deadline"]);
+    expect(query.answers).toEqual(["bar"]);
+    expect(query.parts.queries.outstandingCount).toBe(0);
   });
 
   it("distinguishes two queries with the same Lamport time", () => {
-    const parts = three();
-    const first = new Question(parts, { timeoutMs: 1_000, filterNodes: ["bar", "baz"] });
-    const second = new Question(parts, { timeoutMs: 2_000, filterNodes: ["bar", "baz"] });
+    const parts = withTwoPeers();
+    const first = new SentQuery(parts, { timeoutMs: 1_000, filterNodes: ["bar", "baz"] });
+    const second = new SentQuery(parts, { timeoutMs: 2_000, filterNodes: ["bar", "baz"] });
     expect(second.handle.lamportTime).toBe(first.handle.lamportTime);
 
     second.respond("bar", "answer");
@@ -360,26 +366,26 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
   });
 
   it("drops responses beyond answerBytesLimit without ending the query", () => {
-    const question = new Question(three({ options: { answerBytesLimit: 1_000 } }));
+    const query = new SentQuery(withTwoPeers({ options: { answerBytesLimit: 1_000 } }));
 
-    question.respond("bar", "answer", question.handle.id, new Uint8Array(997));
-    question.respond("baz", "answer", question.handle.id, new Uint8Array(1));
-    expect(question.answers).toEqual(["bar"]);
-    expect(question.parts.reported("response-dropped")).toMatchObject([
+    query.respond("bar", "answer", query.handle.id, new Uint8Array(997));
+    query.respond("baz", "answer", query.handle.id, new Uint8Array(1));
+    expect(query.answers).toEqual(["bar"]);
+    expect(query.parts.reported("response-dropped")).toMatchObject([
       { from: "baz", reason: "limit-reached" },
     ]);
 
-    expect(question.handle.missing()).toContain("baz");
-    expect(question.ends).toEqual([]);
+    expect(query.handle.missing()).toContain("baz");
+    expect(query.ends).toEqual([]);
   });
 
   it("limits responses from forged names", () => {
-    const question = new Question(three(), { endEarly: false });
+    const query = new SentQuery(withTwoPeers(), { endEarly: false });
 
-    for (let index = 0; index < 1_000; index += 1) question.respond(`forged${index}`, "answer");
+    for (let index = 0; index < 1_000; index += 1) query.respond(`forged${index}`, "answer");
 
-    expect(question.answers).toHaveLength(2 * 3 + 32);
-    expect(question.parts.reported("response-dropped")[0]).toMatchObject({
+    expect(query.answers).toHaveLength(2 * 3 + 32);
+    expect(query.parts.reported("response-dropped")[0]).toMatchObject({
       from: "forged38",
       reason: "limit-reached",
     });
@@ -388,70 +394,70 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
 
 describe("Queries, expected responders", () => {
   it("expects alive members that pass the filters", () => {
-    const parts = three().joined("gone").departed("gone");
+    const parts = withTwoPeers().joined("gone").departed("gone");
     const tagged = { meta: new Uint8Array([0x77, 0x65, 0x62]) };
     parts.joined("web", tagged);
 
-    expect(new Question(parts).handle.expected).toEqual(["self", "bar", "baz", "web"]);
-    const named = new Question(parts, { filterNodes: ["bar", "gone", "unknown"] });
+    expect(new SentQuery(parts).handle.expected).toEqual(["self", "bar", "baz", "web"]);
+    const named = new SentQuery(parts, { filterNodes: ["bar", "gone", "unknown"] });
     expect(named.handle.expected).toEqual(["bar"]);
-    const byTag = new Question(parts, { filterTags: { role: "^w" } });
+    const byTag = new SentQuery(parts, { filterTags: { role: "^w" } });
     expect(byTag.handle.expected).toEqual(["web"]);
   });
 
   it("expects leaving members, but not the local member in a name conflict vote", () => {
-    const parts = three().leaveIntent("bar", 5n);
+    const parts = withTwoPeers().leaveIntent("bar", 5n);
 
-    expect(new Question(parts).handle.expected).toEqual(["self", "bar", "baz"]);
-    expect(new Question(parts, {}, "_serf_conflict").handle.expected).toEqual(["bar", "baz"]);
+    expect(new SentQuery(parts).handle.expected).toEqual(["self", "bar", "baz"]);
+    expect(new SentQuery(parts, {}, "_serf_conflict").handle.expected).toEqual(["bar", "baz"]);
   });
 
   it("does not count replies from unexpected members towards completion", () => {
     const both = ["bar", "baz"];
-    const question = new Question(three(), { ack: true, filterNodes: both });
+    const query = new SentQuery(withTwoPeers(), { ack: true, filterNodes: both });
 
     for (const from of ["bar", "forged"]) {
-      question.respond(from, "ack");
-      question.respond(from, "answer");
+      query.respond(from, "ack");
+      query.respond(from, "answer");
     }
-    question.respond("baz", "answer");
-    expect(question.ends).toEqual([]);
-    question.respond("baz", "ack");
+    query.respond("baz", "answer");
+    expect(query.ends).toEqual([]);
+    query.respond("baz", "ack");
 
-    expect(question.ends).toEqual(["all-answered"]);
+    expect(query.ends).toEqual(["all-answered"]);
   });
 
   it("ends as soon as all expected members have acked and responded", () => {
-    const question = new Question(three(), { ack: true, filterNodes: ["bar", "baz"] });
+    const query = new SentQuery(withTwoPeers(), { ack: true, filterNodes: ["bar", "baz"] });
 
-    question.respond("bar", "ack");
-    question.respond("bar", "answer");
-    question.respond("baz", "answer");
-    expect(question.handle.missing()).toEqual(["baz"]);
-    expect(question.ends).toEqual([]);
-    question.respond("baz", "ack");
+    query.respond("bar", "ack");
+    query.respond("bar", "answer");
+    query.respond("baz", "answer");
+    expect(query.handle.missing()).toEqual(["baz"]);
+    expect(query.ends).toEqual([]);
+    query.respond("baz", "ack");
 
-    expect(question.ends).toEqual(["all-answered"]);
-    expect(question.handle.missing()).toEqual([]);
+    expect(query.ends).toEqual(["all-answered"]);
+    expect(query.handle.missing()).toEqual([]);
   });
 
   it("ends a ping when all members have acked, since a ping has no response", () => {
-    const question = new Question(
-      three(),
+    const query = new SentQuery(
+      withTwoPeers(),
       { ack: true, filterNodes: ["bar", "baz"] },
       "_serf_ping",
     );
 
-    question.respond("bar", "ack");
-    question.respond("baz", "ack");
+    query.respond("bar", "ack");
+    query.respond("baz", "ack");
 
-    expect(question.ends).toEqual(["all-answered"]);
+    expect(query.ends).toEqual(["all-answered"]);
   });
 
   it("waits for the deadline if endEarly is false or no known member matches", () => {
-    const patient = new Question(three(), { filterNodes: ["bar"], endEarly: false });
+    const patient = new SentQuery(withTwoPeers(), { filterNodes: ["bar"], endEarly: false });
     patient.respond("bar", "answer");
-    const unknown = new Question(three(), { filterNodes: ["unknown"] });
+    const unknown = new SentQuery(withTwoPeers(), { filterNodes: ["unknown"] });
     unknown.respond("unknown", "answer");
 
     expect(patient.ends).toEqual([]);
@@ -460,37 +466,37 @@ describe("Queries, expected responders", () => {
   });
 
   it("retransmits directly to silent members, with the no-broadcast flag", () => {
-    const question = new Question(three(), { ack: true, timeoutMs: 1_000 });
-    question.respond("bar", "ack");
-    question.respond("bar", "answer");
-    question.parts.takeSent();
+    const query = new SentQuery(withTwoPeers(), { ack: true, timeoutMs: 1_000 });
+    query.respond("bar", "ack");
+    query.respond("bar", "answer");
+    query.parts.takeSent();
 
-    question.parts.advance(400);
+    query.parts.advance(400);
 
-    expect(question.parts.takeSent()).toMatchObject([
+    expect(query.parts.takeSent()).toMatchObject([
       {
         to: "baz",
         message: {
           kind: "query",
-          id: question.handle.id,
-          lamportTime: question.handle.lamportTime,
+          id: query.handle.id,
+          lamportTime: query.handle.lamportTime,
           flags: QueryFlag.ack | QueryFlag.noBroadcast,
         },
       },
     ]);
-    question.parts.advance(200);
-    expect(question.parts.takeSent()).toHaveLength(1);
-    question.parts.advance(200);
-    expect(question.parts.takeSent()).toHaveLength(1);
-    question.parts.advance(199);
-    expect(question.parts.takeSent()).toHaveLength(0);
+    query.parts.advance(200);
+    expect(query.parts.takeSent()).toHaveLength(1);
+    query.parts.advance(200);
+    expect(query.parts.takeSent()).toHaveLength(1);
+    query.parts.advance(199);
+    expect(query.parts.takeSent()).toHaveLength(0);
   });
 
   it("retransmits last to members that have acked, without requesting another ack", () => {
-    const parts = three({ options: { reaskMemberLimit: 2 } }).joined("silent");
-    const question = new Question(parts, { ack: true, timeoutMs: 1_000 });
-    question.respond("bar", "ack");
-    question.respond("baz", "ack");
+    const parts = withTwoPeers({ options: { reaskMemberLimit: 2 } }).joined("silent");
+    const query = new SentQuery(parts, { ack: true, timeoutMs: 1_000 });
+    query.respond("bar", "ack");
+    query.respond("baz", "ack");
     parts.takeSent();
 
     expect(parts.advance(400).takeSent()).toMatchObject([
@@ -500,8 +506,8 @@ describe("Queries, expected responders", () => {
   });
 
   it("does not retransmit to departed members, and reports the number of targets", () => {
-    const parts = three().joined("gone").joined("erased");
-    new Question(parts, { ack: true, timeoutMs: 1_000 });
+    const parts = withTwoPeers().joined("gone").joined("erased");
+    new SentQuery(parts, { ack: true, timeoutMs: 1_000 });
     parts.departed("gone").departed("erased").leaveIntent("erased", 9n, true);
     parts.takeSent();
 
@@ -516,13 +522,13 @@ describe("Queries, expected responders", () => {
 
   it("does not retransmit if all members have acked and responded", () => {
     const asked = { ack: true, timeoutMs: 1_000, filterNodes: ["bar"], endEarly: false };
-    const question = new Question(three(), asked);
-    question.respond("bar", "ack");
-    question.respond("bar", "answer");
+    const query = new SentQuery(withTwoPeers(), asked);
+    query.respond("bar", "ack");
+    query.respond("bar", "answer");
 
-    question.parts.advance(999);
+    query.parts.advance(999);
 
-    expect(question.parts.reported("query-reasked")).toEqual([]);
+    expect(query.parts.reported("query-reasked")).toEqual([]);
   });
 
   it("retransmits to all silent members if at most eight are expected or half have responded", () => {
@@ -531,12 +537,12 @@ describe("Queries, expected responders", () => {
       const parts = new SerfParts();
       for (const name of names) parts.joined(name);
       // The relay factor forces gossip even for a query that names only a few members.
-      const question = new Question(parts, {
+      const query = new SentQuery(parts, {
         timeoutMs: 1_000,
         filterNodes: names,
         relayFactor: 1,
       });
-      for (const name of names.slice(0, answers)) question.respond(name, "answer");
+      for (const name of names.slice(0, answers)) query.respond(name, "answer");
       return parts.advance(400).takeSent().length;
     };
 
@@ -547,8 +553,8 @@ describe("Queries, expected responders", () => {
     const asked = (parameters: QueryParameters, answers: number): number => {
       const parts = new SerfParts();
       for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
-      const question = new Question(parts, { timeoutMs: 1_000, ...parameters });
-      for (let index = 0; index < answers; index += 1) question.respond(`m${index}`, "answer");
+      const query = new SentQuery(parts, { timeoutMs: 1_000, ...parameters });
+      for (let index = 0; index < answers; index += 1) query.respond(`m${index}`, "answer");
       parts.takeSent();
       return parts.advance(400).takeSent().length;
     };
@@ -559,12 +565,12 @@ describe("Queries, expected responders", () => {
   it("retransmits to all silent members once a sampled member responds", () => {
     const parts = new SerfParts();
     for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
-    const question = new Question(parts, { timeoutMs: 1_000 });
+    const query = new SentQuery(parts, { timeoutMs: 1_000 });
     parts.takeSent();
     const [first] = parts.advance(400).swim.sent.splice(0);
     const whileSilent = parts.advance(200).takeSent().length;
 
-    question.respond(first?.recipient.name ?? "", "answer");
+    query.respond(first?.recipient.name ?? "", "answer");
 
     expect([whileSilent, parts.advance(200).takeSent().length]).toEqual([4, 19]);
   });
@@ -580,8 +586,8 @@ describe("Queries, expected responders", () => {
 
   it("retransmits to at most reaskMemberLimit members, and to none if it is 0", () => {
     const asked = (reaskMemberLimit: number): number => {
-      const parts = three({ options: { reaskMemberLimit } }).joined("x").joined("y");
-      new Question(parts, { timeoutMs: 1_000 });
+      const parts = withTwoPeers({ options: { reaskMemberLimit } }).joined("x").joined("y");
+      new SentQuery(parts, { timeoutMs: 1_000 });
       parts.takeSent();
       return parts.advance(500).takeSent().length;
     };
@@ -591,7 +597,7 @@ describe("Queries, expected responders", () => {
 });
 
 it("copies a query's payload, so the caller may reuse its Buffer", () => {
-  const parts = three();
+  const parts = withTwoPeers();
   const payload = Buffer.from([1]);
   const listener = { handleAck() {}, handleResponse() {}, handleEnd() {} };
 
@@ -608,7 +614,7 @@ describe("a query before the first sync", () => {
     return parts;
   }
 
-  function meet(parts: SerfParts): SerfParts {
+  function completeFirstSync(parts: SerfParts): SerfParts {
     parts.joined("bar").context.clocks.query.increment();
     parts.context.firstSync.markSynced(parts.nowMs);
     return parts.settle();
@@ -617,9 +623,9 @@ describe("a query before the first sync", () => {
   const isAsked = (parts: SerfParts): boolean => parts.settle().story().includes("query load");
 
   it("is sent after the sync, with the cluster's Lamport time and the remaining timeout", () => {
-    const { handle, parts } = new Question(newcomer(), { timeoutMs: 1_000, ack: true });
+    const { handle, parts } = new SentQuery(newcomer(), { timeoutMs: 1_000, ack: true });
 
-    meet(parts.advance(300));
+    completeFirstSync(parts.advance(300));
 
     expect([handle.lamportTime, handle.expected]).toEqual([2n, ["self", "bar"]]);
     expect(parts.packet()).toMatchObject([{ timeoutNs: 700_000_000n, flags: QueryFlag.ack }]);
@@ -629,30 +635,33 @@ describe("a query before the first sync", () => {
     { timeoutMs: 1_000, heldMs: 500 },
     { timeoutMs: 60_000, heldMs: MAX_HOLD_MS },
   ])("waits for half of its timeout, and 5 s at most: %j", ({ heldMs, timeoutMs }) => {
-    const { parts } = new Question(newcomer(), { timeoutMs });
+    const { parts } = new SentQuery(newcomer(), { timeoutMs });
 
     expect([heldMs - 1, 1].map((ms) => isAsked(parts.advance(ms)))).toEqual([false, true]);
   });
 
   it("is not held if it is internal or the initial 5 s have passed", () => {
-    const late = new Question(newcomer().advance(MAX_HOLD_MS));
-    const internal = new Question(newcomer(), {}, "_serf_ping");
+    const late = new SentQuery(newcomer().advance(MAX_HOLD_MS));
+    const internal = new SentQuery(newcomer(), {}, "_serf_ping");
 
     expect([isAsked(late.parts), internal.handle.expected]).toEqual([true, ["self"]]);
   });
 
   it("is not sent if it was closed or its deadline has passed", () => {
-    const [closed, late] = [new Question(newcomer()), new Question(newcomer())];
+    const [closed, late] = [new SentQuery(newcomer()), new SentQuery(newcomer())];
 
     closed.handle.close();
     late.parts.context.nowMs = late.handle.deadlineMs;
 
-    expect([closed, late].map(({ parts }) => isAsked(meet(parts)))).toEqual([false, false]);
+    expect([closed, late].map(({ parts }) => isAsked(completeFirstSync(parts)))).toEqual([
+      false,
+      false,
+    ]);
   });
 
   it("is sent directly if its target is known after the sync, and gossiped otherwise", () => {
     const [known, unknown] = ["bar", "baz"].map((name) =>
-      meet(new Question(newcomer(), { filterNodes: [name], ack: true }).parts),
+      completeFirstSync(new SentQuery(newcomer(), { filterNodes: [name], ack: true }).parts),
     );
 
     expect(known?.takeSent()).toMatchObject([{ to: "bar", message: { serial: { number: 1 } } }]);
@@ -671,7 +680,7 @@ describe("a query before the first sync", () => {
       parts.nowMs,
     );
 
-    meet(parts);
+    completeFirstSync(parts);
 
     expect(parts.reported("broadcast-too-large")).toMatchObject([{ queue: "query" }]);
     expect(ends).toEqual(["closed"]);
@@ -682,19 +691,19 @@ it.each([
   { wantsFailures: false, answers: [], dropped: [{ reason: "failure-unwanted" }] },
   { wantsFailures: true, answers: ["bar"], dropped: [] },
 ])("a handler error counts as a response only with wantsFailures: %j", (row) => {
-  const question = new Question(three(), { ack: true, wantsFailures: row.wantsFailures });
+  const query = new SentQuery(withTwoPeers(), { ack: true, wantsFailures: row.wantsFailures });
   const json = Buffer.from('{"name":"Error"}');
   const failure = Uint8Array.of(0xc7, json.length, ERROR_EXTENSION_TYPE, ...json);
 
-  for (const kind of ["ack", "answer"] as const) question.respond("bar", kind, undefined, failure);
+  for (const kind of ["ack", "answer"] as const) query.respond("bar", kind, undefined, failure);
 
-  expect([question.acks, question.answers]).toEqual([["bar"], row.answers]);
-  expect(question.parts.reported("response-dropped")).toMatchObject(row.dropped);
+  expect([query.acks, query.answers]).toEqual([["bar"], row.answers]);
+  expect(query.parts.reported("response-dropped")).toMatchObject(row.dropped);
 });
 
 it("measures acks and responses, delivers a missing payload as empty, and leaks no timer", () => {
   const measured: unknown[] = [];
-  const parts = three({ environment: { measure: (name) => void measured.push(name) } });
+  const parts = withTwoPeers({ environment: { measure: (name) => void measured.push(name) } });
   const payloads: Uint8Array[] = [];
   const listener = { handleResponse: (_: string, payload: Uint8Array) => payloads.push(payload) };
   const timerCount = parts.context.timers.size;
@@ -724,9 +733,9 @@ it("measures acks and responses, delivers a missing payload as empty, and leaks 
 });
 
 it("assigns consecutive query IDs, and sequence numbers only to direct queries", () => {
-  const parts = three({ environment: { random: () => 0.5 } });
+  const parts = withTwoPeers({ environment: { random: () => 0.5 } });
 
-  const ids = [{}, { filterNodes: ["bar"] }].map((one) => new Question(parts, one).handle.id);
+  const ids = [{}, { filterNodes: ["bar"] }].map((one) => new SentQuery(parts, one).handle.id);
 
   expect(ids).toEqual([2 ** 30, 2 ** 30 + 1]);
   expect(parts.takeSent()).toMatchObject([{ message: { serial: { number: 1 } } }]);
@@ -734,7 +743,7 @@ it("assigns consecutive query IDs, and sequence numbers only to direct queries",
 
 it("a direct query may exceed a packet, and runs locally only if it names the sender", () => {
   const stories = [["bar"], ["bar", "self"]].map((filterNodes) => {
-    const parts = three();
+    const parts = withTwoPeers();
     parts.events.length = 0;
     parts.queries.ask("load", new Uint8Array(5_000), { filterNodes }, {}, 0);
     return parts.settle().story();
@@ -744,16 +753,16 @@ it("a direct query may exceed a packet, and runs locally only if it names the se
 });
 
 it("a direct query completes when its targets have failed", () => {
-  const question = new Question(three(), { filterNodes: ["bar"] });
+  const query = new SentQuery(withTwoPeers(), { filterNodes: ["bar"] });
 
-  question.parts.departed("bar").advance(1_000);
+  query.parts.departed("bar").advance(1_000);
 
-  expect(question.ends).toEqual(["all-answered"]);
+  expect(query.ends).toEqual(["all-answered"]);
 });
 
 it("a probe is not gossiped, and its handshake counts as an ack", () => {
   const probe = { path: "handshake", names: ["bar"] } as const;
-  const { acks, parts } = new Question(three(), { ack: true, probe }, "_serf_ping");
+  const { acks, parts } = new SentQuery(withTwoPeers(), { ack: true, probe }, "_serf_ping");
 
   parts.swim.states[0]?.settled({ replyBytes: 0 });
 
@@ -763,7 +772,7 @@ it("a probe is not gossiped, and its handshake counts as an ack", () => {
 
 it("a direct query for other members bypasses the local responder", () => {
   let localCount = 0;
-  const queries = new Queries(three().context, () => (localCount += 1));
+  const queries = new Queries(withTwoPeers().context, () => (localCount += 1));
 
   queries.ask("load", undefined, { filterNodes: ["bar"] }, {}, 0);
 
@@ -771,12 +780,12 @@ it("a direct query for other members bypasses the local responder", () => {
 });
 
 it("a pending TCP send is cancelled when its direct query ends", () => {
-  const parts = three();
+  const parts = withTwoPeers();
   let isWanted: (() => boolean) | undefined;
   Object.assign(parts.swim, {
     sendReliable: (...all: Parameters<Swim["sendReliable"]>) => (isWanted = all[4]),
   });
-  const { handle } = new Question(parts, { filterNodes: ["bar"] });
+  const { handle } = new SentQuery(parts, { filterNodes: ["bar"] });
   parts.advance(1_000);
   expect(isWanted?.()).toBe(true);
 

@@ -39,16 +39,16 @@ describe("ResponseSender, relaying for other members", () => {
   });
 
   it.each([
-    ["an address that is no member's", relay({ address: new Uint8Array([8, 8, 8, 8]) })],
+    ["a non-member address", relay({ address: new Uint8Array([8, 8, 8, 8]) })],
     ["another port of a member", relay({ port: 53 })],
     ["a name that is not known", relay({ node: "stranger" })],
     ["no address", relay({ address: undefined })],
     ["an address of three bytes", relay({ address: new Uint8Array([1, 2, 3]) })],
     [
-      "what is no answer",
+      "a message that is not a response",
       relay({ inner: encodeSerfMessage({ kind: "join", lamportTime: 1n, node: "x" }) }),
     ],
-    ["bytes that are no message", relay({ inner: new Uint8Array([5, 0xc1]) })],
+    ["malformed bytes", relay({ inner: new Uint8Array([5, 0xc1]) })],
   ])("prevents reflection attacks by rejecting %s", (_what, message) => {
     const parts = new SerfParts().joined("bar").receive(message);
 

@@ -49,7 +49,7 @@ function sendTime(cluster: Cluster, way: string, lamportTime: bigint): void {
 }
 
 /** Sends an event and a query from each member, and returns how many each member received. */
-function talk(cluster: Cluster, names: readonly string[]): readonly number[] {
+function exchangeMessages(cluster: Cluster, names: readonly string[]): readonly number[] {
   cluster.told.length = 0;
   for (const name of names) {
     cluster.call(name, (core, nowMs) => {
@@ -81,7 +81,7 @@ it.each(cases)(
       core.forceLeave("m0", { prune: false }, nowMs, () => {}),
     );
 
-    expect(talk(cluster, ["later", "m1", "m2"])).toEqual([6, 6, 6]);
+    expect(exchangeMessages(cluster, ["later", "m1", "m2"])).toEqual([6, 6, 6]);
     expect(cluster.status("m1", "m0")).toBe("left");
     const reports = cluster.reports.map(({ report }) =>
       "code" in report ? report.code : report.kind,
@@ -103,7 +103,7 @@ it("a snapshot with the maximum Lamport time does not isolate its member", () =>
   });
   cluster.simulation.runFor(1_000);
 
-  expect(talk(cluster, ["later", "m0", "m1"])).toEqual([6, 6, 6]);
+  expect(exchangeMessages(cluster, ["later", "m0", "m1"])).toEqual([6, 6, 6]);
 });
 
 it.each([MAX_UNCHECKED_TIME + 1n, MAX_UNCHECKED_TIME + STEP_LIMIT])(
@@ -120,6 +120,6 @@ it.each([MAX_UNCHECKED_TIME + 1n, MAX_UNCHECKED_TIME + STEP_LIMIT])(
     );
     cluster.simulation.runFor(500);
 
-    expect(talk(cluster, ["m0", "m2", "m1"])).toEqual([6, 6, 6]);
+    expect(exchangeMessages(cluster, ["m0", "m2", "m1"])).toEqual([6, 6, 6]);
   },
 );

@@ -26,7 +26,7 @@ const DISK_FAULTS: readonly (Fault | "full" | "hang" | "kill")[] = [
 ];
 
 /** A simulated cluster that uses the production `SnapshotFile` on in-memory file systems. */
-class DiskStory {
+class DiskScenario {
   readonly #random: SeededRandom;
   readonly #disks = new Map(NAMES.map((name) => [name, new MemoryFilesystem()]));
   readonly #files = new Map<string, SnapshotFile>();
@@ -45,31 +45,31 @@ class DiskStory {
       network: { latency: { kind: "uniform", minMs: 0.5, maxMs: 20 }, lossRatio: 0.01 },
       options: { reconnectIntervalMs: 5_000 },
       swim: { profile: "local" },
-      environmentOf: (name) => ({ snapshot: this.#port(name) }),
+      environmentOf: (name) => ({ snapshot: this.#recorder(name) }),
       replayHint: (failed) => campaign.replayCommand(failed),
     });
     this.#cluster = cluster;
     cluster.form();
     for (let round = 0; round < 6; round += 1) {
-      this.#hurt(this.#random.pick(NAMES));
+      this.#injectFault(this.#random.pick(NAMES));
       const turnCount = this.#random.pick([1, 5, 15]);
       for (let turn = 0; turn < turnCount; turn += 1) {
-        this.#talk(`round ${round}, turn ${turn}`);
-        await this.#pass(1_000);
+        this.#generateTraffic(`round ${round}, turn ${turn}`);
+        await this.#advance(1_000);
       }
     }
     for (const disk of this.#disks.values()) heal(disk);
     // Wait for recovery: after a write error, the snapshot is rewritten within 30 s.
-    await this.#pass(60_000);
+    await this.#advance(60_000);
     cluster.simulation.runUntil(() => cluster.agreesOn(NAMES), { withinMs: 240_000 });
-    await this.#pass(5_000);
+    await this.#advance(5_000);
   }
 
   /** Compares each member's state with the state that it would recover after a power loss. */
   async differences(): Promise<readonly string[]> {
     const found: string[] = [];
     for (const name of NAMES) {
-      const core = this.#living().core(name);
+      const core = this.#startedCluster().core(name);
       const settledTime = core.lamportTimes.member;
       this.#file(name).recordClock(settledTime);
       await this.#file(name).flush();
@@ -81,8 +81,8 @@ class DiskStory {
     return found;
   }
 
-  #hurt(name: string): void {
-    const cluster = this.#living();
+  #injectFault(name: string): void {
+    const cluster = this.#startedCluster();
     if (!cluster.simulation.isRunning(name)) return;
     const disk = this.#disk(name);
     const kind = this.#random.pick([...DISK_FAULTS, "crash", "power"] as const);
@@ -114,7 +114,7 @@ class DiskStory {
   }
 
   #crash(name: string, left: MemoryFilesystem): void {
-    const cluster = this.#living();
+    const cluster = this.#startedCluster();
     cluster.simulation.crash(name, this.#random.pick(["process", "machine"]));
     // The member restarts on a copy of the disk that has no injected faults.
     this.#disks.set(name, left);
@@ -123,8 +123,8 @@ class DiskStory {
   }
 
   /** Sends an event and a query for all snapshots to record, then flushes one random snapshot. */
-  #talk(what: string): void {
-    const cluster = this.#living();
+  #generateTraffic(what: string): void {
+    const cluster = this.#startedCluster();
     const running = cluster.running();
     if (running.length === 0) return;
     cluster.call(this.#random.pick(running), (core, nowMs) => {
@@ -137,8 +137,8 @@ class DiskStory {
       .catch(() => campaign.count("flushes that failed"));
   }
 
-  async #pass(durationMs: number): Promise<void> {
-    const { simulation } = this.#living();
+  async #advance(durationMs: number): Promise<void> {
+    const { simulation } = this.#startedCluster();
     for (const endMs = simulation.nowMs + durationMs; simulation.nowMs < endMs;) {
       simulation.runFor(TURN_MS);
       await settle();
@@ -152,7 +152,7 @@ class DiskStory {
   }
 
   async #restart(name: string): Promise<void> {
-    const cluster = this.#living();
+    const cluster = this.#startedCluster();
     const before = cluster.core(name).lamportTimes;
     const { recovered } = await this.#open(name);
     campaign.count("new lives");
@@ -164,7 +164,7 @@ class DiskStory {
     for (const known of alive.keys()) {
       if (!NAMES.includes(known)) throw new Error(`${name} remembers the stranger ${known}`);
     }
-    cluster.restart(name, { recovered, environment: { snapshot: this.#port(name) } });
+    cluster.restart(name, { recovered, environment: { snapshot: this.#recorder(name) } });
     const others = [...recovered.alive.keys()].filter((known) => known !== name);
     if (others.length > 0) return;
     campaign.count("lives without memory");
@@ -183,7 +183,7 @@ class DiskStory {
     return file;
   }
 
-  #port(name: string): SnapshotRecorder {
+  #recorder(name: string): SnapshotRecorder {
     return this.#file(name).recorder(() => {
       throw new Error("nobody leaves in this story");
     });
@@ -212,7 +212,7 @@ class DiskStory {
     return file;
   }
 
-  #living(): Cluster {
+  #startedCluster(): Cluster {
     if (this.#cluster === undefined) throw new TypeError("the story has not begun");
     return this.#cluster;
   }
@@ -229,10 +229,10 @@ describe("disk failures", () => {
     "do not disrupt the cluster, and snapshots are correct after recovery ($title)",
     async (batch) => {
       await campaign.runWaiting(batch, async (seed) => {
-        const story = new DiskStory(seed);
-        await story.play(seed);
+        const scenario = new DiskScenario(seed);
+        await scenario.play(seed);
 
-        expect(await story.differences()).toEqual([]);
+        expect(await scenario.differences()).toEqual([]);
       });
     },
   );

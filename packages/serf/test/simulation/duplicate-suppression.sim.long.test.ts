@@ -14,7 +14,7 @@ interface Setup {
   readonly isEager: (member: number) => boolean;
 }
 
-interface Told {
+interface Measurement {
   /** Datagrams sent per member and per event, excluding idle traffic. */
   readonly datagrams: number;
   /** Number of expected deliveries that had not happened after two seconds. */
@@ -40,7 +40,7 @@ function formed({ seed, isEager, lossRatio }: Setup): WatchedCluster {
   return cluster;
 }
 
-function tell(setup: Setup): Told {
+function measure(setup: Setup): Measurement {
   const cluster = formed(setup);
   const sent = (): number => cluster.simulation.traffic().datagramsSent;
   const idleFrom = sent();
@@ -60,8 +60,8 @@ function tell(setup: Setup): Told {
   return { datagrams: (sent() - talkFrom - idle) / MEMBER_COUNT / EVENT_COUNT, missing };
 }
 
-function told(setup: Omit<Setup, "seed">): Told {
-  const runs = [1, 2, 3].map((seed) => tell({ ...setup, seed }));
+function measureSeeds(setup: Omit<Setup, "seed">): Measurement {
+  const runs = [1, 2, 3].map((seed) => measure({ ...setup, seed }));
   return {
     datagrams: runs.reduce((sum, { datagrams }) => sum + datagrams, 0) / runs.length,
     missing: runs.reduce((sum, run) => sum + run.missing, 0),
@@ -74,8 +74,8 @@ const everyOther = (member: number): boolean => member % 2 === 0;
 
 describe("eager gossip with duplicate suppression", () => {
   it("reaches every member with a quarter fewer datagrams than standard gossip", () => {
-    const random = told({ isEager: none, lossRatio: 0 });
-    const eager = told({ isEager: all, lossRatio: 0 });
+    const random = measureSeeds({ isEager: none, lossRatio: 0 });
+    const eager = measureSeeds({ isEager: all, lossRatio: 0 });
 
     expect(eager.datagrams).toBeLessThan(0.75 * random.datagrams);
     expect(eager.missing + random.missing).toBe(0);
@@ -85,8 +85,8 @@ describe("eager gossip with duplicate suppression", () => {
     ["all members", all],
     ["every other member", everyOther],
   ])("reaches as many members as standard gossip with 10% loss: %s", (_who, isEager) => {
-    const random = told({ isEager: none, lossRatio: 0.1 });
-    const eager = told({ isEager, lossRatio: 0.1 });
+    const random = measureSeeds({ isEager: none, lossRatio: 0.1 });
+    const eager = measureSeeds({ isEager, lossRatio: 0.1 });
 
     // Allow one extra miss in 480 deliveries. The next push/pull recovers missed events.
     expect(eager.missing).toBeLessThanOrEqual(random.missing + 1);

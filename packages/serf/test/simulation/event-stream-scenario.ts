@@ -55,7 +55,7 @@ export class StreamingCluster extends Cluster {
   }
 }
 
-interface Scene {
+interface FaultContext {
   readonly cluster: StreamingCluster;
   /** A member that sends no events. */
   readonly victim: string;
@@ -87,7 +87,7 @@ const FAULTS = {
     lose(cluster);
     return crash(cluster, collector, "process");
   },
-} satisfies Record<string, (scene: Scene) => string | undefined>;
+} satisfies Record<string, (scene: FaultContext) => string | undefined>;
 
 /** The names of the faults that can be injected. */
 export const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[];

@@ -23,7 +23,7 @@ function formed(
 }
 
 /** Makes a member flap: it receives nothing for 25 s, then recovers for less than `STABLE_MS`. */
-function flip(cluster: WatchedCluster, name: string, times: number): void {
+function flap(cluster: WatchedCluster, name: string, times: number): void {
   for (let time = 0; time < times; time += 1) {
     cluster.impair({ from: "all", to: [name], lossRatio: 1 }).forMs(25_000);
     cluster.runFor(45_000);
@@ -52,7 +52,7 @@ function secondHealingMs(seed: number, options: { readonly flapFailureLimit?: nu
 }
 
 /** Lists the kinds of member events that `by` received for `about`, except updates. */
-function turns(cluster: WatchedCluster, by: string, about: string): readonly string[] {
+function statusEvents(cluster: WatchedCluster, by: string, about: string): readonly string[] {
   return cluster.story(by, about).filter((kind) => kind !== "member-update");
 }
 
@@ -60,15 +60,15 @@ describe("a flapping member", () => {
   it.each(campaign.batches)("is listed as failed until it is stable ($title)", (batch) => {
     campaign.run(batch, (seed) => {
       const cluster = formed(seed);
-      const before = OTHERS.map((name) => turns(cluster, name, "m6").length);
-      flip(cluster, "m6", 3);
+      const before = OTHERS.map((name) => statusEvents(cluster, name, "m6").length);
+      flap(cluster, "m6", 3);
 
       for (const [index, name] of OTHERS.entries()) {
-        const told = turns(cluster, name, "m6").slice(before[index]);
-        expect(told).toEqual(["member-failed", "member-join", "member-failed"]);
+        const observed = statusEvents(cluster, name, "m6").slice(before[index]);
+        expect(observed).toEqual(["member-failed", "member-join", "member-failed"]);
         // Flap damping does not affect the SWIM layer, which still treats m6 as alive.
         expect(cluster.core(name).swim.member("m6")?.state).toBe("alive");
-        expect(OTHERS.flatMap((other) => turns(cluster, name, other))).not.toContain(
+        expect(OTHERS.flatMap((other) => statusEvents(cluster, name, other))).not.toContain(
           "member-failed",
         );
       }

@@ -30,16 +30,16 @@ function storm(swim: NonNullable<ClusterSetup["swim"]>): Storm {
     onEvent: (name, event, nowMs) => void (event.kind === "user" && heardAtMs.set(name, nowMs)),
   }).form();
   const { simulation } = cluster;
-  const veterans = cluster.names.filter((name) => name !== "m4");
+  const originalMembers = cluster.names.filter((name) => name !== "m4");
   const joined = new Set<string>();
   for (let index = 0; index < newcomers; index += 1) {
-    const seed = veterans[index % veterans.length] ?? "m0";
+    const seed = originalMembers[index % originalMembers.length] ?? "m0";
     simulation.after((index / newcomers) * STORM_MS, () => arrive(cluster, index, seed, joined));
   }
   simulation.runFor(STORM_MS / 2);
-  const toldAtMs = simulation.nowMs;
-  const members = [...veterans, ...joined];
-  const queuedIntents = veterans
+  const sentAtMs = simulation.nowMs;
+  const members = [...originalMembers, ...joined];
+  const queuedIntents = originalMembers
     .map((name) => cluster.core(name).queueDepth("intent"))
     .reduce((sum, depth) => sum + depth);
   cluster.call("m3", (core, nowMs) =>
@@ -47,14 +47,15 @@ function storm(swim: NonNullable<ClusterSetup["swim"]>): Storm {
   );
   cluster.call("m4", (core, nowMs) => core.leave(nowMs, () => undefined));
   const leaveHeardMs = simulation.runUntil(
-    () => veterans.every((by) => ["leaving", "left"].includes(cluster.status(by, "m4") ?? "")),
+    () =>
+      originalMembers.every((by) => ["leaving", "left"].includes(cluster.status(by, "m4") ?? "")),
     { withinMs: 20_000 },
   );
   simulation.runFor(2 * STORM_MS);
   return {
     queuedIntents,
     memberCount: members.length,
-    membersHeardMs: Math.max(...members.map((name) => heardAtMs.get(name) ?? Infinity)) - toldAtMs,
+    membersHeardMs: Math.max(...members.map((name) => heardAtMs.get(name) ?? Infinity)) - sentAtMs,
     leaveHeardMs,
   };
 }
@@ -72,12 +73,12 @@ describe("a join storm", () => {
   it.each([true, false])(
     "delays user events and leaves by at most two seconds (eager gossip: %s)",
     (eagerGossip) => {
-      const told = storm({ eagerGossip });
+      const result = storm({ eagerGossip });
 
-      expect(told.memberCount).toBeGreaterThan(16 + newcomers / 3);
-      expect(told.queuedIntents).toBeGreaterThan(0);
-      expect(told.membersHeardMs).toBeLessThanOrEqual(2_000);
-      expect(told.leaveHeardMs).toBeLessThanOrEqual(2_000);
+      expect(result.memberCount).toBeGreaterThan(16 + newcomers / 3);
+      expect(result.queuedIntents).toBeGreaterThan(0);
+      expect(result.membersHeardMs).toBeLessThanOrEqual(2_000);
+      expect(result.leaveHeardMs).toBeLessThanOrEqual(2_000);
     },
   );
 
@@ -106,14 +107,14 @@ describe("a join storm", () => {
         });
       }
       simulation.runFor(STORM_MS / 2);
-      const toldAtMs = simulation.nowMs;
+      const sentAtMs = simulation.nowMs;
       cluster.call("m3", (core, nowMs) =>
         core.userEvent("urgent", undefined, { coalesce: false }, nowMs),
       );
       simulation.runFor(3 * STORM_MS);
 
       const lateMs = cluster.names.map(
-        (name) => (heardAtMs.get(name) ?? Infinity) - Math.max(toldAtMs, joinedAtMs.get(name) ?? 0),
+        (name) => (heardAtMs.get(name) ?? Infinity) - Math.max(sentAtMs, joinedAtMs.get(name) ?? 0),
       );
       expect(joinedAtMs.size).toBe(newcomers);
       expect(Math.max(...lateMs)).toBeLessThanOrEqual(2_000);

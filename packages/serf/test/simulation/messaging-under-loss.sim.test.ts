@@ -14,7 +14,7 @@ function formed(seed: number): WatchedCluster {
 }
 
 /** Sends one event from each of five members, and waits until every member has all five. */
-function tell(cluster: WatchedCluster, seed: number): void {
+function sendEvents(cluster: WatchedCluster, seed: number): void {
   for (let index = 0; index < 5; index += 1) {
     const sender = cluster.names[(seed + index) % 6] ?? "m0";
     cluster.call(sender, (core, nowMs) =>
@@ -33,7 +33,7 @@ describe("with 10% packet loss", () => {
     (batch) => {
       campaign.run(batch, (seed) => {
         const cluster = formed(seed);
-        tell(cluster, seed);
+        sendEvents(cluster, seed);
         const answers: string[] = [];
         const acks: string[] = [];
         const handle = cluster.call(cluster.names[seed % 6] ?? "m0", (core, nowMs) =>
@@ -66,7 +66,7 @@ describe("with 10% packet loss", () => {
   it("the simulation is deterministic for a seed, and differs between seeds", () => {
     const digestOf = (seed: number): string => {
       const cluster = formed(seed);
-      tell(cluster, seed);
+      sendEvents(cluster, seed);
       return cluster.simulation.digest();
     };
 

@@ -18,14 +18,14 @@ const KEY = new Uint8Array(32).fill(7);
 const PERIODS = { coalescePeriodMs: 2_000, quiescentPeriodMs: 500 };
 
 /** Makes a random member send an event, send a query or change its tags every two seconds. */
-function talk(cluster: WatchedCluster, random: SeededRandom, untilMs: number): void {
+function generateTraffic(cluster: WatchedCluster, random: SeededRandom, untilMs: number): void {
   if (cluster.nowMs >= untilMs) return;
-  cluster.after(2_000, () => talk(cluster, random, untilMs));
+  cluster.after(2_000, () => generateTraffic(cluster, random, untilMs));
   const running = cluster.running();
   if (running.length === 0) return;
-  const speaker = random.pick(running);
+  const sender = random.pick(running);
   const what = `news at ${Math.round(cluster.nowMs)}`;
-  cluster.call(speaker, (core, nowMs) => {
+  cluster.call(sender, (core, nowMs) => {
     switch (random.below(3)) {
       case 0:
         return core.setTags({ said: what }, nowMs, () => undefined);
@@ -38,7 +38,7 @@ function talk(cluster: WatchedCluster, random: SeededRandom, untilMs: number): v
 }
 
 /** Injects the planned faults into a busy cluster, and waits for the cluster to recover. */
-function survive(seed: number, plan: readonly Fault[]): WatchedCluster {
+function runFaultPlan(seed: number, plan: readonly Fault[]): WatchedCluster {
   const isEncrypted = seed % 2 === 0;
   const cluster = simulateCluster({
     seed,
@@ -57,7 +57,7 @@ function survive(seed: number, plan: readonly Fault[]): WatchedCluster {
   }).form();
   injectFaults(cluster, plan);
   const endMs = planEndMs(plan) + 1;
-  talk(cluster, new SeededRandom(seed).fork("talk"), cluster.nowMs + endMs);
+  generateTraffic(cluster, new SeededRandom(seed).fork("talk"), cluster.nowMs + endMs);
   cluster.runFor(endMs);
   cluster.runUntil(converged, { withinMs: 240_000 });
   const agree = (): boolean => converged(cluster) && haveOneView(cluster);
@@ -91,7 +91,7 @@ function isCorruption(fault: Fault): boolean {
 
 /** Shrinks a failing plan, and returns an error that includes the minimal plan. */
 function shrunk(seed: number, plan: readonly Fault[], error: Error): Error {
-  const items = smallestFailing(plan, (part) => survive(seed, part));
+  const items = smallestFailing(plan, (part) => runFaultPlan(seed, part));
   return new Error(`${error.message}\nsmallest plan that fails: ${JSON.stringify(items)}`, {
     cause: error,
   });
@@ -106,7 +106,7 @@ describe("mixed faults", () => {
         for (const { kind } of plan) campaign.count(kind);
         let cluster: WatchedCluster;
         try {
-          cluster = survive(seed, plan);
+          cluster = runFaultPlan(seed, plan);
         } catch (error) {
           throw error instanceof SimulationError ? shrunk(seed, plan, error) : error;
         }

@@ -144,9 +144,9 @@ describe("a direct query runs once and gets a response", () => {
 
   it.each<[string, LinkRule[]]>([
     ["only TCP gets through", [NO_UDP]],
-    ["its path is cut", [there]],
-    ["the path of its answer is cut", [back]],
-    ["both are cut", [there, back]],
+    ["the request path is blocked", [there]],
+    ["the response path is blocked", [back]],
+    ["both paths are blocked", [there, back]],
   ])("when %s", (_, rules) => {
     const cluster = formed();
     for (const rule of rules) cluster.simulation.impair(rule);

@@ -15,7 +15,7 @@ const campaign = new Campaign({
   keptSeeds: [23, 43, 150, 165, 470, 474],
 });
 
-function tellAll(): void {
+function runAllSeeds(): void {
   for (const batch of campaign.batches) campaign.run(batch, runRandomHistory);
 }
 
@@ -48,12 +48,12 @@ it("the delivery guarantees hold in random histories", { timeout: 300_000 }, () 
 it("the checker fails if anti-entropy is disabled", { timeout: 300_000 }, () => {
   vi.spyOn(EventRepair.prototype, "handle").mockReturnValue();
 
-  expect(tellAll).toThrow(/ lacks /);
+  expect(runAllSeeds).toThrow(/ lacks /);
 });
 
 it("the checker fails if the handoff on leave is disabled", { timeout: 300_000 }, () => {
   vi.spyOn(LocalSession.prototype, "unconfirmedCount", "get").mockReturnValue(0);
   vi.spyOn(EventRateLimiter.prototype, "waitingCount", "get").mockReturnValue(0);
 
-  expect(tellAll).toThrow(/ leaves with /);
+  expect(runAllSeeds).toThrow(/ leaves with /);
 });

@@ -23,7 +23,7 @@ const PLAIN = "plain";
 /** The members that a `PoorNetwork` fault affects. */
 const [ODD, OTHER] = ["ip-10-0-1-1", "ip-10-0-1-2"];
 const ACTION_COUNT = 12;
-const MOST_MEMBERS = 6;
+const MAX_MEMBERS = 6;
 /** Time for members to reconnect and then skip the events that no member still has. */
 const SETTLE_MS = 150_000;
 
@@ -35,23 +35,23 @@ const SETTLE_MS = 150_000;
 export function runRandomHistory(seed: number): ReadonlyMap<string, number> {
   const history = new History(seed);
   const problems = history.run();
-  if (problems.length === 0) return history.judge.counts;
+  if (problems.length === 0) return history.checker.counts;
   throw new Error([...problems.slice(0, 5), "history:", ...history.lines].join("\n"));
 }
 
 class History {
-  readonly judge = new DeliveryGuaranteeChecker();
+  readonly checker = new DeliveryGuaranteeChecker();
   readonly lines: string[] = [];
   readonly #lists = new MemberListFromEvents();
   readonly #random: SeededRandom;
   readonly #cluster: Cluster;
   readonly #lives = new Map<string, Life>();
   readonly #snapshots = new Map<string, MemorySnapshot>();
-  #cut: { readonly side: readonly string[]; readonly outage: Outage } | undefined;
+  #partition: { readonly side: readonly string[]; readonly outage: Outage } | undefined;
   readonly #recorder: DatagramReplayer;
   readonly #poorNetwork: PoorNetwork | undefined;
   #mayBeAbsent: boolean;
-  #isTalking = true;
+  #isSending = true;
   #quietUntilMs = 0;
 
   constructor(seed: number) {
@@ -67,20 +67,20 @@ class History {
       options: { userEventSizeLimit: 9_216 },
       onEvent: (name, event, nowMs) => {
         const life = this.#lives.get(name);
-        if (life !== undefined) this.judge.hear(life, event, nowMs);
-        else if (event.kind === "user") this.judge.atPlainMember.add(event.name);
+        if (life !== undefined) this.checker.hear(life, event, nowMs);
+        else if (event.kind === "user") this.checker.atPlainMember.add(event.name);
         this.#lists.hear(name, event);
       },
     });
     this.#recorder = new DatagramReplayer(this.#cluster, random.fork("recorder"));
     this.#mayBeAbsent = random.chance(0.15);
-    this.judge.hasPlainMember = random.chance(0.2);
+    this.checker.hasPlainMember = random.chance(0.2);
     const networks = random.fork("network");
     this.#poorNetwork = networks.chance(0.5) ? networks.pick(POOR_NETWORKS) : undefined;
     if (this.#poorNetwork === undefined) return;
     this.lines.push(this.#poorNetwork.title);
-    this.judge.count("poor networks");
-    this.judge.exchangeMs = this.#poorNetwork.exchangeMs;
+    this.checker.count("poor networks");
+    this.checker.exchangeMs = this.#poorNetwork.exchangeMs;
     this.#poorNetwork.begin(this.#cluster.simulation, ODD, OTHER);
   }
 
@@ -92,21 +92,21 @@ class History {
     const random = this.#random;
     const { simulation } = this.#cluster;
     for (let count = 2 + random.below(3); count > 0; count -= 1) this.#startNew();
-    if (this.judge.hasPlainMember) this.#startPlain();
-    this.#talk(random.pick([200, 1_000, 10_000]));
+    if (this.checker.hasPlainMember) this.#startPlain();
+    this.#generateTraffic(random.pick([200, 1_000, 10_000]));
     this.#watch();
     for (let count = 0; count < ACTION_COUNT; count += 1) {
       simulation.runFor(random.between(0, random.pick([50, 2_000, 10_000, 60_000])));
       this.#act();
     }
-    simulation.runUntil(() => this.#cut?.outage.isOver !== false, { withinMs: 400_000 });
+    simulation.runUntil(() => this.#partition?.outage.isOver !== false, { withinMs: 400_000 });
     simulation.runFor(random.between(0, 5_000));
-    this.#isTalking = false;
+    this.#isSending = false;
     simulation.runFor(SETTLE_MS);
     this.#readReports();
     const living = this.#living();
     const lists = living.flatMap(({ name }) => this.#lists.differences(this.#cluster.core(name)));
-    return [...this.judge.problems(), ...lists];
+    return [...this.checker.problems(), ...lists];
   }
 
   #act(): void {
@@ -114,8 +114,8 @@ class History {
     const living = this.#living();
     const one = random.pick(living);
     // At least one joined member must stay, to act as the seed for later joins.
-    const hasHeir = living.some((other) => other !== one && other.joinedMs < Infinity);
-    const mayGo = hasHeir && one.island?.mergedMs !== Infinity;
+    const hasOtherSeed = living.some((other) => other !== one && other.joinedMs < Infinity);
+    const mayGo = hasOtherSeed && one.island?.mergedMs !== Infinity;
     const action = random.pick([
       "start",
       "job",
@@ -132,15 +132,15 @@ class History {
     if (action === "burst") return this.#burst(one);
     if (action === "replay") return this.#replay(random.pick([one, living.at(-1) ?? one]));
     if (action === "island") {
-      if (living.length < MOST_MEMBERS) this.#startIsland(random.pick(["chain", "merger"]));
+      if (living.length < MAX_MEMBERS) this.#startIsland(random.pick(["chain", "merger"]));
     } else if (action === "restart" && mayGo && this.#mayBeAbsent && one.joinedMs < Infinity) {
-      this.#stayAway(one);
+      this.#crashForAnHour(one);
     } else if (action === "start" || action === "job") {
-      if (living.length >= MOST_MEMBERS) return;
+      if (living.length >= MAX_MEMBERS) return;
       const life = this.#startNew();
       if (action === "start") return;
       this.#burst(life);
-      if (hasHeir || one.joinedMs < Infinity) this.#leave(life);
+      if (hasOtherSeed || one.joinedMs < Infinity) this.#leave(life);
     } else if (action === "leave" && mayGo) {
       this.#burst(random.pick([one, random.pick(living)]));
       this.#leave(one);
@@ -158,14 +158,14 @@ class History {
   #replay(life: Life): void {
     if (life.island?.mergedMs === Infinity) return;
     this.#note(`${life.title} gets recorded datagrams`);
-    this.judge.count("replayed datagrams", this.#recorder.replayTo(life.name));
+    this.checker.count("replayed datagrams", this.#recorder.replayTo(life.name));
   }
 
   /**
    * Crashes a member for over an hour. Its peers send more events and then go idle, so that their
    * sender sessions are no longer active when the member restarts.
    */
-  #stayAway(life: Life): void {
+  #crashForAnHour(life: Life): void {
     const { simulation } = this.#cluster;
     this.#mayBeAbsent = false;
     this.#stop(life, "crashes for an hour");
@@ -174,7 +174,7 @@ class History {
     this.#quietUntilMs = this.#nowMs + 62 * 60_000;
     simulation.runFor(this.#quietUntilMs - this.#nowMs);
     this.#start(life.name, life);
-    this.judge.count("long absences");
+    this.checker.count("long absences");
   }
 
   /** Starts a standard-gossip peer that seeds some joins. It never sends events or stops. */
@@ -184,7 +184,7 @@ class History {
     cluster.add(PLAIN, { options: { swim } });
     cluster.join(PLAIN, cluster.names[0] ?? "", { attempts: 9 });
     cluster.simulation.runUntil(() => cluster.core(PLAIN).memberCount > 1, { withinMs: 100_000 });
-    this.judge.count("plain members");
+    this.checker.count("plain members");
   }
 
   /**
@@ -205,7 +205,7 @@ class History {
     this.#burst(first);
     this.#cluster.join(second.name, first.name, { attempts: 99 });
     this.#note(`${first.title} and ${second.title} begin a ${kind}`);
-    this.judge.count(`${kind}s`);
+    this.checker.count(`${kind}s`);
     const join = (): void => {
       if (Math.max(first.metMs, second.metMs) === Infinity) return simulation.after(1_000, join);
       this.#join(first, () => (island.mergedMs = second.joinedMs = this.#nowMs));
@@ -248,7 +248,7 @@ class History {
     const cluster = this.#cluster;
     const isRestart = this.#lives.has(name);
     this.#readReports();
-    const life = this.judge.start(name, previous, this.#nowMs);
+    const life = this.checker.start(name, previous, this.#nowMs);
     this.#note(`${life.title} starts${previous ? " from its snapshot" : ""}`);
     this.#lives.set(name, life);
     this.#lists.restarted(name);
@@ -258,7 +258,7 @@ class History {
     const setup = { recovered: snapshot.recover(), environment: { snapshot: snapshot.open() } };
     if (isRestart) cluster.restart(name, setup);
     else cluster.add(name, setup);
-    if (!isRestart && this.#cut?.outage.isOver === false) this.#cutOff(this.#cut.side);
+    if (!isRestart && this.#partition?.outage.isOver === false) this.#cutOff(this.#partition.side);
     return life;
   }
 
@@ -293,19 +293,19 @@ class History {
 
   #stop(life: Life, how: string): void {
     this.#note(`${life.title} ${how}, unsent ${life.unsentCount}`);
-    this.judge.stop(life, this.#nowMs);
+    this.checker.stop(life, this.#nowMs);
     this.#cluster.simulation.crash(life.name, this.#random.pick(["process", "machine"]));
   }
 
   #split(): void {
-    if (this.#cut?.outage.isOver === false) return;
+    if (this.#partition?.outage.isOver === false) return;
     const random = this.#random;
     const side = this.#cluster.names.filter(() => random.chance(0.4));
     const forMs = random.between(5_000, random.pick([20_000, 90_000, 300_000]));
     this.#note(`cut of ${Math.round(forMs)} ms: ${side.join(" ")}`);
-    this.judge.disturb(this.#nowMs, this.#nowMs + forMs);
+    this.checker.disturb(this.#nowMs, this.#nowMs + forMs);
     this.#cutOff(side);
-    this.#cluster.simulation.after(forMs, () => this.#cut?.outage.heal());
+    this.#cluster.simulation.after(forMs, () => this.#partition?.outage.heal());
     // Send events just before and after the partition heals, which is the hardest case.
     for (const life of this.#living()) {
       const atMs = forMs + random.between(-5_000, 2_000);
@@ -314,9 +314,9 @@ class History {
   }
 
   #cutOff(side: readonly string[]): void {
-    this.#cut?.outage.heal();
+    this.#partition?.outage.heal();
     const others = this.#cluster.names.filter((name) => !side.includes(name));
-    this.#cut = { side, outage: this.#cluster.simulation.partition([side, others]) };
+    this.#partition = { side, outage: this.#cluster.simulation.partition([side, others]) };
   }
 
   #burst(life: Life): void {
@@ -325,15 +325,15 @@ class History {
     for (let index = 0; index < count; index += 1) this.#send(life);
   }
 
-  #talk(meanPauseMs: number): void {
-    if (!this.#isTalking) return;
+  #generateTraffic(meanPauseMs: number): void {
+    if (!this.#isSending) return;
     const living = this.#living();
     if (living.length > 0 && this.#nowMs >= this.#quietUntilMs) {
       this.#send(this.#random.pick(living));
       if (this.#random.chance(0.2)) this.#ask(this.#random.pick(living), this.#random.pick(living));
     }
     const pauseMs = this.#random.between(0, 2 * meanPauseMs);
-    this.#cluster.simulation.after(pauseMs, () => this.#talk(meanPauseMs));
+    this.#cluster.simulation.after(pauseMs, () => this.#generateTraffic(meanPauseMs));
   }
 
   /**
@@ -342,7 +342,7 @@ class History {
    */
   #ask(asker: Life, { name }: Life): void {
     if (this.#cluster.status(asker.name, name) !== "alive") return;
-    const query = this.judge.ask(asker);
+    const query = this.checker.ask(asker);
     this.#cluster.call(asker.name, (core, nowMs) =>
       core.query(query, undefined, { filterNodes: [name] }, {}, nowMs),
     );
@@ -351,7 +351,7 @@ class History {
   #send(life: Life): void {
     if (!this.#living().includes(life)) return;
     const random = this.#random;
-    const name = this.judge.send(life, random.chance(0.1), this.#nowMs);
+    const name = this.checker.send(life, random.chance(0.1), this.#nowMs);
     const bytes = name === EQUAL ? 1 : random.chance(0.01) ? 4_000 : random.pick([0, 10, 400]);
     this.#cluster.call(life.name, (core, nowMs) =>
       core.userEvent(name, new Uint8Array(bytes), { coalesce: false }, nowMs),
@@ -361,20 +361,20 @@ class History {
   /** Reports to the checker, once per second, which pairs of members are connected. */
   #watch(): void {
     const cluster = this.#cluster;
-    const side = this.#cut?.outage.isOver === false ? this.#cut.side : [];
+    const side = this.#partition?.outage.isOver === false ? this.#partition.side : [];
     const sees = (a: Life, b: Life): boolean => cluster.status(a.name, b.name) === "alive";
     const isCut = ({ name: a }: Life, { name: b }: Life): boolean =>
       side.includes(a) !== side.includes(b) ||
       (this.#poorNetwork?.cutsPair === true &&
         [a, b].every((name) => name === ODD || name === OTHER));
-    this.judge.tick(this.#nowMs, (a, b) => !isCut(a, b) && sees(a, b) && sees(b, a));
+    this.checker.tick(this.#nowMs, (a, b) => !isCut(a, b) && sees(a, b) && sees(b, a));
     cluster.simulation.after(1_000, () => this.#watch());
   }
 
   #readReports(): void {
     for (const { name, report } of this.#cluster.reports.splice(0)) {
       const life = this.#lives.get(name);
-      if (life !== undefined) this.judge.report(life, report);
+      if (life !== undefined) this.checker.report(life, report);
     }
   }
 

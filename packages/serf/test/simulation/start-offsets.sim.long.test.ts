@@ -15,7 +15,7 @@ const MINUTE_MS = 60_000;
 const PLAIN = { swim: { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 1 } } };
 
 /** A cluster with chainable scenario steps, in which every member has a snapshot. */
-class Story extends Cluster {
+class Scenario extends Cluster {
   readonly #snapshotOf: (name: string) => MemorySnapshot;
 
   constructor(memberCount: number, setup: Partial<ClusterSetup> = {}) {
@@ -49,7 +49,7 @@ class Story extends Cluster {
   }
 
   /** Adds a member that has seeds configured and is still trying to join them. */
-  addTold(name: string): this {
+  addJoining(name: string): this {
     this.add(name);
     this.call(name, (core, nowMs) => core.expectCluster(nowMs));
     return this;
@@ -80,113 +80,118 @@ class Story extends Cluster {
 
 describe("a member that is joined by a peer before it reaches its seed", () => {
   it("delivers its last minute of events to the seed's cluster, but not the peer's events", () => {
-    const story = new Story(2).addTold("b").arrive("c", "b");
-    story.send("b", "old").wait(70_000).send("b", "early").send("c", "island").wait(30_000);
+    const scenario = new Scenario(2).addJoining("b").arrive("c", "b");
+    scenario.send("b", "old").wait(70_000).send("b", "early").send("c", "island").wait(30_000);
 
-    story.join("b", "m0");
-    story.wait(1_000).send("b", "late").wait(100_000);
+    scenario.join("b", "m0");
+    scenario.wait(1_000).send("b", "late").wait(100_000);
 
-    expect([story.got("m0"), story.got("m1")]).toEqual(["early late", "early late"]);
-    expect(story.got("c")).toBe("old island early late");
+    expect([scenario.got("m0"), scenario.got("m1")]).toEqual(["early late", "early late"]);
+    expect(scenario.got("c")).toBe("old island early late");
   });
 
   it("counts as joined once its seed has contacted it", () => {
-    const story = new Story(1).addTold("b");
-    story.simulation.isolate("b").forMs(15_000);
-    story.join("b", "m0");
-    story.wait(16_000).join("m0", "b");
+    const scenario = new Scenario(1).addJoining("b");
+    scenario.simulation.isolate("b").forMs(15_000);
+    scenario.join("b", "m0");
+    scenario.wait(16_000).join("m0", "b");
 
-    story.wait(1_000).send("b", "before").wait(5_000).arrive("c", "b").wait(100_000);
+    scenario.wait(1_000).send("b", "before").wait(5_000).arrive("c", "b").wait(100_000);
 
-    expect([story.got("m0"), story.got("c")]).toEqual(["before", ""]);
+    expect([scenario.got("m0"), scenario.got("c")]).toEqual(["before", ""]);
   });
 
   it("gives a new member no old events after a failed one-off join, or after ten minutes", () => {
-    const story = new Story(1).kill("m0").addTold("told").arrive("first", "told");
-    story.add("once");
-    story.join("once", "m0");
-    story.wait(1_000).arrive("second", "once").send("once", "a").wait(5_000).arrive("c", "once");
+    const scenario = new Scenario(1).kill("m0").addJoining("told").arrive("first", "told");
+    scenario.add("once");
+    scenario.join("once", "m0");
+    scenario.wait(1_000).arrive("second", "once").send("once", "a").wait(5_000).arrive("c", "once");
 
-    story.wait(PRE_JOIN_WINDOW_MS).send("told", "b").wait(5_000).arrive("d", "told").wait(100_000);
+    scenario
+      .wait(PRE_JOIN_WINDOW_MS)
+      .send("told", "b")
+      .wait(5_000)
+      .arrive("d", "told")
+      .wait(100_000);
 
-    expect([story.got("c"), story.got("d")]).toEqual(["", ""]);
+    expect([scenario.got("c"), scenario.got("d")]).toEqual(["", ""]);
   });
 });
 
 describe("when two clusters merge", () => {
   const past = Array<string>(400).fill("past").join(" ");
-  const twoClusters = (seed: number): Story =>
-    new Story(3, { seed }).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
+  const twoClusters = (seed: number): Scenario =>
+    new Scenario(3, { seed }).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
 
   it("neither delivers the other's old events, even while they are still being gossiped", () => {
-    const story = twoClusters(1).send("m0", past, 400).wait(15_000);
+    const scenario = twoClusters(1).send("m0", past, 400).wait(15_000);
 
-    story.join("m0", "b1");
-    story.wait(3_000).send("m0", "new").wait(100_000);
+    scenario.join("m0", "b1");
+    scenario.wait(3_000).send("m0", "new").wait(100_000);
 
-    expect([story.got("b1"), story.got("b2")]).toEqual(["new", "new"]);
+    expect([scenario.got("b1"), scenario.got("b2")]).toEqual(["new", "new"]);
   });
 
   // Restart a member on each side, because only the cluster with the higher ID changes its ID.
   it.each([5, 2 * SETTLE_MS + 5_000])(
     "a member that restarts %i ms later gets no old events",
     (ms) => {
-      const story = twoClusters(1).send("m0", "east").send("b2", "west").wait(20_000);
-      story.join("m1", "b1");
+      const scenario = twoClusters(1).send("m0", "east").send("b2", "west").wait(20_000);
+      scenario.join("m1", "b1");
 
-      story.wait(ms).kill("m1").kill("b1").wait(5_000).revive("m1", "m0").revive("b1", "b2");
-      story.wait(100_000);
+      scenario.wait(ms).kill("m1").kill("b1").wait(5_000).revive("m1", "m0").revive("b1", "b2");
+      scenario.wait(100_000);
 
-      expect([story.got("m1"), story.got("b1")]).toEqual(["east", "west"]);
+      expect([scenario.got("m1"), scenario.got("b1")]).toEqual(["east", "west"]);
     },
   );
 
   it("a member that was down gets no old events through a restarted peer", () => {
-    const story = twoClusters(1).send("b2", "west").wait(20_000).kill("m2");
-    story.join("m1", "b1");
-    story.wait(5_000).kill("m1").revive("m1", "m0").wait(5_000).send("b2", "new");
+    const scenario = twoClusters(1).send("b2", "west").wait(20_000).kill("m2");
+    scenario.join("m1", "b1");
+    scenario.wait(5_000).kill("m1").revive("m1", "m0").wait(5_000).send("b2", "new");
 
-    story.wait(1_000).revive("m2", "m1").wait(100_000);
+    scenario.wait(1_000).revive("m2", "m1").wait(100_000);
 
-    expect(story.got("m2")).toBe("new");
+    expect(scenario.got("m2")).toBe("new");
   });
 
   it("a member that was down gets no old events through the peer that merged the clusters", () => {
-    const story = twoClusters(1).send("b2", "v1 v2 v3").wait(120_000).kill("m2").wait(10_000);
-    story.join("m1", "b1");
+    const scenario = twoClusters(1).send("b2", "v1 v2 v3").wait(120_000).kill("m2").wait(10_000);
+    scenario.join("m1", "b1");
 
-    story.wait(100_000).revive("m2", "m1").wait(30_000);
+    scenario.wait(100_000).revive("m2", "m1").wait(30_000);
 
-    expect(story.got("m2")).toBe("");
+    expect(scenario.got("m2")).toBe("");
   });
 
   it("a paused member gets the events that the other side sent after the merge", () => {
-    const story = twoClusters(1).send("b2", "west").wait(20_000);
-    story.simulation.pause("m2").forMs(40_000);
+    const scenario = twoClusters(1).send("b2", "west").wait(20_000);
+    scenario.simulation.pause("m2").forMs(40_000);
 
-    story.join("m1", "b1");
-    story.wait(5_000).send("b2", "new").wait(150_000);
+    scenario.join("m1", "b1");
+    scenario.wait(5_000).send("b2", "new").wait(150_000);
 
-    expect(story.got("m2")).toBe("new");
+    expect(scenario.got("m2")).toBe("new");
   });
 });
 
 describe("two members that both missed a cluster merge and sync with each other first", () => {
-  function missMerger(between: (story: Story) => void): Story {
-    const story = new Story(2).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
-    story.send("b2", "west").wait(5_000).kill("m1");
-    const cut = story.simulation.partition([["m1", "b2"]]);
-    story.wait(40_000).join("m0", "b1");
-    between(story.wait(5_000));
-    story.wait(10_000).revive("m1", "b2").wait(5_000).send("b2", "new").wait(5_000);
-    cut.heal();
-    return story.wait(150_000);
+  function missMerger(between: (scenario: Scenario) => void): Scenario {
+    const scenario = new Scenario(2).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
+    scenario.send("b2", "west").wait(5_000).kill("m1");
+    const partition = scenario.simulation.partition([["m1", "b2"]]);
+    scenario.wait(40_000).join("m0", "b1");
+    between(scenario.wait(5_000));
+    scenario.wait(10_000).revive("m1", "b2").wait(5_000).send("b2", "new").wait(5_000);
+    partition.heal();
+    return scenario.wait(150_000);
   }
 
   it("report a loss when they learn the actual merge time", () => {
-    const story = missMerger((during) => during.send("b2", "between"));
+    const scenario = missMerger((during) => during.send("b2", "between"));
 
-    expect(story.got("m1")).toBe("new -?");
+    expect(scenario.got("m1")).toBe("new -?");
   });
 
   it("report no loss if nothing was sent between the merge and their first sync", () => {
@@ -195,14 +200,14 @@ describe("two members that both missed a cluster merge and sync with each other 
 });
 
 it("a member partitioned during a merge does not report the other side's old events as lost", () => {
-  const story = new Story(2).addTold("b").arrive("c", "b");
-  const cut = story.simulation.isolate("m1");
-  story.send("b", "old").wait(70_000).send("b", "early").wait(5_000).join("b", "m0");
-  story.wait(5_000).kill("b").kill("c").wait(100_000);
+  const scenario = new Scenario(2).addJoining("b").arrive("c", "b");
+  const partition = scenario.simulation.isolate("m1");
+  scenario.send("b", "old").wait(70_000).send("b", "early").wait(5_000).join("b", "m0");
+  scenario.wait(5_000).kill("b").kill("c").wait(100_000);
 
-  cut.heal();
+  partition.heal();
 
-  expect(story.wait(150_000).got("m1")).toBe("early");
+  expect(scenario.wait(150_000).got("m1")).toBe("early");
 });
 
 describe("a member that restarts from a snapshot", () => {
@@ -214,73 +219,75 @@ describe("a member that restarts from a snapshot", () => {
   ])(
     "receives the events sent during its downtime even if it joins again, $positions positions",
     ({ change }) => {
-      const story = new Story(3).send("m0", "a b").send("m1", "c").wait(1_000).kill("m2");
-      story.send("m0", "d e").wait(10_000).revive("m2", "m0", change).wait(5_000);
+      const scenario = new Scenario(3).send("m0", "a b").send("m1", "c").wait(1_000).kill("m2");
+      scenario.send("m0", "d e").wait(10_000).revive("m2", "m0", change).wait(5_000);
 
-      story.send("m1", "f").wait(100_000).kill("m2").revive("m2", "m0").wait(100_000);
+      scenario.send("m1", "f").wait(100_000).kill("m2").revive("m2", "m0").wait(100_000);
 
-      expect(story.got("m2")).toBe("a b c d e f");
+      expect(scenario.got("m2")).toBe("a b c d e f");
     },
   );
 
   it("reports the loss of an event whose Lamport time is below that of its own last event", () => {
-    const story = new Story(3);
-    const cut = story.simulation.isolate("m2");
-    story.send("m2", "a b c").send("m0", "low").wait(1_000);
+    const scenario = new Scenario(3);
+    const partition = scenario.simulation.isolate("m2");
+    scenario.send("m2", "a b c").send("m0", "low").wait(1_000);
 
-    for (const name of story.names) story.kill(name);
-    cut.heal();
-    story.revive("m0", "m1").revive("m1", "m0").revive("m2", "m0").wait(200_000);
+    for (const name of scenario.names) scenario.kill(name);
+    partition.heal();
+    scenario.revive("m0", "m1").revive("m1", "m0").revive("m2", "m0").wait(200_000);
 
-    expect(story.got("m2")).toBe("a b c -1");
+    expect(scenario.got("m2")).toBe("a b c -1");
   });
 
   it("receives an event with a low Lamport time even if the cluster ID was not saved yet", () => {
-    const story = new Story(2).arrive("new", "m0");
-    const cut = story.simulation.isolate("m0");
-    story.send("m0", "low").send("m1", "a b c").wait(1_000).kill("new");
+    const scenario = new Scenario(2).arrive("new", "m0");
+    const partition = scenario.simulation.isolate("m0");
+    scenario.send("m0", "low").send("m1", "a b c").wait(1_000).kill("new");
 
-    story.revive("new", "m1", { cluster: undefined }).wait(1_000);
-    cut.heal();
+    scenario.revive("new", "m1", { cluster: undefined }).wait(1_000);
+    partition.heal();
 
-    expect(story.wait(100_000).got("new")).toBe("a b c low");
+    expect(scenario.wait(100_000).got("new")).toBe("a b c low");
   });
 
   it("receives the events that standard-gossip peers sent during its downtime", () => {
-    const story = new Story(2, { swim: { eagerGossip: false } })
+    const scenario = new Scenario(2, { swim: { eagerGossip: false } })
       .send("m0", "a")
       .wait(2_000)
       .kill("m1");
 
-    story.send("m0", "b").wait(20_000).revive("m1", "m0").wait(5_000);
+    scenario.send("m0", "b").wait(20_000).revive("m1", "m0").wait(5_000);
 
-    expect(story.got("m1")).toBe("a b");
+    expect(scenario.got("m1")).toBe("a b");
   });
 
   it("reports a loss of unknown size if the snapshot has no positions", () => {
-    const story = new Story(2, { options: { eventBufferSlots: 1 } }).send("m0", "a").wait(1_000);
-    story.kill("m1").send("m0", "b c").wait(1_000).send("m0", "d").wait(100_000);
+    const scenario = new Scenario(2, { options: { eventBufferSlots: 1 } })
+      .send("m0", "a")
+      .wait(1_000);
+    scenario.kill("m1").send("m0", "b c").wait(1_000).send("m0", "d").wait(100_000);
 
-    story.revive("m1", "m0", WITHOUT_POSITIONS).wait(100_000);
+    scenario.revive("m1", "m0", WITHOUT_POSITIONS).wait(100_000);
 
-    expect(story.got("m1")).toBe("a d -?");
+    expect(scenario.got("m1")).toBe("a d -?");
   });
 
   it("reports what it missed after over an hour, excluding events from before its first join", () => {
-    const story = new Story(2).send("m1", "a b").wait(5_000);
-    story
+    const scenario = new Scenario(2).send("m1", "a b").wait(5_000);
+    scenario
       .wait(61 * MINUTE_MS)
       .arrive("away", "m0")
       .kill("away")
       .wait(MINUTE_MS);
 
-    story
+    scenario
       .send("m0", "c d e")
       .wait(63 * MINUTE_MS)
       .revive("away", "m0")
       .wait(100_000);
 
-    expect(story.got("away")).toBe("-3");
+    expect(scenario.got("away")).toBe("-3");
   });
 });
 
@@ -292,174 +299,181 @@ describe("a new member that joins through a standard-gossip peer", () => {
     (seed) => {
       // With a single buffer slot, the standard-gossip peer forwards only the last event.
       const options = { eventBufferSlots: 1 };
-      const story = new Story(3, {
+      const scenario = new Scenario(3, {
         seed,
         options,
         optionsOf: (name) => (name === "m1" ? PLAIN : {}),
       });
-      for (const name of ["new1", "new2"]) story.add(name);
-      const cut = story.simulation.partition([["m0", "m2"]]);
-      story.wait(60_000);
-      for (const name of ["new1", "new2"]) story.join(name, "m1");
-      story.wait(10_000).send("m0", "a b c").send("new1", "x y z").wait(10_000);
+      for (const name of ["new1", "new2"]) scenario.add(name);
+      const partition = scenario.simulation.partition([["m0", "m2"]]);
+      scenario.wait(60_000);
+      for (const name of ["new1", "new2"]) scenario.join(name, "m1");
+      scenario.wait(10_000).send("m0", "a b c").send("new1", "x y z").wait(10_000);
 
-      cut.heal();
+      partition.heal();
 
-      story.wait(100_000);
-      const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
+      scenario.wait(100_000);
+      const sorted = (name: string): string => scenario.got(name).split(" ").toSorted().join(" ");
       expect(["m0", "new1", "new2"].map(sorted)).toEqual(Array(3).fill("a b c x y z"));
     },
   );
 
   it("catches up after a partition if it previously formed a separate cluster", () => {
-    const story = new Story(3, {
+    const scenario = new Scenario(3, {
       options: { eventBufferSlots: 1 },
       optionsOf: (name) => (name === "m1" ? PLAIN : {}),
     });
-    story.add("new1");
-    story.arrive("new2", "new1");
-    const cut = story.simulation.partition([["m0", "m2"]]);
-    story.wait(60_000).join("new1", "m1");
-    story.wait(10_000).send("m0", "a b c").wait(10_000);
+    scenario.add("new1");
+    scenario.arrive("new2", "new1");
+    const partition = scenario.simulation.partition([["m0", "m2"]]);
+    scenario.wait(60_000).join("new1", "m1");
+    scenario.wait(10_000).send("m0", "a b c").wait(10_000);
 
-    cut.heal();
+    partition.heal();
 
-    const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
-    story.wait(100_000);
+    const sorted = (name: string): string => scenario.got(name).split(" ").toSorted().join(" ");
+    scenario.wait(100_000);
     expect(sorted("new1")).toBe("a b c");
-    // new2 lacks the member names from the join, so it may learn the merge time too late.
+    // new2 never got the seed's member list, so it may learn the merge time too late.
     expect(["a b c", "-? c"]).toContain(sorted("new2"));
   });
 
   it.each([1, 2])(
     "delivers its events to a cluster that has merged in the meantime (%i)",
     (seed) => {
-      const story = new Story(2, {
+      const scenario = new Scenario(2, {
         seed,
         // Reconnect attempts are random, and one must succeed while the events are still retained.
         options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
         optionsOf: (name) => (name === "m1" ? PLAIN : {}),
       });
-      for (const name of ["new", "x", "y"]) story.add(name);
-      const cut = story.simulation.partition([["m1", "new"]]);
-      story.join("y", "x");
-      story.wait(60_000).join("new", "m1");
-      story.wait(1_000).send("new", "a b c").wait(5_000).join("x", "m0");
-      story.wait(5_000);
+      for (const name of ["new", "x", "y"]) scenario.add(name);
+      const partition = scenario.simulation.partition([["m1", "new"]]);
+      scenario.join("y", "x");
+      scenario.wait(60_000).join("new", "m1");
+      scenario.wait(1_000).send("new", "a b c").wait(5_000).join("x", "m0");
+      scenario.wait(5_000);
 
-      cut.heal();
+      partition.heal();
 
-      expect(story.wait(100_000).got("m0").split(" ").toSorted().join(" ")).toBe("a b c");
+      expect(scenario.wait(100_000).got("m0").split(" ").toSorted().join(" ")).toBe("a b c");
     },
   );
 
   it("receives the events of a sender whose Lamport clock is behind", () => {
-    const story = new Story(2, { optionsOf });
-    const cut = story.simulation.isolate("m0");
-    story.send("m1", "a b c d").arrive("new", "m1").wait(1_000).send("m0", "behind");
+    const scenario = new Scenario(2, { optionsOf });
+    const partition = scenario.simulation.isolate("m0");
+    scenario.send("m1", "a b c d").arrive("new", "m1").wait(1_000).send("m0", "behind");
 
-    cut.heal();
+    partition.heal();
 
-    expect(story.wait(100_000).got("new")).toBe("behind");
+    expect(scenario.wait(100_000).got("new")).toBe("behind");
   });
 
   it("quickly finds the only other eager peer among 40 members", () => {
-    const story = new Story(40, { optionsOf }).send("m0", "a b").wait(10_000).arrive("new", "m1");
+    const scenario = new Scenario(40, { optionsOf })
+      .send("m0", "a b")
+      .wait(10_000)
+      .arrive("new", "m1");
 
-    story.wait(2_000).send("m0", "c").wait(1_500);
+    scenario.wait(2_000).send("m0", "c").wait(1_500);
 
-    expect(story.got("new")).toBe("c");
+    expect(scenario.got("new")).toBe("c");
   });
 });
 
 it("an event received through standard gossip is not redelivered after a restart", () => {
-  const story = new Story(3, { optionsOf: (name) => (name === "m1" ? PLAIN : {}) });
-  story.kill("m2").send("m0", "deploy").wait(10_000);
-  const cut = story.simulation.partition([["m0"]]);
-  story.revive("m2", "m1").wait(5_000);
-  expect(story.got("m2")).toBe("deploy");
+  const scenario = new Scenario(3, { optionsOf: (name) => (name === "m1" ? PLAIN : {}) });
+  scenario.kill("m2").send("m0", "deploy").wait(10_000);
+  const partition = scenario.simulation.partition([["m0"]]);
+  scenario.revive("m2", "m1").wait(5_000);
+  expect(scenario.got("m2")).toBe("deploy");
 
-  story.kill("m2").revive("m2", "m1").wait(1_000);
-  cut.heal();
+  scenario.kill("m2").revive("m2", "m1").wait(1_000);
+  partition.heal();
 
-  expect(story.wait(60_000).send("m0", "next").wait(60_000).got("m2")).toBe("deploy next");
+  expect(scenario.wait(60_000).send("m0", "next").wait(60_000).got("m2")).toBe("deploy next");
 });
 
 it.each([
   { minutes: 31, got: "v1 v2" },
   { minutes: 56, got: "v2 -1" },
 ])("events stay in order after their sender was idle: %j", ({ got, minutes }) => {
-  const story = new Story(3);
-  const cut = story.simulation.isolate("m2");
-  story
+  const scenario = new Scenario(3);
+  const partition = scenario.simulation.isolate("m2");
+  scenario
     .wait(30_000)
     .send("m0", "v1")
     .wait(minutes * MINUTE_MS);
-  cut.heal();
-  story.simulation.runUntil(() => story.status("m0", "m2") === "alive", { withinMs: 200_000 });
+  partition.heal();
+  scenario.simulation.runUntil(() => scenario.status("m0", "m2") === "alive", {
+    withinMs: 200_000,
+  });
 
-  story.send("m0", "v2").wait(100_000);
+  scenario.send("m0", "v2").wait(100_000);
 
-  expect(story.got("m2")).toBe(got);
+  expect(scenario.got("m2")).toBe(got);
 });
 
 it.each([0, 61])(
   "a member that joins %i minutes later ignores replayed event datagrams",
   (minutes) => {
-    const story = new Story(2);
-    const recorder = new DatagramReplayer(story, story.simulation.randomFor("recorder"));
+    const scenario = new Scenario(2);
+    const recorder = new DatagramReplayer(scenario, scenario.simulation.randomFor("recorder"));
     recorder.listenTo("m1");
-    story.send("m0", "first second", 100).wait(1_000).kill("m0").revive("m0", "m1").wait(5_000);
-    story
+    scenario.send("m0", "first second", 100).wait(1_000).kill("m0").revive("m0", "m1").wait(5_000);
+    scenario
       .wait(minutes * MINUTE_MS)
       .arrive("new", "m0")
       .wait(10_000);
 
     expect(recorder.replayTo("new")).toBeGreaterThan(0);
 
-    expect(story.wait(100_000).got("new")).toBe("");
+    expect(scenario.wait(100_000).got("new")).toBe("");
   },
 );
 
 describe("a sender session with unknown or wrong timestamps", () => {
   it("is compared with the time of joining its cluster, not with a later merge", () => {
-    const story = new Story(3).arrive("b", "b").arrive("b2", "b").send("b", "v w x y z");
-    const cut = story.simulation.partition([["m0", "m1"]]);
-    story.wait(5_000).send("m0", "low").join("m2", "b");
-    story
+    const scenario = new Scenario(3).arrive("b", "b").arrive("b2", "b").send("b", "v w x y z");
+    const partition = scenario.simulation.partition([["m0", "m1"]]);
+    scenario.wait(5_000).send("m0", "low").join("m2", "b");
+    scenario
       .wait(3 * SETTLE_MS)
       .kill("m0")
       .kill("m1")
       .revive("m0", "m1")
       .revive("m1", "m0");
 
-    cut.heal();
-    story.join("m2", "m0");
+    partition.heal();
+    scenario.join("m2", "m0");
 
-    expect(story.wait(200_000).got("m2")).toBe("-1");
+    expect(scenario.wait(200_000).got("m2")).toBe("-1");
   });
 
   it("belongs to the cluster that its sender joined, even after an hour", () => {
-    const story = new Story(2).kill("m1");
-    story.add("job");
+    const scenario = new Scenario(2).kill("m1");
+    scenario.add("job");
 
-    story.send("job", "done").join("job", "m0");
-    story.wait(63 * MINUTE_MS).revive("m1", "m0");
+    scenario.send("job", "done").join("job", "m0");
+    scenario.wait(63 * MINUTE_MS).revive("m1", "m0");
 
-    expect(story.wait(100_000).got("m1")).toBe("-1");
+    expect(scenario.wait(100_000).got("m1")).toBe("-1");
   });
 
   it("does not take its timestamps from a member that has evicted its pre-join events", () => {
-    const story = new Story(2, { options: { eventBufferSlots: 1 } }).addTold("b").arrive("c", "b");
-    story.wait(1_000).send("b", "early").wait(50_000).send("c", "tick");
-    const paused = story.simulation.pause("m1");
-    story.wait(5_000).join("b", "m0");
-    story.wait(2_000).kill("b").wait(10_000);
+    const scenario = new Scenario(2, { options: { eventBufferSlots: 1 } })
+      .addJoining("b")
+      .arrive("c", "b");
+    scenario.wait(1_000).send("b", "early").wait(50_000).send("c", "tick");
+    const paused = scenario.simulation.pause("m1");
+    scenario.wait(5_000).join("b", "m0");
+    scenario.wait(2_000).kill("b").wait(10_000);
 
-    story.simulation.impair({ from: ["m0"], to: ["m1"], lossRatio: 1 }).forMs(20_000);
+    scenario.simulation.impair({ from: ["m0"], to: ["m1"], lossRatio: 1 }).forMs(20_000);
     paused.heal();
-    story.join("m1", "c");
+    scenario.join("m1", "c");
 
-    expect(story.wait(150_000).got("m1")).toBe("early");
+    expect(scenario.wait(150_000).got("m1")).toBe("early");
   });
 });

@@ -113,8 +113,12 @@ describe("SnapshotState", () => {
   });
 
   it.each([
-    ["a cluster without runs", "# cluster: 77 8\n", { cluster: 77, runs: undefined }],
-    ["runs without a cluster", "# run: 5 3 8\n", { cluster: undefined, runs: POSITIONS.runs }],
+    ["a cluster ID without sessions", "# cluster: 77 8\n", { cluster: 77, runs: undefined }],
+    [
+      "sessions without a cluster ID",
+      "# run: 5 3 8\n",
+      { cluster: undefined, runs: POSITIONS.runs },
+    ],
   ])("preserves %s during compaction", (_what, text, expected) => {
     const state = replay(`${text}event-clock: 8\n`);
 

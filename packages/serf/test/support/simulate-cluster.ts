@@ -22,7 +22,7 @@ import { Cluster, type ClusterSetup } from "./cluster.ts";
 import { MemorySnapshot } from "./memory-snapshot.ts";
 
 /** The checkers and snapshots of one cluster. */
-class Watch {
+class ClusterCheckers {
   readonly deliveredOnce: DeliveredOnce = new DeliveredOnce();
   readonly leftIsNotFailed: LeftIsNotFailed = new LeftIsNotFailed();
   readonly coalescers: CoalescersLoseNothing = new CoalescersLoseNothing();
@@ -59,22 +59,22 @@ class Watch {
 }
 
 export class WatchedCluster extends Cluster implements FaultTarget {
-  readonly #watch: Watch;
+  readonly #checkers: ClusterCheckers;
 
-  constructor(setup: ClusterSetup, watch: Watch = new Watch()) {
+  constructor(setup: ClusterSetup, checkers: ClusterCheckers = new ClusterCheckers()) {
     super({
       ...setup,
       checkers: [
         monotonicClocks(),
         limitsHold(),
-        noLostTimers(() => watch.hasDrifted),
-        watch.deliveredOnce,
-        watch.leftIsNotFailed,
+        noLostTimers(() => checkers.hasDrifted),
+        checkers.deliveredOnce,
+        checkers.leftIsNotFailed,
       ],
-      environmentOf: (name) => ({ snapshot: watch.openSnapshot(name) }),
-      onEvent: (name, event) => watch.hear(name, event),
+      environmentOf: (name) => ({ snapshot: checkers.openSnapshot(name) }),
+      onEvent: (name, event) => checkers.hear(name, event),
     });
-    this.#watch = watch;
+    this.#checkers = checkers;
   }
 
   get nowMs(): number {
@@ -83,7 +83,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
 
   /** The numbers of event and query deliveries, and of leaves, that the checkers have observed. */
   get sightings(): { readonly deliveries: number; readonly departures: number } {
-    const { deliveredOnce, leftIsNotFailed } = this.#watch;
+    const { deliveredOnce, leftIsNotFailed } = this.#checkers;
     return { deliveries: deliveredOnce.deliveryCount, departures: leftIsNotFailed.departureCount };
   }
 
@@ -125,7 +125,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
   }
 
   drift(name: string, rate: number): Outage {
-    this.#watch.hasDrifted = true;
+    this.#checkers.hasDrifted = true;
     return this.simulation.drift(name, rate);
   }
 
@@ -135,10 +135,10 @@ export class WatchedCluster extends Cluster implements FaultTarget {
 
   /** Restarts a member from its snapshot. */
   override restart(name: string): void {
-    this.#watch.leftIsNotFailed.restarted(name);
-    this.#watch.coalescers.restarted(name);
-    this.#watch.lists.restarted(name);
-    super.restart(name, { recovered: this.#watch.snapshotOf(name).recover() });
+    this.#checkers.leftIsNotFailed.restarted(name);
+    this.#checkers.coalescers.restarted(name);
+    this.#checkers.lists.restarted(name);
+    super.restart(name, { recovered: this.#checkers.snapshotOf(name).recover() });
   }
 
   /**
@@ -150,10 +150,10 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     const times = living.map((name) => this.core(name).lamportTimes.member);
     this.runFor(CLOCK_WRITTEN_EVERY_MS + 1);
     return living.flatMap((name, index) => {
-      const recovered = this.#watch.snapshotOf(name).recover();
+      const recovered = this.#checkers.snapshotOf(name).recover();
       const problems = [
-        ...this.#watch.coalescers.missing(name),
-        ...this.#watch.lists.differences(this.core(name)),
+        ...this.#checkers.coalescers.missing(name),
+        ...this.#checkers.lists.differences(this.core(name)),
         ...snapshotDifferences(this.core(name), recovered, times[index] ?? 0n),
       ];
       return problems.map((problem) => `${name}: ${problem}`);

@@ -63,7 +63,7 @@ describe("the message codec", () => {
 
   it.each([
     ["decodeSerfMessage", decodeSerfMessage],
-    ["decodeArrivingMessage", decodeInboundMessage],
+    ["decodeInboundMessage", decodeInboundMessage],
     ["a push-pull", (encoded: Uint8Array) => decodeMessageOf("push-pull", encoded)],
     ["a conflict-response", (encoded: Uint8Array) => decodeMessageOf("conflict-response", encoded)],
     ["a key-request", (encoded: Uint8Array) => decodeMessageOf("key-request", encoded)],

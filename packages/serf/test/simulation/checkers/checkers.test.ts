@@ -14,7 +14,7 @@ import { snapshotDifferences } from "./snapshot-round-trip.ts";
 import { noLostTimers } from "./no-lost-timers.ts";
 
 /** A stub of `Serf` whose state the test sets directly. */
-class LyingCore {
+class StubCore {
   state = "alive";
   lamportTimes = { member: 5n, event: 5n, query: 5n };
   depth = 0;
@@ -32,7 +32,7 @@ class LyingCore {
   }
 }
 
-function show(checker: Checker<Serf>, core: LyingCore): string | undefined {
+function show(checker: Checker<Serf>, core: StubCore): string | undefined {
   const step = { name: "m0", core: core as unknown as Serf, cause: "timeout", nowMs: 0 };
   return checker.observe(step as Step<Serf>);
 }
@@ -46,7 +46,7 @@ const REMEMBERED: RecoveredState = {
 };
 
 function differences(recovered: Partial<RecoveredState>): readonly string[] {
-  const core = new LyingCore() as unknown as Serf;
+  const core = new StubCore() as unknown as Serf;
   return snapshotDifferences(core, { ...REMEMBERED, ...recovered }, 5n);
 }
 
@@ -73,7 +73,7 @@ describe("checkers", () => {
     "detect the %s clock moving backwards",
     (clock) => {
       const checker = monotonicClocks();
-      const core = new LyingCore();
+      const core = new StubCore();
       expect(show(checker, core)).toBeUndefined();
       core.lamportTimes = { ...core.lamportTimes, [clock]: 4n };
 
@@ -105,14 +105,14 @@ describe("checkers", () => {
   });
 
   it("detect a queue above its limit", () => {
-    const core = new LyingCore();
+    const core = new StubCore();
     core.depth = 5;
 
     expect(show(limitsHold(), core)).toMatch("queue of m0 holds 5");
   });
 
   it("detect a running core with no timer scheduled", () => {
-    const core = new LyingCore();
+    const core = new StubCore();
     core.deadlineMs = Infinity;
 
     expect(

@@ -10,7 +10,7 @@
 import type { Member, SerfEvent, UserEvent } from "@x/serf";
 
 /** The state that an application can derive from a stream of events. */
-class Knowledge {
+class DerivedState {
   /** Maps each member name to its last status change and latest tags. */
   readonly members = new Map<string, string>();
   readonly newest = new Map<string, { readonly time: bigint; readonly keys: Set<string> }>();
@@ -51,17 +51,17 @@ class Knowledge {
 
 /** Compares what went into the coalescers with what came out. */
 export class CoalescersLoseNothing {
-  readonly #happened = new Map<string, Knowledge>();
-  readonly #told = new Map<string, Knowledge>();
+  readonly #happened = new Map<string, DerivedState>();
+  readonly #delivered = new Map<string, DerivedState>();
 
   /** Records an event before coalescing. */
   happened(name: string, event: SerfEvent): void {
-    knowledgeOf(this.#happened, name).learn(event);
+    stateOf(this.#happened, name).learn(event);
   }
 
   /** Records an event delivered after coalescing. */
   hear(name: string, event: SerfEvent): void {
-    knowledgeOf(this.#told, name).learn(event);
+    stateOf(this.#delivered, name).learn(event);
   }
 
   /**
@@ -69,24 +69,24 @@ export class CoalescersLoseNothing {
    */
   restarted(name: string): void {
     this.#happened.delete(name);
-    this.#told.delete(name);
+    this.#delivered.delete(name);
   }
 
   /** Lists a member's lost or invented events. Call it after all coalescers have flushed. */
   missing(name: string): readonly string[] {
-    const [happened, told] = [knowledgeOf(this.#happened, name), knowledgeOf(this.#told, name)];
+    const [happened, delivered] = [stateOf(this.#happened, name), stateOf(this.#delivered, name)];
     const members = [...happened.members]
-      .filter(([member, last]) => told.members.get(member) !== last)
-      .map(([member, last]) => `${member}: ${last}, told ${told.members.get(member)}`);
+      .filter(([member, last]) => delivered.members.get(member) !== last)
+      .map(([member, last]) => `${member}: ${last}, told ${delivered.members.get(member)}`);
     const newest = [...happened.newest.values()].flatMap(({ keys }) => [...keys]);
-    const events = [...happened.single, ...newest].filter((key) => !told.all.has(key));
-    const invented = [...told.all].filter((key) => !happened.all.has(key));
+    const events = [...happened.single, ...newest].filter((key) => !delivered.all.has(key));
+    const invented = [...delivered.all].filter((key) => !happened.all.has(key));
     return [...members, ...events, ...invented.map((key) => `invented ${key}`)];
   }
 }
 
-function knowledgeOf(all: Map<string, Knowledge>, name: string): Knowledge {
-  const knowledge = all.get(name) ?? new Knowledge();
-  all.set(name, knowledge);
-  return knowledge;
+function stateOf(all: Map<string, DerivedState>, name: string): DerivedState {
+  const state = all.get(name) ?? new DerivedState();
+  all.set(name, state);
+  return state;
 }

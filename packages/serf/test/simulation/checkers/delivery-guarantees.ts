@@ -10,7 +10,7 @@ import type { SwimReport } from "@x/swim";
  */
 export const EQUAL = "invalidate";
 /** How long members retain an event for anti-entropy. */
-const REMEMBERED_MS = 60_000;
+const RETENTION_MS = 60_000;
 /** Time that two connected members need to exchange their events. */
 const EXCHANGE_MS = 8_000;
 /** Maximum time that a sender holds back its events, or spends on the handoff when it leaves. */
@@ -27,7 +27,7 @@ export interface Island {
 export interface Life {
   readonly name: string;
   readonly title: string;
-  readonly reader: Reader;
+  readonly receiver: Receiver;
   readonly startMs: number;
   island?: Island;
   /** Time at which the process first listed a peer. `joinedMs` is when its own join succeeded. */
@@ -42,7 +42,7 @@ export interface Life {
 }
 
 /** One logical receiver: the successive processes that share a snapshot. */
-interface Reader {
+interface Receiver {
   readonly lives: Life[];
   readonly got: Set<Sent>;
   readonly queries: Set<string>;
@@ -85,7 +85,7 @@ export class DeliveryGuaranteeChecker {
 
   start(name: string, previous: Life | undefined, startMs: number): Life {
     const counts = { equalCount: 0, lostCount: 0, mayHaveLostMore: false };
-    const reader = previous?.reader ?? {
+    const receiver = previous?.receiver ?? {
       lives: [],
       got: new Set(),
       queries: new Set(),
@@ -97,14 +97,14 @@ export class DeliveryGuaranteeChecker {
     const life = {
       name,
       title,
-      reader,
+      receiver,
       startMs,
       ...times,
       unsentCount: 0,
       sent: [],
       links: new Map(),
     };
-    (reader.lives as Life[]).push(life);
+    (receiver.lives as Life[]).push(life);
     this.#lives.push(life);
     if (previous !== undefined) this.disturb(previous.endMs, startMs);
     return life;
@@ -138,31 +138,35 @@ export class DeliveryGuaranteeChecker {
     if (event.kind === "member-join" && event.members[0]?.name !== life.name) {
       life.metMs = Math.min(life.metMs, nowMs);
     }
-    const { reader, title } = life;
+    const { receiver, title } = life;
     if (event.kind === "query") {
-      if (reader.queries.has(event.name)) this.#problems.push(`${title} runs ${event.name} twice`);
-      reader.queries.add(event.name);
+      if (receiver.queries.has(event.name))
+        this.#problems.push(`${title} runs ${event.name} twice`);
+      receiver.queries.add(event.name);
       this.count("direct queries");
     }
     if (event.kind !== "user") return;
     const sent = this.#byName.get(event.name);
-    if (sent === undefined || event.name === EQUAL) return void (reader.equalCount += 1);
-    if (reader.got.has(sent)) this.#problems.push(`${title} gets ${sent.name} twice`);
-    else if (this.#keepsOrder(nowMs) && sent.index < (reader.lastIndex.get(sent.sender) ?? 0)) {
+    if (sent === undefined || event.name === EQUAL) return void (receiver.equalCount += 1);
+    if (receiver.got.has(sent)) this.#problems.push(`${title} gets ${sent.name} twice`);
+    else if (this.#keepsOrder(nowMs) && sent.index < (receiver.lastIndex.get(sent.sender) ?? 0)) {
       this.#problems.push(`${title} gets ${sent.name} after a later one`);
     }
-    reader.got.add(sent);
-    reader.lastIndex.set(sent.sender, Math.max(sent.index, reader.lastIndex.get(sent.sender) ?? 0));
+    receiver.got.add(sent);
+    receiver.lastIndex.set(
+      sent.sender,
+      Math.max(sent.index, receiver.lastIndex.get(sent.sender) ?? 0),
+    );
     sent.holders.set(life, nowMs);
   }
 
-  report({ reader, title }: Life, report: SerfReport | SwimReport): void {
+  report({ receiver, title }: Life, report: SerfReport | SwimReport): void {
     if (report.kind === "message-outdated" || report.kind === "message-rejected") {
       this.#problems.push(`${title} reports ${report.kind}`);
     }
     if (report.kind !== "events-lost" || report.cause !== "missed") return;
-    reader.lostCount += report.count;
-    reader.mayHaveLostMore ||= report.mayBeMore === true;
+    receiver.lostCount += report.count;
+    receiver.mayHaveLostMore ||= report.mayBeMore === true;
   }
 
   tick(nowMs: number, isConnected: (a: Life, b: Life) => boolean): void {
@@ -181,13 +185,13 @@ export class DeliveryGuaranteeChecker {
   problems(): readonly string[] {
     const all = this.#lives.flatMap(({ sent }) => sent);
     const survivors = this.#lives.filter(({ endMs }) => endMs === Infinity);
-    for (const life of this.#lives) if (life.leaveMs < Infinity) this.#judgeLeave(life);
+    for (const life of this.#lives) if (life.leaveMs < Infinity) this.#checkHandoff(life);
     for (const life of survivors) {
-      this.#judgeReach(life, all);
+      this.#checkDelivery(life, all);
       const company = survivors.filter(
         (other) => other === life || this.#endConnected(life, other),
       );
-      this.#judgeLoss(life, all, company);
+      this.#checkLossCount(life, all, company);
     }
     return this.#problems;
   }
@@ -195,20 +199,20 @@ export class DeliveryGuaranteeChecker {
   /**
    * Checks that a member received every event it could reach, and no events from before it joined.
    */
-  #judgeReach({ reader, title }: Life, all: readonly Sent[]): void {
+  #checkDelivery({ receiver, title }: Life, all: readonly Sent[]): void {
     for (const sent of all.filter(({ name }) => name !== EQUAL)) {
-      const isGot = reader.got.has(sent);
-      if (isGot && this.#isOldFor(reader, sent))
+      const isGot = receiver.got.has(sent);
+      if (isGot && this.#isOldFor(receiver, sent))
         this.#problems.push(`${title} gets old ${sent.name}`);
-      if (!isMeantFor(reader, sent) || !isWithinReach(reader, sent, this.exchangeMs)) continue;
+      if (!isMeantFor(receiver, sent) || !isWithinReach(receiver, sent, this.exchangeMs)) continue;
       this.count("deliveries that were due");
-      if (!isGot && !this.#isAllowedLoss(reader, sent))
+      if (!isGot && !this.#isAllowedLoss(receiver, sent))
         this.#problems.push(`${title} lacks ${sent.name} of ${Math.round(sentMs(sent))} ms`);
     }
   }
 
   /** Checks that a leaving member either handed off its events or reported them as unsent. */
-  #judgeLeave(life: Life): void {
+  #checkHandoff(life: Life): void {
     const { leaveMs, sent, title, unsentCount } = life;
     const stayers = this.#lives.filter(
       (other) =>
@@ -230,7 +234,7 @@ export class DeliveryGuaranteeChecker {
         one.name !== EQUAL &&
         !this.atPlainMember.has(one.name) &&
         // Older events have already been evicted, and the peers report them as lost.
-        sentMs(one) + REMEMBERED_MS > life.endMs &&
+        sentMs(one) + RETENTION_MS > life.endMs &&
         witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && isSentToAll(one)) &&
         [...one.holders.keys()].every((holder) => holder === life),
     );
@@ -246,27 +250,27 @@ export class DeliveryGuaranteeChecker {
    *
    * @param company - the members that it is connected to at the end of the history.
    */
-  #judgeLoss({ reader, title }: Life, all: readonly Sent[], company: readonly Life[]): void {
+  #checkLossCount({ receiver, title }: Life, all: readonly Sent[], company: readonly Life[]): void {
     // After a sender crashes, the cluster only knows of its events up to the last one that some
     // member received. A standard-gossip copy has no event ID, so it reveals no earlier events.
     const isKnown = ({ index, sender }: Sent): boolean =>
       (!this.hasPlainMember || company.includes(sender)) &&
       company.some(
         (other) =>
-          index <= (other.reader.lastIndex.get(sender) ?? -1) && !isLateReturn(other, sender),
+          index <= (other.receiver.lastIndex.get(sender) ?? -1) && !isLateReturn(other, sender),
       );
-    const least = all.filter((sent) => isMeantFor(reader, sent) && isKnown(sent));
-    const most = all.filter((sent) => !this.#isOldFor(reader, sent));
+    const least = all.filter((sent) => isMeantFor(receiver, sent) && isKnown(sent));
+    const most = all.filter((sent) => !this.#isOldFor(receiver, sent));
     const equalCount = (some: readonly Sent[]): number =>
       some.filter(({ name }) => name === EQUAL).length;
     const missingCount = (some: readonly Sent[]): number =>
-      some.filter((sent) => !reader.got.has(sent)).length - reader.equalCount;
-    const { lostCount, mayHaveLostMore } = reader;
-    const leastNamed = missingCount(least) + reader.equalCount - equalCount(least);
+      some.filter((sent) => !receiver.got.has(sent)).length - receiver.equalCount;
+    const { lostCount, mayHaveLostMore } = receiver;
+    const leastNamed = missingCount(least) + receiver.equalCount - equalCount(least);
     const leastCount = Math.max(leastNamed, missingCount(least));
     this.count("losses", lostCount);
     if (lostCount < leastCount && !mayHaveLostMore) {
-      const first = least.find((sent) => sent.name !== EQUAL && !reader.got.has(sent));
+      const first = least.find((sent) => sent.name !== EQUAL && !receiver.got.has(sent));
       const example = first ? `, such as ${first.name} of ${Math.round(sentMs(first))} ms` : "";
       this.#problems.push(
         `${title} has lost ${leastCount} or more${example}, and reports ${lostCount}`,
@@ -285,23 +289,24 @@ export class DeliveryGuaranteeChecker {
    * held only a standard-gossip copy. Such a copy has no event ID to request, and is forwarded for
    * only 512 Lamport times.
    */
-  #isAllowedLoss(reader: Reader, sent: Sent): boolean {
-    const hasWrongDate = this.#hasMissedMerger(reader, sent) || this.#hasMergedAgain(reader, sent);
-    if (reader.mayHaveLostMore && hasWrongDate) return true;
+  #isAllowedLoss(receiver: Receiver, sent: Sent): boolean {
+    const hasWrongDate =
+      this.#hasMissedMerger(receiver, sent) || this.#hasMergedAgain(receiver, sent);
+    if (receiver.mayHaveLostMore && hasWrongDate) return true;
     const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
     const mayBePlain =
-      this.hasPlainMember && !isWithinReach(reader, { ...sent, holders }, this.exchangeMs);
-    return mayBePlain && reader.lostCount > 0;
+      this.hasPlainMember && !isWithinReach(receiver, { ...sent, holders }, this.exchangeMs);
+    return mayBePlain && receiver.lostCount > 0;
   }
 
   /**
    * Returns whether the receiver was down both during a cluster merge and when the event was sent.
    * The receiver may then be unable to count the loss.
    */
-  #hasMissedMerger(reader: Reader, sent: Sent): boolean {
+  #hasMissedMerger(receiver: Receiver, sent: Sent): boolean {
     const mergersMs = this.#lives.flatMap(({ island }) => island?.mergedMs ?? []);
-    return reader.lives.some(({ joinedMs }, index) => {
-      const downMs = reader.lives[index - 1]?.endMs ?? Infinity;
+    return receiver.lives.some(({ joinedMs }, index) => {
+      const downMs = receiver.lives[index - 1]?.endMs ?? Infinity;
       const isInAbsence = (ms: number): boolean => downMs < ms && ms < joinedMs;
       return isInAbsence(sentMs(sent)) && mergersMs.some(isInAbsence);
     });
@@ -311,7 +316,7 @@ export class DeliveryGuaranteeChecker {
    * Returns whether a partition hid both a cluster merge and the event from the receiver, and the
    * receiver first met the other cluster during that partition.
    */
-  #hasMergedAgain({ lives }: Reader, sent: Sent): boolean {
+  #hasMergedAgain({ lives }: Receiver, sent: Sent): boolean {
     const { island } = sent.sender;
     const meetingsMs = lives.flatMap((life) =>
       [...life.links].flatMap(([other, [first]]) =>
@@ -341,7 +346,7 @@ export class DeliveryGuaranteeChecker {
    * Returns whether the event predates the receiver's join and must not be delivered. Joins near a
    * fault are exempt, because a new member takes its start offsets from a seed that may be behind.
    */
-  #isOldFor({ lives: [first] }: Reader, sent: Sent): boolean {
+  #isOldFor({ lives: [first] }: Receiver, sent: Sent): boolean {
     if (first === undefined || this.hasPlainMember) return false;
     const { acceptedMs, sender } = sent;
     const islands = first.island === sender.island ? [] : [first.island, sender.island];
@@ -349,7 +354,7 @@ export class DeliveryGuaranteeChecker {
     const { head, mergedMs = Infinity } = sender.island ?? {};
     const mayBeEarly =
       head === sender &&
-      Math.max(acceptedMs, sender.metMs) + REMEMBERED_MS + WAIT_MS > Math.min(metMs, mergedMs);
+      Math.max(acceptedMs, sender.metMs) + RETENTION_MS + WAIT_MS > Math.min(metMs, mergedMs);
     if (Math.max(mayBeEarly ? mergedMs : 0, sentMs(sent)) + WAIT_MS > metMs) return false;
     return this.isCalm(metMs - WAIT_MS, Math.max(metMs, first.joinedMs));
   }
@@ -359,14 +364,14 @@ export class DeliveryGuaranteeChecker {
    */
   isCalm(fromMs: number, untilMs: number): boolean {
     return this.#disturbances.every(
-      (one) => one.fromMs > untilMs || one.untilMs + 2 * REMEMBERED_MS < fromMs,
+      (one) => one.fromMs > untilMs || one.untilMs + 2 * RETENTION_MS < fromMs,
     );
   }
 
   #endConnected(a: Life, b: Life): boolean {
     const lastMs = Math.max(...[...a.links.values()].map((links) => links.at(-1)?.untilMs ?? 0));
     const link = a.links.get(b)?.at(-1);
-    return link?.untilMs === lastMs && link.untilMs - link.fromMs > REMEMBERED_MS + EXCHANGE_MS;
+    return link?.untilMs === lastMs && link.untilMs - link.fromMs > RETENTION_MS + EXCHANGE_MS;
   }
 
   count(what: string, by: number = 1): void {
@@ -382,7 +387,7 @@ function sentMs({ acceptedMs, sender }: Sent): number {
   const leftMs = Math.max(acceptedMs, sender.metMs);
   const { head, mergedMs = Infinity } = sender.island ?? {};
   const isEarly =
-    head === sender && leftMs < mergedMs && mergedMs - leftMs < REMEMBERED_MS - WAIT_MS;
+    head === sender && leftMs < mergedMs && mergedMs - leftMs < RETENTION_MS - WAIT_MS;
   return isEarly ? mergedMs : leftMs;
 }
 
@@ -390,9 +395,11 @@ function sentMs({ acceptedMs, sender }: Sent): number {
  * Returns whether the process belongs to a sender that restarted after more than an hour. Such a
  * process no longer knows when its last events were sent.
  */
-function isLateReturn({ reader }: Life, sender: Life): boolean {
-  const next = reader.lives[reader.lives.indexOf(sender) + 1];
-  return reader === sender.reader && next !== undefined && next.startMs - sender.endMs > 3_600_000;
+function isLateReturn({ receiver }: Life, sender: Life): boolean {
+  const next = receiver.lives[receiver.lives.indexOf(sender) + 1];
+  return (
+    receiver === sender.receiver && next !== undefined && next.startMs - sender.endMs > 3_600_000
+  );
 }
 
 /** Returns false if the sender never met a peer, or sent the event only to its island. */
@@ -400,19 +407,19 @@ function isSentToAll(sent: Sent): boolean {
   return (sent.sender.island?.mergedMs ?? 0) <= sentMs(sent) && sentMs(sent) < Infinity;
 }
 
-function isMeantFor({ lives }: Reader, sent: Sent): boolean {
+function isMeantFor({ lives }: Receiver, sent: Sent): boolean {
   return (lives[0]?.joinedMs ?? Infinity) <= sentMs(sent) && isSentToAll(sent);
 }
 
 /**
  * Returns whether the receiver was connected for `exchangeMs` to a peer that retained the event.
  */
-function isWithinReach({ lives }: Reader, sent: Sent, exchangeMs: number): boolean {
+function isWithinReach({ lives }: Receiver, sent: Sent, exchangeMs: number): boolean {
   return [...sent.holders].some(([holder, gotMs]) =>
     lives.some((life) =>
       life.links.get(holder)?.some(({ fromMs, untilMs }) => {
         const keptMs = holder === sent.sender ? sentMs(sent) : Math.min(gotMs, sentMs(sent));
-        const endMs = Math.min(untilMs, keptMs + REMEMBERED_MS);
+        const endMs = Math.min(untilMs, keptMs + RETENTION_MS);
         return endMs - Math.max(fromMs, gotMs, sentMs(sent)) >= exchangeMs;
       }),
     ),

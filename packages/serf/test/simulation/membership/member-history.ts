@@ -20,9 +20,9 @@ type Core = Serf | HashiCorpMemberModel;
 
 const ACTIONS = ["stop", "stop", "force", "away", "away", "away", "tags", "start"];
 const ACTION_COUNT = 8;
-const MOST_NAMES = 9;
+const MAX_HOSTS = 9;
 /** Minimum number of members that keep running. */
-const LEAST_RUNNING = 4;
+const MIN_RUNNING = 4;
 /** Time allowed for every member to learn of a join. */
 const JOIN_MS = 5_000;
 /**
@@ -50,13 +50,13 @@ interface Host {
 export function runMemberHistory(seed: number): ReadonlyMap<string, number> {
   const history = new MemberHistory(seed);
   history.run();
-  const { counts, problems } = history.judge;
+  const { counts, problems } = history.checker;
   if (problems.length === 0) return counts;
   throw new Error([...problems.slice(0, 5), "history:", ...history.lines].join("\n"));
 }
 
 class MemberHistory {
-  readonly judge: MembershipGuaranteeChecker;
+  readonly checker: MembershipGuaranteeChecker;
   readonly lines: string[] = [];
   readonly #random: SeededRandom;
   readonly #simulation: Simulation<Core, SerfEvent, SerfReport | SwimReport>;
@@ -70,19 +70,19 @@ class MemberHistory {
     const random = (this.#random = new SeededRandom(seed).fork("members"));
     const maxMs = random.pick([1, 1, 10, 80]);
     const lossRatio = random.pick([0, 0, 0.03]);
-    const referenceShare = random.pick([0, 0, 0.4]);
+    const hashiCorpShare = random.pick([0, 0, 0.4]);
     this.lines.push(`latency up to ${maxMs} ms, loss ${lossRatio}`);
-    this.judge = new MembershipGuaranteeChecker(referenceShare > 0);
+    this.checker = new MembershipGuaranteeChecker(hashiCorpShare > 0);
     this.#simulation = new Simulation<Core, SerfEvent, SerfReport | SwimReport>({
       seed,
       network: { latency: { kind: "uniform", minMs: maxMs / 2, maxMs }, lossRatio },
       onEvent: (machine, event, nowMs) => {
         const life = this.#hosts.find((host) => host.machine === machine)?.life;
-        if (life !== undefined) this.judge.hear(life, event, nowMs);
+        if (life !== undefined) this.checker.hear(life, event, nowMs);
       },
     });
-    for (let index = 0; index < MOST_NAMES; index += 1) {
-      this.#addHost(`ip-10-0-1-${index}`, index < 2 || !random.chance(referenceShare));
+    for (let index = 0; index < MAX_HOSTS; index += 1) {
+      this.#addHost(`ip-10-0-1-${index}`, index < 2 || !random.chance(hashiCorpShare));
     }
   }
 
@@ -107,7 +107,7 @@ class MemberHistory {
       withinMs: 3_600_000,
       everyMs: 1_000,
     });
-    this.judge.finish(this.#nowMs);
+    this.checker.finish(this.#nowMs);
   }
 
   /**
@@ -131,10 +131,10 @@ class MemberHistory {
     const usable = this.#running().filter(({ isPaused }) => !isPaused);
     if (usable.length === 0) return;
     const one = random.pick(usable);
-    if (action === "away") this.#sendAway(one);
+    if (action === "away") this.#injectOutage(one);
     else if (action === "force") this.#force(one);
     else if (action === "tags") this.#setTags(one);
-    else if (action === "stop" && this.#running().length > LEAST_RUNNING) this.#stop(one);
+    else if (action === "stop" && this.#running().length > MIN_RUNNING) this.#stop(one);
     else {
       const idle = this.#hosts.filter(({ life }) => life?.stoppedMs !== Infinity);
       if (idle.length > 0) this.#start(random.pick(idle));
@@ -143,7 +143,7 @@ class MemberHistory {
 
   #start(host: Host): void {
     const random = this.#random;
-    const { judge } = this;
+    const { checker } = this;
     const earlier = host.life;
     if (earlier?.stoppedMs === Infinity) return;
     // Only our members move. A HashiCorp Serf agent would lose the name conflict vote against its
@@ -154,13 +154,13 @@ class MemberHistory {
     this.#lifeCount += 1;
     const life = (host.life = new Life(host.name, this.#lifeCount, host.isOurs, this.#nowMs));
     const core = this.#core(host, this.#newTags(host, life));
-    judge.start(life);
+    checker.start(life);
     if (core instanceof Serf) {
-      core.watchMembers((name, member) => judge.show(life, name, member, this.#nowMs));
+      core.watchMembers((name, member) => checker.show(life, name, member, this.#nowMs));
     }
     this.#note(`${life.title} starts${moves ? " elsewhere" : ""}${host.isOurs ? "" : ", plain"}`);
-    judge.count(moves ? "moves" : earlier === undefined ? "starts" : "restarts");
-    if (!host.isOurs) judge.count("members like HashiCorp's");
+    checker.count(moves ? "moves" : earlier === undefined ? "starts" : "restarts");
+    if (!host.isOurs) checker.count("members like HashiCorp's");
     core.start(this.#nowMs);
     this.#simulation.restart(host.machine, core);
     const isRecent = earlier !== undefined && this.#nowMs - earlier.stoppedMs < SUCCESSION_MS;
@@ -197,12 +197,12 @@ class MemberHistory {
         if (joinedCount === 0) return again();
         this.#note(`${life.title} has joined ${seed.name}`);
         // A seed that has missed updates passes on a stale member list, so allow more time.
-        const isSeedRight =
+        const isSeedUpToDate =
           this.#nowMs > (seed.life?.settledMs ?? 0) &&
-          !this.judge.isDisturbed(seed.name, this.#nowMs);
-        life.settledMs = this.#nowMs + (isSeedRight ? settleMs : Math.max(settleMs, 60_000));
-        if (this.judge.isDisturbed(seed.name, this.#nowMs)) {
-          this.judge.disturb([host.name], this.#busyUntilMs);
+          !this.checker.isDisturbed(seed.name, this.#nowMs);
+        life.settledMs = this.#nowMs + (isSeedUpToDate ? settleMs : Math.max(settleMs, 60_000));
+        if (this.checker.isDisturbed(seed.name, this.#nowMs)) {
+          this.checker.disturb([host.name], this.#busyUntilMs);
         }
       }),
     );
@@ -242,7 +242,7 @@ class MemberHistory {
     const { name } = random.pick(gone.length > 0 && random.chance(0.9) ? gone : listed);
     const prune = random.chance(0.5);
     this.#note(`${by.title} forces ${name} (${statusOf(name)})${prune ? " with prune" : ""}`);
-    this.judge.force(by, name, prune, statusOf(name), this.#nowMs);
+    this.checker.force(by, name, prune, statusOf(name), this.#nowMs);
     this.#simulation.call(machine, (_, nowMs) => core.forceLeave(name, { prune }, nowMs, () => {}));
   }
 
@@ -259,7 +259,7 @@ class MemberHistory {
     return tags;
   }
 
-  #sendAway(host: Host): void {
+  #injectOutage(host: Host): void {
     const random = this.#random;
     const simulation = this.#simulation;
     const kind = random.pick(["pause", "suspend", "cut", "cut", "one-way cut", "UDP block"]);
@@ -270,8 +270,8 @@ class MemberHistory {
     const outside = simulation.names.filter((machine) => !inside.includes(machine));
     const forMs = random.between(3_000, random.pick([20_000, 90_000, 200_000]));
     this.#note(`${kind} of ${Math.round(forMs)} ms: ${names.join(" ")}`);
-    this.judge.count(`${kind}s`);
-    this.judge.disturb(names, this.#nowMs + forMs);
+    this.checker.count(`${kind}s`);
+    this.checker.disturb(names, this.#nowMs + forMs);
     const loss = kind === "UDP block" ? { datagramLossRatio: 1 } : { lossRatio: 1 };
     const ways = [
       { from: inside, to: outside },
@@ -292,7 +292,7 @@ class MemberHistory {
   }
 
   #watch(): void {
-    this.judge.tick(this.#nowMs);
+    this.checker.tick(this.#nowMs);
     this.#simulation.after(1_000, () => this.#watch());
   }
 

@@ -5,7 +5,7 @@
 import type { Member, SerfEvent } from "@x/serf";
 
 /** Time allowed for every member to learn that a process has started or stopped. */
-const NEWS_MS = 10_000;
+const PROPAGATION_MS = 10_000;
 /**
  * Time allowed to undo the force-leave of a live member. A member that misses the refutation waits
  * for `stuckLeavingMs` and then for its next reaper pass.
@@ -89,15 +89,15 @@ export class MembershipGuaranteeChecker {
   readonly counts = new Map<string, number>();
   /** The latest process for each member name. */
   readonly lives = new Map<string, Life>();
-  readonly #hasReference: boolean;
+  readonly #hasHashiCorpMembers: boolean;
   /**
    * For each member, the end of the outage during which it misses updates or receives them late.
    */
   readonly #awayUntilMs = new Map<string, number>();
   readonly #earlier = new Map<Life, Life>();
 
-  constructor(hasReference: boolean) {
-    this.#hasReference = hasReference;
+  constructor(hasHashiCorpMembers: boolean) {
+    this.#hasHashiCorpMembers = hasHashiCorpMembers;
   }
 
   count(what: string): void {
@@ -133,78 +133,88 @@ export class MembershipGuaranteeChecker {
     if (isGone && life.forced?.prune !== true) life.forced = { prune, by };
   }
 
-  hear(me: Life, event: SerfEvent, nowMs: number): void {
+  hear(observer: Life, event: SerfEvent, nowMs: number): void {
     if (!("members" in event)) return;
     for (const { name } of event.members) {
-      const view = me.view(name);
+      const view = observer.view(name);
       if (NEXT_EVENTS[view.lastEvent]?.includes(event.kind) !== true) {
-        this.#fault(nowMs, `${me.title} gets ${event.kind} of ${name} after ${view.lastEvent}`);
+        this.#addViolation(
+          nowMs,
+          `${observer.title} gets ${event.kind} of ${name} after ${view.lastEvent}`,
+        );
       }
       view.lastEvent = event.kind;
     }
   }
 
-  /** Records and checks a change in the member list of `me`, even a transient change. */
-  show(me: Life, name: string, member: Member | undefined, nowMs: number): void {
-    const view = me.view(name);
+  /** Records and checks a change in the member list of `observer`, even a transient change. */
+  show(observer: Life, name: string, member: Member | undefined, nowMs: number): void {
+    const view = observer.view(name);
     const life = this.lives.get(name);
     const was = view.status;
     view.status = member?.status ?? "absent";
     view.record = member === undefined ? "" : recordOf(member.endpoint.address, member.tags);
-    if (life === undefined || view.status === was || me.endMs < Infinity) return;
+    if (life === undefined || view.status === was || observer.endMs < Infinity) return;
     if (view.status === "alive") {
       // A member that has just resumed still processes stale packets queued during its pause.
-      const isLate = nowMs - (this.#awayUntilMs.get(me.name) ?? -Infinity) < 1_000;
+      const isLate = nowMs - (this.#awayUntilMs.get(observer.name) ?? -Infinity) < 1_000;
       // If either member was partitioned, peers may hold a newer alive message for the process than
       // the observer had when the process ended.
-      const isExcused = isLate || life.wasAway || me.wasAway;
-      if (view.gone === life && nowMs > life.stoppedMs + NEWS_MS && !isExcused) {
-        this.#fault(nowMs, `${me.title} shows ${life.title} as alive again, but it has ended`);
+      const isExcused = isLate || life.wasAway || observer.wasAway;
+      if (view.gone === life && nowMs > life.stoppedMs + PROPAGATION_MS && !isExcused) {
+        this.#addViolation(
+          nowMs,
+          `${observer.title} shows ${life.title} as alive again, but it has ended`,
+        );
       }
       if (life.stoppedMs > nowMs) view.alive = life;
       return;
     }
     if (view.status !== "leaving" && life.endMs <= nowMs) view.gone = life;
     if (view.status === "left" && life.endMs <= nowMs) view.left = life;
-    this.#checkLiving(me, life, nowMs);
+    this.#checkLiving(observer, life, nowMs);
   }
 
   /** Checks that running members are listed as alive. Call it every second. */
   tick(nowMs: number): void {
-    for (const me of this.#running()) {
-      for (const life of this.lives.values()) this.#checkLiving(me, life, nowMs);
+    for (const observer of this.#running()) {
+      for (const life of this.lives.values()) this.#checkLiving(observer, life, nowMs);
     }
   }
 
   /** Checks the final member lists. Call it after the cluster has settled. */
   finish(nowMs: number): void {
-    for (const me of this.#running()) {
+    for (const observer of this.#running()) {
       for (const life of this.lives.values()) {
-        const { record, status } = me.view(life.name);
+        const { record, status } = observer.view(life.name);
         const isRight =
           life.endMs === Infinity
             ? status === "alive" && record === life.record
-            : this.#endings(me, life).includes(status);
+            : this.#allowedFinalStatuses(observer, life).includes(status);
         const truth = life.end ?? life.record;
         if (isRight) continue;
-        this.#fault(nowMs, `${me.title} ends with ${life.title} (${truth}) as ${status} ${record}`);
+        this.#addViolation(
+          nowMs,
+          `${observer.title} ends with ${life.title} (${truth}) as ${status} ${record}`,
+        );
       }
     }
   }
 
-  #checkLiving(me: Life, life: Life, nowMs: number): void {
-    if (life.endMs < Infinity || nowMs < Math.max(me.settledMs, life.settledMs)) return;
-    if (this.isDisturbed(me.name, nowMs) || this.isDisturbed(life.name, nowMs)) return;
+  #checkLiving(observer: Life, life: Life, nowMs: number): void {
+    if (life.endMs < Infinity || nowMs < Math.max(observer.settledMs, life.settledMs)) return;
+    if (this.isDisturbed(observer.name, nowMs) || this.isDisturbed(life.name, nowMs)) return;
     // A force-leave from a paused or partitioned member may arrive late.
     if (nowMs < life.refutedMs || life.forcedBy.some((by) => this.isDisturbed(by, nowMs))) return;
     this.count("looks at living members");
-    const { status } = me.view(life.name);
-    if (status !== "alive") this.#fault(nowMs, `${me.title} shows ${life.title} as ${status}`);
+    const { status } = observer.view(life.name);
+    if (status !== "alive")
+      this.#addViolation(nowMs, `${observer.title} shows ${life.title} as ${status}`);
   }
 
-  /** Returns the statuses that `me` may list for a process that has ended. */
-  #endings(me: Life, life: Life): readonly Status[] {
-    const { alive, status } = me.view(life.name);
+  /** Returns the statuses that `observer` may list for a process that has ended. */
+  #allowedFinalStatuses(observer: Life, life: Life): readonly Status[] {
+    const { alive, status } = observer.view(life.name);
     const { forced } = life;
     // An observer that never saw this process may still list the final status of its predecessor.
     if (alive !== life && (status === "absent" || this.#earlier.has(life))) {
@@ -221,7 +231,7 @@ export class MembershipGuaranteeChecker {
     if (life.end === "crash") {
       this.count("crashes that were due");
       // A HashiCorp Serf member that missed the restart can report this crash as a leave.
-      return this.#hasReference && this.#earlier.has(life) ? ["failed", "left"] : ["failed"];
+      return this.#hasHashiCorpMembers && this.#earlier.has(life) ? ["failed", "left"] : ["failed"];
     }
     this.count("leaves that were due");
     const isHeard = this.#running().some((other) => other.view(life.name).left === life);
@@ -233,7 +243,7 @@ export class MembershipGuaranteeChecker {
     return [...this.lives.values()].filter(({ endMs, isOurs }) => isOurs && endMs === Infinity);
   }
 
-  #fault(nowMs: number, text: string): void {
+  #addViolation(nowMs: number, text: string): void {
     this.problems.push(`${Math.round(nowMs)} ms: ${text}`);
   }
 }
