@@ -165,10 +165,11 @@ describe("the checksum", () => {
     core.takeSent();
 
     ping(core);
+    const withBroadcasts = core.takeSent();
     drainRumours(core);
     ping(core);
 
-    for (const { bytes } of core.takeSent()) expect(bytes[0]).not.toBe(CHECKSUM);
+    for (const { bytes } of [...withBroadcasts, ...core.takeSent()]) expect(bytes[0]).not.toBe(CHECKSUM);
   });
 
   it("is added only for members known to support it", () => {

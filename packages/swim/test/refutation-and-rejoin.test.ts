@@ -52,7 +52,7 @@ describe("a suspicion that was refuted", () => {
     expect(core.reportsOf("suspicion-timed-out")).toEqual([]);
   });
 
-  it("ends when the suspect is declared dead or removed", () => {
+  it("ends when the suspect is declared dead", () => {
     const core = suspecting();
     core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
     core.receive(aliveOf("a", 2, { incarnation: 2 }));

@@ -294,8 +294,9 @@ describe("eager gossip", () => {
     }
 
     // The rate limit allows a burst of five packets, plus at most two in the elapsed 300 ms.
-    expect(core.takeSent().length).toBeGreaterThan(0);
-    expect(core.takeSent().length).toBeLessThanOrEqual(7);
+    const sentCount = core.takeSent().length;
+    expect(sentCount).toBeGreaterThan(0);
+    expect(sentCount).toBeLessThanOrEqual(7);
   });
 
   it("batches the updates that arrive during the delay between eager rounds", () => {
