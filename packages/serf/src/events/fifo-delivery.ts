@@ -19,6 +19,11 @@ import {
 import type { DeliveryPipeline } from "./delivery-pipeline.ts";
 import { messageOf, type LoggedEvent } from "./event-log.ts";
 import { SenderSession } from "./sender-session.ts";
+import {
+  shouldAdoptLastEvent,
+  shouldAdoptOrigin,
+  type KnownSession,
+} from "./session-report-rules.ts";
 import type { SessionTable } from "./session-table.ts";
 
 /** A longer gap is a *jump*, and its length is not believed. A sender needs hours at the highest rate for it. */
@@ -80,13 +85,9 @@ export class FifoDelivery {
   applySessionReport(report: SessionReport, nowMs: number): void {
     const session = this.#sessions.find(report.id) ?? new SenderSession(report.id, nowMs);
     const { timestamps: dates, window } = session;
-    const hasMoved = report.end > window.end;
-    const staysRetired = session.isReportable && this.#sessions.wasActive(session) && !hasMoved;
-    // A run that is unknown, or known only from the snapshot, takes all its dates from the report.
-    const isNew = !this.#sessions.isActive(session) && !staysRetired;
-    // Of a run that only gossip has brought, this member does not know the true dates.
-    const hasBetterDates = !session.isReportable && report.end === window.end;
-    if (isNew || hasMoved || hasBetterDates) {
+    const { isReportable } = session;
+    const known = { status: this.#statusOf(session), isReportable, end: window.end };
+    if (shouldAdoptLastEvent(known, report.end)) {
       window.extendTo(report.end);
       dates.noteLastEvent(
         nowMs - report.lastAgeMs,
@@ -95,7 +96,7 @@ export class FifoDelivery {
       );
       this.#sessions.activate(session, nowMs);
     }
-    if (isNew || !session.isReportable) {
+    if (shouldAdoptOrigin(known, report.end)) {
       session.setOrigin(report.originCluster, nowMs - report.beganAgeMs);
     }
     if (session.state === "asking") {
@@ -162,6 +163,11 @@ export class FifoDelivery {
   flush(nowMs: number): void {
     for (let event; (event = this.#ready.take());) this.#deliver(event, nowMs);
     this.#reportLoss(nowMs);
+  }
+
+  #statusOf(session: SenderSession): KnownSession["status"] {
+    if (this.#sessions.isActive(session)) return "active";
+    return this.#sessions.wasActive(session) ? "retired" : "never-active";
   }
 
   #applyStartOffset(session: SenderSession, startOffset: StartOffset, nowMs: number): void {

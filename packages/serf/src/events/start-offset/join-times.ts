@@ -17,9 +17,10 @@ import type { SerfContext } from "../../serf-context.ts";
 import type { LamportTime } from "../../serf-event.ts";
 import type { PushPullStateMessage } from "../../wire/message.ts";
 import type { LineageReport } from "../../wire/session-codec.ts";
+import { judgeSettling, receivedAllSessions } from "./settling-rules.ts";
 
-/** This long after it has heard of another cluster, a member that is in touch with others knows that cluster's runs. */
-export const SETTLE_MS = 30_000;
+export { SETTLE_MS } from "./settling-rules.ts";
+
 /** How many members from the lists of plain seeds are remembered. */
 const SEED_MEMBER_LIMIT = 65_536;
 
@@ -167,10 +168,13 @@ export class JoinTimes {
     const togetherMs = this.#listedBySeed.get(nameHash(name));
     this.#listedBySeed.delete(nameHash(name));
     const meeting = lineage.merge(other, sinceMs, nowMs, togetherMs);
-    const isOtherSettled = other.clusters.every(({ ageMs }) => ageMs > SETTLE_MS);
-    const hasGotAllRuns = meeting === "adopted" && namesRuns && isOtherSettled;
-    if (!knewAllClusters && !hasGotAllRuns) this.#unsettledSinceMs = nowMs;
-    else if (nowMs - (this.#unsettledSinceMs ?? nowMs) > SETTLE_MS) {
+    const settling = judgeSettling({
+      knewAllClusters,
+      hasAllSessions: receivedAllSessions(meeting, { ...other, listsSessions: namesRuns }),
+      unsettledForMs: nowMs - (this.#unsettledSinceMs ?? nowMs),
+    });
+    if (settling === "restart") this.#unsettledSinceMs = nowMs;
+    else if (settling === "finish") {
       this.#unsettledSinceMs = undefined;
       this.recordJoin(clocks.event.time);
     }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SETTLE_MS } from "../../../src/events/start-offset/join-times.ts";
+import { SETTLE_MS } from "../../../src/events/start-offset/settling-rules.ts";
 import type { RecoveredState, RunPosition } from "../../../src/serf-context.ts";
 import type { PushPullStateMessage } from "../../../src/wire/message.ts";
 import { A, event, Listener } from "../../support/sequenced-events.ts";
