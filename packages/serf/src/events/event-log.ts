@@ -89,9 +89,9 @@ export class EventLog {
   }
 
   #scheduleEviction(nowMs: number): void {
-    const { firstSync: firstMeeting, registry, timers } = this.#context;
+    const { firstSync, registry, timers } = this.#context;
     // Events from before the first join count as sent at that join.
-    if (this.#isEvictionScheduled || (registry.size <= 1 && firstMeeting.atMs === undefined))
+    if (this.#isEvictionScheduled || (registry.size <= 1 && firstSync.atMs === undefined))
       return;
     this.#isEvictionScheduled = true;
     timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {

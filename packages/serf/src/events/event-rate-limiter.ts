@@ -111,8 +111,8 @@ export class EventRateLimiter {
   }
 
   #trySending(event: OutgoingEvent, nowMs: number): boolean {
-    const { firstSync: firstMeeting, queues, registry } = this.#context;
-    if (nowMs < firstMeeting.holdsUntilMs) return false;
+    const { firstSync, queues, registry } = this.#context;
+    if (nowMs < firstSync.holdsUntilMs) return false;
     if (!queues.isAlone) {
       const isInTime = this.#clusterBucket.left(nowMs) > 0 || this.#fairShareAvailableMs <= nowMs;
       if (!isInTime || !this.#sink.accepts(event)) return false;

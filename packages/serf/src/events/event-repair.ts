@@ -106,13 +106,13 @@ export class EventRepair {
 
   constructor(
     context: SerfContext,
-    { joinTimes: arrival, delivery: order, localSession: own, reports, runs }: RepairParts,
+    { joinTimes, delivery, localSession: own, reports, runs }: RepairParts,
   ) {
     this.#context = context;
     this.#sessions = runs;
-    this.#delivery = order;
+    this.#delivery = delivery;
     this.#localSession = own;
-    this.#joinTimes = arrival;
+    this.#joinTimes = joinTimes;
     this.#responder = new RepairResponder(context, runs, reports);
     this.#pendingRequests = new PendingRepairRequests(context);
   }
@@ -134,14 +134,14 @@ export class EventRepair {
   /** Takes the lineage of another member. */
   mergePeerLineage(other: LineageReport, member: PeerInfo, nowMs: number): LineageMergeResult {
     if (!this.#context.lineage.covers(other)) this.#localSession.noteOtherCluster(nowMs);
-    const meeting = this.#joinTimes.mergePeerLineage(other, member, nowMs);
-    if (meeting === "adopted") {
+    const mergeResult = this.#joinTimes.mergePeerLineage(other, member, nowMs);
+    if (mergeResult === "adopted") {
       // The id that this member had until now is known to nobody. The other's present id may be younger than our arrival.
       const { oldestCluster } = this.#context.lineage;
-      for (const { timestamps: dates } of this.#sessions.active(nowMs))
-        dates.originCluster = oldestCluster;
-    } else if (meeting !== "nothing") this.#sessions.changedMs = nowMs;
-    return meeting;
+      for (const { timestamps } of this.#sessions.active(nowMs))
+        timestamps.originCluster = oldestCluster;
+    } else if (mergeResult !== "nothing") this.#sessions.changedMs = nowMs;
+    return mergeResult;
   }
 
   /** Only living members are answered, and only at the address that we know. */
@@ -230,12 +230,12 @@ export class EventRepair {
     this.#isRoundScheduled = true;
     const { incompleteSessions: incomplete } = this.#delivery;
     // A run may have been pushed out of the table.
-    for (const run of incomplete) if (this.#sessions.find(run.id) !== run) incomplete.delete(run);
-    const waits = [...incomplete].map((run) => {
-      const { end, next } = run.window;
-      const wait = this.#progress.get(run);
+    for (const session of incomplete) if (this.#sessions.find(session.id) !== session) incomplete.delete(session);
+    const waits = [...incomplete].map((session) => {
+      const { end, next } = session.window;
+      const wait = this.#progress.get(session);
       const { goal, rounds } = wait && next < wait.goal ? wait : { goal: end, rounds: 0 };
-      return [run, { lastEnd: end, goal, rounds: rounds + 1 }] as const;
+      return [session, { lastEnd: end, goal, rounds: rounds + 1 }] as const;
     });
     this.#progress = new Map(waits);
     this.#context.timers.set(nowMs + ROUND_MS, (dueMs) => {
@@ -250,27 +250,27 @@ export class EventRepair {
     const gaps: SequenceRange[] = [];
     const unknown: SenderSession[] = [];
     const ofSenders: SenderSession[] = [];
-    for (const [run, { goal, lastEnd, rounds }] of this.#progress) {
+    for (const [session, { goal, lastEnd, rounds }] of this.#progress) {
       const isLasting = rounds > 2 * SLOW_ROUNDS;
       if (isLasting && rounds % SLOW_ROUNDS !== 0) continue;
-      if (run.state === "asking") {
+      if (session.state === "asking") {
         if (rounds * ROUND_MS >= START_OFFSET_TIMEOUT_MS)
-          this.#delivery.abandonStartOffsetRequest(run, nowMs);
-        else (rounds % 2 === 1 ? ofSenders : unknown).push(run);
+          this.#delivery.abandonStartOffsetRequest(session, nowMs);
+        else (rounds % 2 === 1 ? ofSenders : unknown).push(session);
         continue;
       }
       if (rounds * ROUND_MS >= EVENT_RETENTION_MS)
-        this.#delivery.skipMissingBefore(run, goal, nowMs);
+        this.#delivery.skipMissingBefore(session, goal, nowMs);
       // What is missing before an old event is older still.
       const old = isLasting
-        ? run
+        ? session
             .bufferedEvents()
             .findLast(({ receivedMs }) => nowMs - receivedMs >= EVENT_RETENTION_MS)
         : undefined;
       if (old?.serial !== undefined)
-        this.#delivery.skipMissingBefore(run, old.serial.number, nowMs);
-      for (const gap of run.window.gaps(lastEnd, RANGE_LIMIT - gaps.length)) {
-        gaps.push({ run: run.id, ...gap });
+        this.#delivery.skipMissingBefore(session, old.serial.number, nowMs);
+      for (const gap of session.window.gaps(lastEnd, RANGE_LIMIT - gaps.length)) {
+        gaps.push({ run: session.id, ...gap });
       }
     }
     const scope = { gaps, unknown: [...unknown, ...this.#requestFromSenders(ofSenders, nowMs)] };
@@ -280,20 +280,20 @@ export class EventRepair {
 
   /** Only the sender is known to be one of ours, and it knows best. @returns the runs whose sender was not asked. */
   #requestFromSenders(runs: readonly SenderSession[], nowMs: number): readonly SenderSession[] {
-    const hashes = runs.map(({ startOffset: beginning }) =>
-      beginning.state === "asking" ? beginning.sender : undefined,
+    const hashes = runs.map(({ startOffset }) =>
+      startOffset.state === "asking" ? startOffset.sender : undefined,
     );
     if (hashes.every((hash) => hash === undefined)) return runs;
     const names = new Map(
       this.#context.registry.entries().map(({ name }) => [nameHash(name), name]),
     );
     const unasked: SenderSession[] = [];
-    for (const [index, run] of runs.entries()) {
+    for (const [index, session] of runs.entries()) {
       const hash = hashes[index];
       const name = hash === undefined ? undefined : names.get(hash);
       const sender = name === undefined ? undefined : this.#findLiveMember(name);
-      if (sender === undefined || index - unasked.length === SENDER_LIMIT) unasked.push(run);
-      else this.#sendRequest(sender, { unknown: [run] }, nowMs);
+      if (sender === undefined || index - unasked.length === SENDER_LIMIT) unasked.push(session);
+      else this.#sendRequest(sender, { unknown: [session] }, nowMs);
     }
     return unasked;
   }
@@ -321,7 +321,7 @@ export class EventRepair {
     const { swim } = this.#context;
     const buckets = (this.#unansweredBuckets |= scope.buckets ?? 0);
     const gaps = (scope.gaps ?? []).filter(
-      ({ end, run }) => (this.#sessions.find(run)?.window.next ?? end) < end,
+      ({ end, run: sessionId }) => (this.#sessions.find(sessionId)?.window.next ?? end) < end,
     );
     const unknown = (scope.unknown ?? []).filter(({ state }) => state === "asking");
     const isWanted =
@@ -339,9 +339,9 @@ export class EventRepair {
   #buildRequest(scope: RequestScope, nowMs: number): RepairRequest {
     const { lineage, name: from } = this.#context;
     const { gaps = [], unknown = [] } = scope;
-    const { run } = this.#localSession;
+    const { session } = this.#localSession;
     // An empty range asks only for a report, which confirms our events.
-    const own = run === undefined ? [] : [{ run: run.id, first: 0, end: 0 }];
+    const own = session === undefined ? [] : [{ run: session.id, first: 0, end: 0 }];
     // Earlier releases tell of an unknown run only if they are asked for its bucket.
     const buckets = unknown.reduce(
       (all, { id }) => all | (1 << (id % BUCKET_COUNT)),

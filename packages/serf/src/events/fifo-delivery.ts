@@ -75,7 +75,7 @@ export class FifoDelivery {
         ? startOffsetFromEvent(event, this.#joinTimes, this.#context)
         : undefined;
     if (startOffset !== undefined) {
-      session.begin(startOffset);
+      session.setStartOffset(startOffset);
       session.setOrigin(originCluster ?? lineage.cluster, event.receivedMs);
     }
     this.#advance(session, nowMs);
@@ -84,12 +84,12 @@ export class FifoDelivery {
   /** Takes what another member knows of a run. */
   applySessionReport(report: SessionReport, nowMs: number): void {
     const session = this.#sessions.find(report.id) ?? new SenderSession(report.id, nowMs);
-    const { timestamps: dates, window } = session;
+    const { timestamps, window } = session;
     const { isReportable } = session;
     const known = { status: this.#statusOf(session), isReportable, end: window.end };
     if (shouldAdoptLastEvent(known, report.end)) {
       window.extendTo(report.end);
-      dates.noteLastEvent(
+      timestamps.noteLastEvent(
         nowMs - report.lastAgeMs,
         report.lastTime,
         this.#context.clocks.event.time,
@@ -124,9 +124,9 @@ export class FifoDelivery {
    */
   reportLateStartOffsets(nowMs: number): void {
     for (const session of this.#sessions.active(nowMs)) {
-      const { startOffset, timestamps: dates } = session;
+      const { startOffset, timestamps } = session;
       if (startOffset.state === "asking" || startOffset.skippedMs === undefined) continue;
-      if (startOffset.skippedMs <= this.#joinTimes.sinceMs(dates.originCluster)) continue;
+      if (startOffset.skippedMs <= this.#joinTimes.sinceMs(timestamps.originCluster)) continue;
       session.startOffset = { ...startOffset, skippedMs: undefined };
       this.#countLoss("uncounted", nowMs);
     }
@@ -171,7 +171,7 @@ export class FifoDelivery {
   }
 
   #applyStartOffset(session: SenderSession, startOffset: StartOffset, nowMs: number): void {
-    session.begin(startOffset);
+    session.setStartOffset(startOffset);
     this.#savePosition(session, session.window.next);
     if (startOffset.hasUncountedLoss === true) this.#countLoss("uncounted", nowMs);
   }
@@ -240,9 +240,9 @@ export class FifoDelivery {
   }
 
   /** Writes the position in a run to the snapshot. While the run resumes, the saved time stands for it. */
-  #savePosition({ timestamps: dates, id, state }: SenderSession, next: number): void {
+  #savePosition({ timestamps, id, state }: SenderSession, next: number): void {
     if (state === "resuming") return;
-    const { lastTime, originCluster } = dates;
+    const { lastTime, originCluster } = timestamps;
     this.#context.snapshot?.recordRun({
       id,
       next,

@@ -49,7 +49,7 @@ export class LocalSession {
   }
 
   /** `undefined` until the first event. */
-  get run(): SenderSession | undefined {
+  get session(): SenderSession | undefined {
     return this.#session;
   }
 
@@ -65,15 +65,15 @@ export class LocalSession {
 
   /** A new run also begins if a faulty member has used our numbers. */
   nextEventId(nowMs: number): EventId {
-    const { firstSync: firstMeeting, lineage, queues, registry } = this.#context;
-    let run = this.#session;
+    const { firstSync, lineage, queues, registry } = this.#context;
+    let session = this.#session;
     this.#number += 1;
-    const isSilent = run && nowMs - run.timestamps.lastMs > SESSION_IDLE_MS && !queues.isAlone;
-    if (run?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isSilent) {
-      run = this.#startSession(nowMs);
+    const isSilent = session && nowMs - session.timestamps.lastMs > SESSION_IDLE_MS && !queues.isAlone;
+    if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isSilent) {
+      session = this.#startSession(nowMs);
     }
     // When all others have left, nobody waits for the event.
-    if (queues.isAlone && registry.failed.size === 0 && firstMeeting.atMs !== undefined) {
+    if (queues.isAlone && registry.failed.size === 0 && firstSync.atMs !== undefined) {
       this.#confirmedBelow = this.#number + 1;
       this.#laterCount = 0;
     }
@@ -85,10 +85,10 @@ export class LocalSession {
       !isBeforeJoin &&
       nowMs - this.#senderHashSentMs < SENDER_HASH_INTERVAL_MS
     )
-      return { run: run.id, number: this.#number };
+      return { run: session.id, number: this.#number };
     this.#senderHashSentMs = nowMs;
     return {
-      run: run.id,
+      run: session.id,
       number: this.#number,
       sender: this.#senderHash,
       ...(namesCluster && { originCluster: lineage.cluster }),
@@ -137,13 +137,13 @@ export class LocalSession {
   #startSession(nowMs: number): SenderSession {
     const context = this.#context;
     const id = randomId(context.name, () => context.random());
-    const run = (this.#session = new SenderSession(id, nowMs));
-    run.setOrigin(context.lineage.cluster, nowMs);
-    run.begin({ state: "following", number: 1 });
-    this.#sessions.activate(run, nowMs);
+    const session = (this.#session = new SenderSession(id, nowMs));
+    session.setOrigin(context.lineage.cluster, nowMs);
+    session.setStartOffset({ state: "following", number: 1 });
+    this.#sessions.activate(session, nowMs);
     this.#number = this.#confirmedBelow = 1;
     this.#laterCount = 0;
-    return run;
+    return session;
   }
 
   #restamp(afterMs: number, nowMs: number): void {

@@ -20,9 +20,9 @@ export class RepairResponder {
   readonly #reports: SessionReports;
   readonly #budget = new ResponseByteBudget();
 
-  constructor(context: SerfContext, runs: SessionTable, reports: SessionReports) {
+  constructor(context: SerfContext, sessions: SessionTable, reports: SessionReports) {
     this.#context = context;
-    this.#sessions = runs;
+    this.#sessions = sessions;
     this.#reports = reports;
   }
 

@@ -105,7 +105,7 @@ export class SenderSession {
   }
 
   /** Ends the state `asking`. The events before the beginning are old, however late they have come. */
-  begin({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
+  setStartOffset({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
     const number = Math.max(1, Math.min(startOffset.number, this.window.end));
     this.startOffset = { ...startOffset, number, skippedMs: number > 1 ? skippedMs : undefined };
     if (number > 1)

@@ -22,45 +22,45 @@ export class SessionReports {
 
   /** For the answer to a join. The member that joins asks for the runs that are left out. */
   forJoinResponse(nowMs: number): readonly SessionReport[] {
-    const unsent = this.#context.firstSync.isAwaited ? this.#localSession.run : undefined;
-    const listed = this.#sessions.active(nowMs).filter((run) => run !== unsent);
-    return listed.flatMap((run) => this.#withStartOffset(run, Infinity, nowMs) ?? []);
+    const unsent = this.#context.firstSync.isAwaited ? this.#localSession.session : undefined;
+    const listed = this.#sessions.active(nowMs).filter((session) => session !== unsent);
+    return listed.flatMap((session) => this.#withStartOffset(session, Infinity, nowMs) ?? []);
   }
 
   /** On the runs that a question names, and on those in its buckets of which the asker knows less. */
   forRepairRequest(request: RepairRequest, nowMs: number): readonly SessionReport[] {
     const mergerMs = this.#context.lineage.sinceMsOf(request.lineage, nowMs);
-    const ends = new Map(request.known.map(({ end, run }) => [run, end]));
-    const wanted = new Set(request.wanted.map(({ run }) => this.#sessions.find(run)));
+    const ends = new Map(request.known.map(({ end, run: sessionId }) => [sessionId, end]));
+    const wanted = new Set(request.wanted.map(({ run: sessionId }) => this.#sessions.find(sessionId)));
     const unknown = request.unknown.map((id) => this.#sessions.find(id));
     const ahead = this.#sessions
       .activeInBuckets(request.buckets, nowMs)
       .filter(({ id, window }) => window.end > (ends.get(id) ?? 0));
-    const reports = [...new Set([...wanted, ...unknown, ...ahead])].flatMap((run) => {
-      if (run?.isReportable !== true) return [];
-      const hasAskerBegun = wanted.has(run) || ends.has(run.id);
-      if (hasAskerBegun) return run.report(Infinity, nowMs);
+    const reports = [...new Set([...wanted, ...unknown, ...ahead])].flatMap((session) => {
+      if (session?.isReportable !== true) return [];
+      const hasAskerBegun = wanted.has(session) || ends.has(session.id);
+      if (hasAskerBegun) return session.report(Infinity, nowMs);
       const arrivalMs = Math.max(
-        mergerMs(run.timestamps.originCluster),
+        mergerMs(session.timestamps.originCluster),
         nowMs - request.arrivalAgeMs,
       );
-      return this.#withStartOffset(run, arrivalMs - JOIN_PROPAGATION_MS, nowMs) ?? [];
+      return this.#withStartOffset(session, arrivalMs - JOIN_PROPAGATION_MS, nowMs) ?? [];
     });
     return reports.slice(0, SESSION_LIMIT);
   }
 
   /** A report for a member that has yet to begin in the run. @returns nothing if another member may know better. */
-  #withStartOffset(run: SenderSession, sinceMs: number, nowMs: number): SessionReport | undefined {
-    const { timestamps: dates, window } = run;
-    if (run === this.#localSession.run) {
+  #withStartOffset(session: SenderSession, sinceMs: number, nowMs: number): SessionReport | undefined {
+    const { timestamps, window } = session;
+    if (session === this.#localSession.session) {
       // Until this member has reached its cluster, whoever meets it gets its events of the last minute.
       const latestMs = this.#localSession.isBeforeJoin(nowMs)
         ? nowMs - EVENT_RETENTION_MS
         : Infinity;
-      return run.report(Math.min(sinceMs, latestMs), nowMs);
+      return session.report(Math.min(sinceMs, latestMs), nowMs);
     }
-    if (dates.shouldDeferToPeers(dates.proposeStartOffset(sinceMs, window), sinceMs, nowMs))
+    if (timestamps.shouldDeferToPeers(timestamps.proposeStartOffset(sinceMs, window), sinceMs, nowMs))
       return undefined;
-    return run.report(sinceMs, nowMs);
+    return session.report(sinceMs, nowMs);
   }
 }

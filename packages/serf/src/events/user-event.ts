@@ -102,7 +102,7 @@ export class UserEvents {
   send(name: string, given: Payload | undefined, coalesce: boolean, nowMs: number): void {
     checkArgument("event name", name, argumentKinds.text);
     const view = payloadBytes(given);
-    const { clocks, usesEventIds: isNumbering, options, state } = this.#context;
+    const { clocks, usesEventIds, options, state } = this.#context;
     if (state === "shutdown") {
       throw new SerfError(
         "not-alive",
@@ -123,16 +123,16 @@ export class UserEvents {
       );
     }
     this.rateLimiter.send(
-      { ...event, encodedBytes: length + (isNumbering ? EVENT_ID_BYTES : 0) },
+      { ...event, encodedBytes: length + (usesEventIds ? EVENT_ID_BYTES : 0) },
       nowMs,
     );
   }
 
   /** An event from gossip. @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
   handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
-    const { firstSync: firstMeeting, queues } = this.#context;
+    const { firstSync, queues } = this.#context;
     // Gossip may overtake the answer to a join, which tells what is old. The rest is fetched later.
-    if (nowMs < firstMeeting.holdsUntilMs) return NOT_FORWARDED;
+    if (nowMs < firstSync.holdsUntilMs) return NOT_FORWARDED;
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return NOT_FORWARDED;
     // If a repair or a push/pull has overtaken the ring, the members behind us still depend on us.
@@ -242,8 +242,8 @@ export class UserEvents {
 
   /** Gives an own event its time and its serial, delivers it here, and sends it. */
   #publish({ coalesce, name, payload }: OutgoingEvent, nowMs: number): void {
-    const { clocks, usesEventIds: isNumbering, queues, swim } = this.#context;
-    const serial = isNumbering ? this.localSession.nextEventId(nowMs) : undefined;
+    const { clocks, usesEventIds, queues, swim } = this.#context;
+    const serial = usesEventIds ? this.localSession.nextEventId(nowMs) : undefined;
     const lamportTime = clocks.event.time;
     const message = { kind: "user-event", lamportTime, name, payload, coalesce, serial } as const;
     const encoded = encodeSerfMessage(message);

@@ -60,8 +60,8 @@ export class PushPullEvents {
   /** @param partnerName - as in `SwimDelegate.localState`: absent in an answer. */
   write(isJoin: boolean, partnerName: string | undefined): EventPart {
     const {
-      firstSync: firstMeeting,
-      usesEventIds: isNumbering,
+      firstSync,
+      usesEventIds,
       lineage,
       nowMs,
       registry,
@@ -73,11 +73,11 @@ export class PushPullEvents {
         ? registry.lastAddedMs
         : (registry.find(partnerName)?.firstSeenMs ?? nowMs);
     // The events in the first state may have any age, and own ones from before it were meant for this cluster.
-    const firstMs = answersJoin ? undefined : firstMeeting.atMs;
+    const firstMs = answersJoin ? undefined : firstSync.atMs;
     const events = this.#slots(
       firstMs === undefined ? undefined : Math.max(firstMs, metMs - JOIN_PROPAGATION_MS),
     );
-    if (!isNumbering) return { events };
+    if (!usesEventIds) return { events };
     const standing = {
       summary: repair.digest(nowMs),
       lineage: lineage.report(partnerName === undefined ? "answer" : "request", nowMs),
@@ -103,19 +103,19 @@ export class PushPullEvents {
     else if (standing === undefined && LOCAL_JOIN_MODES.has(oldEvents) && !this.#listsSelf(state)) {
       events.joinTimes.noteStandardSeed(state, nowMs);
     }
-    const meeting = standing && this.#mergeSyncState(state, standing, { isFirst, isReturn }, nowMs);
-    const isArrival = !isReturn && (isFirst || meeting === "merged");
+    const mergeResult = standing && this.#mergeSyncState(state, standing, { isFirst, isReturn }, nowMs);
+    const isArrival = !isReturn && (isFirst || mergeResult === "merged");
     if (isArrival && clockTime !== undefined) events.joinTimes.recordJoin(clockTime);
     if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
     // Only the answer to a join has the runs.
-    const isEntering = isArrival && (meeting === "adopted" || meeting === "merged");
+    const isEntering = isArrival && (mergeResult === "adopted" || mergeResult === "merged");
     const runs = isEntering ? standing.runs : undefined;
     const messages = messagesOf(state.events);
     if (runs !== undefined && oldEvents === "replay") {
       this.#applyStartOffsets(runs, messages, nowMs);
       this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
     } else {
-      if (runs !== undefined && meeting === "adopted") this.#applyStartOffsets(runs, [], nowMs);
+      if (runs !== undefined && mergeResult === "adopted") this.#applyStartOffsets(runs, [], nowMs);
       // The answer to a join has events of any age. A repair tells which numbered ones are meant for this member.
       const isTaken = ({ ageMs = 0, serial }: StateEvent): boolean =>
         serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
@@ -131,18 +131,18 @@ export class PushPullEvents {
   }
 
   #begin(state: PushPullStateMessage, { oldEvents }: MergeContext, nowMs: number): void {
-    const { firstSync: firstMeeting, lineage } = this.#context;
-    const { joinTimes: arrival, localSession: own, runs } = this.#events;
+    const { firstSync, lineage } = this.#context;
+    const { joinTimes, localSession: own, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
-      arrival.noteStandardSeed(state, arrival.atMs);
+      joinTimes.noteStandardSeed(state, joinTimes.atMs);
       // Our other members notice this one by its summaries.
       runs.changedMs = nowMs;
     }
     const isOwnCluster =
-      oldEvents === undefined || firstMeeting.isAwaited || this.#listsSelf(state);
+      oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
     if (isOwnCluster) own.restampAll(nowMs);
     // A stranger joins this member, whose events so far are the past of a cluster of its own.
-    else if (own.run !== undefined) {
+    else if (own.session !== undefined) {
       lineage.isNew = false;
       own.confirmAll();
     }
@@ -190,12 +190,12 @@ export class PushPullEvents {
 
   /** Whether a retired run has events that were meant for this member. */
   #hasMissedEvents(report: SessionReport, nowMs: number): boolean {
-    const { joinTimes: arrival, runs } = this.#events;
+    const { joinTimes, runs } = this.#events;
     const known = runs.find(report.id);
     if (known?.isReportable === true) return report.end > known.window.end;
-    const sinceMs = arrival.sinceMs(report.originCluster);
+    const sinceMs = joinTimes.sinceMs(report.originCluster);
     return (
-      nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS && !endedBeforeJoin(report, arrival)
+      nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS && !endedBeforeJoin(report, joinTimes)
     );
   }
 

@@ -86,7 +86,7 @@ export class PushPullState {
     }
     this.#merges.observe(state, nowMs);
     this.#queryClock.observe(state, nowMs);
-    const { firstSync: firstMeeting, registry } = this.#context;
+    const { firstSync, registry } = this.#context;
     const isBelieved = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
     // A state with large events lists no members, and says nothing about the other clocks.
@@ -95,10 +95,10 @@ export class PushPullState {
       oldEvents: joins === false ? undefined : joins.takeOldEvents(state.statusTimes ?? []),
       // A minimum far in the future would silence all plain events for ever.
       clockTime: isBelieved ? state.eventLamportTime : undefined,
-      isFirst: isMeeting && firstMeeting.atMs === undefined,
+      isFirst: isMeeting && firstSync.atMs === undefined,
     };
     this.#events.merge(state, circumstances, nowMs);
-    if (isMeeting) firstMeeting.markSynced(nowMs);
+    if (isMeeting) firstSync.markSynced(nowMs);
     if (isMeeting) this.#detectFirstSync(bytes);
   }
 

@@ -23,13 +23,13 @@ export function handOffEvents(
   startMs: number,
   settled: (unsentCount: number) => void,
 ): void {
-  const { largeEventSender: large, localSession: own, rateLimiter: pace, repair } = events;
+  const { largeEventSender: large, localSession: own, rateLimiter, repair } = events;
   // A program that goes on sending must not keep the member from leaving.
-  const acceptedCount = pace.sentCount + pace.waitingCount;
+  const acceptedCount = rateLimiter.sentCount + rateLimiter.waitingCount;
   let offerMs = startMs;
   const check = (nowMs: number): void => {
-    const { firstSync: firstMeeting, queues, registry } = context;
-    const laterCount = pace.sentCount - acceptedCount;
+    const { firstSync, queues, registry } = context;
+    const laterCount = rateLimiter.sentCount - acceptedCount;
     const openCount = Math.max(0, own.unconfirmedCount - Math.max(0, laterCount));
     const partner = openCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
@@ -37,14 +37,14 @@ export function handOffEvents(
     const hasNewMember = nowMs - registry.lastAddedMs < JOIN_PROPAGATION_MS;
     // After a cut, the members that still count as alive may just not have been probed yet.
     const mayFindPartner = isLast || hasNewMember || repair.hasFailedPartner;
-    const isCutOff = mayFindPartner && (firstMeeting.isAwaited || registry.failed.size > 0);
+    const isCutOff = mayFindPartner && (firstSync.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? openCount : 0;
     const isSent = laterCount > 0 || (laterCount === 0 && !queues.hasFreshEvents);
     if (acceptedCount === 0 || (isSent && large.isDone && unconfirmedCount === 0)) {
       return settled(0);
     }
     if (nowMs >= startMs + context.options.broadcastTimeoutMs) {
-      const unsentCount = pace.dropBacklog() + Math.max(unconfirmedCount, large.dropQueued());
+      const unsentCount = rateLimiter.dropBacklog() + Math.max(unconfirmedCount, large.dropQueued());
       own.confirmAll();
       context.reportLostEvents("unsent", unsentCount);
       return settled(unsentCount);

@@ -26,7 +26,7 @@ export class DirectQueryDedup {
   readonly #context: SerfContext;
   /** The latest last. */
   readonly #sessions = new Map<number, RequesterSession>();
-  readonly #remembered: BoundedQueue<{ run: RequesterSession; number: number; atMs: number }>;
+  readonly #remembered: BoundedQueue<{ session: RequesterSession; number: number; atMs: number }>;
   /** A run whose queries have earlier times may have been forgotten. */
   #evictedBelow: LamportTime = 0n;
 
@@ -34,8 +34,8 @@ export class DirectQueryDedup {
     this.#context = context;
     this.#remembered = new BoundedQueue({ count: context.options.queryBufferLimit });
     const { calls = [], queryLamportTime: lastTime = 0n } = context.environment.recovered ?? {};
-    for (const { number, run } of calls) {
-      this.#sessions.set(run, { floor: number + 1, numbers: new Set(), lastTime });
+    for (const { number, run: id } of calls) {
+      this.#sessions.set(id, { floor: number + 1, numbers: new Set(), lastTime });
     }
     if (calls.length >= SESSION_LIMIT) this.#evictedBelow = lastTime;
   }
@@ -52,22 +52,22 @@ export class DirectQueryDedup {
       const isOutdated = clocks.query.time - lamportTime > options.queryBufferSlots;
       if (isOutdated || lamportTime < this.#evictedBelow) return "too-old";
     } else if (number < known.floor || known.numbers.has(number)) return "duplicate";
-    const run = known ?? { floor: 0, numbers: new Set<number>(), lastTime: 0n };
-    run.numbers.add(number);
-    run.lastTime = lamportTime < clocks.query.time ? lamportTime : clocks.query.time;
-    this.#markRecentlyUsed(id, run);
+    const session = known ?? { floor: 0, numbers: new Set<number>(), lastTime: 0n };
+    session.numbers.add(number);
+    session.lastTime = lamportTime < clocks.query.time ? lamportTime : clocks.query.time;
+    this.#markRecentlyUsed(id, session);
     this.#evictExpired(nowMs);
-    this.#remembered.add({ run, number, atMs: nowMs });
+    this.#remembered.add({ session, number, atMs: nowMs });
     return "new";
   }
 
-  #markRecentlyUsed(id: number, run: RequesterSession): void {
-    if (this.#remembered.newest?.run === run) return;
+  #markRecentlyUsed(id: number, session: RequesterSession): void {
+    if (this.#remembered.newest?.session === session) return;
     if (!this.#sessions.delete(id) && this.#sessions.size === SESSION_LIMIT) {
-      const [{ lastTime } = run] = this.#sessions.values();
+      const [{ lastTime } = session] = this.#sessions.values();
       if (lastTime > this.#evictedBelow) this.#evictedBelow = lastTime;
     }
-    setBounded(this.#sessions, id, run, SESSION_LIMIT);
+    setBounded(this.#sessions, id, session, SESSION_LIMIT);
   }
 
   #evictExpired(nowMs: number): void {
@@ -75,8 +75,8 @@ export class DirectQueryDedup {
     for (let oldest; (oldest = remembered.oldest);) {
       if (remembered.hasRoom() && nowMs - oldest.atMs <= REORDER_WINDOW_MS) return;
       remembered.take();
-      oldest.run.numbers.delete(oldest.number);
-      oldest.run.floor = Math.max(oldest.run.floor, oldest.number + 1);
+      oldest.session.numbers.delete(oldest.number);
+      oldest.session.floor = Math.max(oldest.session.floor, oldest.number + 1);
     }
   }
 }

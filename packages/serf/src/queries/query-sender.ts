@@ -141,8 +141,8 @@ export class Queries {
     }
     checkArgument("query name", name, argumentKinds.text);
     checkParameters(parameters);
-    const { firstSync: firstMeeting } = this.#context;
-    const isHeld = nowMs < firstMeeting.holdsUntilMs && !name.startsWith(INTERNAL_QUERY_PREFIX);
+    const { firstSync } = this.#context;
+    const isHeld = nowMs < firstSync.holdsUntilMs && !name.startsWith(INTERNAL_QUERY_PREFIX);
     const mayGoDirect = isHeld
       ? targetsFewMembers(parameters)
       : this.#direct.shouldSendDirectly(parameters);
@@ -272,9 +272,9 @@ export class Queries {
    * Deviation: the reference sends the query at once, to nobody.
    */
   #holdUntilFirstSync(query: OutstandingQuery, parameters: QueryParameters, askedMs: number): void {
-    const { clocks, firstSync: firstMeeting } = this.#context;
-    const untilMs = Math.min(firstMeeting.holdsUntilMs, (askedMs + query.deadlineMs) / 2);
-    firstMeeting.wait(untilMs, () => {
+    const { clocks, firstSync } = this.#context;
+    const untilMs = Math.min(firstSync.holdsUntilMs, (askedMs + query.deadlineMs) / 2);
+    firstSync.wait(untilMs, () => {
       const { message, deadlineMs } = query;
       const { nowMs } = this.#context;
       if (this.#outstanding.get(message.id) !== query || nowMs >= deadlineMs) return;

@@ -139,7 +139,7 @@ describe("numbered events", () => {
     const parts = member();
     const send = (): number => {
       parts.userEvents.send("deploy", undefined, false, parts.nowMs);
-      return parts.userEvents.localSession.run?.id ?? 0;
+      return parts.userEvents.localSession.session?.id ?? 0;
     };
     const run = send();
 

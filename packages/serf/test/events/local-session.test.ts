@@ -142,7 +142,7 @@ describe("a serial", () => {
     );
 
     expect(numbers).toEqual([1, 2, 1]);
-    expect(sender.userEvents.localSession.run?.report(0, sender.nowMs).hasUncountedLoss).toBe(
+    expect(sender.userEvents.localSession.session?.report(0, sender.nowMs).hasUncountedLoss).toBe(
       false,
     );
   });
@@ -184,7 +184,7 @@ describe("a sender on its way to its cluster", () => {
 
       own[call](sender.nowMs);
 
-      expect([events(sender), own.run?.report(0, sender.nowMs).beganAgeMs]).toEqual([
+      expect([events(sender), own.session?.report(0, sender.nowMs).beganAgeMs]).toEqual([
         expected,
         60_000,
       ]);
@@ -196,7 +196,7 @@ describe("a sender on its way to its cluster", () => {
 
     userEvents.localSession.markJoined(nowMs);
 
-    expect(userEvents.localSession.run?.timestamps.lastMs).toBe(nowMs - 60_000);
+    expect(userEvents.localSession.session?.timestamps.lastMs).toBe(nowMs - 60_000);
   });
 
   it("gives a newcomer the events of that minute, but none while it awaits its first meeting", () => {

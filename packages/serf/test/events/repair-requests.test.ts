@@ -278,7 +278,7 @@ describe("own events", () => {
     const member = new Member({ options: { eventBufferSlots } });
     for (const name of "abcde")
       member.advance(1).userEvents.send(name, undefined, false, member.nowMs);
-    const run = member.userEvents.localSession.run as SenderSession;
+    const run = member.userEvents.localSession.session as SenderSession;
     const told = (first: number, next: number): number =>
       member.answered([{ ...run.report(0, member.nowMs), first, next }]).userEvents.localSession
         .unconfirmedCount;
@@ -594,7 +594,7 @@ it("early events count as sent again when their sender meets a further cluster",
   const agesMs = [member.lineage.cluster, 9].map((cluster) => {
     const lineage = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
     member.repair.mergePeerLineage(lineage, STRANGER, member.advance(10).nowMs);
-    return own.run?.report(0, member.nowMs).lastAgeMs;
+    return own.session?.report(0, member.nowMs).lastAgeMs;
   });
 
   expect(agesMs).toEqual([10, 0]);

@@ -10,7 +10,7 @@ import { A, event } from "../support/sequenced-events.ts";
 /** A run that began at 100 ms. Event n came at n times 100 ms, and was delivered if its turn had come. */
 function runWith(numbers: readonly number[], id = A): SenderSession {
   const run = new SenderSession(id, 100);
-  run.begin({ state: "following", number: 1 });
+  run.setStartOffset({ state: "following", number: 1 });
   for (const number of numbers) {
     run.add(number, loggedEvent(event(A, number), 100 * number), 99n);
     while (run.takeNext() !== undefined);
@@ -179,7 +179,7 @@ describe("the past of a run", () => {
     const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
     for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
 
-    run.begin({ state: "resuming", number: 2, ...told });
+    run.setStartOffset({ state: "resuming", number: 2, ...told });
 
     expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
     expect([run.event(1), run.isReportable]).toEqual([undefined, true]);

@@ -55,9 +55,9 @@ export class JoinTimes {
 
   /** The date of the arrival in its own cluster; -Infinity after a restart. */
   get atMs(): number {
-    const { environment, firstSync: firstMeeting, nowMs } = this.#context;
+    const { environment, firstSync, nowMs } = this.#context;
     const isRestart = this.#hasMetSavedMember || environment.recovered?.cluster !== undefined;
-    return isRestart ? -Infinity : (firstMeeting.atMs ?? nowMs);
+    return isRestart ? -Infinity : (firstSync.atMs ?? nowMs);
   }
 
   /** The date of the arrival in any cluster; now, if it has not heard of that one. */
@@ -117,10 +117,10 @@ export class JoinTimes {
 
   /** Looks whether a state comes from the cluster of the snapshot: by its id, or else by the names of its members. */
   recogniseSnapshotCluster({ standing, statusTimes }: PushPullStateMessage): boolean {
-    const { environment, usesEventIds: isNumbering, name: self } = this.#context;
+    const { environment, usesEventIds, name: self } = this.#context;
     if (environment.recovered === undefined) return false;
     const { alive, cluster, failed } = environment.recovered;
-    if (isNumbering && cluster !== undefined && standing !== undefined) {
+    if (usesEventIds && cluster !== undefined && standing !== undefined) {
       return standing.lineage.clusters.some((one) => one.cluster === cluster);
     }
     for (const [name] of statusTimes ?? []) {
@@ -167,10 +167,10 @@ export class JoinTimes {
     const knewAllClusters = lineage.covers(other);
     const togetherMs = this.#listedBySeed.get(nameHash(name));
     this.#listedBySeed.delete(nameHash(name));
-    const meeting = lineage.merge(other, sinceMs, nowMs, togetherMs);
+    const mergeResult = lineage.merge(other, sinceMs, nowMs, togetherMs);
     const settling = judgeSettling({
       knewAllClusters,
-      hasAllSessions: receivedAllSessions(meeting, { ...other, listsSessions: namesRuns }),
+      hasAllSessions: receivedAllSessions(mergeResult, { ...other, listsSessions: namesRuns }),
       unsettledForMs: nowMs - (this.#unsettledSinceMs ?? nowMs),
     });
     if (settling === "restart") this.#unsettledSinceMs = nowMs;
@@ -179,6 +179,6 @@ export class JoinTimes {
       this.recordJoin(clocks.event.time);
     }
     if (this.isSettled) snapshot?.recordCluster(lineage.cluster);
-    return meeting;
+    return mergeResult;
   }
 }
