@@ -1,11 +1,11 @@
 /**
- * How far a member has got in the numbered events of one run.
+ * The reorder window of one sender session, similar to a TCP receive window.
  *
  *      1  2  3 │ 4  5  6  7  8 │ 9
  *      done    │ ?  ?  w  w  ? │ not known to exist
  *             next            end
  *
- * 6 and 7 are here, and wait for their turn. 4, 5 and 8 are missing: they are the *gaps*.
+ * Events 6 and 7 are buffered (`w`). Events 4, 5 and 8 are missing and form the *gaps*.
  */
 import { SortedNumberQueue } from "../core/sorted-number-queue.ts";
 

@@ -1,11 +1,12 @@
 /**
- * The user events that this member remembers: to give them to members that lack them, and to recognise plain copies.
+ * A bounded log of user events, used for anti-entropy and for deduplication.
  *
- * An event is kept for `HISTORY_MS`, and after that for as long as a push/pull carries it. If the bytes reach their
- * limit, it goes sooner. A *plain* event has no serial: a plain member has sent it, or has passed it on in a push/pull.
- * It is known by its time, name and payload. Plain events up to a forgotten time are refused, so that none comes twice.
+ * An event is retained for `EVENT_RETENTION_MS`, and then for as long as push/pull includes it. The
+ * byte limit can evict it earlier. A *plain* event has no event ID, because a standard-gossip peer
+ * sent it or forwarded it by push/pull. Plain events are identified by Lamport time, name and
+ * payload. To prevent duplicates, they are rejected unless they are newer than the evicted events.
  *
- * Deviation: the reference remembers only the last 512 Lamport times, and does not limit their bytes.
+ * Deviation: HashiCorp Serf retains only the last 512 Lamport times, and has no byte limit.
  *
  * Source: Serf specification §9.
  */
@@ -91,8 +92,7 @@ export class EventLog {
   #scheduleEviction(nowMs: number): void {
     const { firstSync, registry, timers } = this.#context;
     // Events from before the first join count as sent at that join.
-    if (this.#isEvictionScheduled || (registry.size <= 1 && firstSync.atMs === undefined))
-      return;
+    if (this.#isEvictionScheduled || (registry.size <= 1 && firstSync.atMs === undefined)) return;
     this.#isEvictionScheduled = true;
     timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {
       this.#isEvictionScheduled = false;

@@ -1,15 +1,14 @@
 /**
- * Slows this member's user events to a rate that the cluster can carry and remember.
+ * Token-bucket rate limiting and backpressure for outgoing user events.
  *
- * Each event *costs* some time: its share of the bytes per second that all members together may send, or of the
- * datagrams per second that a member may send along the ring, whichever is more. Every member hears all events, so
- * it knows how far the cluster is ahead of that rate, and holds its own back if that is too far. It may always use
- * its n-th part of the rate, so that a busy member does not silence a quiet one.
+ * An event costs its share of the cluster's byte rate or of this member's datagram rate, whichever
+ * is larger. Every member sees all events, so it can queue its own while the cluster exceeds the
+ * rate. Each of n members may always use 1/n of the rate, which prevents starvation.
  *
- * Events are also held back until the first meeting with the cluster (`core/first-sync-barrier.ts`).
- * An event that is held back gets its Lamport time only when it leaves, and is delivered here only then.
+ * Events are also queued until the first push/pull (`core/first-sync-barrier.ts`). A queued event
+ * gets its Lamport time, and is delivered locally, only when it is sent.
  *
- * Deviation: the reference accepts events at any rate, and drops what it cannot send.
+ * Deviation: HashiCorp Serf accepts events at any rate, and drops the events that it cannot send.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import { eventBytes } from "../core/event-bytes.ts";

@@ -1,13 +1,13 @@
 /**
- * Our members tell each other which events exist, and send each other those that are missing.
+ * Anti-entropy for user events: members compare digests and fetch the events that gossip lost.
  *
- *     a ◄─ summary: a sum for each bucket of runs ────────────────────── b     with an ack or a push/pull
- *     a ── question: its runs in the buckets that differ; its gaps ────► b
- *     a ◄─ answer: the runs of which b knows more; the missing events ── b
+ * 1. A peer attaches a digest, with one checksum per bucket of sessions, to an ack or a push/pull.
+ * 2. This member sends a request that lists its gaps and its sessions in the differing buckets.
+ * 3. The peer responds with the missing events, and reports the sessions in which it is ahead.
  *
- * A member with a gap asks in every round, without a summary. So does one that has events of a run but no beginning:
- * it asks their sender and other members in turn. No message needs state from an earlier one. A question that stays
- * unanswered is asked again over TCP (`pending-repair-requests.ts`).
+ * A member with a gap or an unknown start offset sends requests in rounds, without waiting for a
+ * digest. Start offset requests alternate between the sender and other peers. Every message is
+ * self-contained. A request that times out is retried over TCP (`pending-repair-requests.ts`).
  *
  * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al. (2008).
  */
@@ -230,7 +230,8 @@ export class EventRepair {
     this.#isRoundScheduled = true;
     const { incompleteSessions: incomplete } = this.#delivery;
     // A run may have been pushed out of the table.
-    for (const session of incomplete) if (this.#sessions.find(session.id) !== session) incomplete.delete(session);
+    for (const session of incomplete)
+      if (this.#sessions.find(session.id) !== session) incomplete.delete(session);
     const waits = [...incomplete].map((session) => {
       const { end, next } = session.window;
       const wait = this.#progress.get(session);

@@ -1,10 +1,11 @@
 /**
- * Delivers the events of each run in the order of their numbers, and counts those that are lost.
+ * Per-sender FIFO delivery of user events, with loss detection.
  *
- * An event waits only for the one before it in its own run. A missing event is given up when a member says that it
- * has forgotten it, and at the latest after `HISTORY_MS`, when nobody remembers it any more.
+ * An event waits only for earlier events of the same session. A missing event is skipped when a
+ * peer reports it as evicted, or at the latest after `EVENT_RETENTION_MS`.
  *
- * Deviation: the reference delivers events as they arrive, a burst newest first, and notices no loss.
+ * Deviation: HashiCorp Serf delivers events in arrival order, which is newest first within a burst,
+ * and does not detect losses.
  */
 import { BoundedQueue } from "@x/swim/queue/internal";
 import type { SerfContext } from "../serf-context.ts";

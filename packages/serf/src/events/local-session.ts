@@ -1,9 +1,9 @@
 /**
- * This member's own run: gives each own event its serial, and knows which ones another member has.
+ * The local sender session assigns event IDs and tracks which events a peer has confirmed.
  *
- * A member may send events *before its join*: it was told where to join, and has not reached that cluster yet. These
- * would be older than the join, so nobody there would get them. Therefore they get the date of the join. If other
- * members have reached this one meanwhile, that holds only for the events of the last 60 s.
+ * A member can send events before it reaches the cluster that it is joining. That cluster would
+ * skip the events as old, so they are restamped with the join time. If other members have contacted
+ * this member in the meantime, only the events of the last 60 s are restamped.
  */
 import {
   FETCH_HORIZON_MS,
@@ -68,7 +68,8 @@ export class LocalSession {
     const { firstSync, lineage, queues, registry } = this.#context;
     let session = this.#session;
     this.#number += 1;
-    const isSilent = session && nowMs - session.timestamps.lastMs > SESSION_IDLE_MS && !queues.isAlone;
+    const isSilent =
+      session && nowMs - session.timestamps.lastMs > SESSION_IDLE_MS && !queues.isAlone;
     if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isSilent) {
       session = this.#startSession(nowMs);
     }

@@ -1,9 +1,9 @@
 /**
- * The questions of a repair that have gone out in a datagram, and wait for their answers.
+ * Timeouts and TCP fallback for anti-entropy requests.
  *
- * A network may drop all datagrams or only long ones, and a member may accept no connections, which a long answer
- * needs. But a push/pull works on all of these. So a question without an answer is asked again in the same way: on
- * a connection that the asker opens, and that also brings the answer.
+ * The network may drop datagrams, or the requester may not accept the inbound connection that a
+ * large response needs. Push/pull still works in both cases, so a retry uses the same method: the
+ * requester opens a TCP connection and reads the response from it.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";

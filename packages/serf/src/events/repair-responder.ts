@@ -1,4 +1,4 @@
-/** The answering side of a repair (`event-repair.ts`): reports on runs, and the events that the asker lacks. */
+/** Responds to anti-entropy requests (`event-repair.ts`) with session reports and events. */
 import { ResponseByteBudget } from "../core/response-byte-budget.ts";
 import type { SerfContext } from "../serf-context.ts";
 import {

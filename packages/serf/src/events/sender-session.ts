@@ -1,7 +1,7 @@
 /**
- * A *run* is one life of a sender. It has a random id, and numbers its events from 1. This is what a member knows of
- * one run: how far it has got (`delivery-window.ts`), where it began (`start-offset/choose-start-offset.ts`), the events that it
- * remembers, and their dates, from which it tells others where to begin (`start-offset/session-timestamps.ts`).
+ * A *sender session* is a stream of events from one process, with a random ID and sequence numbers
+ * from 1. This file holds the receiver's state for a session: the reorder window, the start offset,
+ * the retained events and their timestamps. See `start-offset/README.md`.
  */
 import { FETCH_HORIZON_MS } from "../core/event-retention.ts";
 import type { RunPosition } from "../serf-context.ts";

@@ -1,4 +1,4 @@
-/** Chooses the runs on which this member reports to another one, and since when their events are meant for that one. */
+/** Selects the sessions to report to a peer, and proposes the peer's start offset in each. */
 import { EVENT_RETENTION_MS } from "../core/event-retention.ts";
 import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -31,7 +31,9 @@ export class SessionReports {
   forRepairRequest(request: RepairRequest, nowMs: number): readonly SessionReport[] {
     const mergerMs = this.#context.lineage.sinceMsOf(request.lineage, nowMs);
     const ends = new Map(request.known.map(({ end, run: sessionId }) => [sessionId, end]));
-    const wanted = new Set(request.wanted.map(({ run: sessionId }) => this.#sessions.find(sessionId)));
+    const wanted = new Set(
+      request.wanted.map(({ run: sessionId }) => this.#sessions.find(sessionId)),
+    );
     const unknown = request.unknown.map((id) => this.#sessions.find(id));
     const ahead = this.#sessions
       .activeInBuckets(request.buckets, nowMs)
@@ -50,7 +52,11 @@ export class SessionReports {
   }
 
   /** A report for a member that has yet to begin in the run. @returns nothing if another member may know better. */
-  #withStartOffset(session: SenderSession, sinceMs: number, nowMs: number): SessionReport | undefined {
+  #withStartOffset(
+    session: SenderSession,
+    sinceMs: number,
+    nowMs: number,
+  ): SessionReport | undefined {
     const { timestamps, window } = session;
     if (session === this.#localSession.session) {
       // Until this member has reached its cluster, whoever meets it gets its events of the last minute.
@@ -59,7 +65,9 @@ export class SessionReports {
         : Infinity;
       return session.report(Math.min(sinceMs, latestMs), nowMs);
     }
-    if (timestamps.shouldDeferToPeers(timestamps.proposeStartOffset(sinceMs, window), sinceMs, nowMs))
+    if (
+      timestamps.shouldDeferToPeers(timestamps.proposeStartOffset(sinceMs, window), sinceMs, nowMs)
+    )
       return undefined;
     return session.report(sinceMs, nowMs);
   }

@@ -1,9 +1,9 @@
 /**
- * The table of runs (`sender-session.ts`).
+ * The table of sender sessions (`sender-session.ts`).
  *
- * A run is *listed* until an hour after its last event: it counts in summaries, and newcomers are told of it. Then it
- * is *retired*, and sooner if there are too many. The runs of a snapshot are retired too, until another member says how
- * old they are.
+ * A session is *active* for an hour after its last event. Active sessions are included in digests
+ * and join responses. A session is *retired* after that hour, or earlier if the table is full.
+ * Sessions restored from a snapshot stay retired until a peer reports their age.
  */
 import { setBounded } from "../core/bounded-map.ts";
 import { SESSION_ACTIVE_MS } from "../core/event-retention.ts";

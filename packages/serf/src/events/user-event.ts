@@ -1,12 +1,12 @@
 /**
  * User events: sends them, and delivers each once and in its sender's order. This file connects the parts that do it:
  *
- *     own ────► event-rate-limiter ──┬─► event-log ─► event-order ─► delivery-pipeline ─► the user
+ *     local ─► rate limiter ─┬─► event-log ─► fifo-delivery ─► delivery-pipeline ─► the user
  *     gossip, push/pull ─────┤       │
- *     event-repair ──────────┘       └─► the queue for gossip, or large-events
+ *     event-repair ──────────┘       └─► the queue for gossip, or large-event-sender
  *
- * Each event of ours has a *serial*: its *run*, which is one life of its sender, and its number there. Read next:
- * `delivery-window.ts`, `fifo-delivery.ts`, `event-repair.ts`, and for a run that is not known, `start-offset/README.md`.
+ * An event ID (the `serial` field) consists of a session ID (`run`) and a sequence number. Read
+ * next: `delivery-window.ts`, `fifo-delivery.ts`, `event-repair.ts` and `start-offset/README.md`.
  *
  * Source: Serf specification §9.
  */

@@ -1,12 +1,12 @@
 /**
- * The user events in a push/pull: those of the last 512 Lamport times, and among our members the *standing*, which
- * tells a newcomer where it begins in each run. A numbered event counts like one from gossip or from a repair: its
- * serial decides whether it is delivered. Where no datagram gets through, this is how events come.
+ * Exchanges user events by push/pull, which also works when UDP is blocked. A state contains the
+ * events of the last 512 Lamport times. Our members add the event sync state (`standing`), which
+ * gives a new member its start offsets. Event IDs are checked in the same way as for gossip.
  *
- * Deviation: the reference gives its last 512 events to everybody, however old they are. Here only the answer to a
- * join has them all, since the member that joins may want a replay. Any other state has those that came while this
- * member knew the receiver, so that clusters that become one do not run each other's plain events either. No state has
- * the events that this member has skipped itself.
+ * Deviation: HashiCorp Serf sends its last 512 events to every peer, regardless of age. Here only a
+ * join response includes them all, to allow a replay. Other states include only events received
+ * while the peer was known, so merging clusters do not replay each other's history. Events that
+ * this member skipped are never sent.
  *
  * Source: Serf specification §8.4, §8.5.
  */
@@ -59,13 +59,7 @@ export class PushPullEvents {
 
   /** @param partnerName - as in `SwimDelegate.localState`: absent in an answer. */
   write(isJoin: boolean, partnerName: string | undefined): EventPart {
-    const {
-      firstSync,
-      usesEventIds,
-      lineage,
-      nowMs,
-      registry,
-    } = this.#context;
+    const { firstSync, usesEventIds, lineage, nowMs, registry } = this.#context;
     const { repair, reports, runs } = this.#events;
     const answersJoin = isJoin && partnerName === undefined;
     const metMs =
@@ -103,7 +97,8 @@ export class PushPullEvents {
     else if (standing === undefined && LOCAL_JOIN_MODES.has(oldEvents) && !this.#listsSelf(state)) {
       events.joinTimes.noteStandardSeed(state, nowMs);
     }
-    const mergeResult = standing && this.#mergeSyncState(state, standing, { isFirst, isReturn }, nowMs);
+    const mergeResult =
+      standing && this.#mergeSyncState(state, standing, { isFirst, isReturn }, nowMs);
     const isArrival = !isReturn && (isFirst || mergeResult === "merged");
     if (isArrival && clockTime !== undefined) events.joinTimes.recordJoin(clockTime);
     if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
@@ -138,8 +133,7 @@ export class PushPullEvents {
       // Our other members notice this one by its summaries.
       runs.changedMs = nowMs;
     }
-    const isOwnCluster =
-      oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
+    const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
     if (isOwnCluster) own.restampAll(nowMs);
     // A stranger joins this member, whose events so far are the past of a cluster of its own.
     else if (own.session !== undefined) {
@@ -195,7 +189,8 @@ export class PushPullEvents {
     if (known?.isReportable === true) return report.end > known.window.end;
     const sinceMs = joinTimes.sinceMs(report.originCluster);
     return (
-      nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS && !endedBeforeJoin(report, joinTimes)
+      nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS &&
+      !endedBeforeJoin(report, joinTimes)
     );
   }
 

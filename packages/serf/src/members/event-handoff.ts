@@ -1,8 +1,9 @@
 /**
- * Before a member leaves, it sends its accepted events, and waits until another member of ours confirms that it has
- * them all. The others can fetch them from that one. Plain members confirm nothing, so among them it only sends.
+ * Flushes user events before a graceful leave, and waits until one peer confirms them all. Other
+ * members can then fetch the events from that peer. Standard-gossip peers send no confirmations, so
+ * in a cluster of such peers the handoff only sends the events.
  *
- * Deviation: the reference leaves at once, and drops the events in its queue.
+ * Deviation: HashiCorp Serf leaves immediately and drops its queued events.
  */
 import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
 import { ROUND_MS } from "../events/event-repair.ts";
@@ -44,7 +45,8 @@ export function handOffEvents(
       return settled(0);
     }
     if (nowMs >= startMs + context.options.broadcastTimeoutMs) {
-      const unsentCount = rateLimiter.dropBacklog() + Math.max(unconfirmedCount, large.dropQueued());
+      const unsentCount =
+        rateLimiter.dropBacklog() + Math.max(unconfirmedCount, large.dropQueued());
       own.confirmAll();
       context.reportLostEvents("unsent", unsentCount);
       return settled(unsentCount);

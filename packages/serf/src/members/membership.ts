@@ -184,7 +184,7 @@ export class Membership {
     queues.queueJoin(message, encodeSerfMessage(message));
   }
 
-  /** Whether a call of `joinAgain` waits for its answer. */
+  /** Whether a call of `reconnect` is in progress. */
   get isReconnecting(): boolean {
     return this.#reconnectingCount > 0;
   }

@@ -1,8 +1,9 @@
 /**
- * Decides whether a direct query is new. It has what an event has: the run of its asker, and a number there.
+ * A sliding anti-replay window for direct queries, keyed by session and sequence number.
  *
- * Calls may overtake each other, so the numbers of the last minute are remembered one by one. When one is forgotten, it
- * and all lower numbers of its run are refused from then on. A snapshot has the highest number of each run.
+ * Queries can arrive out of order, so each sequence number is stored for a minute. After it
+ * expires, that number and all lower numbers of the session are rejected. The snapshot stores the
+ * highest number of each session.
  */
 import { BoundedQueue } from "@x/swim/queue/internal";
 import { setBounded } from "../core/bounded-map.ts";

@@ -90,7 +90,7 @@ export class QueryFilterMatcher {
    * @param onUnreadable - called with the reason, in the reference's words, if a filter cannot be
    *   applied. The result is then `false`.
    * @param charge - pays for the work that is really done.
-   * @throws {FilterBudgetSpent} if the budget does not allow a decision.
+   * @throws {FilterBudgetExhausted} if the budget does not allow a decision.
    */
   matches(
     filters: readonly Uint8Array[] | undefined,

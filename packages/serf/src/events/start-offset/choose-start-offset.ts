@@ -1,9 +1,9 @@
 /**
- * The asking side: where this member begins in a run that it does not know. `README.md` has examples.
+ * Chooses this member's start offset in an unknown session. `README.md` has examples.
  *
- * An event that has just come may be old: gossip repeats events, and so may somebody who has recorded packets. And a
- * low Lamport time does not prove it old, since the sender's clock may have stood still. So a member does not guess.
- * It asks those who have followed the run, unless the first event is plainly new.
+ * A received event may be an old retransmission or a replay. A low Lamport time does not prove
+ * that, because the sender's clock may be behind. The member therefore requests the offset from its
+ * peers, unless the session's first event is clearly new.
  */
 import { SESSION_ACTIVE_MS } from "../../core/event-retention.ts";
 import type { SerfContext } from "../../serf-context.ts";

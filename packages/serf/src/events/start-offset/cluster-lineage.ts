@@ -1,10 +1,10 @@
 /**
- * Which cluster this member belongs to, and since when that is one with others.
+ * Tracks the cluster ID and its merge history, called the *lineage*.
  *
- * A member that hears of an unknown run must decide: was I cut off from its events, or are they the past of another
- * cluster? So each cluster has a random id, and each run names the cluster in which it began. A new member takes the
- * id of the first one of ours that it meets. When two clusters meet, both note the moment, and take the lower id.
- * A partition changes no id.
+ * A member must distinguish events missed in a partition from another cluster's history. Each
+ * cluster therefore has a random ID, and each session records the cluster in which it started. A
+ * new member adopts the first ID that it receives. When two clusters merge, both record the time
+ * and use the lower ID. A partition does not change the ID.
  */
 import { setBounded } from "../../core/bounded-map.ts";
 import { CLUSTER_LIMIT, type LineageReport } from "../../wire/session-codec.ts";

@@ -1,14 +1,11 @@
 /**
- * A member's *arrival* is the moment from which the events of a cluster are meant for it. `README.md` has examples.
+ * Tracks *join times*. A member delivers only events sent after it joined (see `README.md`).
  *
- * | the member                  | arrives                                              |
- * | --------------------------- | ---------------------------------------------------- |
- * | is new                      | when it first merges the state of another member     |
- * | restarts from its snapshot  | not again: all that it has missed is meant for it    |
- * | is in a cluster that merges | in the other cluster, at the merger (`cluster-lineage.ts`)   |
+ * A new member joins at its first push/pull. A restart from a snapshot is not a new join. When two
+ * clusters merge, each member joins the other cluster at the merge time (`cluster-lineage.ts`).
  *
- * The arrival has a date, which decides wherever the other member has dates too. It also has a Lamport time, the
- * event clock of that moment, which decides where dates are missing.
+ * Each join has a timestamp and a Lamport time. The Lamport time is the fallback for sessions that
+ * have no timestamps.
  */
 import type { LineageMergeResult } from "./cluster-lineage.ts";
 import { setBounded } from "../../core/bounded-map.ts";

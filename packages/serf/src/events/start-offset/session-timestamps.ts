@@ -1,8 +1,8 @@
 /**
- * The answering side: when the events of one run came, and from that, where another member begins in the run.
+ * Records when a session's events arrived, in order to propose start offsets to peers.
  *
- * A remembered event has its own date. For the others there are only bounds: the run's first and last event, and the
- * latest one that is forgotten.
+ * Each retained event has a timestamp. For other events, only bounds are known: the times of the
+ * session's first event, its last event and its newest evicted event.
  */
 import { EVENT_RETENTION_MS } from "../../core/event-retention.ts";
 import type { LamportTime } from "../../serf-event.ts";
