@@ -9,7 +9,7 @@ import { MemoryFilesystem, type Fault } from "../support/memory-filesystem.ts";
 import { campaignOf } from "./scenario-campaign.ts";
 import { snapshotDifferences } from "./checkers/snapshot-round-trip.ts";
 
-const campaign = campaignOf("disks that fail", "disks-that-fail");
+const campaign = campaignOf("disks that fail", "disk-failures");
 const NAMES = ["m0", "m1", "m2", "m3"];
 const PATH = "snapshot";
 /** The simulation yields at this interval, because the disk's promises run outside virtual time. */

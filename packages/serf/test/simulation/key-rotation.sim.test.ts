@@ -7,7 +7,7 @@ import { converged, simulateCluster, type WatchedCluster } from "../support/simu
 import { campaignOf } from "./scenario-campaign.ts";
 import { keyRingDifferences } from "./checkers/key-rings-agree.ts";
 
-const campaign = campaignOf("a change of keys", "keys-change");
+const campaign = campaignOf("a change of keys", "key-rotation");
 const NAMES = ["m0", "m1", "m2", "m3", "m4"];
 
 function keyOf(number: number): Uint8Array {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { simulateCluster, type WatchedCluster } from "../support/simulate-cluster.ts";
 import { campaignOf } from "./scenario-campaign.ts";
 
-const campaign = campaignOf("talk under loss", "talk-under-loss");
+const campaign = campaignOf("talk under loss", "messaging-under-loss");
 
 function formed(seed: number): WatchedCluster {
   return simulateCluster({

@@ -12,7 +12,7 @@ import { describe, expect, it } from "vitest";
 import { converged, simulateCluster, type WatchedCluster } from "../support/simulate-cluster.ts";
 import { campaignOf } from "./scenario-campaign.ts";
 
-const campaign = campaignOf("faults of every kind", "faults-of-every-kind");
+const campaign = campaignOf("faults of every kind", "mixed-faults");
 const NAMES = ["m0", "m1", "m2", "m3", "m4"];
 const KEY = new Uint8Array(32).fill(7);
 const PERIODS = { coalescePeriodMs: 2_000, quiescentPeriodMs: 500 };

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { converged, simulateCluster } from "../support/simulate-cluster.ts";
 import { campaignOf } from "./scenario-campaign.ts";
 
-const campaign = campaignOf("two halves", "halves-become-one");
+const campaign = campaignOf("two halves", "partition-healing");
 const NAMES = ["m0", "m1", "m2", "m3", "m4", "m5"];
 
 /** Splits the six members into two random groups of three. */

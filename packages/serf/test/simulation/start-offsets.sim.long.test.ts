@@ -4,7 +4,7 @@
  */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
-import { SETTLE_MS } from "../../src/events/start-offset/join-times.ts";
+import { SETTLE_MS } from "../../src/events/start-offset/settling-rules.ts";
 import { PRE_JOIN_WINDOW_MS } from "../../src/events/local-session.ts";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";

@@ -16,8 +16,6 @@ import type { PushPullStateMessage } from "../../wire/message.ts";
 import type { LineageReport } from "../../wire/session-codec.ts";
 import { judgeSettling, receivedAllSessions } from "./settling-rules.ts";
 
-export { SETTLE_MS } from "./settling-rules.ts";
-
 /** How many members from the lists of plain seeds are remembered. */
 const SEED_MEMBER_LIMIT = 65_536;
 
