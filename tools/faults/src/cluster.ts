@@ -1,28 +1,28 @@
-/** A cluster under test, and what is measured while something goes wrong in it. */
+/** A cluster under fault injection, with helpers that measure convergence and event loss. */
 import type { FaultMember } from "./member.ts";
 
-/** What a fault did to a cluster. Times are in milliseconds. What does not apply is absent. */
+/** The measured effects of one fault. Times are in milliseconds. */
 export interface FaultFigures {
   /** From the fault until every other member lists the victims as failed. */
   readonly detectMs?: number;
-  /** Times that a member called a healthy one failed. */
+  /** False positives: how often a healthy member was declared failed. */
   readonly falseFailures?: number;
-  /** From the end of the fault until all members list the same, true statuses. */
+  /** Convergence time: from the end of the fault until all members list each other as alive. */
   readonly agreeMs: number;
-  /** Of each thousand deliveries of user events, those that never came. */
+  /** Missing user event deliveries per thousand expected deliveries. */
   readonly lostPerThousand?: number;
   readonly cpuMsPerMemberMinute: number;
   readonly datagramsPerMemberMinute: number;
 }
 
 const pollMs = 100;
-/** After this long without agreement the time is given as this. */
+/** The default polling timeout. A cluster that never converges is reported with this time. */
 export const waitTimeoutMs = 120_000;
 
 /**
  * Polls until the condition holds.
  *
- * @returns milliseconds it took, or `undefined` if it did not hold in time.
+ * @returns the elapsed milliseconds, or `undefined` on timeout.
  */
 export async function timeUntil(
   holds: () => Promise<boolean>,
@@ -47,7 +47,7 @@ export function pause(ms: number): Promise<void> {
 export class FaultCluster {
   readonly members: readonly FaultMember[];
   #eventCount = 0;
-  /** The observer that kept `list` from being true. */
+  /** The observer that most recently made `list` return false. */
   #disagreed: FaultMember | undefined;
 
   constructor(members: readonly FaultMember[]) {
@@ -59,10 +59,10 @@ export class FaultCluster {
   }
 
   /**
-   * Whether every observer lists each of these members with this status.
+   * Checks whether every observer lists every subject with the given status.
    *
-   * Asks one observer after the other, and first the one that disagreed last. So polling costs the
-   * members hardly any processor time, which is measured.
+   * Polling must not distort the measured CPU time. It therefore stops at the first mismatch, and
+   * starts with the observer that disagreed last time.
    */
   async list(
     observers: readonly FaultMember[],
@@ -80,19 +80,19 @@ export class FaultCluster {
     return true;
   }
 
-  /** Waits until all members list all as alive. @returns how long it took, at most `waitTimeoutMs`. */
+  /** Waits until all members list each other as alive, and returns the elapsed milliseconds. */
   async agreement(): Promise<number> {
     return (await timeUntil(() => this.list(this.running, this.members, "alive"))) ?? waitTimeoutMs;
   }
 
-  /** Deliveries that are missing, of those that these events owe to these members. */
+  /** Counts the undelivered events, summed over all receivers. */
   missing(events: readonly string[], receivers: readonly FaultMember[]): number {
     return receivers
       .map(({ heard }) => events.filter((event) => !heard.has(event)).length)
       .reduce((sum, count) => sum + count, 0);
   }
 
-  /** Sends an event a second, each from another healthy member, until `end` is called. */
+  /** Sends one user event per second, rotating through the senders, until `end` is called. */
   talk(senders: readonly FaultMember[]): { end(): Promise<readonly string[]> } {
     const sent: string[] = [];
     let isOver = false;

@@ -1,4 +1,4 @@
-/** The faults that `serf doctor` is tested with. `run-doctor-scenario.ts` plays one. */
+/** Fault scenarios for testing `serf doctor`. `run-doctor-scenario.ts` runs them. */
 import { until } from "@x/test-support";
 import {
   CLUSTER_KEY,
@@ -8,22 +8,21 @@ import {
   WAIT_TIMEOUT_MS,
 } from "./doctor-testbed.ts";
 
-/** One fault. */
 export interface DoctorScenario {
-  /** Starts the cluster, and makes `sick` sick. */
+  /** Starts the cluster and injects the fault, usually on the machine named `sick`. */
   readonly cause: (lab: DoctorTestbed) => Promise<void>;
-  /** What the comment of a remedy asks for before its command. */
+  /** Performs any manual step that is needed before the suggested fix can run. */
   readonly repair?: (lab: DoctorTestbed) => Promise<void>;
 }
 
 const OTHER_KEY = Buffer.alloc(32, 2).toString("base64");
 
-/** Matches the packets of a machine in a rule of nftables. */
+/** Returns an nftables expression that matches packets sent by the machine. */
 function from({ address }: Machine): string {
   return `${address.includes(":") ? "ip6" : "ip"} saddr ${address}`;
 }
 
-/** A fault that comes to a healthy cluster. */
+/** Builds a scenario that starts a healthy cluster and then injects the fault. */
 function afterStart(fault: (lab: DoctorTestbed) => Promise<unknown>): DoctorScenario {
   return {
     async cause(lab) {
@@ -33,7 +32,7 @@ function afterStart(fault: (lab: DoctorTestbed) => Promise<unknown>): DoctorScen
   };
 }
 
-/** `sick` has other settings than the cluster that it tries to join. */
+/** Builds a scenario in which `sick` cannot join, because its key or label does not match. */
 function outsider(clusterFlag: string, ownFlag: (lab: DoctorTestbed) => string): DoctorScenario {
   return {
     async cause(lab) {
@@ -44,7 +43,7 @@ function outsider(clusterFlag: string, ownFlag: (lab: DoctorTestbed) => string):
   };
 }
 
-/** The switch cannot send larger packets to the host. Nobody tells the senders. */
+/** Creates an MTU black hole: the switch silently drops larger packets addressed to `sick`. */
 async function setSwitchMtu({ sick }: DoctorTestbed, bytes: number): Promise<void> {
   await sick.shell(`nsenter --net=/proc/${process.pid}/ns/net ip link set port3 mtu ${bytes}`);
 }
@@ -53,7 +52,7 @@ function smallMtu(bytes: number): DoctorScenario {
   return afterStart((lab) => setSwitchMtu(lab, bytes));
 }
 
-/** `sick` has a service, which passes while the file `up` exists. */
+/** Gives `sick` a service that passes while the file `up` exists, then runs the fault command. */
 function withService(fault: string): DoctorScenario {
   return {
     async cause(lab) {
@@ -74,13 +73,13 @@ function withService(fault: string): DoctorScenario {
   };
 }
 
-/** Something happens to the folder `state`, in which `sick` has its tags file. */
+/** Builds a scenario that breaks the directory `state`, where `sick` stores its tags file. */
 function withState(fault: string, repair = "true"): DoctorScenario {
   return {
     async cause(lab) {
       const { folder, sick } = lab;
       await sick.shell(`mkdir ${folder}/state && mount -t tmpfs -o size=64k none ${folder}/state`);
-      // Without this right, root may only write where the mode allows it.
+      // Drop CAP_DAC_OVERRIDE so that file permissions also apply to root.
       sick.prefix = ["setpriv", "--bounding-set=-dac_override"];
       sick.flags.push(`-tags-file=${folder}/state/tags`);
       await lab.start();
@@ -90,7 +89,7 @@ function withState(fault: string, repair = "true"): DoctorScenario {
   };
 }
 
-/** By name. */
+/** All scenarios, keyed by name. */
 export const doctorScenarios: Readonly<Record<string, DoctorScenario>> = {
   healthy: afterStart(() => Promise.resolve()),
   "no UDP in": afterStart(({ sick }) => sick.drop("input", "meta l4proto udp")),
@@ -264,7 +263,7 @@ export const doctorScenarios: Readonly<Record<string, DoctorScenario>> = {
       const mounts = `mount -t tmpfs none ${folder} && mkdir ${folder}/state && exec "$@"`;
       sick.prefix = ["unshare", "--mount", "sh", "-c", mounts, "sh"];
       sick.flags.push(`-tags-file=${folder}/state/tags`);
-      // Outside, the folder is there all the time.
+      // The directory continues to exist outside the agent's mount namespace.
       await sick.shell(`mkdir ${folder}/state`);
       await lab.start();
       await sick.shell(
@@ -285,7 +284,7 @@ export const doctorScenarios: Readonly<Record<string, DoctorScenario>> = {
     async cause(lab) {
       lab.sick.prefix = ["prlimit", "--nofile=128:8192"];
       await lab.start();
-      // Node raises its own limit at its start.
+      // Lower the limit again, because Node raises it at startup.
       await lab.sick.shell(
         "prlimit --nofile=128:8192 --pid $(ss -Hltnp 'sport = :7946' | grep -o 'pid=[0-9]*' | cut -c5-)",
       );

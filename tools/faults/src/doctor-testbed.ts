@@ -1,5 +1,5 @@
 /**
- * Three hosts with an agent each, and an operator who runs `serf doctor` and types what it says.
+ * A three-agent testbed that runs `serf doctor` and applies the fixes that it suggests.
  *
  * Must run in a network namespace of its own: see `namespace-network.ts`.
  */
@@ -12,20 +12,20 @@ import { text } from "node:stream/consumers";
 import { until } from "@x/test-support";
 import { createHosts, type TestHost } from "./namespace-network.ts";
 
-/** The executables, and who runs which. */
+/** Selects the Serf implementation for each machine, and the IP version. */
 export interface TestbedSetup {
-  /** With the words that come before a command. */
+  /** Our executable, followed by any arguments that precede the subcommand. */
   readonly ours: readonly string[];
   readonly reference?: string;
-  /** The machines whose agent is HashiCorp's. */
+  /** The machines that run HashiCorp Serf. */
   readonly theirs?: readonly MachineName[];
   readonly isIpv6?: boolean;
 }
 
-/** `sick` gets the fault, and `seed` is the address that all join. */
+/** Faults are injected on `sick`. Agents join the cluster through `seed`. */
 export type MachineName = "seed" | "other" | "sick" | "idle";
 
-/** What `serf doctor -format=json` prints. */
+/** The output of `serf doctor -format=json`. */
 export interface DoctorReport {
   readonly findings: readonly Readonly<
     Record<"kind" | "member" | "problem" | "evidence" | "fix", string>
@@ -33,11 +33,11 @@ export interface DoctorReport {
   readonly unchecked: readonly string[];
 }
 
-/** What an operator puts in for the capitals in a remedy. */
+/** Values for the placeholders KEY and LABEL in a suggested fix. */
 export const CLUSTER_KEY = Buffer.alloc(32, 1).toString("base64");
 export const CLUSTER_LABEL = "production";
 
-/** A scene may wait for a failure and then for a reconnect. */
+/** Long enough for failure detection followed by a reconnect. */
 export const WAIT_TIMEOUT_MS = 120_000;
 
 /** A host and its agent. */
@@ -45,11 +45,11 @@ export class Machine {
   readonly role: MachineName;
   readonly name: string;
   address: string;
-  /** The flags of its agent at the next start. */
+  /** The flags for the agent's next start. */
   flags: string[] = [];
-  /** Words before those of its agent, such as a program that changes its limits. */
+  /** A wrapper command for the agent, such as `prlimit`. */
   prefix: readonly string[] = [];
-  /** All that its agents have printed. */
+  /** The agent's standard output, accumulated across restarts. */
   output = "";
   readonly #host: TestHost;
   readonly #setup: TestbedSetup;
@@ -64,12 +64,12 @@ export class Machine {
     this.#setup = setup;
   }
 
-  /** `ip:port` of its agent. */
+  /** The agent's gossip address as `ip:port`. */
   get endpoint(): string {
     return this.address.includes(":") ? `[${this.address}]:7946` : `${this.address}:7946`;
   }
 
-  /** Runs a line in a shell in which `serf` is our program. @returns its output and exit code. */
+  /** Runs a shell command, with `serf` bound to our CLI. Returns the output and exit code. */
   async tryShell(line: string): Promise<{ readonly output: string; readonly code: unknown }> {
     const script = `ours=("$@"); serf() { "\${ours[@]}" "$@"; }; exec 2>&1; ${line}`;
     const child = this.#host.spawn("bash", ["-c", script, "bash", ...this.#setup.ours], {
@@ -82,14 +82,14 @@ export class Machine {
     return { output, code };
   }
 
-  /** @throws if the line fails. */
+  /** Runs a shell command and returns its output. @throws if the command fails. */
   async shell(line: string): Promise<string> {
     const { output, code } = await this.tryShell(line);
     if (code !== 0) throw new Error(`'${line}' has failed on ${this.role}: ${output}`);
     return output;
   }
 
-  /** Drops packets with a firewall that has the layout of Debian's. */
+  /** Adds an nftables drop rule, using Debian's default layout of tables and chains. */
   async drop(hook: "input" | "output", match: string, table = "filter"): Promise<void> {
     const chains = ["input", "output"].map(
       (name) =>
@@ -100,7 +100,7 @@ export class Machine {
     );
   }
 
-  /** Starts its agent, in place of one that runs, and waits until that answers. */
+  /** Starts or restarts the agent, and waits for its startup banner. */
   async start(...moreFlags: readonly string[]): Promise<void> {
     await this.kill();
     this.flags.push(...moreFlags);
@@ -131,7 +131,7 @@ export class Machine {
     this.#agent?.kill(signal);
   }
 
-  /** Ends its agent. With INT it leaves first. */
+  /** Stops the agent. SIGINT causes a graceful leave. */
   async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const agent = this.#agent;
     this.#agent = undefined;
@@ -144,7 +144,7 @@ export class Machine {
     return this.#agent?.exitCode === null;
   }
 
-  /** Waits until its agent has so many members of a status. */
+  /** Waits until the agent lists exactly `count` members with the given status. */
   sees(count: number, status = "alive"): Promise<void> {
     return until(
       `${this.role} has ${count} members that are ${status}`,
@@ -158,7 +158,7 @@ export class Machine {
     );
   }
 
-  /** Waits until its agent has printed a text. */
+  /** Waits until the agent's output contains the string. */
   prints(wanted: string): Promise<void> {
     return until(
       `${this.role} prints ${wanted}`,
@@ -167,7 +167,7 @@ export class Machine {
     );
   }
 
-  /** @throws if the exit code does not fit the findings. */
+  /** Runs `serf doctor`. @throws if the exit code is inconsistent with the findings. */
   async doctor(): Promise<DoctorReport> {
     const { output, code } = await this.tryShell("serf doctor -format=json");
     const report = output.startsWith("{") ? (JSON.parse(output) as DoctorReport) : undefined;
@@ -183,12 +183,12 @@ export class Machine {
   }
 }
 
-/** The machines of one scene. */
+/** The machines of one scenario. */
 export class DoctorTestbed {
   readonly seed: Machine;
   readonly other: Machine;
   readonly sick: Machine;
-  /** It has no agent. */
+  /** A host that runs no agent. */
   readonly idle: Machine;
   readonly folder: string = mkdtempSync(join(tmpdir(), "doctor-lab-"));
   readonly setup: TestbedSetup;
@@ -212,7 +212,7 @@ export class DoctorTestbed {
     return [this.seed, this.other, this.sick];
   }
 
-  /** Gives each machine its address, and its agent the flags to join the seed. */
+  /** Configures each machine's address and the agent flags for joining the seed. */
   async prepare(): Promise<void> {
     for (const machine of [...this.machines, this.idle]) {
       if (this.setup.isIpv6 === true) {
@@ -225,7 +225,7 @@ export class DoctorTestbed {
     }
   }
 
-  /** Starts some agents with the same further flags, and waits until they know each other. */
+  /** Starts the agents with extra flags, and waits until they list each other as alive. */
   async start(
     machines: readonly Machine[] = this.machines,
     ...flags: readonly string[]
@@ -234,14 +234,17 @@ export class DoctorTestbed {
     await Promise.all(machines.map((machine) => machine.sees(machines.length)));
   }
 
-  /** @returns the path of a new file. */
+  /** Writes a temporary JSON file and returns its path. */
   file(name: string, content: unknown): string {
     const path = join(this.folder, name);
     writeFileSync(path, JSON.stringify(content));
     return path;
   }
 
-  /** Types a remedy where its comment says, with the right values for its capitals. */
+  /**
+   * Fills in the placeholders of a suggested fix, and runs it on the machines named in its trailing
+   * comment. If the comment names no machine, the fix runs on `here`.
+   */
   async apply(fix: string, here: Machine): Promise<void> {
     const [given = "", comment = ""] = fix.split("    # ");
     const command = given
@@ -268,7 +271,7 @@ export class DoctorTestbed {
   }
 
   async close(): Promise<void> {
-    // A scene may have mounted a disk there.
+    // Some scenarios mount a tmpfs on the state directory.
     await this.sick.tryShell(`umount --lazy ${this.folder}/state`);
     await Promise.all([...this.machines, this.idle].map((machine) => machine.close()));
     rmSync(this.folder, { recursive: true, force: true });

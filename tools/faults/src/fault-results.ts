@@ -1,4 +1,4 @@
-/** Keeps what was measured in a file, so that a long measurement can run in parts. */
+/** Saves results to a file, so that an interrupted benchmark can resume. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { FaultFigures } from "./cluster.ts";
 
@@ -19,7 +19,7 @@ export interface FaultResults {
   readonly measured: readonly Measured[];
 }
 
-/** What is in the file; nothing if there is none. @throws {SyntaxError} if it is no JSON. */
+/** Reads saved results, if the file exists. @throws {SyntaxError} if it contains invalid JSON. */
 export function readResults(file: string | undefined): FaultResults | undefined {
   if (file === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8")) as FaultResults;

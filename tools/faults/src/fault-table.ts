@@ -1,4 +1,6 @@
-/** Results as one Markdown table: a row for each figure of each fault, a column for each cluster. */
+/**
+ * Formats results as a Markdown table, with a row per fault and metric, and a column per cluster.
+ */
 import type { FaultFigures } from "./cluster.ts";
 import type { FaultResults } from "./fault-results.ts";
 import type { Fault } from "./faults.ts";
@@ -12,7 +14,7 @@ const figureTitles: readonly (readonly [keyof FaultFigures, string, number])[] =
   ["datagramsPerMemberMinute", "datagrams per member-minute", 1],
 ];
 
-/** The lines of the table. Each value is the median of all measurements of its kind. */
+/** Returns the lines of the table. Each value is the median over all runs. */
 export function faultTable(
   faults: readonly Pick<Fault, "name" | "title">[],
   { measured }: FaultResults,
@@ -51,7 +53,7 @@ function shown(value: number | undefined, divisor: number): string {
   return divisor === 1 ? Math.round(scaled).toLocaleString("en") : scaled.toFixed(1);
 }
 
-/** Cells of one width in each column, as the formatter of this repository wants them. */
+/** Pads the cells of a Markdown table in the same way as the repository's formatter. */
 export function aligned(rows: readonly (readonly string[])[]): readonly string[] {
   const [head = [], ...body] = rows;
   const widths = head.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));

@@ -1,13 +1,13 @@
-/** The faults, in the order of the table. Each leaves all members running. */
+/** The faults of the membership benchmark, in table order. Each ends with all members running. */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { type FaultCluster, pause, timeUntil } from "./cluster.ts";
 import type { FaultMember } from "./member.ts";
 
-/** What a fault tells about itself. */
+/** The outcome of injecting a fault, and the members to evaluate afterwards. */
 export interface FaultRun {
-  /** Members that are healthy and in reach all the time: it is wrong to call them failed. */
+  /** Members that stayed healthy and reachable. Declaring them failed is a false positive. */
   readonly healthy: readonly FaultMember[];
-  /** Members that must have heard every event in the end. */
+  /** Members that are expected to receive every user event eventually. */
   readonly receivers: readonly FaultMember[];
   readonly detectMs?: number | undefined;
 }
@@ -15,9 +15,9 @@ export interface FaultRun {
 export interface Fault {
   readonly name: string;
   readonly title: string;
-  /** Nobody is left to send events meanwhile. */
+  /** Whether the fault stops every member, in which case no user events are sent. */
   readonly stopsAll?: boolean;
-  /** Causes the fault and ends it. */
+  /** Injects the fault and then repairs it. */
   readonly run: (cluster: FaultCluster, random: () => number) => Promise<FaultRun>;
 }
 
@@ -104,7 +104,7 @@ export const faults: readonly Fault[] = [
       try {
         writeFileSync(filler, new Uint8Array(1 << 27));
       } catch (error) {
-        // The disk is full, as it should be: whatever fitted stays.
+        // ENOSPC is expected. The partially written file keeps the disk full.
         if (!(error instanceof Error) || !error.message.startsWith("ENOSPC")) throw error;
       }
       if (!existsSync(filler)) throw new Error("the disk could not be filled");
@@ -126,9 +126,9 @@ export const faults: readonly Fault[] = [
 ];
 
 /**
- * Lets a fault last this long.
+ * Waits for `faultMs`, and measures the failure detection time meanwhile.
  *
- * @returns after what time all observers listed the victims as failed; `undefined` if never.
+ * @returns the milliseconds until all observers listed the victims as failed, or `undefined`.
  */
 async function detection(
   cluster: FaultCluster,
@@ -142,7 +142,7 @@ async function detection(
   return detectMs;
 }
 
-/** Neither side hears the other. */
+/** Partitions the two groups by dropping packets in both directions. */
 function separate(left: readonly FaultMember[], right: readonly FaultMember[]): void {
   const from = (members: readonly FaultMember[]): string[] =>
     members.map(({ host }) => `ip saddr ${host.address} drop`);

@@ -1,17 +1,17 @@
 /**
- * `npm run faults`: real processes with real faults, on a network of their own.
+ * `npm run faults`: fault injection benchmarks with real processes in network namespaces.
  *
- * `--table members`: the same faults for a cluster of our program, one of the reference's, and one
- * of both. With `--results FILE` it adds to what the file has, and measures only what is missing
- * there: a measurement that was ended goes on. `--anew` measures again what is chosen.
+ * `--table members`: injects the same faults into our agents, HashiCorp Serf and a mixed cluster.
+ * `--results FILE` saves the results and skips measurements that the file already contains, so an
+ * interrupted run can resume. `--anew` repeats the selected measurements.
  *
  * `--table services`: the requests that fail under fault injection, with our agents, with HashiCorp
  * Serf and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
  *
  * `--table detection`: how long the same sites take to detect a fault, over 20 runs by default.
  *
- * `--write` puts the last two tables into docs/bench/fault-injection.md. It also saves the detection
- * times in docs/bench/fault-injection.json, and updates the README's table.
+ * `--write` puts the last two tables into docs/bench/fault-injection.md. It also saves the
+ * detection times in docs/bench/fault-injection.json, and updates the README's table.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
@@ -59,7 +59,7 @@ const { values: options } = parseArgs({
 });
 
 if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
-  // Everything happens in a network and with mounts that vanish with the process.
+  // Re-execute in new network and mount namespaces, which are cleaned up on exit.
   const words = [
     "--net",
     "--mount",
@@ -73,7 +73,7 @@ if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
   process.exit(status ?? 1);
 }
 
-/** A cluster that was just formed still tells its members about each other. */
+/** Time for the join broadcasts of a new cluster to subside before measuring. */
 const settleMs = 10_000;
 
 const memberCount = Number(options.members);
@@ -95,7 +95,7 @@ if (
     `--members is 12 to 200, --table members, services or detection, --only some of ${names}`,
   );
 }
-// Asked first, so that a missing Consul shows before the measurement.
+// Read the version now, to fail early if Consul is not installed.
 const consul = options.write ? consulVersion() : undefined;
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -153,7 +153,7 @@ function consulVersion(): string {
   return /\d\S*/.exec(output)?.[0] ?? "unknown";
 }
 
-/** The rows of a table that the options choose. */
+/** Filters a table's rows according to `--table` and `--only`. */
 function rowsOf<Row extends { readonly name: string }>(table: string, rows: readonly Row[]): Row[] {
   if (!options.table.split(",").includes(table)) return [];
   return rows.filter(({ name }) => options.only?.split(",").includes(name) ?? true);
@@ -172,7 +172,7 @@ function earlierResults(): FaultResults {
   return { machine: machine(), memberCount, measured: kept };
 }
 
-/** Which program a member of this kind of cluster runs. */
+/** Selects a member's Serf implementation. Mixed clusters alternate between the two. */
 function programOf(kind: string, index: number): Program {
   if (kind === "ours" || (kind === "mixed" && index % 2 === 0)) return ours;
   if (reference === undefined) throw new Error("install the reference: Debian's package serf");
@@ -203,7 +203,7 @@ async function measureCluster(
     await pause(settleMs);
     for (const fault of missing) {
       process.stderr.write(`${kind}: ${fault.title}\n`);
-      // Each fault has its own random numbers, so that it is the same for all clusters.
+      // Seed a separate generator for each fault, so that every cluster gets an identical fault.
       const random = new SeededRandom(Number(options.seed)).fork(fault.name);
       const figures = await measure(cluster, fault, () => random.unit());
       process.stderr.write(`  ${JSON.stringify(figures)}\n`);

@@ -1,12 +1,12 @@
-/** Runs one fault in one cluster and says what it did. */
+/** Injects one fault into a cluster and measures its effects. */
 import { type FaultCluster, type FaultFigures, pause, timeUntil } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
 import type { FaultMember } from "./member.ts";
 
-/** Longest wait for events that only the next regular exchange brings. */
-const exchangeMs = 40_000;
-/** Each measurement takes at least this long, so that all clusters are measured equally long. */
-const leastMs = 45_000;
+/** How long to wait for the next periodic push/pull to deliver missing events. */
+const pushPullTimeoutMs = 40_000;
+/** The minimum duration of a measurement, which keeps results comparable between clusters. */
+const minDurationMs = 45_000;
 
 export async function measure(
   cluster: FaultCluster,
@@ -19,32 +19,39 @@ export async function measure(
   const datagramsBefore = total(members.map(({ host }) => host.datagramsSent));
   const start = performance.now();
 
-  // The first nine are those that faults pause or kill: they cannot send all the time.
+  // The first nine members send no events, because faults may isolate, pause or kill them.
   const talk = fault.stopsAll === true ? undefined : cluster.talk(members.slice(9));
   const { detectMs, healthy, receivers } = await fault.run(cluster, random);
   const agreeMs = await cluster.agreement();
-  await pause(leastMs - (performance.now() - start));
+  await pause(minDurationMs - (performance.now() - start));
   const minutes = ((performance.now() - start) / 60_000) * members.length;
   const cpuMs = total(members.map((member) => member.cpuMs)) - cpuBefore;
   const datagrams = total(members.map(({ host }) => host.datagramsSent)) - datagramsBefore;
 
   const events = (await talk?.end()) ?? [];
-  await timeUntil(() => Promise.resolve(cluster.missing(events, receivers) === 0), exchangeMs);
-  // Member events are told up to 3 s late, together.
+  await timeUntil(
+    () => Promise.resolve(cluster.missing(events, receivers) === 0),
+    pushPullTimeoutMs,
+  );
+  // Coalescing delays member events by up to 3 s.
   await pause(3_000);
-  const owed = events.length * receivers.length;
+  const expectedCount = events.length * receivers.length;
   return {
     ...(detectMs === undefined ? {} : { detectMs }),
-    ...(healthy.length === 0 ? {} : { falseFailures: countFalse(healthy, failuresBefore) }),
+    ...(healthy.length === 0
+      ? {}
+      : { falseFailures: countFalsePositives(healthy, failuresBefore) }),
     agreeMs,
-    ...(owed === 0 ? {} : { lostPerThousand: (cluster.missing(events, receivers) * 1_000) / owed }),
+    ...(expectedCount === 0
+      ? {}
+      : { lostPerThousand: (cluster.missing(events, receivers) * 1_000) / expectedCount }),
     cpuMsPerMemberMinute: cpuMs / minutes,
     datagramsPerMemberMinute: datagrams / minutes,
   };
 }
 
-/** How often these members called each other failed since they had called so many. */
-function countFalse(
+/** Counts false positives among healthy members. `before` holds each member's baseline count. */
+function countFalsePositives(
   healthy: readonly FaultMember[],
   before: ReadonlyMap<FaultMember, number>,
 ): number {

@@ -1,4 +1,4 @@
-/** One agent of the cluster under test: its process, what it lists, and what it was told. */
+/** Controls one agent process of the cluster under test, and records its events and CPU time. */
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
@@ -7,20 +7,20 @@ import { commandPort, type TestHost } from "./namespace-network.ts";
 
 const clockTicksPerSecond = 100;
 
-/** A member, running or not. */
+/** A cluster member whose agent can be paused, killed and restarted. */
 export class FaultMember {
   readonly name: string;
   readonly host: TestHost;
-  /** User events it has delivered. */
+  /** The names of the user events that the agent has delivered. */
   readonly heard = new Set<string>();
-  /** Members it has called failed, each time. */
+  /** The member names from all `member-failed` events, including repeats. */
   readonly calledFailed: string[] = [];
   readonly #program: Program;
   readonly #folder: string;
   #process: ChildProcess | undefined;
   #client: RpcClient | undefined;
-  #cpuMsOfEarlier = 0;
-  #cpuMsOfStart = 0;
+  #previousCpuMs = 0;
+  #startupCpuMs = 0;
 
   constructor(name: string, host: TestHost, program: Program, folder: string) {
     this.name = name;
@@ -33,12 +33,11 @@ export class FaultMember {
     return this.#process !== undefined;
   }
 
-  /** Where its snapshot is. */
   get snapshotFile(): string {
     return `${this.#folder}/disk/${this.name}.snapshot`;
   }
 
-  /** Starts the agent and waits until it takes commands. */
+  /** Starts the agent and waits until it accepts RPC connections. */
   async start(): Promise<void> {
     const log = openSync(`${this.#folder}/${this.name}.log`, "a");
     const words = [
@@ -53,16 +52,15 @@ export class FaultMember {
     this.#process = this.host.spawn(this.#program.executable, words, { stdio: [...stdio] });
     closeSync(log);
     this.#client = await this.#connect();
-    this.#cpuMsOfStart = processCpuMs(this.#process);
+    this.#startupCpuMs = processCpuMs(this.#process);
     void this.#listen(this.#client);
   }
 
-  /** Tells it whom to join. */
   async join(address: string): Promise<void> {
     await this.#rpc.join([`${address}:7946`]);
   }
 
-  /** Name → status, as it lists the members. */
+  /** Returns each member's status as seen by this agent, keyed by name. */
   async statuses(): Promise<Map<string, string>> {
     return new Map((await this.#rpc.members()).map(({ name, status }) => [name, status]));
   }
@@ -71,7 +69,7 @@ export class FaultMember {
     await this.#rpc.userEvent(event);
   }
 
-  /** Stops and continues the process, as a busy or suspended machine does. */
+  /** Freezes the process to simulate an overloaded or suspended machine. */
   pause(): void {
     this.#process?.kill("SIGSTOP");
   }
@@ -80,11 +78,11 @@ export class FaultMember {
     this.#process?.kill("SIGCONT");
   }
 
-  /** Ends the process without a word to anybody. */
+  /** Kills the process without a graceful leave. */
   async kill(): Promise<void> {
     const process = this.#process;
     if (process === undefined) return;
-    this.#cpuMsOfEarlier = this.cpuMs;
+    this.#previousCpuMs = this.cpuMs;
     this.#process = undefined;
     const ended = new Promise((resolve) => process.once("exit", resolve));
     process.kill("SIGKILL");
@@ -93,12 +91,11 @@ export class FaultMember {
   }
 
   /**
-   * Processor time of all its processes so far, each from the moment it takes commands.
-   * What a start costs is another question, which `npm run bench` answers.
+   * The agent's total CPU time across restarts. Excludes startup, which `npm run bench` measures.
    */
   get cpuMs(): number {
-    if (this.#process === undefined) return this.#cpuMsOfEarlier;
-    return this.#cpuMsOfEarlier + processCpuMs(this.#process) - this.#cpuMsOfStart;
+    if (this.#process === undefined) return this.#previousCpuMs;
+    return this.#previousCpuMs + processCpuMs(this.#process) - this.#startupCpuMs;
   }
 
   get #rpc(): RpcClient {
@@ -127,7 +124,7 @@ export class FaultMember {
         }
       }
     } catch (error) {
-      // The stream ends with its process; any other end spoils the figures.
+      // A stream error is expected after a kill. At any other time it invalidates the results.
       if (this.isRunning && this.#client === client) throw error;
     }
   }
@@ -135,7 +132,7 @@ export class FaultMember {
 
 function processCpuMs({ pid }: ChildProcess): number {
   const text = readFileSync(`/proc/${pid}/stat`, "utf8");
-  // After the name in brackets, which may hold blanks, user and system time are fields 12 and 13.
+  // utime and stime are fields 12 and 13 after the process name, which may contain spaces.
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   const ticks = Number(fields[11]) + Number(fields[12]);
   return (ticks * 1_000) / clockTicksPerSecond;

@@ -1,7 +1,7 @@
 /**
- * Hosts on one switch, each in a network namespace of its own, whose packets can be dropped.
+ * A virtual network for fault injection: one network namespace per host, joined by a bridge.
  *
- * Must run in a network namespace of its own, which becomes the switch: nothing leaves it.
+ * The caller must run in an isolated network namespace, where the bridge is created.
  * Needs root, `ip`, `unshare`, `nsenter` and `nft`.
  */
 import { type ChildProcess, execFileSync, spawn, type SpawnOptions } from "node:child_process";
@@ -9,25 +9,25 @@ import { readFileSync } from "node:fs";
 
 /** The address of the process that runs the test. */
 export const switchAddress = "10.77.0.254";
-/** Where agents take commands: never disturbed, so that the measurement sees them. */
+/** The agents' RPC port. It is exempt from drop rules so that agents can always be observed. */
 export const commandPort = 7373;
 
 /** One machine of the test network. */
 export class TestHost {
   readonly address: string;
   readonly #holder: ChildProcess;
-  /** Its port at the switch. */
+  /** The name of the host's veth interface on the bridge. */
   readonly #port: string;
 
   constructor(number: number) {
     this.address = `10.77.0.${number}`;
     this.#port = `port${number}`;
     this.#holder = spawn("unshare", ["--net", "cat"], {
-      // `cat` ends with this process, whatever happens to it, and the namespace with `cat`.
+      // `cat` holds the namespace open. It exits when this process dies and the pipe closes.
       stdio: ["pipe", "ignore", "ignore"],
     });
     const pid = String(this.#holder.pid);
-    // The holder is in its namespace once `unshare` has become `cat`.
+    // Wait for `unshare` to exec `cat`, which shows that the namespace exists.
     while (!readFileSync(`/proc/${pid}/comm`, "utf8").startsWith("cat")) execFileSync("true");
     ip(`link add ${this.#port} type veth peer name eth0 netns ${pid}`);
     ip(`link set ${this.#port} master switch up`);
@@ -44,7 +44,8 @@ export class TestHost {
   /**
    * Drops arriving packets.
    *
-   * @param rules - `nft` rules of an input chain, for example `ip saddr 10.77.0.1 drop`; none: all arrive.
+   * @param rules - nftables input rules, such as `ip saddr 10.77.0.1 drop`. They replace the
+   * previous rules, so an empty array restores all traffic.
    */
   drop(rules: readonly string[]): void {
     const chain = [
@@ -58,7 +59,7 @@ export class TestHost {
     execFileSync("nsenter", [this.#namespace, "--", "nft", "-f", "-"], { input: table });
   }
 
-  /** Pulls its cable, or puts it back. */
+  /** Simulates unplugging or reconnecting the host's network cable. */
   setLink(state: "up" | "down"): void {
     ip(`link set ${this.#port} ${state}`);
   }

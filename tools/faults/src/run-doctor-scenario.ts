@@ -1,7 +1,7 @@
 /**
- * Plays one scene of `doctor-scenarios.ts`: causes the fault, runs `serf doctor` once on the sick and on
- * a healthy host, types the remedy of one of them, and waits until both find nothing. It prints what
- * they found, as JSON.
+ * Runs one scenario from `doctor-scenarios.ts`. It injects the fault, runs `serf doctor` on the
+ * selected hosts and prints their reports as JSON. It then applies one suggested fix and waits
+ * until no findings remain.
  *
  *     unshare --net node --import tsx run-doctor-scenario.ts \
  *       '{"scene":"paused","by":"seed","at":["seed"],"ours":["./serf"]}'
@@ -16,16 +16,16 @@ import {
 } from "./doctor-testbed.ts";
 import { doctorScenarios } from "./doctor-scenarios.ts";
 
-/** What to play. */
+/** The script's JSON argument. */
 export interface ScenarioRun extends TestbedSetup {
   readonly scene: string;
-  /** Whose first remedy is typed. */
+  /** The machine whose first suggested fix is applied. */
   readonly by: "seed" | "sick";
   /** The machines on which the doctor runs. */
   readonly at: readonly ("seed" | "sick")[];
 }
 
-/** The reports before the remedy, by the role of the machine. Members' names are replaced by roles. */
+/** The reports from before the fix, keyed by machine role. Roles also replace member names. */
 export type ScenarioResult = Readonly<Record<string, DoctorReport>>;
 
 const play = JSON.parse(process.argv[2] ?? "") as ScenarioRun;

@@ -1,16 +1,16 @@
-/** What `serf doctor` must find in each scene, and a way to play one. */
+/** The expected `serf doctor` findings for each scenario, and a scenario runner for the tests. */
 import { execFile, execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { ourProgram, referenceProgram } from "../../interop/src/programs.ts";
 import type { ScenarioRun, ScenarioResult } from "../src/run-doctor-scenario.ts";
 
-/** The findings, as kind and member, for each host on which the doctor runs. */
+/** The findings reported on each host, formatted as "KIND MEMBER". */
 export type Found = Readonly<Partial<Record<ScenarioRun["by"], readonly string[]>>>;
 
 const STRANGER = "an agent at sick's address";
 
-/** By the name of the scene. */
+/** The expected findings, keyed by scenario name. */
 export const expected: Readonly<Record<string, Found>> = {
   healthy: { sick: [], seed: [] },
   "no UDP in": both("udp-blocked sick"),
@@ -37,7 +37,7 @@ export const expected: Readonly<Record<string, Found>> = {
   "seed refuses": { sick: ["split sick"] },
   "seed's file missing": { sick: ["split sick"] },
   "nobody discovered": { sick: ["split sick"] },
-  // A seed without addresses of its own cannot know that it had a cluster. It says that it is alone.
+  // The seed has no join addresses, so it cannot detect the split and only notes that it is alone.
   "seed restarted": { sick: ["split seed"], seed: [] },
   "wrong address": both("unreachable-address sick"),
   "IPv4 announced to IPv6": {
@@ -66,7 +66,7 @@ function both(finding: string): Found {
   return { sick: [finding], seed: [finding] };
 }
 
-/** Whether this machine can play the scenes. If not, it says why. */
+/** Checks the prerequisites of the scenarios, and warns if any is missing. */
 export function canRunScenarios(): boolean {
   try {
     execFileSync("unshare", ["--net", "nft", "list", "ruleset"], { stdio: "ignore" });
@@ -77,12 +77,11 @@ export function canRunScenarios(): boolean {
   }
 }
 
-/** The time limit of one scene. */
 export const SCENARIO_TIMEOUT_MS = 300_000;
 
 /**
- * @returns what was found before the remedy.
- * @throws if the doctor still finds something after it.
+ * @returns the findings from before the fix was applied.
+ * @throws if findings remain after the fix.
  */
 export async function runScenario(
   scene: string,
@@ -94,7 +93,7 @@ export async function runScenario(
   const reference = referenceProgram()?.executable ?? "";
   const order: ScenarioRun = { scene, by, at, ours: [executable, ...words], reference, ...setup };
   const script = fileURLToPath(new URL("../src/run-doctor-scenario.ts", import.meta.url));
-  // With its own processes, nothing of a scene outlives it.
+  // A PID namespace ensures that no process outlives the scenario.
   const own = ["--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
   const { stdout } = await promisify(execFile)(
     "unshare",

@@ -1,4 +1,4 @@
-/** `serf doctor` beside the most common faults. `doctor.nightly.test.ts` has all of them. */
+/** Tests `serf doctor` against common faults. `doctor.nightly.test.ts` covers every scenario. */
 import { describe, it } from "vitest";
 import {
   canRunScenarios,
@@ -26,10 +26,10 @@ describe.skipIf(!canRunScenarios())("serf doctor", () => {
     ["seed refuses", "sick", { theirs: ["seed", "sick"] }],
     ["folder gone in its own mounts", "sick", { theirs: ["sick"] }],
   ] as const)(
-    "names the cause once on each host, and its remedy ends it: %s",
+    "reports the cause once per host and suggests a working fix: %s",
     { timeout: SCENARIO_TIMEOUT_MS },
-    async ([scene, by, setup], { expect }) => {
-      expect(await runScenario(scene, by, setup)).toEqual(expected[scene]);
+    async ([scenario, by, setup], { expect }) => {
+      expect(await runScenario(scenario, by, setup)).toEqual(expected[scenario]);
     },
   );
 });

@@ -1,4 +1,4 @@
-/** `serf doctor` beside every fault of `doctor-scenarios.ts`, with the remedy of each host that has one. */
+/** Tests `serf doctor` against every scenario, and verifies the fix suggested on each host. */
 import { describe, expect, it } from "vitest";
 import type { ScenarioRun } from "../src/run-doctor-scenario.ts";
 import { doctorScenarios } from "../src/doctor-scenarios.ts";
@@ -9,7 +9,10 @@ import {
   SCENARIO_TIMEOUT_MS,
 } from "./doctor-expectations.ts";
 
-/** From there, a remedy cannot know the firewall, keyring file or new address of the sick host. */
+/**
+ * Scenarios in which only the fix suggested on `sick` is tested. The seed cannot know that host's
+ * firewall rules, keyring file or new address.
+ */
 const ONLY_BY_SICK = new Set([
   "wrong keyring",
   "vanished address",
@@ -17,13 +20,13 @@ const ONLY_BY_SICK = new Set([
   "nothing to or from the seed",
 ]);
 
-/** The scene, and each host whose remedy is typed. */
-function plays(names: readonly string[]): (readonly [string, ScenarioRun["by"]])[] {
-  return names.flatMap((scene) =>
+/** Pairs each scenario with every host whose suggested fix should be tested. */
+function testCases(names: readonly string[]): (readonly [string, ScenarioRun["by"]])[] {
+  return names.flatMap((scenario) =>
     (["sick", "seed"] as const)
-      .filter((by) => (scene === "healthy" ? by === "sick" : expected[scene]?.[by]?.length))
-      .filter((by) => by === "sick" || !ONLY_BY_SICK.has(scene))
-      .map((by) => [scene, by] as const),
+      .filter((by) => (scenario === "healthy" ? by === "sick" : expected[scenario]?.[by]?.length))
+      .filter((by) => by === "sick" || !ONLY_BY_SICK.has(scenario))
+      .map((by) => [scenario, by] as const),
   );
 }
 
@@ -71,16 +74,16 @@ const SETUPS: readonly (readonly [
   ],
 ];
 
-it("expects something of every scene", () => {
+it("defines expected findings for every scenario", () => {
   expect(Object.keys(expected).sort()).toEqual(Object.keys(doctorScenarios).sort());
 });
 
 describe.skipIf(!canRunScenarios()).each(SETUPS)("serf doctor with %s", (_, setup, names) => {
-  it.concurrent.for(plays(names))(
-    "names the cause once on each host: %s, with the remedy of %s",
+  it.concurrent.for(testCases(names))(
+    "reports the cause once per host: %s, applying the fix suggested on %s",
     { timeout: SCENARIO_TIMEOUT_MS },
-    async ([scene, by], context) => {
-      context.expect(await runScenario(scene, by, setup)).toEqual(expected[scene]);
+    async ([scenario, by], context) => {
+      context.expect(await runScenario(scenario, by, setup)).toEqual(expected[scenario]);
     },
   );
 });

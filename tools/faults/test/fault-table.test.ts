@@ -35,7 +35,7 @@ const results: FaultResults = {
 };
 
 describe("faultTable", () => {
-  it("has a row for each figure that some cluster has: the median, or a dash where one has none", () => {
+  it("shows the median of each measured metric, or a dash for a cluster without data", () => {
     const faults = [
       { name: "paused", title: "never measured" },
       { name: "killed", title: "three killed" },
@@ -55,8 +55,8 @@ describe("faultTable", () => {
   });
 });
 
-describe("the file of results", () => {
-  it("keeps what was measured, so that a later run can add to it", () => {
+describe("the results file", () => {
+  it("saves measurements so that a later run can resume", () => {
     const folder = mkdtempSync(join(tmpdir(), "fault-results-"));
     try {
       const file = join(folder, "results.json");

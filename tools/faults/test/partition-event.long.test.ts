@@ -1,4 +1,4 @@
-/** A partition is an event for scripts and streams that ask for it. */
+/** Tests the delivery of partition events to event handlers and RPC streams. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { ourProgram } from "../../interop/src/programs.ts";
 const folder = mkdtempSync(join(tmpdir(), "partition-event-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it("tells a handler and a stream that many members failed together, and that they are back", async () => {
+it("notifies a handler and a stream when a partition starts and when it heals", async () => {
   const group = new AgentGroup();
   const file = join(folder, "told");
   const kinds = "member-partition,member-partition-healed";
@@ -21,7 +21,7 @@ it("tells a handler and a stream that many members failed together, and that the
     const handler = `-event-handler=${kinds}=sed "s/^/$SERF_EVENT /" | cut -f 1 | sort >> ${file}`;
     const flags = ["-profile=local"];
     const first = await group.start(ourProgram(), { node: "a", flags: [...flags, handler] });
-    // The last one survives, and confirms what the first one suspects.
+    // Member d survives, so that it can confirm the suspicions of member a.
     const others = await Promise.all(
       ["b", "c", "d"].map((node) =>
         group.start(ourProgram(), { node, flags: [...flags, `-join=${first.bind}`] }),
@@ -38,7 +38,8 @@ it("tells a handler and a stream that many members failed together, and that the
     await until("the partition is told", () => told() !== "" && streamed.length === 1);
     expect(told()).toBe("member-partition b\nmember-partition c\n");
 
-    // The healing is told five seconds after the first return, with those that are back by then.
+    // Restart both members together. The healed event fires five seconds after the first member
+    // returns, and lists only the members that are back by then.
     await Promise.all(
       killed.map(({ node, bindPort }) =>
         group.start(ourProgram(), { node, flags: [...flags, `-join=${first.bind}`], bindPort }),

@@ -1,6 +1,4 @@
-/**
- * Real `serf` processes on loopback, started, talked to and ended by tests.
- */
+/** Starts, controls and stops real `serf` processes on the loopback interface. */
 import { execFile } from "node:child_process";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, waitTimeoutMs, until } from "@x/test-support";
@@ -13,7 +11,7 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** Runs a command to its end. */
+/** Runs a `serf` command and returns its exit code and output. */
 export function runCommand(
   program: Program,
   words: readonly string[],
@@ -41,16 +39,16 @@ export interface AgentOptions {
   readonly node: string;
   readonly flags?: readonly string[];
   readonly env?: Record<string, string>;
-  /** The token that its flags give it, for commands and calls. */
+  /** The RPC token that clients send. It must match the token configured through `flags`. */
   readonly token?: string;
-  /** Ports of an earlier process of the same member. */
+  /** Fixed ports, for example to restart a member at the same address. Default: free ports. */
   readonly bindPort?: number;
   readonly rpcPort?: number;
-  /** Start it with `flags` only: they say name, address and RPC address, which the ports repeat. */
+  /** Passes only `flags`, which must then set a name and addresses that match these options. */
   readonly isBare?: boolean;
 }
 
-/** Name → status. */
+/** Member statuses, keyed by member name. */
 export type Statuses = Readonly<Record<string, string>>;
 
 /** A running `serf agent`. */
@@ -60,7 +58,7 @@ export class AgentProcess extends RunningProgram {
   readonly bindPort: number;
   readonly rpcPort: number;
   readonly token: string;
-  /** Programs that run beside it, and are killed with it. */
+  /** Sidecar processes, which are killed together with the agent. */
   readonly companions: RunningProgram[] = [];
 
   private constructor(program: Program, options: AgentOptions, bindPort: number, rpcPort: number) {
@@ -103,8 +101,8 @@ export class AgentProcess extends RunningProgram {
   }
 
   /**
-   * Sends a signal to an agent that has only just started. The reference handles signals from a moment after
-   * its banner on, and dies of earlier ones. Its first event comes a second later.
+   * Signals a newly started agent once it is safe to do so. HashiCorp Serf installs its signal
+   * handlers shortly after printing its banner, so this waits for its first event, a second later.
    */
   async signalAfterStart(signal: NodeJS.Signals): Promise<void> {
     if (this.program.name === "reference") await this.sees("Received event: member-");
@@ -123,7 +121,7 @@ export class AgentProcess extends RunningProgram {
     });
   }
 
-  /** The members of this agent: as `program` lists them, or over RPC, which needs no process. */
+  /** Fetches member statuses with the CLI of `program`, or directly over RPC if it is omitted. */
   async members(program?: Program): Promise<Map<string, string>> {
     if (program === undefined) {
       await using client = await connectRpc({ address: this.rpc, authKey: this.token });
@@ -157,7 +155,7 @@ export async function allList(agents: readonly AgentProcess[], expected: Statuse
   await Promise.all(agents.map((agent) => agent.lists(expected)));
 }
 
-/** Ends every agent a test started. */
+/** Tracks the agents that a test starts, so that `close` can kill them all. */
 export class AgentGroup {
   readonly #agents: AgentProcess[] = [];
 

@@ -1,31 +1,31 @@
 /**
- * Lines of words for the command line of either program: `command-line.long.test.ts` runs them in all
- * pairings of command line and agent.
+ * Cases for differential testing of our CLI against HashiCorp Serf. `command-line.long.test.ts`
+ * runs them with every combination of CLI and agent.
  */
 
-/** The key of the encrypted pair. */
+/** The gossip key of the encrypted two-agent cluster. */
 export const encryptKey = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 const secondKey = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 
-/** A line of words for the command line, and how its outputs are compared. */
+/** The arguments of one CLI invocation, and the rules for comparing its output. */
 export interface Line {
   readonly words: readonly string[];
-  /** Which agent is talked to; `none` = the line needs none or fails before. */
+  /** The target agent, or `none` if the command never connects to an agent. Default `plain`. */
   readonly to?: "plain" | "encrypted" | "none";
-  /** Rows come in any order. */
+  /** Ignores the order of output lines. */
   readonly anyOrder?: boolean;
-  /** Where ours does better on purpose, what ours prints instead, with the reason beside it. */
+  /** Our expected output for a deliberate deviation. Explain the deviation in a comment. */
   readonly oursPrints?: string | RegExp;
   readonly oursExits?: number;
-  /** Keep only what matters when the rest is free. */
+  /** Extracts the part of the output that must match. */
   readonly only?: (text: string) => string;
-  /** Which agents the deviation shows with; default: our command line with either agent. */
+  /** Whether our CLI or our agent causes the deviation. Default `cli`. */
   readonly deviates?: "cli" | "agent";
 }
 
-/** Every command with every flag the reference knows. */
+/** Covers the commands and flags of HashiCorp Serf. */
 export const lines: readonly Line[] = [
-  // Program level.
+  // Usage and argument errors.
   { words: [], to: "none" },
   { words: [""], to: "none" },
   { words: ["nope"], to: "none" },
@@ -53,7 +53,7 @@ export const lines: readonly Line[] = [
   { words: ["keys", "-install", "a", "-list"], to: "none" },
   { words: ["keys"], to: "none" },
   { words: ["tags"], to: "none" },
-  // Ours says in a second line what to do.
+  // Compare only the first line, because our CLI adds a hint on the second.
   ...["127.0.0.1:1", "127.0.0.1"].map((address): Line => ({
     words: ["members", `-rpc-addr=${address}`],
     to: "none",
@@ -78,7 +78,7 @@ export const lines: readonly Line[] = [
   { words: ["members", "-role", "web"] },
   { words: ["members", "-name=(?i)FOO"] },
   { words: ["members", "extra", "words"], anyOrder: true },
-  // A bad pattern: the reference's agent only drops the connection; ours says why.
+  // For an invalid regex, HashiCorp Serf drops the connection, whereas our agent returns an error.
   {
     words: ["members", "-name=["],
     deviates: "agent",
@@ -124,7 +124,7 @@ export const lines: readonly Line[] = [
   { words: ["tags", "-set", `big=${"x".repeat(600)}`] },
   { words: ["tags", "-set", "html=<&>", "-set", "e=", "-set", "eq=a=b"] },
   { words: ["members", "-format=json", "-name=foo"] },
-  // Info: the names of the figures.
+  // Info. Only the keys are compared.
   { words: ["info"], only: (text) => text.replaceAll(/ = .*/g, "") },
   { words: ["info", "-format=xml"] },
   {
@@ -152,6 +152,6 @@ export const lines: readonly Line[] = [
   { words: ["keys", "-list"], to: "encrypted", anyOrder: true },
   // Monitor.
   { words: ["monitor", "-log-level=BOGUS"] },
-  // Leave, last.
+  // Leave must come last, because it stops the agent.
   { words: ["leave"] },
 ];

@@ -1,11 +1,10 @@
-/** Consul, the tools that use it, and a newer Node. `../conda-forge*.yml` say how to install them. */
+/** Locates test dependencies from conda-forge. See `../conda-forge*.yml` for installation. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 /**
- * A program from conda-forge. These are not on the path, where Debian's Prometheus is.
- *
- * Absent, its tests are skipped loudly; under `CI` that is an error.
+ * Returns the path of a conda-forge binary. These binaries are kept off `PATH`, which already has
+ * Debian's Prometheus. A missing binary causes a warning, or an error if `CI` is set.
  */
 export function condaProgram(
   name: "consul" | "node" | "nomad" | "prometheus" | "traefik" | "vault",
@@ -21,13 +20,13 @@ export function condaProgram(
   return undefined;
 }
 
-/** Keeps Traefik from calling its makers. */
+/** Disables Traefik's update check and telemetry. */
 export const quietTraefik: readonly string[] = [
   "--global.checkNewVersion=false",
   "--global.sendAnonymousUsage=false",
 ];
 
-/** Keeps a Consul agent from calling its makers, and from opening ports that no test needs. */
+/** Disables Consul's update check and service mesh, which no test needs. */
 export const quietConsul = {
   disable_update_check: true,
   connect: { enabled: false },

@@ -1,4 +1,4 @@
-/** Agents that answer Consul's HTTP API, Consul's and ours, for tests that treat both alike. */
+/** Runs Consul and our agent behind the same HTTP client, for differential tests. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,18 +12,18 @@ export interface ApiResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
-  /** `X-Consul-Index`; 0 without it. */
+  /** The `X-Consul-Index` header, or 0 if it is absent. */
   readonly index: number;
 }
 
-/** What tests read of an item of `health/service`. */
+/** The fields of a `health/service` entry that the tests use. */
 export interface ServiceEntry {
   readonly Node: { readonly Node: string };
   readonly Service: { readonly ID: string };
   readonly Checks: readonly { readonly CheckID: string; readonly Status: string }[];
 }
 
-/** A client of one port. Its paths are below `/v1/`. */
+/** A minimal Consul API client. Paths are relative to `/v1/`. */
 export class ConsulApi {
   /** `ip:port`. */
   readonly address: string;
@@ -61,14 +61,14 @@ export class ConsulApi {
     if (status !== 200) throw new Error(`PUT ${path}: ${status} ${text}`);
   }
 
-  /** The sorted ids of the instances that get traffic; `undefined` while there is no answer. */
+  /** Returns the sorted IDs of the passing instances, or `undefined` if the request fails. */
   async passing(service: string): Promise<readonly string[] | undefined> {
     const answer = await this.get(`health/service/${service}?passing`).catch(() => undefined);
     return answer?.status === 200 ? idsIn(answer) : undefined;
   }
 }
 
-/** The sorted ids of the instances in an answer of `health/service`. */
+/** Extracts the sorted instance IDs from a `health/service` response. */
 export function idsIn({ text }: ApiResponse): readonly string[] {
   return (JSON.parse(text) as ServiceEntry[]).map(({ Service }) => Service.ID).toSorted();
 }
@@ -79,7 +79,7 @@ export interface OurMember {
   readonly api: ConsulApi;
 }
 
-/** Starts agents on loopback, and ends them together with other programs. */
+/** Starts agents and other processes on loopback, and kills them all on `close`. */
 export class ConsulLab {
   readonly folder: string = mkdtempSync(join(tmpdir(), "serf-consul-"));
   readonly agents: AgentGroup = new AgentGroup();
@@ -91,7 +91,7 @@ export class ConsulLab {
     return program;
   }
 
-  /** Our agents as one cluster, each with the tags `meta`. */
+  /** Starts a cluster of our agents. `meta` becomes each member's tags. */
   async startOurs(
     nodes: readonly string[],
     { meta = {}, flags = [] }: { meta?: Record<string, string>; flags?: readonly string[] } = {},
@@ -110,7 +110,7 @@ export class ConsulLab {
     return members;
   }
 
-  /** Consul's agents as one cluster. The first is its server, and has `dnsPort`. */
+  /** Starts a Consul cluster. The first node is the server, and serves DNS on `dnsPort`. */
   async startConsul(
     executable: string,
     nodes: readonly string[],

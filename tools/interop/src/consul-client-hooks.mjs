@@ -1,6 +1,6 @@
 /**
- * Mocha loads this before the acceptance tests of the npm package `consul`. They wait for their first
- * agent by a write to the key/value store, which we refuse. Here they wait by a read.
+ * A Mocha preload for the acceptance tests of the npm package `consul`. Those tests detect agent
+ * startup with a key/value write, which our agent rejects, so this patch substitutes a read.
  */
 import { createRequire } from "node:module";
 

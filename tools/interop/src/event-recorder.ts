@@ -1,11 +1,9 @@
-/**
- * Remembers everything an agent, ours or the reference's, tells one RPC client.
- */
+/** Records the RPC event stream of our agent or a HashiCorp Serf agent. */
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { type AgentProcess } from "./agent-process.ts";
 
-/** A user event as it was heard; the payload in Latin-1, so that any bytes can be compared. */
+/** A received user event. The payload is decoded as Latin-1 to preserve arbitrary bytes. */
 export interface RecordedEvent {
   readonly name: string;
   readonly payload: string;
@@ -23,7 +21,7 @@ export class EventRecorder implements AsyncDisposable {
     this.client = client;
   }
 
-  /** Connects and waits until the stream is granted: from here on nothing is missed. */
+  /** Connects and waits for the subscription to be acknowledged, so no later event is missed. */
   static async listen(agent: AgentProcess): Promise<EventRecorder> {
     const client = await connectRpc({ address: agent.rpc });
     const recorder = new EventRecorder(agent, client);
@@ -33,14 +31,14 @@ export class EventRecorder implements AsyncDisposable {
       try {
         for await (const event of stream) recorder.#events.push(event);
       } catch {
-        // The agent was ended by the test; what is missing then, the test will miss.
+        // Tests may kill the agent. Their assertions will detect any missing events.
         recorder.#lostCount += 1;
       }
     })();
     return recorder;
   }
 
-  /** Whether the agent hung up. */
+  /** Whether the connection to the agent was lost. */
   get isLost(): boolean {
     return this.#lostCount > 0;
   }
@@ -49,7 +47,7 @@ export class EventRecorder implements AsyncDisposable {
     return this.#events;
   }
 
-  /** User events whose name begins so, in the order heard. */
+  /** Returns the user events whose names start with `prefix`, in order of arrival. */
   heard(prefix = ""): RecordedEvent[] {
     return this.#events.flatMap((event) =>
       event.kind === "user" && event.name.startsWith(prefix)
@@ -58,7 +56,7 @@ export class EventRecorder implements AsyncDisposable {
     );
   }
 
-  /** Waits until a user event of this name was heard. */
+  /** Waits for a user event with the given name. */
   async hears(name: string): Promise<void> {
     await until(`${this.agent.node} hears ${name}`, () =>
       this.#events.some((event) => event.kind === "user" && event.name === name),

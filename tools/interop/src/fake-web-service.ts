@@ -2,10 +2,10 @@
 import { createServer, type Server } from "node:http";
 import { freePort } from "@x/test-support";
 
-/** Answers every request with its name. */
+/** An HTTP server that responds to every request with the server's name. */
 export class WebService {
   readonly port: number;
-  /** The status of its answers; 0 = it never answers. */
+  /** The HTTP status to respond with. Set it to 0 to make requests hang. */
   status = 200;
   readonly #host: string;
   readonly #server: Server;
@@ -24,7 +24,7 @@ export class WebService {
     return service;
   }
 
-  /** Starts it again after `close`. */
+  /** Starts listening. May be called again after `close`. */
   listen(): Promise<void> {
     return new Promise((resolve) => this.#server.listen(this.port, this.#host, resolve));
   }

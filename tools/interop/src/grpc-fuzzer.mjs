@@ -1,5 +1,5 @@
-// Lets a gRPC check ask a server that sends random HTTP/2. It is a program of its own, since the fault
-// that it looks for ends a process. Arguments: the first seed, and how many. It prints the results.
+// Fuzzes the gRPC health check with random HTTP/2 responses, and prints a count per result. It runs
+// as a separate process because it looks for crashes. Arguments: the seed and the case count.
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
@@ -49,7 +49,7 @@ const odd = fc.oneof(
         .map((body) => frame(type, flags, stream, body)),
     ),
 );
-/** A good answer with frames put in or replaced, bytes changed, and a pause somewhere. */
+/** Mutates a valid response: inserts or replaces frames, changes bytes and adds a pause. */
 const answer = fc.record({
   edits: fc.array(fc.tuple(fc.nat(8), fc.nat(4), odd), { maxLength: 6 }),
   changes: fc.oneof(fc.constant([]), fc.array(fc.tuple(fc.nat(150), byte), { maxLength: 3 })),
@@ -69,7 +69,7 @@ async function resultFor({ edits, changes, pauseAt, ending }) {
       await delay(2);
     }
     socket[ending]();
-    // As the check's time-out does.
+    // Simulate the health check's timeout.
     await delay(20);
     run.abort();
   };

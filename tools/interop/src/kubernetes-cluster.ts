@@ -23,10 +23,10 @@ interface Manifest {
   };
 }
 
-/** Which pod to start. */
+/** The parameters of a pod to start. */
 export interface MemberPlan {
   readonly name: string;
-  /** Of its address. */
+  /** The host part of the pod's IP address. */
   readonly number: number;
   readonly role: "balancer" | "web";
   /** Default `prod`. */
@@ -44,7 +44,7 @@ const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const TEMPLATE =
   '{% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}{{ m.name }} {% endif %}{% endfor %}';
 
-/** Clusters of agents in one network. They all have the same key. Beside a balancer runs `serf render`. */
+/** Agents that share a network and a gossip key. Load balancer pods also run `serf render`. */
 export class KubernetesCluster {
   readonly #network: PodNetwork;
   readonly #container: Container;
@@ -103,7 +103,10 @@ export class KubernetesCluster {
     this.#publish();
   }
 
-  /** Whether each of these passes both probes, and sees exactly these alive, at their addresses. */
+  /**
+   * Checks that every given member passes its liveness and readiness probes, and lists exactly the
+   * given members as alive, with the correct addresses.
+   */
   async agree(members: readonly PodMember[]): Promise<boolean> {
     const { livenessProbe, readinessProbe } = this.#container;
     const wanted = members

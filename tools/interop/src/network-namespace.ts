@@ -1,8 +1,8 @@
-/** A network and a list of mounts of their own, in which a test may use any port and address. Linux, as root. */
+/** Network and mount namespaces that let a test use any address. Requires Linux and root. */
 import { spawnSync } from "node:child_process";
 import { outputOf, RunningProgram } from "./running-program.ts";
 
-/** Absent, the tests that need one are skipped loudly; under `CI` that is an error. */
+/** Checks whether namespaces can be created. If not, it warns, or throws if `CI` is set. */
 export function canCreateNamespaces(): boolean {
   if (spawnSync("unshare", ["--net", "--mount", "true"]).status === 0) return true;
   if (process.env["CI"]) throw new Error("CI must be able to make network namespaces");
@@ -10,7 +10,7 @@ export function canCreateNamespaces(): boolean {
   return false;
 }
 
-/** It has only a loopback interface at first. */
+/** An isolated network, which initially has only a loopback interface. */
 export class NetworkNamespace {
   /** The process that keeps the namespaces alive. */
   readonly #holder: RunningProgram;
@@ -27,13 +27,13 @@ export class NetworkNamespace {
     return new NetworkNamespace(holder);
   }
 
-  /** Connects two networks by a link that is called `eth0` in both. */
+  /** Connects two namespaces with a veth pair. Both ends are named `eth0`. */
   async link(other: NetworkNamespace): Promise<void> {
     await this.shell(`ip link add eth0 type veth peer name eth0 netns ${other.#holder.pid}`);
     for (const network of [this, other]) await network.shell("ip link set eth0 up");
   }
 
-  /** Runs a program to its end. @returns what it printed. */
+  /** Runs a command in the namespace and returns its output. */
   run(...words: readonly string[]): Promise<string> {
     return outputOf("nsenter", this.#enter(words));
   }
@@ -42,7 +42,7 @@ export class NetworkNamespace {
     return this.run("sh", "-ec", script);
   }
 
-  /** Starts a program, which ends with the network. */
+  /** Starts a background process in the namespace. `close` kills it. */
   start(...words: readonly string[]): RunningProgram {
     const program = new RunningProgram("nsenter", this.#enter(words));
     this.#programs.push(program);

@@ -1,8 +1,7 @@
 /**
- * Brings outputs of the two programs into one form, so that what is left to differ is a difference.
+ * Normalises the output of our CLI and HashiCorp Serf's, so that only real differences remain.
  *
- * Taken out: addresses, times, random keys, the order of maps, and the wording of usage texts,
- * which the specification leaves free.
+ * Removes variation in addresses, timings, tag order and the wording of usage messages.
  */
 import type { CommandResult } from "./agent-process.ts";
 
@@ -15,7 +14,7 @@ export interface OutputForm {
 /** Usage texts start with this line and run to the end. */
 const usageStart = /^(?:==> )?Usage: serf .*$/m;
 
-/** @param names - texts to be replaced, such as an agent's address by a word. */
+/** @param names - extra replacements, such as a placeholder for an agent's address. */
 export function normaliseOutput(
   result: CommandResult,
   names: readonly (readonly [text: string, word: string])[],
@@ -46,14 +45,14 @@ function form(text: string): string {
   );
 }
 
-/** Cells of `k=v,k=v` in the order of their keys; the order on the wire is random. */
+/** Sorts each `k=v,k=v` list, because tags arrive in random order. */
 function sortTags(text: string): string {
   return text.replaceAll(/\b[\w.-]+=[^\s,]*(?:,[\w.-]+=[^\s,]*)+/g, (cell) =>
     cell.split(",").sort().join(","),
   );
 }
 
-/** Lines in one order, for outputs whose rows come in any. */
+/** Sorts the lines of output whose row order is unspecified. */
 export function sortLines(text: string): string {
   return text
     .split("\n")

@@ -1,6 +1,6 @@
 /**
- * Network namespaces as pods, on a switch in a namespace of its own: nothing leaves it. The switch
- * also runs a name server.
+ * Simulates pods with network namespaces. The pods are connected by a bridge (the switch) in
+ * another isolated namespace, which also runs a DNS server.
  *
  * Needs root, `ip`, `unshare`, `nsenter`, `dnsmasq` and `curl`.
  */
@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Program } from "./programs.ts";
 
-/** The IPv6 addresses are global ones, from the range for documentation. */
+/** The IP version. IPv6 pods get global addresses from the documentation range. */
 export type Family = "IPv4" | "IPv6";
 
 /** A program in a pod. */
@@ -26,7 +26,7 @@ export interface PodProcess {
 
 /** A network and a mount namespace. */
 export class Pod {
-  /** It reads from this process, so it ends with it, whatever happens. */
+  /** Holds the namespaces open. It exits when the test process dies and its stdin closes. */
   readonly #holder = spawn("unshare", ["--net", "--mount", "sh", "-c", "echo; exec cat"]);
   readonly #isOpen = once(this.#holder.stdout, "data");
   readonly #processes: PodProcess[] = [];
@@ -35,14 +35,14 @@ export class Pod {
     return this.#holder.pid ?? 0;
   }
 
-  /** Runs a shell script to its end. @returns its output. */
+  /** Runs a shell script in the pod and returns its output. */
   async shell(script: string): Promise<string> {
     await this.#isOpen;
     const words = [...this.#entering, "sh", "-ec", script];
     return (await promisify(execFile)("nsenter", words)).stdout;
   }
 
-  /** Starts a program. `shell` must have been awaited before. */
+  /** Starts a process. Await a `shell` call first, to ensure that the namespaces exist. */
   start(
     program: Pick<Program, "executable" | "words">,
     words: readonly string[],
@@ -59,14 +59,14 @@ export class Pod {
     return started;
   }
 
-  /** Sends a signal to all its programs, and waits until they have ended. */
+  /** Signals all processes in the pod and waits for them to exit. */
   async stop(signal: NodeJS.Signals): Promise<void> {
     const processes = this.#processes.splice(0);
     for (const { child } of processes) child.kill(signal);
     await Promise.all(processes.map(({ ended }) => ended));
   }
 
-  /** Removes the pod. Its address is silent afterwards. */
+  /** Removes the pod. Packets sent to its address then get no response. */
   async close(): Promise<void> {
     await this.stop("SIGKILL");
     await this.shell("ip link del eth0 2>/dev/null || true");
@@ -82,9 +82,9 @@ const SWITCH_NUMBER = 254;
 
 /** The switch, its name server, and its pods. */
 export class PodNetwork implements AsyncDisposable {
-  /** For the files of a test. It is removed at the end. */
+  /** A temporary directory for the test, which is removed on disposal. */
   readonly folder: string = mkdtempSync(join(tmpdir(), "pods-"));
-  /** What the pods have as `/etc/resolv.conf`. */
+  /** The file that is mounted as `/etc/resolv.conf` in every pod. */
   readonly resolverFile: string = join(this.folder, "resolv.conf");
   readonly switch: Pod = new Pod();
   readonly #family: Family;
@@ -109,7 +109,7 @@ export class PodNetwork implements AsyncDisposable {
     const hosts = `--addn-hosts=${join(network.folder, "hosts")}`;
     const flags = ["-d", "-C", "/dev/null", "-R", "-h", "--local=/#/", hosts, ...nameServerFlags];
     const server = network.switch.start({ executable: "dnsmasq", words: flags }, []);
-    // Before its first line, the signal to read the names again would end it.
+    // Wait for dnsmasq's first output. An earlier SIGHUP from `publish` would kill it.
     await once(server.child.stderr ?? server.child, "data");
     network.#nameServer = server;
     return network;
@@ -120,14 +120,14 @@ export class PodNetwork implements AsyncDisposable {
     return this.#family === "IPv4" ? `10.77.0.${number}` : `2001:db8::${number}`;
   }
 
-  /** A pod with this one address, and a default route to the switch. */
+  /** Creates a pod with the given host number and a default route to the switch. */
   async addPod(number: number): Promise<Pod> {
     const pod = new Pod();
     this.#pods.add(pod);
     await pod.shell(`ip link set lo up; mount --bind ${this.resolverFile} /etc/resolv.conf`);
     await this.switch.shell(`ip link add pod${pod.pid} type veth peer name eth0 netns ${pod.pid}
       ip link set pod${pod.pid} master switch up`);
-    // The hardware address follows the number, so that no neighbour has an old one for this address.
+    // Derive the MAC address from the IP address, so that ARP caches stay valid when it is reused.
     await pod.shell(`ip link set eth0 address 02:00:00:00:00:${number.toString(16)} up
       ip addr add ${this.#withPrefix(number)} dev eth0
       ip route add default via ${this.address(SWITCH_NUMBER)}`);
@@ -139,7 +139,7 @@ export class PodNetwork implements AsyncDisposable {
     await pod.close();
   }
 
-  /** Replaces what the name server knows: for each name, the numbers of its addresses. */
+  /** Replaces all DNS host records. `names` maps each host name to its pod numbers. */
   publish(names: Readonly<Record<string, readonly number[]>>): void {
     const lines = Object.entries(names).flatMap(([name, numbers]) =>
       numbers.map((number) => `${this.address(number)} ${name}\n`),
@@ -158,7 +158,7 @@ export class PodNetwork implements AsyncDisposable {
   }
 }
 
-/** Whether this machine can run pods. If not, says why; under `CI` a skipped test fails. */
+/** Checks the prerequisites for pods, and warns if any is missing. Skipped tests fail in CI. */
 export async function canRunPods(): Promise<boolean> {
   try {
     await promisify(execFile)("unshare", [

@@ -1,12 +1,10 @@
-/**
- * The two programs the interop tests run: ours, and the reference's if this machine has it.
- */
+/** Locates the binaries that the interoperability tests run, including HashiCorp Serf. */
 import { execFileSync } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** A `serf` program: an executable and the words that always come first. */
+/** A Serf implementation: an executable and the arguments that precede the subcommand. */
 export interface Program {
   readonly name: "ours" | "reference";
   readonly executable: string;
@@ -15,12 +13,12 @@ export interface Program {
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** The reference is named, and is not there or is something else: a sentence for whoever named it. */
+/** Thrown if `SERF_REFERENCE` does not point to a working HashiCorp Serf binary. */
 export class ProgramError extends Error {
   override readonly name = "ProgramError";
 }
 
-/** Our program as built; `npm test` builds before it tests. */
+/** Returns our built CLI, or the binary in `SERF_OURS`. `npm test` runs the build first. */
 export function ourProgram(): Program {
   const script = join(root, "apps", "cli", "bin", "serf.js");
   const built = join(root, "apps", "cli", "dist", "bundle", "serf.cjs");
@@ -37,18 +35,18 @@ function onPath(name: string): string | undefined {
       accessSync(candidate, constants.X_OK);
       return candidate;
     } catch {
-      // Not in this folder.
+      // Try the next directory.
     }
   }
   return undefined;
 }
 
 /**
- * The reference's program: `SERF_REFERENCE`, or `serf` on the path if it is the reference's.
+ * Locates HashiCorp Serf through `SERF_REFERENCE` or `PATH`.
  *
- * Absent, the tests that need it are skipped loudly; under `CI` that is an error.
+ * A missing binary causes a warning that tests are skipped, or an error if `CI` is set.
  *
- * @throws {ProgramError} if `SERF_REFERENCE` names no program of the reference.
+ * @throws {ProgramError} if `SERF_REFERENCE` does not point to HashiCorp Serf.
  */
 export function referenceProgram(): Program | undefined {
   const named = process.env["SERF_REFERENCE"];
@@ -71,12 +69,12 @@ export function referenceProgram(): Program | undefined {
 }
 
 /**
- * A program of Debian's that a test runs beside the cluster.
+ * Locates a test dependency on `PATH`.
  *
- * Absent, its tests are skipped loudly; under `CI` that is an error.
+ * A missing binary causes a warning that tests are skipped, or an error if `CI` is set.
  *
- * @param name - the program on the path.
- * @param debianPackage - what installs it.
+ * @param name - the name of the executable.
+ * @param debianPackage - the Debian package that provides the executable.
  */
 export function programOnPath(name: string, debianPackage: string = name): string | undefined {
   const executable = onPath(name);
@@ -86,7 +84,7 @@ export function programOnPath(name: string, debianPackage: string = name): strin
   return undefined;
 }
 
-/** What it says of itself; nothing if it is no program. */
+/** Returns the output of the `version` subcommand, or `undefined` if it fails. */
 function versionOf(executable: string): string | undefined {
   try {
     const stdio = ["ignore", "pipe", "ignore"] as const;

@@ -1,4 +1,4 @@
-/** What the tests of the recipes share: a cluster of both programs, and servers beside it. */
+/** Fixtures for the recipe tests: a mixed Serf cluster and third-party servers. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,11 +10,11 @@ import { RunningProgram } from "./running-program.ts";
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
 export const recipes: string = join(root, "examples/recipes");
 
-/** Every agent of a recipe has a key, and this token. */
+/** The RPC token of every agent. It must match `recipe-secrets.json`. */
 export const TOKEN = "a-token";
 const SECRETS = fileURLToPath(new URL("recipe-secrets.json", import.meta.url));
 
-/** What a command of a recipe needs to talk to its own agent with its own program. */
+/** Returns the environment variables that a recipe's scripts need to call the local agent. */
 export function recipeEnvironment(program: Program, rpcPort: number): Record<string, string> {
   return { SERF: commandOf(program), SERF_RPC_ADDR: `127.0.0.1:${rpcPort}`, SERF_RPC_AUTH: TOKEN };
 }
@@ -27,7 +27,7 @@ export interface RecipeMember {
   readonly node: string;
   readonly flags: readonly string[];
   readonly env?: Record<string, string>;
-  /** Flags that declare services: for our agent, or for `serf check` beside the reference's. */
+  /** Flags that declare services. With HashiCorp Serf, they go to a `serf check` sidecar. */
   readonly services?: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export async function startMember(
 ): Promise<AgentProcess> {
   const rpcPort = await freePort();
   const isOurs = program.name === "ours";
-  // Our agent tells its scripts how to reach it.
+  // Our agent passes its RPC address and token to scripts automatically.
   const given = isOurs ? { SERF: commandOf(program) } : recipeEnvironment(program, rpcPort);
   const env = { ...given, ...member.env };
   const agent = await group.start(program, {
@@ -60,7 +60,7 @@ export async function startMember(
   return agent;
 }
 
-/** Starts agents that take turns between the programs, and waits until all know all. */
+/** Starts a cluster whose agents alternate between `programs`, and waits for it to converge. */
 export async function startCluster(
   group: AgentGroup,
   programs: readonly Program[],
@@ -80,7 +80,7 @@ export async function startCluster(
   return agents;
 }
 
-/** Writes a file of a recipe with other ports and paths. */
+/** Copies a recipe's file with string replacements, such as test ports and paths. */
 export function adapted(
   file: string,
   changes: Readonly<Record<string, string>>,
@@ -95,7 +95,7 @@ export function adapted(
   return to;
 }
 
-/** Servers that a test started, ended together. */
+/** Tracks the servers that a test starts, so that `close` can stop them all. */
 export class ServerGroup {
   readonly #servers: RunningProgram[] = [];
 
@@ -110,7 +110,7 @@ export class ServerGroup {
   }
 }
 
-/** The shell commands of a page, block by block. */
+/** Extracts the `sh` code blocks from a Markdown file. */
 export function commandsOf(path: string): string[] {
   const page = readFileSync(join(root, path), "utf8");
   return [...page.matchAll(/```sh\n(.*?)```/gs)].map(([, commands = ""]) => commands);

@@ -1,6 +1,6 @@
 /**
- * Three machines with Debian's Redis and Sentinel, on a network of their own. One kind of group
- * follows the Redis recipe, with a password, a token and a key. The other kind has no Serf.
+ * Runs Debian's Redis and Sentinel on three machines in an isolated network. A group either follows
+ * the Redis recipe, with authentication and encryption, or runs without Serf as a baseline.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const [INSTALL = "", , SET_UP_FIRST = "", SET_UP_OTHER = ""] = commandsOf(
   "examples/recipes/redis/README.md",
 );
 
-/** Whether this machine has all that the groups need. */
+/** Checks the prerequisites of the Redis tests. */
 export async function canRunRedis(): Promise<boolean> {
   const needed = [
     referenceProgram(),
@@ -29,7 +29,7 @@ export async function canRunRedis(): Promise<boolean> {
   return !needed.includes(undefined) && canRunPods();
 }
 
-/** One machine of a group. The second one has the reference's agent. */
+/** One machine of a group. Machine 2 runs HashiCorp Serf. */
 export class RedisMachine {
   readonly address: string;
   readonly #pod: Pod;
@@ -44,14 +44,14 @@ export class RedisMachine {
     this.address = group.network.address(number);
   }
 
-  /** Runs a script as root in the folder of the recipe. */
+  /** Runs a script as root in the recipe's directory. */
   shell(script: string): Promise<string> {
     const path = `${this.#group.network.folder}/bin:$PATH`;
     const variables = `PATH=${path} SERF_RPC_AUTH=${TOKEN} REDISCLI_AUTH=${PASSWORD}`;
     return this.#pod.shell(`export ${variables}; cd ${recipes}/redis\n${script}`);
   }
 
-  /** Gives the machine disks of its own, as `apt-get install` leaves them. */
+  /** Mounts private file systems that look like a fresh installation of the Debian packages. */
   async install(): Promise<void> {
     const own = join(this.#group.network.folder, `machine-${this.#number}`);
     await this.shell(`mkdir ${own}; mount -t tmpfs none ${own}; mkdir ${own}/etc ${own}/work
@@ -65,7 +65,7 @@ export class RedisMachine {
     return this.shell(place === "first" ? SET_UP_FIRST : SET_UP_OTHER);
   }
 
-  /** Starts all that the machine starts when it gets power. */
+  /** Simulates a boot by starting Sentinel, Redis and, if the group uses Serf, the agent. */
   async boot(): Promise<void> {
     await this.shell("systemctl start redis-sentinel; systemctl start redis-server");
     await until("Redis runs", async () => (await this.ask("ping")).includes("PONG"));
@@ -78,7 +78,7 @@ export class RedisMachine {
     await Promise.all(this.#agents.splice(0).map(({ ended }) => ended));
   }
 
-  /** What `redis-cli` prints; nothing if it gets no answer. */
+  /** Runs `redis-cli` and returns its output, which is empty if Redis does not respond. */
   async ask(words: string): Promise<string> {
     return (await this.shell(`timeout 5 redis-cli ${words} || true`)).trim();
   }
@@ -89,7 +89,7 @@ export class RedisMachine {
     return (await this.shell(`dig ${question} || true`)).match(/^10\..*/gm) ?? [];
   }
 
-  /** Where a client on this machine would write: by our name, or else by its Sentinel. */
+  /** Looks up the primary through Serf's DNS, or through Sentinel in a group without Serf. */
   async primaryAddresses(): Promise<string[]> {
     if (this.#group.hasSerf) return this.resolve("redis-primary");
     const named = await this.ask("-p 26379 sentinel get-master-addr-by-name redis");
@@ -100,7 +100,7 @@ export class RedisMachine {
     return this.#group.network.switch.shell(`ip link set pod${this.#pod.pid} ${state}`);
   }
 
-  /** Starts the two clients of `redis-writer.mjs`. A crash does not end them. */
+  /** Starts the two clients in `redis-writer.mjs`. They keep running after `crash`. */
   startWriter(): PodProcess {
     const words = [`${root}tools/interop/src/redis-writer.mjs`];
     return this.#pod.start({ executable: process.execPath, words }, [this.address, PASSWORD]);
@@ -136,7 +136,7 @@ export class RedisMachine {
   }
 }
 
-/** The machines, and what a client sees of them. */
+/** A Redis replication group of three machines. */
 export class RedisGroup implements AsyncDisposable {
   readonly network: PodNetwork;
   readonly hasSerf: boolean;
@@ -147,14 +147,14 @@ export class RedisGroup implements AsyncDisposable {
     this.hasSerf = hasSerf;
   }
 
-  /** Machines on which the first two steps of the recipe are done. */
+  /** Creates a group that has completed the first two steps of the recipe. */
   static async withRecipe(): Promise<RedisGroup> {
     const group = await RedisGroup.#install({ hasSerf: true });
     await Promise.all(group.machines.map((machine) => machine.boot()));
     return group;
   }
 
-  /** Machines without Serf and its scripts, with the two configuration files of another group's. */
+  /** Creates a baseline group without Serf, copying the Redis and Sentinel settings of `model`. */
   static async plainLike(model: RedisGroup): Promise<RedisGroup> {
     const group = await RedisGroup.#install({ hasSerf: false });
     const files = `${group.network.folder}/settings.tar`;
@@ -186,7 +186,7 @@ export class RedisGroup implements AsyncDisposable {
     return this.machines.filter((each) => each !== machine) as [RedisMachine, RedisMachine];
   }
 
-  /** Waits until all agree on one primary with two replicas. */
+  /** Waits until all machines agree on one primary with two replicas, and returns the primary. */
   async healthyPrimary(): Promise<RedisMachine> {
     let primary = "";
     const isHealthy = async (machine: RedisMachine): Promise<boolean> => {
@@ -208,7 +208,7 @@ export class RedisGroup implements AsyncDisposable {
     return this.machines.find(({ address }) => address === primary) as RedisMachine;
   }
 
-  /** Waits until clients on the other machines find another primary, and only that one. */
+  /** Waits until each remaining machine resolves a single primary that differs from `old`. */
   async hasMovedFrom(old: RedisMachine): Promise<void> {
     for (const other of this.othersThan(old)) {
       await slowly("there is another primary", async () => {
@@ -218,7 +218,7 @@ export class RedisGroup implements AsyncDisposable {
     }
   }
 
-  /** Adds a word to the set `marks` as a client on this machine, until a replica has confirmed it. */
+  /** Adds a value to the set `marks` from `client`, retrying until a replica confirms the write. */
   mark(client: RedisMachine, word: string): Promise<void> {
     return slowly(`${word} is confirmed`, async () => {
       const [address] = await client.primaryAddresses();
@@ -234,7 +234,7 @@ export class RedisGroup implements AsyncDisposable {
   }
 }
 
-/** Waits for as long as a failover may take. Each look starts programs, so it looks rarely. */
+/** Polls for up to `FAILOVER_MS`. The interval is long because each poll spawns processes. */
 export async function slowly(what: string, holds: () => Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + FAILOVER_MS;
   while (!(await holds())) {

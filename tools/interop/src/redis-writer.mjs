@@ -35,7 +35,7 @@ async function write(client, findPrimary) {
       const [answer] = await ask(await findPrimary(), 6379, `SADD written ${value}`);
       if (answer === ":1") console.log(value);
     } catch {
-      // A write without an acknowledgement promises nothing.
+      // Ignore the error. Only acknowledged writes are expected to survive.
     }
     await sleep(50);
   }

@@ -9,15 +9,15 @@ import type { Program } from "./programs.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** `flock` lets only one of several test files build. */
+/** The build script. It runs under `flock`, so that concurrent test files build only once. */
 const BUILD = `test -e built && exit
   git -C "$1" archive "$2" | tar -x
   node tools/run/prepare.mjs
   touch built`;
 
 /**
- * A built checkout of a commit. The first call on a machine takes half a minute; the result stays in
- * the user's cache folder. Needs Linux, and a clone with its history.
+ * Builds a commit and returns the checkout's path. The build takes about 30 s and is cached in
+ * `~/.cache`. Requires Linux and a clone with full history.
  */
 export async function releasedCheckout(commit: string): Promise<string> {
   const folder = join(homedir(), ".cache", "serf-ts", commit);

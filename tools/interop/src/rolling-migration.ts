@@ -1,4 +1,4 @@
-/** The steps of docs/migration.md: one agent is replaced by another program, among HashiCorp's agents. */
+/** Follows docs/migration.md: swaps one member's implementation while HashiCorp Serf observes. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitTimeoutMs, until } from "@x/test-support";
@@ -7,8 +7,8 @@ import type { Program } from "./programs.ts";
 
 const NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
-/** Well below the 30 s after which a push/pull or the reaper would hide a refused claim. */
-const AT_ONCE_MS = 15_000;
+/** Must be well below 30 s, when a push/pull or the reaper would mask a rejected alive message. */
+const PROPAGATION_TIMEOUT_MS = 15_000;
 
 /** A way to give an agent its address. */
 export interface Addressing {
@@ -17,7 +17,7 @@ export interface Addressing {
   readonly flags: (host: string) => readonly string[];
 }
 
-/** Every way that both programs have. */
+/** The address configurations that both implementations support. */
 export const ADDRESSINGS: Readonly<Record<string, Addressing>> = {
   "no flag": { family: "IPv4", flags: () => [] },
   "-bind": { family: "IPv4", flags: (host) => [`-bind=${host}`] },
@@ -30,18 +30,18 @@ export const ADDRESSINGS: Readonly<Record<string, Addressing>> = {
   },
 };
 
-/** What the replaced member's handler got, and what the reference's agent beside it logged. */
+/** The events that the replaced member handled, and the log of its HashiCorp Serf neighbour. */
 export interface ReplacementOutcome {
   readonly handled: readonly string[];
   readonly neighbourLog: string;
 }
 
 /**
- * Runs the programs one after the other as the same member, with the same flags and files. Each
- * changes a tag, which the neighbour must see at once, and gets one event from it.
+ * Runs each implementation in turn as the same member, with the same flags and files. At each step,
+ * the neighbour must promptly see a tag change, and then sends the member one user event.
  *
- * @param options.awaitsFailure - each program starts only when the neighbour has seen the last one fail.
- * @throws {Error} naming the step that the neighbour did not follow.
+ * @param options.awaitsFailure - waits between steps until the neighbour detects the failure.
+ * @throws {Error} if a step times out.
  */
 export async function replaceInTurn(
   reference: Program,
@@ -63,7 +63,7 @@ export async function replaceInTurn(
   const words = ["agent", "-node=lb", `-encrypt=${KEY}`, ...flags(host(1))];
   const neighbour = watcher.start(reference, words);
   await hasStarted(neighbour);
-  const lists = (filter: string, withinMs = AT_ONCE_MS): Promise<void> =>
+  const lists = (filter: string, withinMs = PROPAGATION_TIMEOUT_MS): Promise<void> =>
     until(
       `the neighbour lists ${filter}`,
       async () => (await ask(watcher, `members -name=${NAME} ${filter}`)).includes(NAME),
@@ -90,7 +90,7 @@ export async function replaceInTurn(
     await lists(`-status=alive -tag step=${step}`);
     await ask(watcher, `event -coalesce=false event-${step}`);
     await until("the handler runs", () => handled().includes(`event-${step} ${step}`));
-    // Paused, the neighbour cannot notice the gap between the two programs.
+    // Pause the neighbour so that it cannot detect the downtime during the swap.
     if (!awaitsFailure) neighbour.child.kill("SIGSTOP");
     await pod.stop("SIGTERM");
     if (awaitsFailure) await lists("-status=failed", waitTimeoutMs);

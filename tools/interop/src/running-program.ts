@@ -1,9 +1,9 @@
-/** Programs that a test starts, reads, and ends. */
+/** Helpers for spawning child processes and waiting for their output. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { waitTimeoutMs, until } from "@x/test-support";
 import type { Program } from "./programs.ts";
 
-/** The environment of this process, without the address of the user's own agent. */
+/** Copies the environment but clears the RPC settings, so tests never reach the user's agent. */
 export function cleanEnvironment(extra: Record<string, string> = {}): NodeJS.ProcessEnv {
   return { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "", ...extra };
 }
@@ -12,9 +12,9 @@ export function cleanEnvironment(extra: Record<string, string> = {}): NodeJS.Pro
 export class RunningProgram {
   readonly #child: ChildProcess;
   readonly #title: string;
-  /** Everything it printed so far. */
+  /** The combined standard output and standard error so far. */
   output = "";
-  /** 128 if a signal has ended it; nothing while it runs. */
+  /** The exit code: 128 if a signal killed the process, or `undefined` while it is running. */
   exitCode: number | undefined;
 
   constructor(
@@ -38,7 +38,7 @@ export class RunningProgram {
     });
   }
 
-  /** A command of ours that goes on, such as `ui`. */
+  /** Starts a long-running subcommand, such as `serf ui`. */
   static serf(program: Program, words: readonly string[]): RunningProgram {
     return new RunningProgram(program.executable, [...program.words, ...words]);
   }
@@ -47,7 +47,7 @@ export class RunningProgram {
     return this.#child.pid ?? -1;
   }
 
-  /** Waits until it has printed this. @returns the first group of the expression, or all of it. */
+  /** Waits for matching output. Returns the first capture group, if any, or the whole match. */
   async sees(text: string | RegExp, withinMs?: number): Promise<string> {
     const find = (): string | undefined => {
       if (typeof text === "string") return this.output.includes(text) ? text : undefined;
@@ -76,14 +76,14 @@ export class RunningProgram {
     return this.exitCode ?? -1;
   }
 
-  /** Ends it for good, whatever it does. */
+  /** Sends a signal, waits for the process to exit, and returns the exit code. */
   async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<number> {
     if (this.exitCode === undefined) this.signal(signal);
     return this.ends();
   }
 }
 
-/** Runs a program to its end. @returns what it printed. */
+/** Runs a command and returns its standard output. */
 export function outputOf(executable: string, words: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { timeout: waitTimeoutMs, maxBuffer: 1 << 26 };
@@ -94,14 +94,14 @@ export function outputOf(executable: string, words: readonly string[]): Promise<
   });
 }
 
-/** An answer as `curl` tells of it. */
+/** An HTTP response as reported by `curl`. */
 export interface CurlResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string;
 }
 
-/** Asks with `curl`. @param words - further options, such as `-X PATCH`. */
+/** Sends a request with `curl`. @param words - extra arguments, such as `-X PATCH`. */
 export async function curl(url: string, ...words: readonly string[]): Promise<CurlResponse> {
   const format = "\n%{http_code} %{content_type}";
   const text = await outputOf("curl", ["-sSg", "-w", format, ...words, url]);

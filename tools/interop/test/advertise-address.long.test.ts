@@ -1,4 +1,4 @@
-/** Agents on machines whose network is not the usual one, or not there yet. */
+/** Tests agent startup on IPv6-only hosts, and before the network link or DNS is available. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { canRunPods, type PodProcess, PodNetwork } from "../src/pod-network.ts";
@@ -13,7 +13,7 @@ function says({ output }: PodProcess, text: string): Promise<void> {
 }
 
 describe.skipIf(!canRun)("an agent", () => {
-  it("with only a global IPv6 address forms a cluster with the default bind, but only with encryption", async () => {
+  it("advertises a global IPv6 address by default only if encryption is enabled", async () => {
     await using network = await PodNetwork.start("IPv6");
     const [first, second] = [await network.addPod(1), await network.addPod(2)];
 
@@ -32,7 +32,7 @@ describe.skipIf(!canRun)("an agent", () => {
     await says(seed, "EventMemberJoin: b 2001:db8::2");
   });
 
-  it("starts on an interface without a link, and joins when the link is there", async () => {
+  it("starts while its link is down, and joins when the link comes up", async () => {
     await using network = await PodNetwork.start("IPv4");
     const pods = [await network.addPod(1), await network.addPod(2)];
     const link = (state: string): Promise<string> =>
@@ -55,7 +55,7 @@ describe.skipIf(!canRun)("an agent", () => {
     await says(named, "EventMemberJoin: n1 10.77.0.2");
   });
 
-  it("completes an SRV name with the search list of a resolver file that was written after its start", async () => {
+  it("resolves an SRV name with search domains that were added to resolv.conf after startup", async () => {
     const record =
       "--srv-host=_gossip._tcp.serf.prod.svc.cluster.local,serf-0.serf.prod.svc.cluster.local,7946";
     await using network = await PodNetwork.start("IPv4", [record]);

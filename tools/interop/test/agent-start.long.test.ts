@@ -1,7 +1,4 @@
-/**
- * How an agent starts, refuses to start, and ends: what ours prints and returns is what the
- * reference's prints and returns.
- */
+/** Compares output and exit codes with HashiCorp Serf for startup, startup errors and signals. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,13 +23,13 @@ const missing = join(folder, "missing", "file");
 const [bindPort, rpcPort] = [await freePort(), await freePort()];
 const base = [`-bind=127.0.0.1:${bindPort}`, `-rpc-addr=127.0.0.1:${rpcPort}`, "-node=foo"];
 
-interface Refusal {
+interface StartupErrorCase {
   readonly words: readonly string[];
-  /** Lines the reference prints that differ by release or system, and are compared up to here. */
+  /** Marks where comparison should stop for output that varies by release or OS. Unused. */
   readonly upTo?: string;
 }
 
-const refusals: readonly Refusal[] = [
+const startupErrorCases: readonly StartupErrorCase[] = [
   { words: ["-bogus"] },
   { words: ["-node"] },
   { words: ["-tag=foo"] },
@@ -76,18 +73,15 @@ const refusals: readonly Refusal[] = [
   { words: ["-join=127.0.0.1:1"] },
 ];
 
-async function refusal(program: Program, words: readonly string[]): Promise<OutputForm> {
+async function startupError(program: Program, words: readonly string[]): Promise<OutputForm> {
   const result = await runCommand(program, ["agent", ...base, ...words]);
   const form = normaliseOutput(result, []);
-  // What was logged before is shown by ours, to help; the reference hides it.
+  // Strip the startup log, which our agent prints on failure but HashiCorp Serf does not.
   return { ...form, stdout: form.stdout.replace(/^ {4}\d{4}\/[^]*?(?===>|$(?![^]))/gm, "") };
 }
 
-/**
- * Each line of ours begins with the reference's words; what follows says where the value is and what
- * to do.
- */
-function expectSameWords(actual: OutputForm, expected: OutputForm): void {
+/** Asserts that each of our lines starts with HashiCorp Serf's line. We may append a hint. */
+function expectSameLinePrefixes(actual: OutputForm, expected: OutputForm): void {
   const words = expected.stdout.split("\n");
   const stdout = actual.stdout
     .split("\n")
@@ -101,17 +95,20 @@ function expectSameWords(actual: OutputForm, expected: OutputForm): void {
 
 describe.skipIf(reference === undefined)("an agent that cannot start", () => {
   it.each(
-    refusals.map(({ words }) => [words.join(" ").replaceAll(folder, "").slice(0, 70), words]),
-  )("says why with %s", async (_, words) => {
+    startupErrorCases.map(({ words }) => [
+      words.join(" ").replaceAll(folder, "").slice(0, 70),
+      words,
+    ]),
+  )("reports the same error as HashiCorp Serf for %s", async (_, words) => {
     if (reference === undefined) return;
 
-    const expected = await refusal(reference, words as string[]);
-    const actual = await refusal(ours, words as string[]);
+    const expected = await startupError(reference, words as string[]);
+    const actual = await startupError(ours, words as string[]);
 
-    expectSameWords(actual, expected);
+    expectSameLinePrefixes(actual, expected);
   });
 
-  it("names a port that is taken, of the member and of the RPC server", async () => {
+  it("reports a gossip or RPC port that is already in use", async () => {
     if (reference === undefined) return;
     const group = new AgentGroup();
     try {
@@ -120,8 +117,8 @@ describe.skipIf(reference === undefined)("an agent that cannot start", () => {
         [`-bind=${running.bind}`, `-rpc-addr=127.0.0.1:${await freePort()}`],
         [`-bind=127.0.0.1:${await freePort()}`, `-rpc-addr=${running.rpc}`],
       ]) {
-        const expected = await refusal(reference, words);
-        expectSameWords(await refusal(ours, words), expected);
+        const expected = await startupError(reference, words);
+        expectSameLinePrefixes(await startupError(ours, words), expected);
         expect(expected.stdout).toContain("address already in use");
       }
     } finally {
@@ -148,26 +145,29 @@ describe.each(programs.map((program) => [program.name, program] as const))(
       ["INT TERM", ["SIGINT", "SIGTERM"], undefined, 1],
       ["TERM with leave_on_terminate", ["SIGTERM"], leaveOnTerminate, 0],
       ["INT with skip_leave_on_interrupt", ["SIGINT"], skipLeave, 1],
-    ] as const)("%s ends it as recorded", async (__, signals, config, exitCode) => {
-      const flags = config === undefined ? [] : [`-config-file=${config}`];
-      if (signals.length === 1) flags.push("-profile=local");
-      else {
-        // A member alone has nobody to tell, and may be gone before a second signal can come.
-        const peer = await group.start(program, { node: "peer", flags: ["-profile=wan"] });
-        flags.push("-profile=wan", `-join=${peer.bind}`);
-      }
-      const agent = await group.start(program, { node: "foo", flags });
+    ] as const)(
+      "%s stops the agent with the expected exit code",
+      async (__, signals, config, exitCode) => {
+        const flags = config === undefined ? [] : [`-config-file=${config}`];
+        if (signals.length === 1) flags.push("-profile=local");
+        else {
+          // Add a peer to slow down the leave. A lone agent could exit before the second signal.
+          const peer = await group.start(program, { node: "peer", flags: ["-profile=wan"] });
+          flags.push("-profile=wan", `-join=${peer.bind}`);
+        }
+        const agent = await group.start(program, { node: "foo", flags });
 
-      for (const [index, signal] of signals.entries()) {
-        await agent.signalAfterStart(signal);
-        if (index + 1 < signals.length) await agent.sees("Gracefully shutting down agent...");
-      }
+        for (const [index, signal] of signals.entries()) {
+          await agent.signalAfterStart(signal);
+          if (index + 1 < signals.length) await agent.sees("Gracefully shutting down agent...");
+        }
 
-      expect(await agent.ends()).toBe(exitCode);
-      expect(agent.output).toContain("==> Caught signal: ");
-    });
+        expect(await agent.ends()).toBe(exitCode);
+        expect(agent.output).toContain("==> Caught signal: ");
+      },
+    );
 
-    it("HUP reloads handlers, tags and log level, and it keeps running", async () => {
+    it("HUP reloads handlers, tags and the log level without stopping the agent", async () => {
       const config = file(`hup-${program.name}.json`, '{"tags": {"a": "1"}}');
       const agent = await group.start(program, {
         node: "foo",
@@ -199,7 +199,7 @@ describe.each(programs.map((program) => [program.name, program] as const))(
       expect(agent.exitCode).toBeUndefined();
     });
 
-    it("keeps its banner, its start join and its retry join", async () => {
+    it("logs join retries, and exits after the maximum number of attempts", async () => {
       const seed = await group.start(program, { node: "seed", flags: ["-profile=local"] });
       const port = await freePort();
       const late = await group.launch(program, {
@@ -238,11 +238,11 @@ describe.each(programs.map((program) => [program.name, program] as const))(
   },
 );
 
-describe("better than the reference", () => {
+describe("improvements over HashiCorp Serf", () => {
   const group = new AgentGroup();
   afterEach(() => group.close());
 
-  it("keeps the tags of the tags file over a reload", async () => {
+  it("preserves tags from the tags file across a reload", async () => {
     const tagsFile = file("kept-tags.json", '{"x": "1"}');
     const agent = await group.start(ours, {
       node: "foo",
@@ -264,7 +264,7 @@ describe("better than the reference", () => {
     expect(JSON.parse(line ?? "")).toMatchObject({ level: "INFO", component: "agent" });
   });
 
-  it("takes the RPC token from a file on both sides", async () => {
+  it("reads the RPC token from a file in both the agent and the CLI", async () => {
     const token = file("token", "secret\n");
     chmodSync(token, 0o600);
     const agent = await group.start(ours, { node: "foo", flags: [`-rpc-auth-file=${token}`] });
@@ -281,7 +281,7 @@ describe("better than the reference", () => {
     expect(byEnvironment.exitCode).toBe(0);
   });
 
-  it("lists every fault of the configuration at once", async () => {
+  it("reports all configuration errors at once", async () => {
     const bad = file("several.json", '{"bogus": 1}');
     const result = await runCommand(ours, [
       "agent",
@@ -293,7 +293,7 @@ describe("better than the reference", () => {
     expect(result.exitCode).toBe(1);
   });
 
-  it("runs without an RPC server when told so", async () => {
+  it("runs without an RPC server if disable_rpc is set", async () => {
     const config = file("no-rpc.json", '{"disable_rpc": true}');
     const agent = await group.start(ours, { node: "foo", flags: [`-config-file=${config}`] });
     expect(agent.output).toContain("RPC addr: off");

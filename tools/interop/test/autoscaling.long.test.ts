@@ -5,7 +5,9 @@ import { closeGroup, runChurn } from "./autoscaling/scaling-group.ts";
 afterAll(closeGroup);
 
 describe.skipIf(programOnPath("prometheus") === undefined)("an autoscaling group", () => {
-  it("stops no deployment with 16 machines, and leaves no alert", { timeout: 200_000 }, () =>
-    runChurn(16),
+  it(
+    "completes all deployments and clears all alerts as 16 machines churn",
+    { timeout: 200_000 },
+    () => runChurn(16),
   );
 });

@@ -5,7 +5,9 @@ import { closeGroup, runChurn } from "./autoscaling/scaling-group.ts";
 afterAll(closeGroup);
 
 describe.skipIf(programOnPath("prometheus") === undefined)("an autoscaling group", () => {
-  it("stops no deployment with 200 machines, and leaves no alert", { timeout: 900_000 }, () =>
-    runChurn(200),
+  it(
+    "completes all deployments and clears all alerts as 200 machines churn",
+    { timeout: 900_000 },
+    () => runChurn(200),
   );
 });

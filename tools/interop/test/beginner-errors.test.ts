@@ -1,4 +1,4 @@
-/** What a newcomer sees last on the terminal after a usual mistake: the way on. */
+/** Checks that the last line of output after a common mistake tells the user how to fix it. */
 import { execFile } from "node:child_process";
 import { createServer, type Server } from "node:net";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -25,7 +25,7 @@ describe("the last line after a mistake", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Standard output and errors go to the same place, as on a terminal. */
+  /** Returns a command's last line, with stdout and stderr interleaved as on a terminal. */
   const lastLine = (words: readonly string[]): Promise<string> => {
     const { executable, words: first } = ourProgram();
     return new Promise((resolve) => {
@@ -43,7 +43,7 @@ describe("the last line after a mistake", () => {
     ["members -statu=alive", 'There is no flag "-statu". Did you mean "-status"?'],
     ["agent -nod=one", 'There is no flag "-nod". Did you mean "-node"?'],
     ["agent -config-file=typo.json", `* '' has invalid keys: node_nme. Did you mean "node_name"?`],
-  ])("names the word that was meant: %s", async (words, advice) => {
+  ])("suggests the correct spelling: %s", async (words, advice) => {
     expect(await lastLine(words.split(" "))).toBe(advice);
   });
 

@@ -1,4 +1,4 @@
-/** The deployment of `docs/services.md`, word for word but for the names, on a good day and on two bad ones. */
+/** Runs the blue-green deployment from `docs/services.md`, with and without injected faults. */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@x/test-support";
@@ -14,7 +14,7 @@ const EXAMPLE = (commandsOf("docs/services.md").find((block) => block.includes("
 const SERVER = `for (const port of process.argv.slice(1))
   require("node:http").createServer((_, answer) => answer.end()).listen(port)`;
 
-/** A machine with blue on port 8080, and a balancer that knows it. */
+/** A web server with the blue instance on port 8080, and a load balancer that has discovered it. */
 class Site implements AsyncDisposable {
   readonly network: PodNetwork;
   readonly web: Pod;
@@ -27,7 +27,7 @@ class Site implements AsyncDisposable {
     this.balancer = balancer;
   }
 
-  /** @param ports - on which a web server answers. */
+  /** @param ports - the ports on which to start HTTP servers. */
   static async start(...ports: string[]): Promise<Site> {
     const network = await PodNetwork.start("IPv6");
     const site = new Site(network, await network.addPod(1), await network.addPod(2));
@@ -51,14 +51,14 @@ class Site implements AsyncDisposable {
     return site;
   }
 
-  /** @returns all that a script prints, and then its exit code. */
+  /** Runs a script and returns its output, followed by a line with its exit code. */
   run(pod: Pod, script: string): Promise<string> {
     const { folder } = this.network;
     return pod.shell(`export PATH=${folder}/bin:$PATH SERF_RPC_ADDR=; cd ${folder}; set +e
       (${script}\n) 2>&1; echo "exit $?"`);
   }
 
-  /** The ids that get traffic, as the agent of this machine sees it. */
+  /** Returns the IDs of the instances that receive traffic, according to the pod's agent. */
   async served(pod: Pod = this.balancer): Promise<string> {
     const ids = `jq -r '[.. | objects | select(.serving) | .id] | join(" ")'`;
     return (await this.run(pod, `serf services -format=json web | ${ids}`)).split("\n")[0] ?? "";
@@ -106,7 +106,9 @@ describe.skipIf(!(await canRunPods()))(
       expect(await site.run(site.web, "serf register green.json")).toMatch(/critical.*\nexit 0\n$/);
     });
 
-    it("stops before blue goes if the balancer has just been cut off", async ({ expect }) => {
+    it("aborts before deregistering blue if the load balancer has just become unreachable", async ({
+      expect,
+    }) => {
       await using site = await Site.start("8080", "8081");
       await site.network.switch.shell(`ip link set pod${site.balancer.pid} down`);
 

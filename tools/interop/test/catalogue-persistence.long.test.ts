@@ -1,4 +1,4 @@
-/** What readers know after a restart, and beside agents of the earlier releases. */
+/** Tests catalogue persistence across restarts, and compatibility with earlier releases. */
 import { Resolver } from "node:dns/promises";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -54,7 +54,7 @@ function offering(name: string, ...services: object[]): string {
   return `-config-file=${fileWith(`${name}.json`, { services })}`;
 }
 
-/** The flags of a balancer, and its views. */
+/** Returns agent flags that enable HTTP, DNS and the Consul API, and a client for each. */
 async function views() {
   const [http, dns, consul] = [await freePort(), await freePort(), await freePort()];
   const resolver = new Resolver({ timeout: 2_000, tries: 1 });
@@ -77,7 +77,7 @@ async function views() {
   };
 }
 
-it("an agent with a snapshot restarts without its cluster, and all its readers keep their server", async () => {
+it("an agent that restarts without its cluster serves the persisted catalogue to all consumers", async () => {
   const web = await WebService.start("web");
   onTestFinished(() => web.close());
   const server = await start(ours, HOST, [
@@ -136,7 +136,7 @@ it.each(["afed908c", "6c579021"])(
     for (const program of [ours, last, ours]) {
       agent = await start(program, "lb", flags, agent);
       expect(await ports("web")).toEqual([web.port]);
-      // Each command beside the agent of the other.
+      // Run the CLI of one version against the agent of the other version.
       const { stdout, stderr } = await agent.command(program === ours ? last : ours, [
         "services",
         "web",
@@ -152,7 +152,7 @@ it.each(["afed908c", "6c579021"])(
   },
 );
 
-it("an agent without a memory says nowhere that a service is empty, until it has heard from its cluster", async () => {
+it("an agent without a persisted catalogue never reports a service as empty before it joins", async () => {
   const seedPort = await freePort();
   const { ports, http, consul, flags } = await views();
   const own = offering("own", { name: "own", port: 8000 });
@@ -190,7 +190,7 @@ it("an agent without a memory says nowhere that a service is empty, until it has
   expect([await statuses(), readFileSync(target, "utf8")]).toEqual([[404, 200, 200], ""]);
 });
 
-it("agents of three releases see each other's services, and today's opens the files of the others", async () => {
+it("agents of three releases share services, and the current version reads older state files", async () => {
   const [last, older] = [await releasedProgram("a1f1912c"), await releasedProgram("e206de5")];
   const [now, before] = [await views(), await views()];
   const services = [
@@ -224,7 +224,7 @@ it("agents of three releases see each other's services, and today's opens the fi
   await expect
     .poll(async () => (await olderAgent.command(older, ["services", "web"])).stdout, soon)
     .toMatch(/:8001 [^]*:8003 /);
-  // Each command beside the agent of the other.
+  // Run each version's CLI against the other version's agent.
   expect((await agent.command(last, ["services", "web"])).stdout).toMatch(/green[^]*web-8004/);
   expect((await lastAgent.command(ours, ["services", "web"])).stdout).toMatch(/green[^]*web-8004/);
 

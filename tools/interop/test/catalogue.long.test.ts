@@ -1,4 +1,4 @@
-/** Every reader of the catalogue, in one cluster of our agents, the reference's and an earlier release's. */
+/** Tests catalogue consumers in a mix of our agents, HashiCorp Serf and an earlier release. */
 import { Resolver } from "node:dns/promises";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -72,7 +72,7 @@ function sorted(ports: readonly number[]): readonly number[] {
   return ports.toSorted((left, right) => left - right);
 }
 
-/** Our agent with HTTP and DNS. */
+/** Starts our agent with HTTP and DNS enabled. */
 async function balancer() {
   const [httpPort, dnsPort] = [await freePort(), await freePort()];
   const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
@@ -86,7 +86,7 @@ async function balancer() {
 }
 
 it.skipIf(reference === undefined)(
-  "readers beside all three programs agree on the instances of all three",
+  "consumers see the same instances through current, earlier and HashiCorp agents",
   async () => {
     const released = await releasedProgram("e206de5");
     const lb = await balancer();
@@ -148,7 +148,7 @@ it.skipIf(reference === undefined)(
       /blue +127.0.0.1:8001 +draining +release 2; since \S+ until \S+ by /,
     );
     expect(late.stdout).toMatch(/theirs +Web +127.0.0.1:8004 +passing/);
-    // Nobody answers for that document any more, but the agent has it.
+    // No warning is expected: `serf check` is dead, but the agent has cached its service document.
     expect(late.stderr).toBe("");
   },
 );
@@ -190,13 +190,13 @@ it("servers whose agents are killed keep their traffic while they accept connect
   expect(await lb.get("/metrics")).toContain('last_resort{service="web",rule="failed-member"} 1');
   expect(await lb.get("/v1/prometheus-targets?service=web")).toContain("_last_resort");
   expect((await lb.agent.command(ours, ["services"])).stdout).toMatch(/^web +0\/2 +last resort: /);
-  // A reader that starts now knows what its agent knows.
+  // A newly started consumer gets the dead members' instances from its agent's catalogue.
   for (const agent of [lb.agent, other]) {
     expect((await agent.command(ours, ["services", "web"])).stdout).toMatch(/^web-00 +blue /);
   }
 });
 
-it("an agent that has not met its cluster lists its own instances", async () => {
+it("an agent lists its local instances before it has joined its cluster", async () => {
   const services = [{ name: "web", id: "blue", port: 8001 }];
   const file = `-config-file=${fileWith("lonely.json", { services })}`;
   const agent = await start(ours, HOST, [file, `-retry-join=127.0.0.1:${await freePort()}`]);
@@ -207,7 +207,7 @@ it("an agent that has not met its cluster lists its own instances", async () => 
   });
 });
 
-it("a program keeps its list while its agent restarts, and then follows again", async () => {
+it("followServices keeps its catalogue during an agent restart, then resumes updates", async () => {
   const web = await start(ours, HOST, ["-tag=service.web=8001:passing"]);
   const agent = await start(ours, "app", [`-join=${web.bind}`]);
   await using client = await connectRpc({ address: agent.rpc, authKey: TOKEN });

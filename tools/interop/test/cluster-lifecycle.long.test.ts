@@ -1,6 +1,6 @@
 /**
- * The life of a cluster in real processes: join, leave, crash and return, in every mixture of our
- * program and the reference's, with and without encryption.
+ * Tests join, leave, crash and rejoin with real processes. Covers mixes of our agent and HashiCorp
+ * Serf, with and without encryption.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,27 +15,27 @@ const reference = referenceProgram();
 const key = "6TT/jqsMbQKNl8nFsBPLfA==";
 const folder = mkdtempSync(joinPath(tmpdir(), "cluster-life-"));
 const configFile = joinPath(folder, "agent.json");
-// Failed members are tried often, so that the story does not take minutes.
+// A short reconnect interval keeps the test fast.
 writeFileSync(configFile, JSON.stringify({ reconnect_interval: "2s" }));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-interface Mixture {
+interface ClusterMix {
   readonly title: string;
   readonly first: Program;
   readonly second: Program;
   readonly third: Program;
-  /** Whose command line talks to whom: crossed over where there are two. */
+  /** The CLI to use. In a mixed cluster, it is the implementation of the third agent. */
   readonly cli: Program;
   readonly isEncrypted: boolean;
 }
 
-/** Each program once as the one that stays, and once as joiner, leaver and victim. */
-function mixtures(): Mixture[] {
-  const list: Mixture[] = [];
+/** Tests each implementation both as the stable pair and as the member that leaves and crashes. */
+function clusterMixes(): ClusterMix[] {
+  const list: ClusterMix[] = [];
   for (const isEncrypted of [false, true]) {
     const suffix = isEncrypted ? ", encrypted" : "";
     list.push({
-      title: `ours alone${suffix}`,
+      title: `only our agents${suffix}`,
       first: ours,
       second: ours,
       third: ours,
@@ -45,7 +45,7 @@ function mixtures(): Mixture[] {
     if (reference === undefined) continue;
     list.push(
       {
-        title: `our agents with the reference as the third, its CLI${suffix}`,
+        title: `two of our agents, one HashiCorp agent, HashiCorp CLI${suffix}`,
         first: ours,
         second: ours,
         third: reference,
@@ -53,7 +53,7 @@ function mixtures(): Mixture[] {
         isEncrypted,
       },
       {
-        title: `the reference's agents with ours as the third, our CLI${suffix}`,
+        title: `two HashiCorp agents, one of our agents, our CLI${suffix}`,
         first: reference,
         second: reference,
         third: ours,
@@ -66,12 +66,12 @@ function mixtures(): Mixture[] {
 }
 
 describe("a cluster", () => {
-  it.concurrent.each(mixtures())(
-    "of $title joins, admits a third, and sees it leave, crash and return",
-    async (mixture) => {
+  it.concurrent.each(clusterMixes())(
+    "handles a join, a leave, a crash and a rejoin: $title",
+    async (mix) => {
       const group = new AgentGroup();
       try {
-        await tellTheStory(group, mixture);
+        await runLifecycle(group, mix);
       } finally {
         await group.close();
       }
@@ -80,15 +80,15 @@ describe("a cluster", () => {
   );
 });
 
-async function tellTheStory(group: AgentGroup, mixture: Mixture): Promise<void> {
-  const { cli } = mixture;
+async function runLifecycle(group: AgentGroup, mix: ClusterMix): Promise<void> {
+  const { cli } = mix;
   const flags = [
     "-profile=local",
     `-config-file=${configFile}`,
-    ...(mixture.isEncrypted ? [`-encrypt=${key}`] : []),
+    ...(mix.isEncrypted ? [`-encrypt=${key}`] : []),
   ];
-  const foo = await group.start(mixture.first, { node: "foo", flags });
-  const bar = await group.start(mixture.second, { node: "bar", flags });
+  const foo = await group.start(mix.first, { node: "foo", flags });
+  const bar = await group.start(mix.second, { node: "bar", flags });
   const pair = [foo, bar];
   await foo.lists({ foo: "alive" }, cli);
   await bar.lists({ bar: "alive" }, cli);
@@ -105,7 +105,7 @@ async function tellTheStory(group: AgentGroup, mixture: Mixture): Promise<void> 
   await bar.sees("EventMemberJoin: foo 127.0.0.1");
 
   const third = { node: "baz", flags: [...flags, `-join=${foo.bind}`] };
-  const baz = await group.start(mixture.third, third);
+  const baz = await group.start(mix.third, third);
   expect(baz.output).toContain("Joining cluster...(replay: false)");
   expect(baz.output).toContain("Join completed. Synced with 1 initial agents");
   await allList([...pair, baz], "alive", cli);
@@ -113,14 +113,14 @@ async function tellTheStory(group: AgentGroup, mixture: Mixture): Promise<void> 
   await leaveByInterrupt(baz, pair, cli);
 
   const ports = { bindPort: baz.bindPort, rpcPort: baz.rpcPort };
-  const again = await group.start(mixture.third, { ...third, ...ports });
+  const again = await group.start(mix.third, { ...third, ...ports });
   await allList(pair, "alive", cli);
   await crash(again, pair, cli);
-  await group.start(mixture.third, { node: "baz", flags, ...ports });
+  await group.start(mix.third, { node: "baz", flags, ...ports });
   await allList(pair, "alive", cli);
 }
 
-/** Every agent lists foo and bar alive, and baz as said. */
+/** Waits until every agent lists foo and bar as alive, and baz with the given status. */
 async function allList(
   agents: readonly AgentProcess[],
   baz: "alive" | "left" | "failed",
@@ -156,7 +156,7 @@ async function crash(
   const output = (): string => others.map((agent) => agent.output).join("");
   expect(output()).toContain("Suspect baz has failed, no acks received");
   expect(output()).toMatch(/Marking baz as failed, suspect timeout reached/);
-  // Each member tries at random: one of them is enough.
+  // Reconnect attempts are randomised, so accept an attempt by either member.
   await until("a reconnect is tried", () =>
     /attempting reconnect to baz 127\.0\.0\.1/.test(output()),
   );

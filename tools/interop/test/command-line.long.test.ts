@@ -1,6 +1,6 @@
 /**
- * Every command and flag, the same line of words in all four pairings of command line and agent:
- * what ours prints and returns must be what the reference's prints and returns.
+ * Differential test of the CLI. Each case runs with all four combinations of CLI and agent, and
+ * must produce the same output and exit code as HashiCorp Serf.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
@@ -10,7 +10,7 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-/** Two live members, one that left, and a pair with encryption. */
+/** A plaintext cluster with two alive members and one that left, plus an encrypted cluster. */
 class Cluster {
   readonly #group = new AgentGroup();
   readonly #agents = new Map<string, AgentProcess>();
@@ -28,7 +28,6 @@ class Cluster {
     await baz.signalAfterStart("SIGINT");
     await baz.ends();
     await foo.lists({ foo: "alive", bar: "alive", baz: "left" });
-    // Each knows the other's coordinate once it has probed it.
     const encrypted = await this.#group.start(program, {
       node: "foo",
       flags: [...flags, `-encrypt=${key}`],
@@ -71,7 +70,7 @@ async function run(cli: Program, line: Line, cluster: Cluster): Promise<OutputFo
     const chosen = line.only === undefined ? text : line.only(text);
     return line.anyOrder === true ? sortLines(chosen) : chosen;
   };
-  // These agents have no keyring file. Only ours can say so; `key-rotation.long.test.ts` tests that.
+  // Strip our extra warning about missing keyring files. `key-rotation.long.test.ts` covers it.
   const stderr = form.stderr.replace(/^Warning: there is no keyring file on bar, foo\..*\n/, "");
   return { ...form, stdout: shape(form.stdout), stderr };
 }
@@ -88,7 +87,7 @@ async function runAll(cli: Program, agents: Program): Promise<OutputForm[]> {
   }
 }
 
-describe.skipIf(reference === undefined)("the command line, in all pairings", () => {
+describe.skipIf(reference === undefined)("every combination of CLI and agent", () => {
   const outputs = new Map<string, OutputForm[]>();
 
   beforeAll(async () => {

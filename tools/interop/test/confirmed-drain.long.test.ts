@@ -1,4 +1,4 @@
-/** `serf drain -confirm-…` with every kind of balancer, a key, and the token for services. */
+/** Tests `serf drain -confirm-…` in an encrypted, mixed cluster, using the services token. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ const [TOKEN, SERVICES_TOKEN] = ["the-rpc-token", "the-token-for-services"];
 const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
 const SERVICES = ["blue", "green"].map((id, index) => ({ name: "web", id, port: 8080 + index }));
 
-/** A member with two instances of `web`, and those that join it. */
+/** A member with two instances of `web`. Tests add load balancers with `join`. */
 class Site implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), "serf-confirm-"));
   readonly #group = new AgentGroup();
@@ -65,8 +65,8 @@ class Site implements AsyncDisposable {
   }
 }
 
-describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000 }, () => {
-  it("goes on while a worker is dead", async ({ expect }) => {
+describe("a drain with load balancer confirmation", { concurrent: true, timeout: 120_000 }, () => {
+  it("succeeds despite an unrelated failed member, unless -strict is set", async ({ expect }) => {
     await using site = await Site.start();
     await site.join(ours, "lb-1", "-tag=role=lb");
     await (await site.join(ours, "worker", "-tag=role=lb-tests")).kill();
@@ -125,7 +125,9 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     expect(await first.ends()).toBe(1);
   });
 
-  it("counts a balancer that has left by name, but not by tag", async ({ expect }) => {
+  it("requires confirmation from a departed load balancer only if it is selected by name", async ({
+    expect,
+  }) => {
     await using site = await Site.start();
     await site.join(ours, "lb-1", "-tag=role=lb");
     await (await site.join(ours, "lb-2", "-tag=role=lb")).kill("SIGINT");
@@ -142,7 +144,7 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     });
   });
 
-  it("counts a dead balancer by its tag, also after the own agent's restart", async ({
+  it("still matches a dead load balancer by tag after the local agent restarts", async ({
     expect,
   }) => {
     await using site = await Site.start();
@@ -158,7 +160,7 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
   });
 
   it.skipIf(reference === undefined)(
-    "takes the word of a gateway beside another agent, and otherwise an ack",
+    "accepts confirmation from a sidecar gateway, and falls back to a query ack",
     async ({ expect }) => {
       const earlier = await releasedProgram("a1f1912c");
       await using site = await Site.start();
@@ -186,7 +188,7 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     },
   );
 
-  it.skipIf(reference === undefined)("asks through HashiCorp's agent too", async ({ expect }) => {
+  it.skipIf(reference === undefined)("works through a HashiCorp Serf agent", async ({ expect }) => {
     await using site = await Site.start();
     const old = await site.join(reference ?? ours, "old", "-tag=service.web=8080:passing");
 

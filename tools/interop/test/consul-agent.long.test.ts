@@ -1,4 +1,4 @@
-/** `-consul-addr` in the running program: access, restarts, limits, DNS, and beside other agents. */
+/** End-to-end tests of `-consul-addr`: authentication, restarts, limits, DNS and sidecar mode. */
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -44,7 +44,7 @@ function registration(name: string, more: object = {}): object {
 
 describe("in our agent", () => {
   it.skipIf(programOnPath("curl") === undefined)(
-    "has the tokens, the certificate and the reload of the HTTP API",
+    "shares tokens and the TLS certificate with the HTTP API, and reloads tokens",
     async () => {
       const { httpCertFile, httpKeyFile } = writeCertificate(lab.folder, "agent");
       const settings = {
@@ -87,17 +87,17 @@ describe("in our agent", () => {
     },
   );
 
-  it("names a port that is taken, a missing token and a wrong datacenter", async () => {
-    const faultOf = async (...flags: string[]): Promise<string> => {
+  it("reports a port conflict, a missing token and an invalid datacenter", async () => {
+    const validationError = async (...flags: string[]): Promise<string> => {
       const { exitCode, stdout, stderr } = await runCommand(ours, ["validate", ...flags]);
       return `${exitCode} ${stdout}${stderr}`;
     };
 
     expect(
       await Promise.all([
-        faultOf("-consul-addr=127.0.0.1", "-http-addr=127.0.0.1:8500"),
-        faultOf("-consul-addr=0.0.0.0:8500"),
-        faultOf("-consul-addr=127.0.0.1:8500", "-consul-datacenter=eu.west"),
+        validationError("-consul-addr=127.0.0.1", "-http-addr=127.0.0.1:8500"),
+        validationError("-consul-addr=0.0.0.0:8500"),
+        validationError("-consul-addr=127.0.0.1:8500", "-consul-datacenter=eu.west"),
       ]),
     ).toEqual([
       expect.stringMatching(/^1 .*http_addr and consul_addr both use port 8500/s),
@@ -106,7 +106,7 @@ describe("in our agent", () => {
     ]);
   });
 
-  it("answers 503 until it has met its cluster, and with new indexes after a restart", async () => {
+  it("returns 503 until the agent has joined, and uses higher indexes after a restart", async () => {
     const [web] = (await lab.startOurs([HOST])) as [OurMember];
     await web.api.put("agent/service/register", registration("web", { Tags: ["v2"] }));
     const api = new ConsulApi(`127.0.0.1:${await freePort()}`);
@@ -115,7 +115,7 @@ describe("in our agent", () => {
     const indexes: number[] = [];
 
     for (let start = 0; start < 2; start += 1) {
-      // Otherwise it would find the balancer by itself.
+      // Pause the web agent so that it cannot reconnect to the load balancer yet.
       web.agent.signal("SIGSTOP");
       const balancer = await lab.agents.start(ours, options);
       expect((await api.get("health/service/web")).status).toBe(503);
@@ -135,7 +135,7 @@ describe("in our agent", () => {
     expect(idsIn(elsewhere)).toEqual(["web"]);
   });
 
-  it("wakes 10 of 1,000 readers for a change of one of 100 services on another member", async () => {
+  it("wakes only the 10 affected blocking queries out of 1,000 when a remote service changes", async () => {
     const [reader, writer] = (await lab.startOurs(["reader", HOST])) as [OurMember, OurMember];
     const names = Array.from({ length: 100 }, (_, number) => `service-${number}`);
     for (const name of names) await writer.api.put("agent/service/register", registration(name));
@@ -151,7 +151,7 @@ describe("in our agent", () => {
       }
     }
 
-    // Whoever the first change wakes by mistake comes before the readers of the second.
+    // The second change is a barrier: spurious wake-ups from the first change would precede it.
     await writer.api.put("agent/check/fail/service:service-7");
     await expect.poll(() => woken.length, soon).toBeGreaterThanOrEqual(10);
     await writer.api.put("agent/service/deregister/service-8");
@@ -160,7 +160,7 @@ describe("in our agent", () => {
     expect(woken).toEqual(["service-7", "service-8"].flatMap((name) => Array(10).fill(name)));
   });
 
-  it("lets the read token keep 4,096 requests waiting, and still takes a change", async () => {
+  it("limits the read token to 4,096 blocking queries, and still accepts writes", async () => {
     const flags = [
       `-config-file=${file("tokens.json", { rpc_auth: "all", http_read_token: "reads" })}`,
     ];
@@ -188,7 +188,7 @@ describe("in our agent", () => {
     expect(others).toEqual([refusal]);
   });
 
-  it("follows the redirects of a registered check, and refuses a script", async () => {
+  it("follows redirects in a registered HTTP check, and rejects script checks", async () => {
     const [{ api }] = (await lab.startOurs([HOST])) as [OurMember];
     const port = await freePort();
     const server = createServer(({ url }, response) =>
@@ -208,7 +208,7 @@ describe("in our agent", () => {
     expect([refusal.status, refusal.text]).toEqual([400, expect.stringMatching(/script/i)]);
   });
 
-  it("has its datacenter in the API and in DNS, also beside the agent", async () => {
+  it("uses the configured datacenter in the API and DNS, including in sidecars", async () => {
     const datacenter = "-consul-datacenter=paris";
     const address = `127.0.0.1:${await freePort()}`;
     const flags = [datacenter, `-dns-addr=${address}`, "-dns-domain=consul"];
@@ -234,7 +234,7 @@ describe("in our agent", () => {
 });
 
 describe("serf ui", () => {
-  it("reads and writes beside our agent, and keeps its answers when that is gone", async () => {
+  it("reads and writes through our agent, and serves cached responses after the agent dies", async () => {
     const agent = await lab.agents.start(ours, { node: HOST });
     const api = await startUi(agent);
     const empty = await api.get("health/service/web?passing");
@@ -252,34 +252,37 @@ describe("serf ui", () => {
     expect((await api.ask("PUT", "agent/service/deregister/a/b")).status).toBe(503);
   });
 
-  it.skipIf(reference === undefined)("reads and drains beside HashiCorp's agent", async () => {
-    const agent = await lab.agents.start(reference ?? ours, { node: HOST });
-    // Its list is complete only with another member, or after a minute.
-    await lab.agents.start(reference ?? ours, { node: "other", flags: [`-join=${agent.bind}`] });
-    const services = [{ name: "web", id: "web-1", port: 80, tags: ["v2"] }];
-    const config = `-config-file=${file("services.json", { services })}`;
-    command("check", `-rpc-addr=${agent.rpc}`, config);
-    const api = await startUi(agent);
-    const failing = async (): Promise<string[]> => {
-      const checks = JSON.parse((await api.get("health/state/critical")).text) as object[];
-      return checks.map((check) => Object.values(check).slice(1, 5).join(" | "));
-    };
-    await expect.poll(() => api.passing("web"), soon).toEqual(["web-1"]);
-    expect((await api.get("agent/service/web-1")).text).toContain('"Tags":["v2"]');
+  it.skipIf(reference === undefined)(
+    "reads and drains through a HashiCorp Serf agent",
+    async () => {
+      const agent = await lab.agents.start(reference ?? ours, { node: HOST });
+      // Add a second member, because a lone agent's catalogue stays incomplete for a minute.
+      await lab.agents.start(reference ?? ours, { node: "other", flags: [`-join=${agent.bind}`] });
+      const services = [{ name: "web", id: "web-1", port: 80, tags: ["v2"] }];
+      const config = `-config-file=${file("services.json", { services })}`;
+      command("check", `-rpc-addr=${agent.rpc}`, config);
+      const api = await startUi(agent);
+      const failing = async (): Promise<string[]> => {
+        const checks = JSON.parse((await api.get("health/state/critical")).text) as object[];
+        return checks.map((check) => Object.values(check).slice(1, 5).join(" | "));
+      };
+      await expect.poll(() => api.passing("web"), soon).toEqual(["web-1"]);
+      expect((await api.get("agent/service/web-1")).text).toContain('"Tags":["v2"]');
 
-    await api.put("agent/maintenance?enable=true&reason=disk");
-    await api.put("agent/service/maintenance/web-1?enable=true&reason=disk");
-    await expect
-      .poll(failing, soon)
-      .toEqual([
-        "_node_maintenance | Node Maintenance Mode | critical | disk",
-        "_service_maintenance:web-1 | Service Maintenance Mode | critical | disk",
-      ]);
-    await api.put("agent/maintenance?enable=false");
-    await api.put("agent/service/maintenance/web-1?enable=false");
-    await expect.poll(failing, soon).toEqual([]);
+      await api.put("agent/maintenance?enable=true&reason=disk");
+      await api.put("agent/service/maintenance/web-1?enable=true&reason=disk");
+      await expect
+        .poll(failing, soon)
+        .toEqual([
+          "_node_maintenance | Node Maintenance Mode | critical | disk",
+          "_service_maintenance:web-1 | Service Maintenance Mode | critical | disk",
+        ]);
+      await api.put("agent/maintenance?enable=false");
+      await api.put("agent/service/maintenance/web-1?enable=false");
+      await expect.poll(failing, soon).toEqual([]);
 
-    const refusal = await api.ask("PUT", "agent/service/register", registration("db"));
-    expect([refusal.status, refusal.text]).toEqual([400, expect.stringContaining("agent")]);
-  });
+      const refusal = await api.ask("PUT", "agent/service/register", registration("db"));
+      expect([refusal.status, refusal.text]).toEqual([400, expect.stringContaining("agent")]);
+    },
+  );
 });

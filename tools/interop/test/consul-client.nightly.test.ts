@@ -1,6 +1,6 @@
 /**
- * Runs the acceptance tests of the npm package `consul` with our agent in the place of Consul's. They
- * are in its repository, and not in the package. From the root of ours:
+ * Runs the acceptance tests of the npm package `consul` against our agent. The published package
+ * omits the tests, so first run these commands from the root of this repository:
  *
  *     git clone https://github.com/silas/node-consul .cache/node-consul
  *     git -C .cache/node-consul checkout 3e81b54d21509a8be33df3338177eae74fddff30
@@ -17,7 +17,7 @@ import { ourProgram } from "../src/programs.ts";
 const checkout = fileURLToPath(new URL("../../../.cache/node-consul", import.meta.url));
 const hooks = fileURLToPath(new URL("../src/consul-client-hooks.mjs", import.meta.url));
 
-/** The tests that fail, each with what it needs. */
+/** The expected failures, each mapped to the unsupported feature that it needs. */
 const FAILING = {
   "Agent self should return information about agent": "the agent must say that it is a server",
   "Agent join should make node2 join cluster": "agent/join",
@@ -44,7 +44,8 @@ it.skipIf(!hasCheckout() || !canCreateNamespaces())(
     });
     const { executable, words } = ourProgram();
     const [standIn, report] = [join(lab.folder, "consul"), join(lab.folder, "report.json")];
-    // It is called as `consul agent -node NAME -datacenter dc1 -bind ADDRESS …`. Consul's leader has port 8300.
+    // The tests invoke this shim as `consul agent -node NAME -datacenter dc1 -bind ADDRESS …`. It
+    // binds to port 8300 because that is the port of a Consul leader.
     const flags = '-node="$3" -bind="$7:8300" -rpc-addr="$7:7373" -consul-addr="$7:8500"';
     const program = [executable, ...words].map((word) => `'${word}'`).join(" ");
     writeFileSync(standIn, `#!/bin/sh\nexec ${program} agent ${flags}\n`, { mode: 0o755 });

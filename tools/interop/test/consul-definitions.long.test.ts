@@ -1,4 +1,4 @@
-/** Consul's definitions in the running program: its files, checks by themselves, and gRPC. */
+/** End-to-end tests of Consul definition files, standalone health checks and gRPC checks. */
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -25,7 +25,7 @@ async function startOne(flags: readonly string[] = []): Promise<OurMember> {
   return (await lab.startOurs([HOST], { flags }))[0] as OurMember;
 }
 
-/** The state and the output of each check, by its id. */
+/** Returns each health check's state and output, keyed by check ID. */
 async function checksOf(api: ConsulApi): Promise<Record<string, string>> {
   const checks = JSON.parse((await api.get("agent/checks")).text) as Record<
     string,
@@ -47,7 +47,7 @@ async function listen(server: NetServer): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-it("asks a real gRPC server, with and without TLS", async () => {
+it("checks a real gRPC server, with and without TLS", async () => {
   const long = `shop.${"v".repeat(200)}.Orders`;
   const health = new HealthImplementation({ "": "SERVING", [long]: "SERVING" });
   const server = new Server();
@@ -96,7 +96,7 @@ it("asks a real gRPC server, with and without TLS", async () => {
     .toMatch(/^critical.*NOT_SERVING$/);
 });
 
-it("sends no header of a check from HTTPS to HTTP", async () => {
+it("drops a check's headers on a redirect from HTTPS to HTTP", async () => {
   const plain = await listen(
     createServer(({ headers }, response) =>
       response.writeHead(200, `plain got ${headers.authorization}`).end(),
@@ -123,7 +123,7 @@ it("sends no header of a check from HTTPS to HTTP", async () => {
     .toMatch(/^passing.*plain got undefined/);
 });
 
-it("reads HCL, and keeps checks by themselves across a reload and a crash", async () => {
+it("reads HCL, and preserves standalone checks across a reload and a crash", async () => {
   const folder = join(lab.folder, "consul.d");
   mkdirSync(folder);
   const write = (port: number): void =>
@@ -182,7 +182,7 @@ it("reads HCL, and keeps checks by themselves across a reload and a crash", asyn
   expect((await again.get("agent/health/service/id/web")).status).toBe(429);
 });
 
-it("takes no folder with a broken check in serf register, or at a reload of serf check", async () => {
+it("serf register and a serf check reload both reject a directory with an invalid check", async () => {
   const write = (name: string, text: string): void => writeFileSync(join(lab.folder, name), text);
   write("web.hcl", 'service { name = "web", port = 80 }');
   write("up.hcl", 'check { name = "up", service_id = "web", tcp = "127.0.0.1:1 }');
@@ -203,7 +203,7 @@ it("takes no folder with a broken check in serf register, or at a reload of serf
   await checker.sees(/\[ERR\] Failed to reload: .*up\.hcl/);
 });
 
-it("changes checks beside the agent too, wakes their readers, and logs an unknown id", async () => {
+it("updates checks through serf ui, wakes blocking queries, and logs an unknown service ID", async () => {
   const { agent } = await startOne();
   const { executable, words } = ourProgram();
   const ui = lab.run(executable, [
@@ -233,7 +233,7 @@ it("changes checks beside the agent too, wakes their readers, and logs an unknow
 });
 
 it(
-  "writes a file with which the last release starts, and shows that release its instances",
+  "keeps its state file and announcements readable by an earlier release",
   { timeout: 300_000 },
   async () => {
     const snapshot = `-snapshot=${join(lab.folder, "snapshot")}`;

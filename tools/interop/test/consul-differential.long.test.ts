@@ -1,6 +1,6 @@
 /**
- * The same registrations, requests and commands go to two agents of Consul and to two of ours.
- * Whatever differs in an answer must be in `DIFFERENCES`, and so in docs/consul.md.
+ * Differential test: sends the same requests and commands to a Consul cluster and to our agents.
+ * Every difference must be listed in `DIFFERENCES` and documented in docs/consul.md.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ const consul = condaProgram("consul") ?? "";
 const [BALANCER, WEB] = ["balancer", "ip-10-0-1-185.eu-west-1.compute.internal"];
 const soon = { timeout: waitTimeoutMs, interval: 100 };
 
-/** Each expression finds lines `REQUEST /PATH/OF/A/FIELD: CONSUL'S -> OURS`. */
+/** Allowed differences. Each pattern matches lines like `REQUEST /FIELD/PATH: CONSUL -> OURS`. */
 const DIFFERENCES: Readonly<Record<string, RegExp>> = {
   "there are no servers, and so no service consul": /\/(balancer )?consul(\/\S*)?: .* -> none$/,
   "there is no log of writes": /\/(Create|Modify)Index: (\d+|none) -> (none|\d+)$/,
@@ -129,7 +129,7 @@ const MISTAKES: readonly (readonly [string, string, unknown?])[] = [
   ["PUT", "agent/service/register", { Name: "a", Check: { Args: ["true"], Interval: "1s" } }],
 ];
 
-/** The fields that tell the items of a list apart, since Consul promises no order. */
+/** Builds a stable key for an array item, because Consul does not guarantee any order. */
 function nameOf(item: unknown): string | undefined {
   if (typeof item !== "object" || item === null) return undefined;
   const { Node, Name, CheckID, ServiceID, Service } = item as Record<string, unknown>;
@@ -138,7 +138,7 @@ function nameOf(item: unknown): string | undefined {
   return [node, id].filter((part) => typeof part === "string").join(" ");
 }
 
-/** Every value as JSON, by its path. Empty lists and objects are values too. */
+/** Flattens a value into `[path, JSON]` pairs. Empty arrays and objects count as leaves. */
 function flat(value: unknown, path = ""): [string, string][] {
   if (typeof value !== "object" || value === null || Object.keys(value).length === 0) {
     return [[path, JSON.stringify(value)]];
@@ -146,7 +146,7 @@ function flat(value: unknown, path = ""): [string, string][] {
   if (!Array.isArray(value)) {
     return Object.entries(value).flatMap(([key, each]) => flat(each, `${path}/${key}`));
   }
-  // The tags of a service are a set.
+  // Sort the service's tags, because their order is unspecified.
   const items: unknown[] = path === "/body/web" ? value.toSorted() : value;
   return items.flatMap((item, index) => flat(item, `${path}/${nameOf(item) ?? index}`));
 }
@@ -157,7 +157,7 @@ function fieldsOf({ status, headers, text, index }: ApiResponse): ReadonlyMap<st
   const fields = flat({
     status,
     headers: { ...known, ...(index > 0 && { "x-consul-index": "above 0" }), date: "" },
-    // The words of an error are ours.
+    // Error messages are worded differently, so they are not compared.
     body: status === 200 && text !== "" ? (JSON.parse(text) as unknown) : "",
   });
   return new Map(fields);
@@ -172,9 +172,9 @@ function differencesOf(request: string, theirs: ApiResponse, ours: ApiResponse):
     );
 }
 
-describe.skipIf(consul === "")("beside Consul", () => {
+describe.skipIf(consul === "")("compared with Consul", () => {
   const lab = new ConsulLab();
-  /** Consul's agent and ours: those that have the instances, and those of another member. */
+  /** Pairs of `[Consul, ours]` clients. `own` hosts the instances, and `other` is its peer. */
   const sides = { own: [] as ConsulApi[], other: [] as ConsulApi[] };
   const seenReasons = new Set<string>();
 
@@ -216,14 +216,14 @@ describe.skipIf(consul === "")("beside Consul", () => {
     expect(await unlisted("own", "PUT", path, body)).toEqual([]);
   }
 
-  it("answers alike after registrations", async () => {
+  it("returns the same responses after registrations", async () => {
     for (const service of REGISTRATIONS) await write("agent/service/register", service);
 
     await expectSameReads();
     expect(await sides.other[1]?.passing("job")).toEqual(["job"]);
   });
 
-  it("answers alike after reports", async () => {
+  it("returns the same responses after TTL heartbeats", async () => {
     await write("agent/check/pass/service:web-blue?note=all%20well");
     await write("agent/check/update/disk", { status: "warning", output: "91 % full" });
 
@@ -231,7 +231,7 @@ describe.skipIf(consul === "")("beside Consul", () => {
     expect(await sides.other[1]?.passing("web")).toEqual(["web-blue"]);
   });
 
-  it("answers alike in maintenance, and after it", async () => {
+  it("returns the same responses during and after maintenance", async () => {
     await write("agent/check/pass/disk");
     await write("agent/service/maintenance/web-blue?enable=true&reason=new%20version");
     await expectSameReads();
@@ -243,13 +243,13 @@ describe.skipIf(consul === "")("beside Consul", () => {
     await expectSameReads();
   });
 
-  it("refuses the same requests, and differs only as listed", async () => {
+  it("rejects the same requests, and shows every listed difference", async () => {
     for (const request of MISTAKES) expect(await unlisted("own", ...request)).toEqual([]);
 
     expect(Object.keys(DIFFERENCES).filter((reason) => !seenReasons.has(reason))).toEqual([]);
   });
 
-  /** What Consul's command prints with each of the two agents. */
+  /** Runs the Consul CLI against both implementations, and returns both outputs. */
   function commandOutputs(side: "own" | "other", line: string): Promise<string[]> {
     const [, command = "", rest = ""] = /^([a-z ]+?)((?: [-/].*)?)$/.exec(line) ?? [];
     const words = (api: ConsulApi): string[] =>
@@ -267,7 +267,7 @@ describe.skipIf(consul === "")("beside Consul", () => {
     expect(ours).toBe(theirs);
   }
 
-  it("is the same to Consul's command", async () => {
+  it("produces the same output in the Consul CLI", async () => {
     const file = join(lab.folder, "cache.json");
     const check = { ttl: "10m", status: "passing" };
     writeFileSync(file, JSON.stringify({ service: { name: "cache", port: 11_211, check } }));

@@ -1,7 +1,7 @@
 /**
- * Random sequences of registrations, checks, reports and maintenance go to Consul and to our agent.
- * After each request both must answer alike, and the same waiting readers must wake. What this test
- * leaves out on purpose stands in docs/consul.md.
+ * Randomised differential test: applies the same sequence of writes to Consul and to our agent.
+ * After each write, their responses must match and the same blocking queries must wake.
+ * docs/consul.md lists the deliberate differences, which this test ignores.
  */
 import { waitTimeoutMs } from "@x/test-support";
 import fc from "fast-check";
@@ -32,7 +32,7 @@ const settings = fc.record(
   },
   { requiredKeys: ["TTL"] },
 );
-/** Nothing listens there, so it is critical before its first run and after it. */
+/** Generates checks of a closed port, so that they are critical regardless of timing. */
 const probe = fc
   .record(
     {
@@ -48,7 +48,7 @@ const probe = fc
   )
   .map((keys) => ({ ...keys, Interval: "1h" }))
   .filter((keys) => "GRPC" in keys !== ("HTTP" in keys || "TCP" in keys));
-/** Each id belongs to one owner, since we refuse to move a check. */
+/** Check IDs are specific to an instance, because our agent rejects moving a check. */
 const checkIdsOf = (owner: string) => [
   `service:${owner}`,
   `service:${owner}:1`,
@@ -90,7 +90,7 @@ const registration = id.chain((ID) =>
       { ID, Name: NAMES[ID], ...fields, ...checks },
     ]),
 );
-const loneCheck = fc.oneof(
+const standaloneCheck = fc.oneof(
   id.chain((ServiceID) =>
     fc.constantFrom(...checkIdsOf(ServiceID)).map((ID) => ({ ID, Name: "Lone", ServiceID })),
   ),
@@ -101,7 +101,7 @@ const write: fc.Arbitrary<Write> = fc.oneof(
   {
     weight: 3,
     arbitrary: fc
-      .tuple(loneCheck, settings)
+      .tuple(standaloneCheck, settings)
       .map(([a, b]): Write => ["check/register", { ...a, ...b }]),
   },
   {
@@ -134,7 +134,7 @@ const WATCHED = [
   "catalog/service/web",
   "catalog/services",
 ];
-/** These wake for any change of an instance, although they may not show it. */
+/** These blocking queries wake on any instance change, even if their response stays the same. */
 const FOLLOWING = ["catalog/services", "health/state/any", `health/node/${NODE}`];
 const READS = [
   ...WATCHED,
@@ -163,30 +163,32 @@ const READS = [
 const COMPARED =
   /^(?:(?:Service)?(?:ID|Name|Tags|Port|Meta|Address|TaggedAddresses|Weights|EnableTagOverride|Kind)|Passing|Warning|Service|Checks|CheckID|(?:Aggregated)?Status|Notes|version|grpc|web|order\.rpc)$/;
 
-/** The compared values, in an order that does not depend on the agent. */
-function essence(value: unknown): unknown {
+/** Keeps only the compared fields, and sorts them into a canonical order. */
+function canonicalise(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) {
-    // An instance without checks has one here, which tells its state.
+    // Ignore the synthetic check that our agent adds to an instance without checks.
     const real = value.filter((item) => !/^\S+ is [a-z]+$/.test(item.Output));
-    return real.map(essence).toSorted((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
+    return real
+      .map(canonicalise)
+      .toSorted((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
   }
-  // In Consul, a check that was kept shows the tags that its instance had before.
+  // Ignore a check's `ServiceTags`, which Consul leaves stale after a re-registration.
   const pairs = Object.entries({ ...value, ...("CheckID" in value && { ServiceTags: null }) })
     .filter(
       ([key, each]) => COMPARED.test(key) && each !== null && !/^[\da-f-]{36}$/.test(String(each)),
     )
-    .map(([key, each]) => [key, essence(each)] as const)
+    .map(([key, each]) => [key, canonicalise(each)] as const)
     .filter(([key, each]) => JSON.stringify(each) !== (key.endsWith("Tags") ? "[]" : "{}"));
   return Object.fromEntries(pairs.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function essenceOf(path: string, { status, text }: ApiResponse): unknown {
+function canonicalResponse(path: string, { status, text }: ApiResponse): unknown {
   if (status === 404) return status;
   if (!/^[[{]/.test(text)) throw new Error(`${path}: ${text}`);
   const body = JSON.parse(text) as object;
   const isById = /^agent\/(?:services|checks)/.test(path);
-  return [status, essence(isById ? Object.values(body) : body)];
+  return [status, canonicalise(isById ? Object.values(body) : body)];
 }
 
 describe.skipIf(consul === "")("a random history", () => {
@@ -204,21 +206,23 @@ describe.skipIf(consul === "")("a random history", () => {
   afterAll(() => lab.close());
 
   async function answersOf(api: ConsulApi): Promise<Record<string, unknown>> {
-    const pairs = READS.map(async (path) => [path, essenceOf(path, await api.get(path))] as const);
+    const pairs = READS.map(
+      async (path) => [path, canonicalResponse(path, await api.get(path))] as const,
+    );
     return Object.fromEntries(await Promise.all(pairs));
   }
 
-  /** Consul's agent tells its server of a change a moment later. */
-  async function sameAnswers(story: string): Promise<Record<string, unknown>> {
+  /** Polls until the responses match, because Consul updates its catalogue asynchronously. */
+  async function sameAnswers(requestLog: string): Promise<Record<string, unknown>> {
     const deadline = performance.now() + soon.timeout;
     for (;;) {
       const [expected, found] = await Promise.all([answersOf(theirs), answersOf(ours)]);
       if (JSON.stringify(found) === JSON.stringify(expected)) return found;
-      if (performance.now() > deadline) expect(found, `After ${story}`).toEqual(expected);
+      if (performance.now() > deadline) expect(found, `After ${requestLog}`).toEqual(expected);
     }
   }
 
-  /** Lets a reader wait on each path. */
+  /** Starts a blocking query on each watched path. */
   async function watch(api: ConsulApi, signal: AbortSignal) {
     const woken = new Set<string>();
     const indexes = new Map<string, number>();
@@ -246,55 +250,64 @@ describe.skipIf(consul === "")("a random history", () => {
     }
   }
 
-  it.each(SEEDS)("has the same answers and wakes the same readers (seed %i)", async (seed) => {
-    await Promise.all([clear(theirs), clear(ours)]);
-    let before = await sameAnswers("the start");
-    let story = "";
-    for (const [given, body] of fc.sample(write, { seed, numRuns: 25, unbiased: true })) {
-      // A drain is the operator's, and no registration ends it here.
-      const isDrained = JSON.stringify(before["agent/checks"]).includes("_service_maintenance");
-      const path = isDrained ? given.replace("?replace-existing-checks=true", "") : given;
-      story += `\nPUT ${path} ${JSON.stringify(body ?? "")}`;
-      const ending = new AbortController();
-      try {
-        const [theirReaders, ourReaders] = await Promise.all([
-          watch(theirs, ending.signal),
-          watch(ours, ending.signal),
-        ]);
-        const [expected, found] = await Promise.all(
-          [theirs, ours].map((api) => api.ask("PUT", `agent/${path}`, body)),
-        );
-        expect(found?.status === 200, `${story}\n${expected?.text} / ${found?.text}`).toBe(
-          expected?.status === 200,
-        );
-        const after = await sameAnswers(story);
-        const differs = (read: string): boolean =>
-          JSON.stringify(after[read]) !== JSON.stringify(before[read]);
-        const due = WATCHED.filter(
-          (read) => differs(read) || (differs("agent/services") && FOLLOWING.includes(read)),
-        );
-        const missing = (woken: Set<string>) => () => due.filter((read) => !woken.has(read));
-        await expect.poll(missing(ourReaders.woken), { ...soon, message: story }).toEqual([]);
-        await expect
-          .poll(() => missing(theirReaders.woken)().filter(differs), { ...soon, message: story })
-          .toEqual([]);
-        // Consul wakes more readers than it must. We may wake none for which it has no news.
-        for (const read of [...ourReaders.woken].filter((each) => !due.includes(each))) {
-          // The first report replaces the output "no report yet", which the reads above have shown.
-          const isReport = /^check\/(?:pass|warn|fail)/.test(path) && found?.status === 200;
-          const hasNews =
-            isReport || (differs("health/service/web") && read === "health/checks/web");
+  it.each(SEEDS)(
+    "produces the same responses and wakes the same blocking queries (seed %i)",
+    async (seed) => {
+      await Promise.all([clear(theirs), clear(ours)]);
+      let before = await sameAnswers("the start");
+      let requestLog = "";
+      for (const [given, body] of fc.sample(write, { seed, numRuns: 25, unbiased: true })) {
+        // Avoid a known difference: in our agent, `replace-existing-checks` never ends a drain.
+        const isDrained = JSON.stringify(before["agent/checks"]).includes("_service_maintenance");
+        const path = isDrained ? given.replace("?replace-existing-checks=true", "") : given;
+        requestLog += `\nPUT ${path} ${JSON.stringify(body ?? "")}`;
+        const ending = new AbortController();
+        try {
+          const [theirReaders, ourReaders] = await Promise.all([
+            watch(theirs, ending.signal),
+            watch(ours, ending.signal),
+          ]);
+          const [expected, found] = await Promise.all(
+            [theirs, ours].map((api) => api.ask("PUT", `agent/${path}`, body)),
+          );
+          expect(found?.status === 200, `${requestLog}\n${expected?.text} / ${found?.text}`).toBe(
+            expected?.status === 200,
+          );
+          const after = await sameAnswers(requestLog);
+          const differs = (read: string): boolean =>
+            JSON.stringify(after[read]) !== JSON.stringify(before[read]);
+          const due = WATCHED.filter(
+            (read) => differs(read) || (differs("agent/services") && FOLLOWING.includes(read)),
+          );
+          const missing = (woken: Set<string>) => () => due.filter((read) => !woken.has(read));
           await expect
-            .poll(async () => hasNews || theirReaders.hasNewIndex(read), {
+            .poll(missing(ourReaders.woken), { ...soon, message: requestLog })
+            .toEqual([]);
+          await expect
+            .poll(() => missing(theirReaders.woken)().filter(differs), {
               ...soon,
-              message: `${story}\nwoke ${read}`,
+              message: requestLog,
             })
-            .toBe(true);
+            .toEqual([]);
+          // Consul also has spurious wake-ups. Allow ours only where Consul's index has changed
+          // too.
+          for (const read of [...ourReaders.woken].filter((each) => !due.includes(each))) {
+            // A heartbeat may wake queries by replacing our initial output, "no report yet".
+            const isReport = /^check\/(?:pass|warn|fail)/.test(path) && found?.status === 200;
+            const hasChanged =
+              isReport || (differs("health/service/web") && read === "health/checks/web");
+            await expect
+              .poll(async () => hasChanged || theirReaders.hasNewIndex(read), {
+                ...soon,
+                message: `${requestLog}\nwoke ${read}`,
+              })
+              .toBe(true);
+          }
+          before = after;
+        } finally {
+          ending.abort();
         }
-        before = after;
-      } finally {
-        ending.abort();
       }
-    }
-  });
+    },
+  );
 });

@@ -1,6 +1,6 @@
 /**
- * Tools that no package registry of the tests has. These are the requests that their source sends,
- * as of August 2026, and the fields that it reads.
+ * Replays the requests of Consul clients that the tests cannot install. The requests and the
+ * expected fields come from each client's source code as of August 2026.
  */
 import { waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -29,7 +29,7 @@ async function json(api: ConsulApi, path: string): Promise<unknown> {
 }
 
 describe("Fabio (registry/consul)", () => {
-  it("registers itself with two checks, and reports to one", async () => {
+  it("registers itself with two checks, and sends a heartbeat to the TTL check", async () => {
     const id = "fabio-balancer-9998";
     await reader.put("agent/service/register", {
       ID: id,
@@ -51,7 +51,7 @@ describe("Fabio (registry/consul)", () => {
     await expect.poll(() => json(reader, "catalog/services"), soon).toEqual({});
   });
 
-  it("finds routes in the tags of checks, and waits on an empty store", async () => {
+  it("finds routes in service tags, and blocks on the empty key/value store", async () => {
     const tags = ["urlprefix-/shop strip=/shop"];
     const { index } = await reader.get("health/state/any?consistent=");
     const changed = reader.get(`health/state/any?consistent=&index=${index}`);
@@ -85,7 +85,7 @@ describe("Fabio (registry/consul)", () => {
 describe("consul-template (dependency)", () => {
   const usual = "stale=&wait=60000ms";
 
-  it("gets what service, services, node, nodes and datacenters need", async () => {
+  it("gets the data for the template functions service, services, node, nodes and datacenters", async () => {
     for (const api of [writer, reader]) {
       const id = api === reader ? "near" : "far";
       await api.put("agent/service/register", { Name: "cache", ID: id, Port: 1, Tags: ["v2"] });
@@ -132,7 +132,7 @@ describe("Spring Cloud (ConsulClient)", () => {
     expect((await reader.get("kv/config%2Fapplication%2F?recurse")).status).toBe(404);
   });
 
-  it("reports to a TTL check, goes out of service, and learns when to register again", async () => {
+  it("sends heartbeats, enters maintenance, and gets a 404 after deregistration", async () => {
     await writer.put("agent/service/register", service({ TTL: "30s" }));
     await writer.put("agent/check/pass/service%3Aorders-8080");
     await writer.put("agent/service/maintenance/orders-8080?enable=true");

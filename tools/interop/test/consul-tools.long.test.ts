@@ -1,4 +1,4 @@
-/** Unchanged tools that read Consul follow a cluster of our agents. */
+/** Runs unmodified Consul clients against a cluster of our agents. */
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { get } from "node:http";
@@ -33,7 +33,7 @@ describe("the npm package consul", () => {
   const clientOf = ({ api }: OurMember): Consul =>
     new Consul({ host: "127.0.0.1", port: Number(api.address.split(":")[1]) });
 
-  it("registers a program, reports, watches, and sees it fail when the reports end", async () => {
+  it("registers a service, sends heartbeats, and sees the service fail when its TTL expires", async () => {
     const [program, reader] = [clientOf(first), clientOf(balancer)];
     const seen: string[] = [];
     const method = reader.health.service.bind(reader.health);
@@ -64,7 +64,7 @@ describe("the npm package consul", () => {
 });
 
 describe.skipIf(prometheus === "")("Prometheus", () => {
-  it("finds the instances with a tag, with their labels, and follows them", async () => {
+  it("discovers instances by tag, labels them, and tracks changes", async () => {
     const service = { Name: "exporter", Tags: ["metrics", "v2"], Meta: { team: "shop" } };
     const check = { TTL: "10m", Status: "passing" };
     const ports = [await freePort(), await freePort(), await freePort()];
@@ -137,7 +137,7 @@ describe.skipIf(traefik === "")("Traefik", () => {
     return port;
   }
 
-  /** The different answers to six requests, sorted. */
+  /** Sends six requests and returns the distinct response bodies, sorted. */
   async function answersAt(port: number): Promise<string> {
     const answers = new Set<string>();
     for (let count = 0; count < 6; count += 1) {
@@ -207,7 +207,7 @@ describe.skipIf(traefik === "")("Traefik", () => {
     await second.agent.kill();
     await bothAnswer("moved");
 
-    // Now only the instance of the dead agent is left, and its server still works.
+    // Only the dead agent's instance remains. It still works, so it serves as the last resort.
     await first.api.put("agent/service/deregister/shop");
     await bothAnswer("far");
   });

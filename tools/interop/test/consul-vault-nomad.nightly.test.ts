@@ -127,7 +127,7 @@ describe.skipIf(nomad === "")("Nomad", () => {
       client {
         cpu_total_compute = 1000
         options = {
-          # These would ask the metadata addresses of clouds.
+          # These fingerprinters would contact cloud metadata endpoints.
           "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean"
           "driver.allowlist" = "raw_exec"
         }
@@ -137,7 +137,7 @@ describe.skipIf(nomad === "")("Nomad", () => {
       ["agent", "-dev", "-log-level=info", `-config=${file("nomad.hcl", config)}`],
       {
         CONSUL_HTTP_ADDR: api.address,
-        // Templates do not get a token that stands in the file.
+        // Nomad does not pass a token from its configuration file to templates.
         CONSUL_HTTP_TOKEN: TOKEN,
       },
     );
@@ -145,7 +145,7 @@ describe.skipIf(nomad === "")("Nomad", () => {
     return { agent, address: `http://127.0.0.1:${ports.http}` };
   }
 
-  /** Its task answers with the file that its template has written. */
+  /** Writes a job whose task serves its rendered template over HTTP. Returns the file's path. */
   function job(version: string): string {
     const script = file(
       "task.cjs",
@@ -216,7 +216,7 @@ describe.skipIf(nomad === "")("Nomad", () => {
       };
 
       try {
-        // This command ends when the deployment is healthy, which Nomad reads from the check.
+        // `nomad job run` blocks until the service's health check passes.
         await command("run", job("v1"));
         expect(await serving()).toEqual(["v1 uses 10.0.0.5:5432"]);
         await db(5_433);
@@ -229,7 +229,7 @@ describe.skipIf(nomad === "")("Nomad", () => {
         await command("stop", "shop");
         await expect.poll(async () => (await api.get("health/service/shop")).text, soon).toBe("[]");
       } finally {
-        // A killed agent would leave its tasks running.
+        // Stop Nomad gracefully, because SIGKILL would leave its tasks running.
         agent.signal("SIGINT");
         await agent.ends();
       }

@@ -1,4 +1,4 @@
-/** Real agents of both programs on networks that work only in part. */
+/** Tests mixed clusters with blocked UDP, partial partitions and duplicate NAT addresses. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ const reference = referenceProgram();
 const folder = mkdtempSync(join(tmpdir(), "poor-networks-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Its document needs several of the pages that a relay can carry. */
+/** Enough instances that the service document spans several pages when it is relayed. */
 const services = join(folder, "services.json");
 const instances = Array.from({ length: 40 }, (_, index) => ({
   name: "web",
@@ -32,7 +32,7 @@ function serf(program: Program, ...words: string[]): string[] {
   return [program.executable, ...program.words, ...words];
 }
 
-/** Three agents on one machine: ours with the services, HashiCorp's, and ours with DNS. */
+/** Starts three agents: 1 offers the services, 2 is HashiCorp Serf, and 3 serves DNS. */
 async function trio(network: NetworkNamespace, addressOf: (number: number) => string) {
   const start = (program: Program, number: number, ...flags: string[]): RunningProgram =>
     network.start(
@@ -73,7 +73,7 @@ async function trio(network: NetworkNamespace, addressOf: (number: number) => st
 
 describe.skipIf(reference === undefined || !canCreateNamespaces()).concurrent("agents", () => {
   it(
-    "deliver events, a query and a service where only TCP gets through",
+    "deliver events, queries and services when UDP is blocked",
     TIME_LIMIT,
     async ({ expect, onTestFinished }) => {
       const network = await NetworkNamespace.open();
@@ -103,7 +103,7 @@ describe.skipIf(reference === undefined || !canCreateNamespaces()).concurrent("a
   );
 
   it(
-    "ask each other through HashiCorp's agent where there is no direct path",
+    "relay queries through a HashiCorp Serf agent when there is no direct path",
     TIME_LIMIT,
     async ({ expect, onTestFinished }) => {
       const network = await NetworkNamespace.open();
@@ -111,7 +111,7 @@ describe.skipIf(reference === undefined || !canCreateNamespaces()).concurrent("a
       const rules = [
         "ip6 saddr fd77::1 ip6 daddr fd77::3 drop",
         "ip6 saddr fd77::3 ip6 daddr fd77::1 drop",
-        // On one machine, a connection comes from the address that it goes to.
+        // Match on the destination only, because local TCP connections also use it as their source.
         "ip6 daddr { fd77::1, fd77::3 } tcp dport 7946 drop",
       ];
       await network.shell(`for n in 1 2 3; do ip address add fd77::$n/128 dev lo nodad; done
@@ -127,7 +127,7 @@ describe.skipIf(reference === undefined || !canCreateNamespaces()).concurrent("a
   );
 
   it(
-    "with the same default address name the remedy at the join and in the doctor",
+    "that advertise the same default address suggest a fix in the log and in serf doctor",
     TIME_LIMIT,
     async ({ expect, onTestFinished }) => {
       const machines = [await NetworkNamespace.open(), await NetworkNamespace.open()] as const;

@@ -1,4 +1,4 @@
-/** User events beside members that know no serials, and what the clients of an agent learn of a loss. */
+/** Tests user event delivery with members that lack event IDs, and the reporting of lost events. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), "events-across-versions-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const COMPLAINT = /\[ERR\].*|.*received old event.*|.*Lost user events.*/g;
-/** A neighbour that is being replaced cannot be reached. */
+/** Connection errors that are expected while a peer is being replaced. */
 const UNREACHABLE = /refused|reset|push\/pull|ping|EOF/i;
 
 function complaintsOf(agents: readonly AgentProcess[]): readonly string[] {
@@ -44,7 +44,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
   ];
 
   it.for(origins)(
-    "all reach each handler once during a rolling upgrade from %s",
+    "reach each handler exactly once during a rolling upgrade from %s",
     async (origin, test) => {
       const group = groupUntil(test.onTestFinished);
       const names = ["web-1", "web-2", "web-3"];
@@ -70,7 +70,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         return agent;
       };
       const sent: string[] = [];
-      /** Each running agent sends two events. A killed agent runs no handler, so these must be done first. */
+      /** Sends two events per agent and waits for the handlers, so that a kill loses no event. */
       const talk = async (): Promise<void> => {
         for (const { client } of [...running.values(), ...running.values()]) {
           sent.push(`deploy-${sent.length}`);
@@ -79,10 +79,10 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         const hasAll = (name: string): boolean => linesOf(fileOf(name)).length >= sent.length;
         await until("the handlers have run", () => [...running.keys()].every(hasAll), 70_000);
       };
-      /** Only the new agents number their direct queries. */
+      /** Checks direct queries between versions. Only newer agents give them sequence numbers. */
       const askEachOther = async (): Promise<void> => {
         for (const { agent } of running.values()) {
-          // HashiCorp's would wait for the timeout.
+          // Skip HashiCorp Serf as the sender, because it always waits for the full timeout.
           if (agent.program === reference) continue;
           const words = ["query", "-timeout=30s", ...names.map((name) => `-node=${name}`), "hello"];
           test.expect((await agent.command(ours, words)).stdout).toContain("Total Responses: 3");
@@ -99,11 +99,11 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
       for (const old of all.slice()) {
         await talk();
         running.delete(old.node);
-        // HashiCorp's agent writes its snapshot late, and would forget the last events if it were killed.
+        // HashiCorp Serf buffers snapshot writes, so SIGKILL would make it forget recent events.
         await old.kill(origin === "HashiCorp" ? "SIGTERM" : "SIGKILL");
         await talk();
         await start(ours, old.node, { bindPort: old.bindPort });
-        // A query does not wait for a member that its sender still lists as failed.
+        // Wait for convergence, because a query does not wait for members listed as failed.
         await allList(
           Array.from(running.values(), ({ agent }) => agent),
           alive,
@@ -119,7 +119,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
   );
 
   it.skipIf(reference === undefined)(
-    "come once beside HashiCorp's agent, also by its push/pull",
+    "are delivered exactly once, even when HashiCorp Serf replays them in a push/pull",
     async (test) => {
       const group = groupUntil(test.onTestFinished);
       const plain = await group.start(reference as Program, { node: "plain" });
@@ -128,7 +128,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
       for (const node of ["web-1", "web-2"]) agents.push(await group.start(ours, { node, flags }));
       await allList(agents, { plain: "alive", "web-1": "alive", "web-2": "alive" });
       const recorders = await Promise.all(agents.map((agent) => EventRecorder.listen(agent)));
-      // With its serial, the second is longer than the limit of 512 bytes.
+      // The second event exceeds the 512-byte limit once its event ID is appended.
       const payloads = [new Uint8Array(1), new Uint8Array(470)];
       const sent = agents.flatMap(({ node }) => payloads.map(({ length }) => `${node} ${length}`));
 
@@ -138,7 +138,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         }
       }
       for (const name of sent) await Promise.all(recorders.map((recorder) => recorder.hears(name)));
-      // A join with replay brings all events again, without their serials.
+      // Joining with replay fetches all events again, without their event IDs.
       for (const { client } of recorders.slice(1))
         await client.join([plain.bind], { replay: true });
       await recorders[1]?.client.userEvent("last", undefined, { coalesce: false });
@@ -152,9 +152,9 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     },
   );
 
-  it("that an agent has missed show in its log, its handlers, its metric and both gateways", async (test) => {
+  it("are reported as lost in the log, handlers, metrics and both gateways", async (test) => {
     const group = groupUntil(test.onTestFinished);
-    // Both were in one cluster, and the second remembers many senders of which the first has never heard.
+    // Fake two snapshots of one cluster, where `other` knows 20 sender sessions that `away` missed.
     const runs = Array.from({ length: 20 }, (_, index) => `# run: ${index + 1} 2 5\n`);
     const [awayFile, otherFile] = [join(folder, "away"), join(folder, "other")];
     writeFileSync(awayFile, "# cluster: 7 0\n");

@@ -1,4 +1,6 @@
-/** What goes wrong around an agent, and must not end its membership. Needs Linux and root. */
+/**
+ * Checks that OS errors and failing background tasks do not stop an agent. Needs Linux and root.
+ */
 import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, cpSync, mkdtempSync, readFileSync } from "node:fs";
 import { rmSync, writeFileSync } from "node:fs";
@@ -27,7 +29,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** A copy of the built program, as an installation has it. @returns its script. */
+/** Copies the build into a temporary installation, and returns the path of its entry script. */
 function install(): string {
   for (const part of ["bin", "dist/bundle"]) {
     cpSync(join(cliFolder, part), join(folder, "serf", part), { recursive: true });
@@ -35,7 +37,7 @@ function install(): string {
   return join(folder, "serf", "bin", "serf.js");
 }
 
-/** The program for an ordinary user, with a copy of Node that this user can reach. */
+/** Runs our CLI as the user `nobody`, with a copy of Node that this user can execute. */
 function asNobody(): Program {
   const node = join(folder, "node");
   copyFileSync(process.execPath, node);
@@ -44,7 +46,7 @@ function asNobody(): Program {
   return { name: "ours", executable: "setpriv", words: [...account, node, install()] };
 }
 
-/** The members that acknowledge a query whose filter needs the engine for expressions. */
+/** Sends a query whose tag filter requires the regex engine. Returns the members that ack it. */
 async function filteredAcks(client: RpcClient): Promise<readonly string[]> {
   const names: string[] = [];
   const query = { name: "_serf_ping", ack: true, filterTags: { role: "^w.b$" } };
@@ -53,9 +55,9 @@ async function filteredAcks(client: RpcClient): Promise<readonly string[]> {
 }
 
 describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an agent", () => {
-  it("lives through a time without file descriptors, with all its side jobs", async () => {
+  it("survives file descriptor exhaustion while its background tasks are running", async () => {
     const path = join(folder, "rpc");
-    // In a network of its own, since mDNS has a fixed port.
+    // Use a network namespace, because mDNS has a fixed port.
     const script = 'ip link set lo up && ulimit -n 64 && exec "$@"';
     const serf = ["-n", "sh", "-c", script, "sh", ours.executable, ...ours.words];
     const member = ["-node=a", "-bind=127.0.0.1", `-rpc-addr=unix:${path}`, "-tag=role=web"];
@@ -73,7 +75,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
 
     const call = () => connect(path).on("error", () => {});
     const crowd = Array.from({ length: 80 }, call);
-    // A descriptor that a side job held just then is free afterwards, so more callers keep coming.
+    // Keep opening connections to use up any descriptors that background tasks release.
     const latecomers = setInterval(() => crowd.push(call()), 50);
     onTestFinished(() => clearInterval(latecomers));
     await agent.sees("Failed to collect process metrics: too many open files");
@@ -94,7 +96,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     expect(agent.output).not.toContain("A background task failed");
   });
 
-  it("logs an error that a side job throws or rejects with, and goes on", async () => {
+  it("logs uncaught exceptions and unhandled rejections, and keeps running", async () => {
     const job = join(folder, "job.cjs");
     writeFileSync(
       job,
@@ -114,7 +116,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     expect(await agent.members()).toEqual(new Map([["a", "alive"]]));
   });
 
-  it("applies its first filter after an upgrade has removed its files", async () => {
+  it("evaluates its first regex filter even after an upgrade has removed the installed files", async () => {
     const program: Program = { name: "ours", executable: process.execPath, words: [install()] };
     const agent = await agents.start(program, { node: "a", flags: ["-tag=role=web"] });
     await using client = await connectRpc({ address: agent.rpc });
@@ -127,7 +129,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
   describe("that no longer runs as root", () => {
     const env = { STATE_DIRECTORY: "/var/lib/serf", RUNTIME_DIRECTORY: "/run/serf" };
 
-    it("warns at its start of a keyring and tags that it cannot write", async () => {
+    it("warns at startup if the keyring and tags files are not writable", async () => {
       writeFileSync(join(folder, "keyring"), JSON.stringify([KEY]));
       const flags = [`-keyring-file=${folder}/keyring`, `-tags-file=${folder}/tags`];
 
@@ -140,7 +142,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     it.each([
       ["-snapshot=", "Move the file to /var/lib/serf"],
       ["-rpc-addr=unix:", "This service can use unix:/run/serf/serf.sock"],
-    ])("says where %s may lead", async (flag, advice) => {
+    ])("suggests a writable path for %s", async (flag, advice) => {
       const flags = [`${flag}${folder}/file`];
 
       const agent = await agents.launch(asNobody(), { node: "a", flags, env });

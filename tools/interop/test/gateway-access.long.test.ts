@@ -1,4 +1,4 @@
-/** Tokens, HTTPS and their reload in the running program: in our agent, and in `serf ui`. */
+/** End-to-end tests of HTTP tokens, TLS and credential reloads, in the agent and in `serf ui`. */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,18 +23,20 @@ afterEach(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A process with an HTTP server. */
-interface Place {
+interface Gateway {
   readonly program: RunningProgram;
   readonly base: string;
 }
 
-async function startUi(...flags: readonly string[]): Promise<Place> {
+async function startUi(...flags: readonly string[]): Promise<Gateway> {
   const program = RunningProgram.serf(ours, ["ui", "-http-addr=[::1]:0", ...flags]);
   commands.push(program);
   return { program, base: await program.sees(/(https?:\S+)ui\//) };
 }
 
-async function startAgent(...flags: readonly string[]): Promise<Place & { readonly rpc: string }> {
+async function startAgent(
+  ...flags: readonly string[]
+): Promise<Gateway & { readonly rpc: string }> {
   const address = `-http-addr=127.0.0.1:${await freePort()}`;
   const program = await group.start(ours, { node: "own", flags: [encrypt, address, ...flags] });
   return { program, base: await program.sees(/https?:\/\/[\d.:]+\//), rpc: program.rpc };
@@ -52,15 +54,15 @@ function file(name: string, text: string): string {
 describe.skipIf(reference === undefined || programOnPath("curl") === undefined)("HTTP", () => {
   const withToken = `-config-file=${file("token.json", '{"rpc_auth": "all"}')}`;
 
-  it("gives Prometheus less than everything, in the agent and beside HashiCorp's", async () => {
+  it("restricts the read token, both in our agent and in a sidecar for HashiCorp Serf", async () => {
     const theirs = await group.start(reference ?? ours, { node: "b", flags: [encrypt, withToken] });
     const read = "-http-read-token=only-reads";
-    const places = [
+    const gateways = [
       await startAgent(withToken, read),
       await startUi(`-rpc-addr=${theirs.rpc}`, "-rpc-auth=all", read),
     ];
 
-    for (const { program, base } of places) {
+    for (const { program, base } of gateways) {
       const statuses = await Promise.all([
         statusOf(`${base}metrics`, "only-reads"),
         statusOf(`${base}v1/prometheus-targets`, "only-reads"),
@@ -77,7 +79,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
     }
   });
 
-  it("takes a renewed certificate and token at a reload, and keeps them after a bad one", async () => {
+  it("reloads the certificate and token, and keeps them if a later reload fails", async () => {
     const [first, second] = [writeCertificate(folder, "first"), writeCertificate(folder, "second")];
     const used = writeCertificate(folder, "used");
     const install = (cert: typeof first, key: typeof first, token: string): void => {
@@ -96,25 +98,25 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
       ([key, path]) => `-${key.replaceAll("_", "-")}=${path}`,
     );
     const agent = await startAgent(withToken, config);
-    const places = [agent, await startUi(`-rpc-addr=${agent.rpc}`, "-rpc-auth=all", ...flags)];
+    const gateways = [agent, await startUi(`-rpc-addr=${agent.rpc}`, "-rpc-auth=all", ...flags)];
     const statuses = (trusted: typeof first, token: string): Promise<unknown[]> =>
       Promise.all(
-        places.map(({ base }) =>
+        gateways.map(({ base }) =>
           statusOf(`${base}metrics`, token, "--cacert", trusted.httpCertFile).catch(String),
         ),
       );
     expect(await statuses(first, "one")).toEqual([200, 200]);
 
     install(second, second, "two");
-    for (const { program } of places) program.signal("SIGHUP");
+    for (const { program } of gateways) program.signal("SIGHUP");
 
     await expect.poll(() => statuses(second, "two"), { timeout: 45_000 }).toEqual([200, 200]);
     expect(await statuses(second, "one")).toEqual([401, 401]);
 
     install(first, second, "three");
-    for (const { program } of places) program.signal("SIGHUP");
+    for (const { program } of gateways) program.signal("SIGHUP");
 
-    for (const { program } of places) await program.sees("does not match the first certificate");
+    for (const { program } of gateways) await program.sees("does not match the first certificate");
     expect(await statuses(second, "two")).toEqual([200, 200]);
     const start = await runCommand(ours, [
       "ui",
@@ -125,12 +127,12 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
     expect([start.exitCode, start.stdout]).toEqual([1, expect.stringContaining("does not match")]);
   });
 
-  it("does not give every account the keys that a private RPC server keeps from them", async () => {
+  it("rejects unauthenticated keyring requests if RPC is disabled or uses a Unix socket", async () => {
     const socket = `-rpc-addr=unix:${join(folder, "rpc.sock")}`;
     const off = `-config-file=${file("off.json", '{"disable_rpc": true}')}`;
-    const places = [await startAgent(socket), await startUi(socket), await startAgent(off)];
+    const gateways = [await startAgent(socket), await startUi(socket), await startAgent(off)];
 
-    for (const { program, base } of places) {
+    for (const { program, base } of gateways) {
       const { status, body } = await curl(`${base}v1/keys`);
 
       expect([status, body]).toEqual([403, expect.stringContaining("Set rpc_auth_file")]);

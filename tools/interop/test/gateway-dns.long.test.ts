@@ -1,6 +1,4 @@
-/**
- * Every record type, asked with `dig` over UDP and TCP, and by the system's own resolver.
- */
+/** Tests every DNS record type with `dig` over UDP and TCP, and tests the system resolver. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +40,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       await group.close();
     });
 
-    it("goes on after SIGHUP beside an agent", async () => {
+    it("keeps running after SIGHUP as a sidecar", async () => {
       beside?.signal("SIGHUP");
       await beside?.sees("SIGHUP is ignored");
 
@@ -53,8 +51,8 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
     it.each([
       ["in our agent", 0, "+notcp"],
       ["in our agent", 0, "+tcp"],
-      ["beside the reference's", 1, "+notcp"],
-      ["beside the reference's", 1, "+tcp"],
+      ["as a sidecar for HashiCorp Serf", 1, "+notcp"],
+      ["as a sidecar for HashiCorp Serf", 1, "+tcp"],
     ])("answers dig %s (%i, %s)", async (_, index, way) => {
       const dig = async (...words: readonly string[]): Promise<readonly string[]> => {
         const server = ["@127.0.0.1", "-p", ports[index] ?? "", "+short", way];
@@ -82,7 +80,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
     it("answers the system's resolver", async () => {
       const folder = mkdtempSync(join(tmpdir(), "serf-resolver-"));
       writeFileSync(join(folder, "resolv.conf"), "nameserver 127.0.0.1\n");
-      // A network and a list of mounts of its own: port 53 and /etc/resolv.conf are free to use there.
+      // Private namespaces let the test bind port 53 and replace /etc/resolv.conf.
       const script = `
       ip link set lo up && ip address add 10.99.0.1/32 dev lo
       mount --bind "${join(folder, "resolv.conf")}" /etc/resolv.conf

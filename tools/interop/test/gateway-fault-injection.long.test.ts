@@ -1,4 +1,6 @@
-/** DNS and files on a bad day: services change, and agents restart, hang or lose all others. */
+/**
+ * Tests DNS and rendered files while services change and agents restart, hang or become isolated.
+ */
 import { Resolver } from "node:dns/promises";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -31,7 +33,7 @@ function web(number: number, ...flags: readonly string[]): Promise<AgentProcess>
   return group.start(ours, { node: `${number}.${HOST}`, flags: ["-profile=local", tag, ...flags] });
 }
 
-/** The ports of the service, as the template writes them; or the resolver's error. */
+/** Returns the service's SRV ports in the template's format, or the resolver's error code. */
 async function lookUp(port: number): Promise<string> {
   const resolver = new Resolver({ timeout: 5_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
@@ -45,7 +47,7 @@ async function lookUp(port: number): Promise<string> {
   );
 }
 
-/** Starts `serf dns` and `serf render` beside an agent. */
+/** Starts `serf dns` and `serf render` as sidecars of an agent. */
 async function follow(agent: AgentProcess) {
   const port = await freePort();
   const [target, loaded] = [join(folder, `${port}.conf`), join(folder, `${port}.loaded`)];
@@ -68,9 +70,9 @@ async function follow(agent: AgentProcess) {
 }
 
 describe.each([ours, reference].filter((program) => program !== undefined))(
-  "beside an agent of $name",
+  "serf dns and serf render (agent: $name)",
   (program: Program) => {
-    it("lists follow checks and drains, and stay while it hangs or restarts", async () => {
+    it("track health checks and drains, and keep their data while the agent hangs or restarts", async () => {
       const one = await web(1);
       const two = await web(2, `-join=${one.bind}`);
       const balancer = await group.start(program, {
@@ -104,7 +106,7 @@ describe.each([ours, reference].filter((program) => program !== undefined))(
       expect(lists.loaded()).not.toContain("[]");
     });
 
-    it("lists keep the last usable member when it is the only other one and fails", async () => {
+    it("keep the last usable instance when the agent's only peer fails", async () => {
       const one = await web(1);
       const flags = ["-profile=local", `-join=${one.bind}`];
       const lists = await follow(await group.start(program, { node: "balancer", flags }));
@@ -122,7 +124,7 @@ describe.each([ours, reference].filter((program) => program !== undefined))(
 );
 
 describe("our agent", () => {
-  it("fails questions until it has met another member", async () => {
+  it("returns SERVFAIL until it has joined another member", async () => {
     const [port, bindPort] = [await freePort(), await freePort()];
     const seeds = [`-retry-join=127.0.0.1:${bindPort}`, "-retry-interval=1s"];
     await web(1, ...seeds, `-dns-addr=127.0.0.1:${port}`);
@@ -133,7 +135,7 @@ describe("our agent", () => {
     await until("it answers", async () => (await lookUp(port)) === "[1]");
   });
 
-  it("answers after ready_timeout, but files stay while an address does not answer", async () => {
+  it("serves DNS after ready_timeout, but does not render files while a seed is unreachable", async () => {
     const port = await freePort();
     const [config, old] = [join(folder, "agent.json"), join(folder, "old.conf")];
     writeFileSync(config, JSON.stringify({ ready_timeout: "1s" }));
@@ -152,7 +154,7 @@ describe("our agent", () => {
     expect(stderr).toContain("was not updated");
   });
 
-  it("leaves a member out of DNS as soon as it suspects it", async () => {
+  it("omits suspect members from DNS", async () => {
     const port = await freePort();
     const one = await web(1, `-dns-addr=127.0.0.1:${port}`, "-profile=wan");
     const two = await web(2, `-join=${one.bind}`);

@@ -1,6 +1,4 @@
-/**
- * Every request of the gateway, asked with `curl`: in our agent, and beside the reference's.
- */
+/** Tests the HTTP API with `curl`, both in our agent and as a sidecar for HashiCorp Serf. */
 import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
@@ -17,11 +15,11 @@ const group = new AgentGroup();
 let own: AgentProcess;
 let other: AgentProcess;
 let beside: RunningProgram;
-/** Where the two gateways are, each with its agent. */
-const places: { base: string; agent: AgentProcess }[] = [];
+/** The base URL and agent of each gateway. */
+const gateways: { base: string; agent: AgentProcess }[] = [];
 
 describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
-  "the gateway, asked with curl",
+  "the HTTP gateway",
   () => {
     beforeAll(async () => {
       if (reference === undefined) return;
@@ -38,7 +36,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         `-rpc-addr=${other.rpc}`,
       ]);
       const link = await beside.sees(/(http:\S+)ui\//);
-      places.push({ base: `http://${http}/`, agent: own }, { base: link, agent: other });
+      gateways.push({ base: `http://${http}/`, agent: own }, { base: link, agent: other });
       await own.lists({ own: "alive", other: "alive" });
     });
     afterAll(async () => {
@@ -48,14 +46,14 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
 
     describe.each([
       ["in our agent", 0],
-      ["beside the reference's", 1],
+      ["as a sidecar for HashiCorp Serf", 1],
     ])("%s", (_, index) => {
-      const base = (): string => places[index]?.base ?? "";
-      const agent = (): AgentProcess => places[index]?.agent ?? own;
+      const base = (): string => gateways[index]?.base ?? "";
+      const agent = (): AgentProcess => gateways[index]?.agent ?? own;
       const post = (path: string, body: unknown, ...words: string[]): Promise<CurlResponse> =>
         curl(`${base()}${path}`, "-d", JSON.stringify(body), ...words);
 
-      it("lists members in the very words of the command", async () => {
+      it("returns the same JSON as serf members", async () => {
         const { stdout } = await agent().command(ours, ["members", "-format=json"]);
 
         expect(await curl(`${base()}v1/members`)).toEqual({
@@ -69,8 +67,8 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect((await curl(`${base()}v1/members/nobody`)).status).toBe(404);
       });
 
-      it("drains its member, which the other gateway then leaves out", async () => {
-        const [name, elsewhere] = [agent().node, places[1 - index]?.base ?? ""];
+      it("drains a local service, which the other gateway then omits", async () => {
+        const [name, elsewhere] = [agent().node, gateways[1 - index]?.base ?? ""];
         const usable = async (): Promise<readonly string[]> => {
           const { body } = await curl(`${elsewhere}v1/services/web?usable=true`);
           return (JSON.parse(body) as { instances: { name: string }[] }).instances.map(
@@ -89,7 +87,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         await until("the drain has ended", async () => (await usable()).length === 2);
       });
 
-      it("tells of the agent in the groups of the command", async () => {
+      it("returns the same sections and keys as serf info", async () => {
         const { body } = await curl(`${base()}v1/agent`);
 
         const { stdout } = await agent().command(ours, ["info", "-format=json"]);
@@ -101,11 +99,11 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect(shape(body)).toEqual(shape(stdout));
       });
 
-      it("streams events, and what a reader who comes back has missed", async () => {
+      it("streams events, and replays missed events after a reconnect", async () => {
         const url = `${base()}v1/events?filter=user:deploy-${index},member-update`;
         const stream = new RunningProgram("curl", ["-sSN", url]);
         const name = `deploy-${index}`;
-        // Until the stream is open nothing is sent to it. Its first record is only its position.
+        // Resend until the stream has opened. Its first record is only a position, not an event.
         await until("the event arrives", async () => {
           expect((await post("v1/events", { name, payload: "é", coalesce: false })).status).toBe(
             202,
@@ -133,7 +131,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         await again.kill("SIGINT");
       });
 
-      it("asks the cluster, as a stream and as one object", async () => {
+      it("returns query responses as a stream or as a single object", async () => {
         const query = { name: "load", timeout: "1s", tags: { role: "^web$" } };
 
         const { body, type } = await post("v1/queries", query);
@@ -147,7 +145,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect(JSON.parse(whole.body)).toMatchObject({ Responses: { other: "calm", own: "calm" } });
       });
 
-      it("knows distances", async () => {
+      it("returns RTT estimates and coordinates", async () => {
         await until("both have coordinates", async () => {
           return (await curl(`${base()}v1/rtt?from=own&to=other`)).status === 200;
         });
@@ -159,7 +157,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect((await curl(`${base()}v1/coordinates`)).body).toContain('"name": "other"');
       });
 
-      it("changes keys all over the cluster", async () => {
+      it("rotates keys across the cluster", async () => {
         const keys = async (): Promise<unknown> =>
           (JSON.parse((await curl(`${base()}v1/keys`)).body) as { keys: unknown }).keys;
 
@@ -173,7 +171,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect(await keys()).toEqual({ [key]: 2 });
       });
 
-      it("changes tags, joins, and sends a failed member away", async () => {
+      it("supports tag updates, join and force-leave", async () => {
         const change = { set: { colour: "red" }, delete: ["port"] };
         expect((await post("v1/tags", change, "-X", "PATCH")).status).toBe(204);
         const { body } = await curl(`${base()}v1/members/${agent().node}`);
@@ -195,7 +193,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         await stream.kill("SIGINT");
       });
 
-      it("serves Prometheus, probes, the document and a page", async () => {
+      it("serves Prometheus data, health probes, the OpenAPI document and the dashboard", async () => {
         const targets = JSON.parse(
           (await curl(`${base()}v1/prometheus-targets?port-tag=port`)).body,
         );
@@ -216,8 +214,8 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
       });
     });
 
-    it("makes the agent leave; beside it, the gateway keeps its last data and says so", async () => {
-      const [first, second] = places;
+    it("makes the agent leave, after which a sidecar serves cached data and fails /readyz", async () => {
+      const [first, second] = gateways;
       expect((await curl(`${second?.base}v1/leave`, "-X", "POST")).status).toBe(204);
       await until("the gateway notices", async () => {
         return (await curl(`${second?.base}readyz`)).status === 503;

@@ -1,6 +1,6 @@
 /**
- * One agent serves thousands of requests and 200 event streams, half of which nobody reads for a
- * while: nothing is lost without a word, memory has a bound, and the cluster notices nothing.
+ * Load test: one agent serves 10,000 requests and 200 event streams, half of which stall. Every
+ * dropped event must be reported as a gap, memory must stay bounded, and no member may fail.
  */
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
@@ -13,7 +13,7 @@ const streamCount = 200;
 const eventCount = 2_000;
 const requestCount = 10_000;
 const clientCount = 16;
-/** MiB: `docs/limits.md` names it. */
+/** The memory growth limit documented in `docs/limits.md`. */
 const memoryBoundMib = 96;
 
 const group = new AgentGroup();
@@ -23,7 +23,7 @@ afterAll(async () => {
   await group.close();
 });
 
-/** An event stream, and what its reader knows of the events. */
+/** An event stream client that counts received events and reported losses. */
 class Stream {
   readonly socket: Socket;
   isOpen = false;
@@ -87,7 +87,7 @@ function memoryMib(pid: number): number {
   return Number(/VmRSS:\s+(\d+)/.exec(text)?.[1]) / 1024;
 }
 
-it("loses no event without a gap, and stays within its memory", async () => {
+it("reports every dropped event as a gap, and stays within the memory limit", async () => {
   const ours = ourProgram();
   const port = await freePort();
   const own = await group.start(ours, { node: "own", flags: [`-http-addr=127.0.0.1:${port}`] });

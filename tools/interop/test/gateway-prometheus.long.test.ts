@@ -123,7 +123,7 @@ scrape_configs:
 
       const { body } = await curl(`${gateway}/metrics`, "-H", "Authorization: Bearer read");
       const { stderr } = spawnSync("promtool", ["check", "metrics"], { input: body });
-      // The rest of its advice is about names, which are those of the reference.
+      // Ignore promtool's naming warnings, because the metric names must match HashiCorp Serf.
       const faults = String(stderr).trim().split("\n");
       expect(faults.filter((line) => !/_total|_count"|snake_case|abbreviated/.test(line))).toEqual(
         [],

@@ -1,4 +1,4 @@
-/** `serf render` keeps the configuration of a server current. */
+/** End-to-end tests of `serf render`: debouncing, validation, signals and file replacement. */
 import {
   chmodSync,
   existsSync,
@@ -63,7 +63,8 @@ it("reloads once when ten members fail at the same moment", { timeout: 120_000 }
   await until("all ten are in the file", () => text(reloads).endsWith("10\n"));
 
   await Promise.all(members.slice(0, 10).map((serf) => serf.close()));
-  // Most gossip goes to the dead. So the agent may miss a death, and wait 21 s for its own suspicion.
+  // Most gossip goes to dead members, so the agent may miss a dead message and have to wait for its
+  // own 21 s suspicion timeout.
   await until("none is left", () => text(reloads).endsWith("\n0\n"), 90_000);
   await Promise.all(members.map((serf) => serf.close()));
 
@@ -71,7 +72,7 @@ it("reloads once when ten members fail at the same moment", { timeout: 120_000 }
   expect(await render.kill("SIGINT")).toBe(0);
 });
 
-it("keeps the old file when the check fails, and its mode when it does not", async () => {
+it("keeps the old file if validation fails, and preserves the file mode on success", async () => {
   const source = join(folder, "count.liquid");
   writeFileSync(source, "{% if members.size == 0 %}nobody{% endif %}");
   writeFileSync(target, "old\n");
@@ -93,7 +94,7 @@ it("keeps the old file when the check fails, and its mode when it does not", asy
   expect([text(target), statSync(target).mode & 0o777]).toEqual(["", 0o640]);
 });
 
-it("reads its template again at SIGHUP, and ends its command at SIGTERM", async () => {
+it("reloads the template on SIGHUP, and kills a running command on SIGTERM", async () => {
   const [edited, pid] = [join(folder, "edited.liquid"), join(folder, "pid")];
   writeFileSync(edited, "one");
   const command = `grep -q one ${target} || { trap '' TERM; sleep 600 & echo $! >${pid}; wait; }`;
@@ -112,7 +113,7 @@ it("reads its template again at SIGHUP, and ends its command at SIGTERM", async 
   await until("its child has ended", async () => !/State:\s+[RS]/.test(await state()));
 });
 
-it("leaves a server running that prints after the command has ended", async () => {
+it("lets a daemon started by the reload command keep writing output after render exits", async () => {
   const [go, survived] = [join(folder, "go"), join(folder, "survived")];
   const wait = `for _ in $(seq 900); do test -e ${go} && break; sleep 0.05; done`;
   const server = `(${wait}; for _ in 1 2 3; do echo line; sleep 0.05; done; echo >${survived}) &`;
@@ -126,7 +127,7 @@ it("leaves a server running that prints after the command has ended", async () =
 });
 
 it.skipIf(!canCreateNamespaces())(
-  "checks and writes a file that is mounted into a read-only folder",
+  "validates and writes a file that is bind-mounted into a read-only directory",
   async () => {
     const network = await NetworkNamespace.open();
     try {

@@ -1,6 +1,6 @@
 /**
- * `serf dns` at port 53 for 150 members with long names, asked by the programs that people use, and
- * from other machines. The members are only a list behind a real RPC server.
+ * Tests `serf dns` on port 53 with real resolvers, both locally and from other networks. A real RPC
+ * server with a scripted backend supplies 150 members with long names.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -72,7 +72,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", (
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("answers glibc, forwards and backwards", async () => {
+  it("answers forward and reverse lookups from glibc", async () => {
     const hosts = async (name: string): Promise<readonly string[]> =>
       (await server.run("getent", "hosts", name)).trim().split(/\s+/);
 
@@ -84,7 +84,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", (
     expect(await hosts("fd00::3")).toEqual(["fd00::3", `${hostName(3)}.node.serf`]);
   });
 
-  it("answers Node, which follows every target", async () => {
+  it("returns SRV targets that Node can resolve", async () => {
     const script = `const dns = require("node:dns/promises");
       (async () => {
         const addresses = new Set();
@@ -97,7 +97,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", (
     expect(await server.run(process.execPath, "-e", script)).toBe(`${MEMBER_COUNT} 7\n`);
   });
 
-  it("gives HAProxy the same servers each time, although not all fit", async () => {
+  it("gives HAProxy a stable subset of servers when the full set does not fit", async () => {
     const stats = join(folder, "haproxy.sock");
     const config = `global
   stats socket ${stats}
@@ -136,7 +136,7 @@ frontend web
 
     await until("HAProxy has 80 servers", async () => (await usable()).length >= 80);
     const before = await questionCount();
-    // In each round it asks for the service, and up to three times for each server.
+    // In each round, HAProxy sends one query for the service and up to three per server.
     await until("five more rounds", async () => (await questionCount()) >= before + 1_500);
 
     expect(await usable()).toContain("fd00::");
@@ -169,7 +169,7 @@ frontend web
   const dig = (network: NetworkNamespace, ...words: readonly string[]): Promise<string> =>
     network.run("dig", "+tries=3", "+time=3", ...words);
 
-  it("answers from the address that was asked, also a new one and any loopback address", async () => {
+  it("replies from the queried address, including new addresses and any loopback address", async () => {
     await server.shell("ip address add 203.0.113.2/32 dev lo");
     const asked = [
       [client, "203.0.113.1"],
@@ -183,7 +183,7 @@ frontend web
     }
   });
 
-  it("gives other networks short answers at a limited rate, and warns", async () => {
+  it("limits the response size and rate for other networks, and logs a warning", async () => {
     const size = async (source: string): Promise<number> => {
       const words = [
         "@192.0.2.1",
@@ -212,10 +212,10 @@ frontend web
     expect(dns.output).toContain("Warning: DNS listens at [::]:53 and has no authentication");
   });
 
-  it("goes on after a question from port 0, and after one byte without an agent", async () => {
+  it("survives a query from port 0 and a one-byte packet while no agent is connected", async () => {
     const lonely = server.start(ours.executable, ...ours.words, "dns", "-dns-addr=127.0.0.1:54");
     await lonely.sees("DNS for serf.");
-    // Only a raw socket can send from port 0. The datagram has its own header, without a checksum.
+    // Sending from port 0 needs a raw socket, so the script builds a UDP header without a checksum.
     const script = `use Socket; socket(S, AF_INET, SOCK_RAW, 17) or die;
       for ([0, pack("H*", "00010000000100000000000004736572660000020001")], [9, "x"]) {
         my ($from, $data) = @$_;

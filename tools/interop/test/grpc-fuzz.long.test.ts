@@ -1,4 +1,4 @@
-/** No answer to a gRPC check ends the process. Node's own HTTP/2 client fails this test. */
+/** Checks that no gRPC response can crash the process. Node's built-in HTTP/2 client fails this. */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -9,7 +9,7 @@ const fuzzer = fileURLToPath(new URL("../src/grpc-fuzzer.mjs", import.meta.url))
 const COUNT = 1_000;
 
 it.each([process.execPath, condaProgram("node") ?? []].flat())(
-  "gives some state for random HTTP/2 under %s",
+  "survives random HTTP/2 responses under %s",
   async (node) => {
     const { stdout } = await promisify(execFile)(node, [fuzzer, "1", String(COUNT)]);
 

@@ -1,4 +1,4 @@
-/** Events that wait for a handler when its agent stops. */
+/** Tests how an agent drains its event handler queue during shutdown. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,15 +10,18 @@ import { ourProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const NAMES = ["a", "b", "c", "d", "e"];
 
-interface Scene {
+interface BlockedAgent {
   readonly agent: AgentProcess;
-  /** Until then the handler is busy with the first event. */
+  /** Unblocks the handler, which is stuck on the first event until this is called. */
   readonly release: () => void;
   readonly handled: () => string;
 }
 
-/** The last event may be coalesced, and so waits inside the member. Each run of the handler asks its own agent. */
-async function busyAgent({ onTestFinished }: TestContext): Promise<Scene> {
+/**
+ * Starts an agent with a blocked handler and four pending events. The last event is still in the
+ * coalescing buffer. The handler for event `b` calls the agent, to check that RPC still works.
+ */
+async function busyAgent({ onTestFinished }: TestContext): Promise<BlockedAgent> {
   const folder = mkdtempSync(join(tmpdir(), "handlers-at-stop-"));
   const [busy, handled] = [join(folder, "busy"), join(folder, "handled")];
   for (const file of [busy, handled]) writeFileSync(file, "");
@@ -39,8 +42,8 @@ async function busyAgent({ onTestFinished }: TestContext): Promise<Scene> {
   return { agent, release: () => rmSync(busy), handled: () => readFileSync(handled, "utf8") };
 }
 
-describe.concurrent("events that wait for a handler", { timeout: 60_000 }, () => {
-  it.for(["SIGINT", "SIGTERM"] as const)("still run after %s", async (signal, test) => {
+describe.concurrent("queued handler events", { timeout: 60_000 }, () => {
+  it.for(["SIGINT", "SIGTERM"] as const)("are still handled after %s", async (signal, test) => {
     const { agent, handled, release } = await busyAgent(test);
 
     const exited = agent.kill(signal);
@@ -50,7 +53,7 @@ describe.concurrent("events that wait for a handler", { timeout: 60_000 }, () =>
     test.expect([await exited, handled()]).toEqual([signal === "SIGINT" ? 0 : 1, NAMES.join("")]);
   });
 
-  it("are counted in the log after 10 s", async (test) => {
+  it("are dropped after 10 s, and their count is logged", async (test) => {
     const { agent } = await busyAgent(test);
 
     await agent.kill("SIGTERM");
@@ -58,7 +61,7 @@ describe.concurrent("events that wait for a handler", { timeout: 60_000 }, () =>
     test.expect(agent.output).toContain("will miss 4 queued events");
   });
 
-  it("do not hold up an agent that gets a second signal", async (test) => {
+  it("do not delay shutdown after a second signal", async (test) => {
     const { agent, handled, release } = await busyAgent(test);
     const exited = agent.kill("SIGTERM");
     await agent.sees("Waiting up to 10s");

@@ -1,6 +1,6 @@
 /**
- * Event handlers in real agents: a script of every kind of event is given the same input and
- * environment by our agent as by the reference's, however strange the names, tags and payloads.
+ * Checks that our agent gives event handlers the same stdin and environment as HashiCorp Serf, for
+ * every event type and with special characters in names, tags and payloads.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const selfName = `o'wn\t"name" 🦊=,\\`;
 const strangeName = `st"r'a\nn\tge 🐛=,\\t`;
-/** As a script reads it: tabs and newlines escaped, nothing else. */
+/** `strangeName` as it appears on a handler's stdin. Only tabs and newlines are escaped. */
 const strangeField = `st"r'a\\nn\\tge 🐛=,\\t`;
 const strangeTags = {
   role: "we\tb\n🌍",
@@ -33,13 +33,13 @@ const strangeTags = {
 /** One run of the script. */
 interface Run {
   readonly kind: string;
-  /** `SERF_…` variables, but for Lamport times and those that are ours alone. */
+  /** The `SERF_…` variables, excluding Lamport times and variables that only our agent sets. */
   readonly variables: Readonly<Record<string, string>>;
   readonly input: string;
 }
 
 function recordingScript(file: string): string {
-  // In one write at the end, so that a reader sees whole runs only.
+  // Append each record in a single write, so that the test never reads a partial record.
   return `{ env -0; printf '<in>\\0'; cat; printf '\\0<end>\\0'; } > ${file}.run; cat ${file}.run >> ${file}`;
 }
 
@@ -68,8 +68,8 @@ function readRuns(file: string): Run[] {
 }
 
 /**
- * Lines of all runs of a kind, tags in one order. Members that happen together share a run or not,
- * and the reference repeats an update with the next one.
+ * Returns the distinct stdin lines for an event type, with tags sorted. This hides differences in
+ * batching, and the duplicate member updates that HashiCorp Serf delivers.
  */
 function linesOf(runs: readonly Run[], kind: string): string[] {
   const inputs = runs.filter((run) => run.kind === kind).map(({ input }) => input);
@@ -89,8 +89,8 @@ function payloadRun(runs: readonly Run[], variable: string, name: string): Run |
 const userName = `de"p'loy\t\n 🚀`;
 const payloads = [Buffer.from(`no "newline"\t'here' 🚀`), Buffer.from("a\nb\n\n"), Buffer.alloc(0)];
 
-/** Lets everything happen that a script can be told, and returns what it was told. */
-async function tellTheStory(program: Program): Promise<Run[]> {
+/** Triggers every type of event, and returns the recorded handler invocations. */
+async function triggerAllEvents(program: Program): Promise<Run[]> {
   const group = new AgentGroup();
   const file = join(folder, `runs-${program.name}`);
   const told = async (what: string, holds: (runs: readonly Run[]) => boolean): Promise<void> =>
@@ -157,13 +157,13 @@ async function sendPayloads(
   }
 }
 
-describe("a script of every kind", () => {
+describe("an event handler", () => {
   let ourRuns: Run[] = [];
   let referenceRuns: Run[] | undefined;
   beforeAll(async () => {
     [ourRuns, referenceRuns] = await Promise.all([
-      tellTheStory(ours),
-      reference === undefined ? undefined : tellTheStory(reference),
+      triggerAllEvents(ours),
+      reference === undefined ? undefined : triggerAllEvents(reference),
     ]);
   }, 2 * waitTimeoutMs);
 
@@ -174,7 +174,7 @@ describe("a script of every kind", () => {
     SERF_TAG_MY_OWN_TAG: "x 'y' \"z\" 🦊",
   };
 
-  it("is given members as lines of escaped fields (agent specification §6)", () => {
+  it("receives members as lines of escaped fields (agent specification §6)", () => {
     const tags = [`my-tag.x=v "1" 'q' \\n`, "1num=2", "empty=", "k,==a=b,c", "role=we\\tb\\n🌍"];
     const cells = tags.join(",").split(",").sort().join(",");
 
@@ -190,7 +190,7 @@ describe("a script of every kind", () => {
     expect(linesOf(ourRuns, "member-reap")[0]).toContain(`${strangeField}\t127.0.0.1\t`);
   });
 
-  it("finds its own member in the environment, tags raw and as they are now", () => {
+  it("receives the local member's name and current, unescaped tags in its environment", () => {
     const join = ourRuns.find((run) => run.kind === "member-join");
     const event = payloadRun(ourRuns, "SERF_USER_EVENT", `${userName}0`);
 
@@ -205,7 +205,7 @@ describe("a script of every kind", () => {
   it.each([
     ["user", "SERF_USER_EVENT"],
     ["query", "SERF_QUERY_NAME"],
-  ])("is given the payload of a %s with a newline where there is none", (kind, variable) => {
+  ])("receives a non-empty %s payload with a trailing newline", (kind, variable) => {
     const inputs = payloads.map((_, index) => {
       const run = payloadRun(ourRuns, variable, `${userName}${index}`);
       expect(run?.kind).toBe(kind);
@@ -215,9 +215,9 @@ describe("a script of every kind", () => {
     expect(inputs).toEqual([`no "newline"\t'here' 🚀\n`, "a\nb\n\n", ""]);
   });
 
-  it.skipIf(reference === undefined)("is told the same by the reference's agent", () => {
+  it.skipIf(reference === undefined)("receives the same input from HashiCorp Serf", () => {
     const form = (runs: readonly Run[]) => ({
-      // Each line once: the reference tells an update again with every later batch.
+      // Deduplicate, because HashiCorp Serf repeats a member update in every later batch.
       lines: Object.fromEntries(
         ["join", "update", "leave", "failed", "reap"].map((kind) => [
           kind,
@@ -232,10 +232,10 @@ describe("a script of every kind", () => {
   });
 });
 
-describe("answers and accidents", () => {
+describe("handler output and failures", () => {
   const programs = reference === undefined ? [ours] : [ours, reference];
 
-  it.concurrent.each(programs)("make the responses of $name's scripts", async (program) => {
+  it.concurrent.each(programs)("determine the query response (agent: $name)", async (program) => {
     const group = new AgentGroup();
     try {
       const agent = await group.start(program, {
@@ -263,7 +263,7 @@ describe("answers and accidents", () => {
 
       const answers = await Promise.all(names.map(ask));
 
-      // What is too long, 8 KiB here, is not sent at all.
+      // The oversized response of `tail` (8 KiB) is dropped entirely.
       expect(answers).toEqual([["out\nerr\n"], [], [], [], ["heard nothing\n"]]);
       await agent.sees("response exceeds limit of 1024 bytes");
       await agent.sees("exit status 3");
@@ -273,7 +273,7 @@ describe("answers and accidents", () => {
     }
   });
 
-  it.concurrent("stop neither our agent nor its other scripts, though one hangs and one is killed", async () => {
+  it.concurrent("a handler that hangs or is killed does not affect the agent or other handlers", async () => {
     const group = new AgentGroup();
     const stop = join(folder, "stop");
     const heard = join(folder, "heard");

@@ -1,6 +1,6 @@
 /**
- * Instances whose address is a host name, in a running agent: as glibc finds them through dnsmasq, and
- * in the recipes. The network is private, and its only name server is that dnsmasq.
+ * Tests instances whose address is a host name, with glibc and with the proxy recipes. The tests
+ * run in an isolated network whose only resolver is dnsmasq.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -46,7 +46,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
 
   beforeAll(async () => {
     network = await NetworkNamespace.open();
-    // glibc asks for IPv4 addresses only if the machine has one beside loopback.
+    // glibc queries A records only if the host has a non-loopback IPv4 address.
     await network.shell(`
       ip address add 192.0.2.2/32 dev lo
       mount --bind ${write("resolv.conf", "nameserver 127.0.0.53\n")} /etc/resolv.conf
@@ -79,7 +79,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
     ["inside", "127.0.0.1"],
     ["outside", "192.0.2.2"],
     ["listed", "192.0.2.3"],
-  ])("have an address for glibc: %s", async (name, address) => {
+  ])("resolve through glibc: %s", async (name, address) => {
     await until(address, async () => (await addressOf(`${name}.service.serf`)) === address);
 
     expect(await network.run("getent", "ahostsv4", `${name}.service.serf`)).toContain(address);
@@ -88,7 +88,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
   it.concurrent.each([
     ["haproxy/haproxy.cfg", "haproxy -c -f {}"],
     ["memcached/nutcracker.yml", "nutcracker --test-conf -c {}"],
-  ])("do not stop the updates of %s, whatever their names", async (template, check) => {
+  ])("do not block updates of %s, even if a name is invalid", async (template, check) => {
     const out = join(folder, template.replace("/", "-"));
 
     await render(template, out, check);
@@ -96,7 +96,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
     expect(readFileSync(out, "utf8")).toContain("store.example.test:9000");
   });
 
-  it.concurrent("get traffic from nginx if they are found, beside others that are not", async () => {
+  it.concurrent("get traffic from nginx even if other instances do not resolve", async () => {
     mkdirSync(join(folder, "conf.d"));
     const list = write("conf.d/upstream.conf", "upstream web { server 127.0.0.1:9; }");
     const config = `daemon off; pid ${folder}/nginx.pid; error_log stderr notice;
@@ -115,7 +115,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
         "server 192.0.2.2:9000 weight=1;\n",
       );
     } finally {
-      // Its workers would outlive a SIGKILL.
+      // Use SIGTERM, because SIGKILL would orphan nginx's workers.
       await nginx.kill("SIGTERM");
     }
   });

@@ -1,6 +1,6 @@
 /**
- * The memory of `serf ui` while 400 clients read none of their long answers. The 500 members with
- * their 5,000 instances are only a list behind a real RPC server.
+ * Measures the memory of `serf ui` while 400 clients stall on large responses. A real RPC server
+ * with a scripted backend supplies 500 members with 5,000 instances.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ const tags = Object.fromEntries(
   Array.from({ length: 10 }, (_, index) => [`service.s${index}`, `${8000 + index}:passing`]),
 );
 
-/** Ends when every answer has begun. `#` in the path becomes the number of the client. */
+/** A client script that exits once every response has started. `#` becomes the client's index. */
 const CLIENTS = `const [port, path] = process.argv.slice(1);
   let left = 400;
   for (let count = 0; count < 400; count += 1) {
@@ -26,8 +26,8 @@ const CLIENTS = `const [port, path] = process.argv.slice(1);
     socket.write("GET " + path.replace("#", count) + " HTTP/1.1\\r\\n\\r\\n");
   }`;
 
-describe.skipIf(!canCreateNamespaces())("400 answers that nobody reads", () => {
-  // An answer that is made for each client also leaves garbage, whether it is read or not.
+describe.skipIf(!canCreateNamespaces())("400 unread responses", () => {
+  // Responses that are built per client have higher limits, because they also create garbage.
   it.each([
     [100, 8373, "/v1/services"],
     [150, 8373, "/v1/services/s1"],
@@ -48,7 +48,7 @@ describe.skipIf(!canCreateNamespaces())("400 answers that nobody reads", () => {
         await Promise.all([network.close(), rpc.close()]);
         rmSync(folder, { recursive: true, force: true });
       });
-      // Otherwise the system takes whole answers into its own buffers.
+      // Shrink the TCP buffers so that the kernel cannot absorb entire responses.
       await network.shell(
         "for way in r w; do echo 4096 16384 32768 > /proc/sys/net/ipv4/tcp_${way}mem; done",
       );

@@ -1,4 +1,4 @@
-/** Instances in the running program: in our agent, beside the reference's, and with an earlier release. */
+/** End-to-end tests of service instances with our agent, HashiCorp Serf and an earlier release. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,7 +24,10 @@ const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
 const TOKEN = "s3cret-token";
 const RULE = "traefik.http.routers.web.rule=Host(`shop.example.com`)";
 
-/** Knows `known.internal` at 127.0.0.1, and never answers for another name. It is the service too. */
+/**
+ * A DNS server that resolves `known.internal` to 127.0.0.1 and ignores all other queries. It also
+ * listens on port 8080 as the target of the health checks.
+ */
 const NAME_SERVER = `
   require("net").createServer((socket) => socket.destroy()).listen(8080, "127.0.0.1");
   const server = require("dgram").createSocket("udp4");
@@ -81,7 +84,7 @@ async function watch(agent: AgentProcess): Promise<(...lines: string[]) => Promi
 }
 
 describe("our agent, with a key and a token", () => {
-  it("switches from blue to green, also for an earlier release", async () => {
+  it("switches from blue to green, and an earlier release sees the switch", async () => {
     const [blue, green] = [await webServer("blue"), await webServer("green")];
     const released = await releasedProgram("e206de5");
     const http = `127.0.0.1:${await freePort()}`;
@@ -126,7 +129,7 @@ describe("our agent, with a key and a token", () => {
     expect(await serf(old, "drain", "-wait=0s")).toMatch(/^0 Draining this member/);
   });
 
-  it("takes heartbeats, and has everything again after a crash", async () => {
+  it("accepts heartbeats, and restores instances and drains after a crash", async () => {
     const watcher = await start(ours, "lb-01", []);
     const flags = [`-join=${watcher.bind}`, `-snapshot=${folder}/snapshot`];
     const first = await start(ours, NODE, flags);
@@ -170,7 +173,7 @@ describe("our agent, with a key and a token", () => {
     );
   });
 
-  it("is reached by its checks and handlers, at a socket file", async () => {
+  it("lets checks and handlers call the agent over a Unix socket", async () => {
     const call = `cd / && ${[ours.executable, ...ours.words].join(" ")} members`;
     const check = { script: `${call} || exit 2`, interval: "1h", timeout: "30s" };
     mkdirSync(join(folder, "consul.d"));
@@ -194,8 +197,8 @@ describe("our agent, with a key and a token", () => {
   });
 });
 
-describe.skipIf(!canCreateNamespaces())("a name server that is silent for some names", () => {
-  it("delays only the checks of those", async () => {
+describe.skipIf(!canCreateNamespaces())("a DNS server that ignores some names", () => {
+  it("does not delay health checks that use other names", async () => {
     const network = await NetworkNamespace.open();
     onTestFinished(() => network.close());
     writeFileSync(join(folder, "resolv.conf"), "nameserver 127.0.0.1\nsearch internal\n");
@@ -217,8 +220,8 @@ describe.skipIf(!canCreateNamespaces())("a name server that is silent for some n
   });
 });
 
-describe.skipIf(reference === undefined)("serf check beside the reference's agent", () => {
-  it("announces a document of several pages, and cleans up after one that was killed", async () => {
+describe.skipIf(reference === undefined)("serf check as a sidecar for HashiCorp Serf", () => {
+  it("announces a multi-page service document, and cleans up after a killed predecessor", async () => {
     const web = await webServer("web-1", "::1");
     const watcher = await start(ours, "lb-01", []);
     const agent = await start(reference ?? ours, NODE, [`-join=${watcher.bind}`]);

@@ -1,4 +1,4 @@
-/** The steps of `docs/encryption.md` for a change of the key, on a good day and on bad ones. */
+/** Runs the key rotation procedure from `docs/encryption.md`, including its failure cases. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -42,7 +42,7 @@ function runSteps(agent: AgentProcess): Promise<{ isDone: boolean; stderr: strin
   });
 }
 
-describe.skipIf(reference === undefined)("a change of the key", () => {
+describe.skipIf(reference === undefined)("key rotation", () => {
   it("stops while a member is down, and works once it is back", async () => {
     const theirs = await withKeyring(reference as Program, "theirs");
     const lb = await withKeyring(ours, "lb", `-join=${theirs.bind}`);
@@ -67,7 +67,7 @@ describe.skipIf(reference === undefined)("a change of the key", () => {
     expect(["theirs", "lb", WEB].map(keysOf)).toEqual([[newKey], [newKey], [newKey]]);
   });
 
-  it("does not begin to use a key that a member lacks", async () => {
+  it("does not switch to a key that a member lacks", async () => {
     const lb = await withKeyring(ours, "lb");
     await lb.command(ours, ["keys", `-install=${NEW}`]);
     await withKeyring(ours, WEB, `-join=${lb.bind}`);
@@ -79,7 +79,7 @@ describe.skipIf(reference === undefined)("a change of the key", () => {
     expect(stderr).toContain("only 1 of 2 members have this key");
   });
 
-  it("names a member without a keyring file, and so does the doctor afterwards", async () => {
+  it("warns about a member without a keyring file, which serf doctor then reports too", async () => {
     const lb = await withKeyring(ours, "lb");
     await group.start(ours, { node: WEB, flags: [`-encrypt=${OLD}`, `-join=${lb.bind}`] });
     await lb.lists({ lb: "alive", [WEB]: "alive" });

@@ -1,8 +1,8 @@
 /**
- * Our agent killed 200 times at random moments while events flow, and restarted from its snapshot
- * each time: it always comes back, finds its cluster again, and never hears an event twice.
+ * Crash recovery test: kills agents 200 times at random moments while user events flow. Each agent
+ * must rejoin from its snapshot and must never deliver an event twice.
  *
- * `KILL_SEED` repeats a run's moments, as far as the machine's own timing lets it.
+ * Set `KILL_SEED` to reproduce the kill times, subject to OS scheduling.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,17 +17,17 @@ import { ourProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const victimNames = ["victim-1", "victim-2", "victim-3", "victim-4"] as const;
 const killsPerVictim = 50;
-/** A life ends at a random moment up to here; a start takes a good part of it. */
-const longestLifeMs = 1_600;
-/** In every so manieth life the victim must first prove that it is back. */
-const proofEvery = 5;
+/** The maximum random delay before a kill. Many kills therefore happen during startup. */
+const maxUptimeMs = 1_600;
+/** After every Nth restart, the test verifies recovery before it kills the agent again. */
+const verifyEvery = 5;
 const eventPeriodMs = 150;
 
 const seed = Number(process.env["KILL_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
 const folder = mkdtempSync(join(tmpdir(), "kill-restart-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Numbers in [0, 1), the same for the same seed. */
+/** A seeded linear congruential generator of numbers in [0, 1). */
 function randomNumbers(from: number): () => number {
   let state = from >>> 0;
   return () => {
@@ -36,7 +36,7 @@ function randomNumbers(from: number): () => number {
   };
 }
 
-/** Sends numbered events for as long as it is not stopped. */
+/** Sends numbered events until `stop` is called. */
 class EventFlow {
   readonly #client: RpcClient;
   readonly #running: Promise<void>;
@@ -63,7 +63,7 @@ class EventFlow {
   }
 }
 
-/** One member through all its lives. */
+/** A member that is repeatedly killed and restarted. */
 class Victim {
   readonly name: string;
   readonly #ports: { readonly bindPort: number; readonly rpcPort: number };
@@ -91,14 +91,14 @@ class Victim {
     return this.#agent;
   }
 
-  /** Every number it was told, in the order its script was run. */
+  /** Returns the event numbers that the handler has received, in order. */
   heard(): number[] {
     if (!existsSync(this.#heardFile)) return [];
     return readFileSync(this.#heardFile, "utf8").split("\n").slice(0, -1).map(Number);
   }
 
-  /** It lists the stable members, and hears what was sent after its start. */
-  async isBack(flow: EventFlow, stable: readonly string[]): Promise<void> {
+  /** Waits until the agent delivers a new event and lists the stable members as alive. */
+  async waitForRecovery(flow: EventFlow, stable: readonly string[]): Promise<void> {
     const agent = this.#agent;
     if (agent === undefined) throw new Error(`${this.name} has not been started`);
     const sent = flow.sentCount;
@@ -125,7 +125,7 @@ class Victim {
   }
 }
 
-async function liveAndDie(
+async function crashLoop(
   victim: Victim,
   flow: EventFlow,
   stable: readonly string[],
@@ -133,9 +133,9 @@ async function liveAndDie(
 ): Promise<void> {
   while (victim.killCount < killsPerVictim) {
     await victim.start();
-    if (victim.killCount % proofEvery === 0) await victim.isBack(flow, stable);
-    const lifeMs = random() * longestLifeMs;
-    await new Promise((resolve) => setTimeout(resolve, lifeMs));
+    if (victim.killCount % verifyEvery === 0) await victim.waitForRecovery(flow, stable);
+    const uptimeMs = random() * maxUptimeMs;
+    await new Promise((resolve) => setTimeout(resolve, uptimeMs));
     await victim.kill();
   }
 }
@@ -146,7 +146,7 @@ function countsAbove(numbers: readonly number[], most: number): [number, number]
   return [...counts].filter(([, count]) => count > most);
 }
 
-it(`killed 200 times while events flow, an agent always comes back and hears no event twice (seed ${seed})`, async () => {
+it(`agents rejoin after each of 200 kills and deliver no event twice (seed ${seed})`, async () => {
   const group = new AgentGroup();
   const victims: Victim[] = [];
   let flow: EventFlow | undefined;
@@ -164,25 +164,25 @@ it(`killed 200 times while events flow, an agent always comes back and hears no 
       await victim.start([`-join=${first.bind}`]);
     }
     const running = flow;
-    await Promise.all(victims.map((victim) => victim.isBack(running, stable)));
-    // The first life ends as the others do; what it knows is in its snapshot.
+    await Promise.all(victims.map((victim) => victim.waitForRecovery(running, stable)));
+    // After this first kill, the victims restart without `-join` and must rely on their snapshots.
     await Promise.all(victims.map((victim) => victim.kill()));
 
     await Promise.all(
       victims.map((victim, index) =>
-        liveAndDie(victim, running, stable, randomNumbers(seed + index)),
+        crashLoop(victim, running, stable, randomNumbers(seed + index)),
       ),
     );
 
     await Promise.all(victims.map((victim) => victim.start()));
-    await Promise.all(victims.map((victim) => victim.isBack(running, stable)));
+    await Promise.all(victims.map((victim) => victim.waitForRecovery(running, stable)));
     const everybody = [...stable, ...victimNames].map((name) => [name, "alive"] as const);
     await allList([first, second], Object.fromEntries(everybody));
     await flow.stop();
     for (const victim of victims) {
       expect(victim.killCount).toBe(killsPerVictim);
       expect(countsAbove(victim.heard(), 1), `${victim.name} heard twice`).toEqual([]);
-      expect(victim.heard().length).toBeGreaterThan(killsPerVictim / proofEvery);
+      expect(victim.heard().length).toBeGreaterThan(killsPerVictim / verifyEvery);
     }
   } finally {
     await flow?.stop().catch(() => undefined);

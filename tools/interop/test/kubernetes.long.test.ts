@@ -1,9 +1,11 @@
-/** The settings of `packaging/kubernetes`, with network namespaces as pods and a real name server. */
+/**
+ * The settings of `packaging/kubernetes`, with network namespaces as pods and a real name server.
+ */
 import { describe, it } from "vitest";
 import { KubernetesCluster, type MemberPlan, type PodMember } from "../src/kubernetes-cluster.ts";
 import { canRunPods, PodNetwork } from "../src/pod-network.ts";
 
-/** The promise of docs/kubernetes.md. */
+/** The convergence time guaranteed in docs/kubernetes.md. */
 const AGREE_WITHIN_MS = 15_000;
 
 const canRun = await canRunPods();
@@ -41,7 +43,7 @@ describe.skipIf(!canRun).concurrent("five pods", () => {
 
       for (const kind of ["the same", "a new"]) {
         for (const [index, old] of members.entries()) {
-          // A crash takes long to notice, so only some of the pods crash.
+          // Only some pods crash, because failure detection makes that case slow.
           const isCrash = index % 2 === 0 && (kind === "the same" || index === 2);
           await cluster.remove(old, isCrash ? "SIGKILL" : "SIGTERM");
           expect(await old.agent.ended).toBe(isCrash ? null : 0);

@@ -1,8 +1,6 @@
 /**
- * The lines operators search a log for, in the same situation from both programs.
- *
- * Each story runs once with the reference's agents and once with ours, and both must print the same
- * lines with the same level. What a line has of its own in each run (ports) is taken from the run.
+ * Checks that our agent logs the same lines, at the same levels, as HashiCorp Serf, because
+ * operators search for them. Each scenario runs once with each implementation.
  */
 import { createSocket } from "node:dgram";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -26,25 +24,27 @@ function configured(values: Readonly<Record<string, unknown>>): string {
   return `-config-file=${path}`;
 }
 
-/** Waits for each line, with its level, and names those that never come. */
+/** Waits for the expected log lines, and fails with a list of any that are missing. */
 async function prints(agent: AgentProcess, lines: readonly (string | RegExp)[]): Promise<void> {
   const isPrinted = (line: string | RegExp): boolean =>
     typeof line === "string" ? agent.output.includes(` ${line}\n`) : line.test(agent.output);
   const missing = (): readonly (string | RegExp)[] => lines.filter((line) => !isPrinted(line));
   await until("the lines", () => missing().length === 0).catch(() => {
-    // The comparison below names what is missing.
+    // Ignore the timeout, because the assertion below reports the missing lines.
   });
   expect(missing()).toEqual([]);
 }
 
-/** Runs a story with agents of one program, and ends them. */
+/** Runs a scenario with agents of one implementation, and then kills them. */
 async function withAgents(
   program: Program,
-  story: (start: (node: string, ...flags: string[]) => Promise<AgentProcess>) => Promise<void>,
+  runScenario: (
+    start: (node: string, ...flags: string[]) => Promise<AgentProcess>,
+  ) => Promise<void>,
 ): Promise<void> {
   const group = new AgentGroup();
   try {
-    await story((node, ...flags) =>
+    await runScenario((node, ...flags) =>
       group.start(program, { node, flags: ["-log-level=trace", ...flags] }),
     );
   } finally {
@@ -53,7 +53,7 @@ async function withAgents(
 }
 
 describe.concurrent.each(programs)("the log of $name (agent specification §4)", (program) => {
-  it("tells the life of a cluster", { timeout: 180_000 }, async () => {
+  it("records joins, updates, failures and leaves", { timeout: 180_000 }, async () => {
     await withAgents(program, async (start) => {
       const quick = configured({ reconnect_interval: "2s" });
       const foo = await start("foo", quick);
@@ -113,7 +113,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("tells what clients ask for and what scripts do", { timeout: 120_000 }, async () => {
+  it("records client requests and handler results", { timeout: 120_000 }, async () => {
     await withAgents(program, async (start) => {
       const foo = await start(
         "foo",
@@ -144,7 +144,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("tells who uses other keys, or none", { timeout: 120_000 }, async () => {
+  it("records encryption mismatches and malformed packets", { timeout: 120_000 }, async () => {
     await withAgents(program, async (start) => {
       const plain = await start("plain");
       const first = await start("first", `-encrypt=${firstKey}`);
@@ -178,7 +178,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("tells that two members have one name", { timeout: 120_000 }, async () => {
+  it("records name conflicts", { timeout: 120_000 }, async () => {
     await withAgents(program, async (start) => {
       const foo = await start("foo");
       const same = await start("same", `-join=${foo.bind}`);
@@ -195,51 +195,47 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it(
-    "tells what it restores, which keys change, and how it ends",
-    { timeout: 120_000 },
-    async () => {
-      const [tags, keys] = [
-        joinPath(folder, `${program.name}.tags`),
-        joinPath(folder, `${program.name}.keys`),
-      ];
-      writeFileSync(tags, '{"role":"web"}');
-      writeFileSync(keys, JSON.stringify([firstKey]));
-      await withAgents(program, async (start) => {
-        const foo = await start(
-          "foo",
-          `-tags-file=${tags}`,
-          `-keyring-file=${keys}`,
-          "-event-handler=user=sleep 1.5",
-        );
+  it("records restored state, key changes and shutdown", { timeout: 120_000 }, async () => {
+    const [tags, keys] = [
+      joinPath(folder, `${program.name}.tags`),
+      joinPath(folder, `${program.name}.keys`),
+    ];
+    writeFileSync(tags, '{"role":"web"}');
+    writeFileSync(keys, JSON.stringify([firstKey]));
+    await withAgents(program, async (start) => {
+      const foo = await start(
+        "foo",
+        `-tags-file=${tags}`,
+        `-keyring-file=${keys}`,
+        "-event-handler=user=sleep 1.5",
+      );
 
-        await foo.command(program, ["event", "slow"]);
-        await foo.command(program, ["keys", "-install", secondKey]);
-        await foo.command(program, ["keys", "-use", secondKey]);
-        await foo.command(program, ["keys", "-remove", firstKey]);
-        await foo.command(program, ["keys", "-list"]);
-        await prints(foo, [
-          `[INFO] agent: Restored 1 tag(s) from ${tags}`,
-          `[INFO] agent: Restored keyring with 1 keys from ${keys}`,
-          "[INFO] agent: Initiating key installation",
-          "[INFO] serf: Received install-key query",
-          "[INFO] agent: Initiating primary key change",
-          "[INFO] serf: Received use-key query",
-          "[INFO] agent: Initiating key removal",
-          "[INFO] serf: Received remove-key query",
-          "[INFO] agent: Initiating key listing",
-          "[INFO] serf: Received list-keys query",
-          "[WARN] agent: Script 'sleep 1.5' slow, execution exceeding 1s",
-        ]);
+      await foo.command(program, ["event", "slow"]);
+      await foo.command(program, ["keys", "-install", secondKey]);
+      await foo.command(program, ["keys", "-use", secondKey]);
+      await foo.command(program, ["keys", "-remove", firstKey]);
+      await foo.command(program, ["keys", "-list"]);
+      await prints(foo, [
+        `[INFO] agent: Restored 1 tag(s) from ${tags}`,
+        `[INFO] agent: Restored keyring with 1 keys from ${keys}`,
+        "[INFO] agent: Initiating key installation",
+        "[INFO] serf: Received install-key query",
+        "[INFO] agent: Initiating primary key change",
+        "[INFO] serf: Received use-key query",
+        "[INFO] agent: Initiating key removal",
+        "[INFO] serf: Received remove-key query",
+        "[INFO] agent: Initiating key listing",
+        "[INFO] serf: Received list-keys query",
+        "[WARN] agent: Script 'sleep 1.5' slow, execution exceeding 1s",
+      ]);
 
-        foo.signal("SIGTERM");
-        await foo.ends();
-        await prints(foo, ["[WARN] serf: Shutdown without a Leave"]);
-      });
-    },
-  );
+      foo.signal("SIGTERM");
+      await foo.ends();
+      await prints(foo, ["[WARN] serf: Shutdown without a Leave"]);
+    });
+  });
 
-  it("tells what it finds in a snapshot", { timeout: 120_000 }, async () => {
+  it("records snapshot errors and rejoin attempts", { timeout: 120_000 }, async () => {
     const path = joinPath(folder, `${program.name}.snapshot`);
     writeFileSync(path, "rubbish\nclock: x\nleave\nalive: bar 127.0.0.1:2\n");
     await withAgents(program, async (start) => {
@@ -255,32 +251,28 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it(
-    "names the protocol whose port is taken, and when it gives up",
-    { timeout: 120_000 },
-    async () => {
-      const port = await freePort();
-      const socket = createSocket("udp4");
-      await new Promise<void>((resolve) => socket.bind(port, "127.0.0.1", resolve));
-      const taken = await runCommand(program, ["agent", `-bind=127.0.0.1:${port}`]);
-      socket.close();
-      const [bind, rpc] = [await freePort(), await freePort()];
+  it("records a UDP port conflict and exhausted join retries", { timeout: 120_000 }, async () => {
+    const port = await freePort();
+    const socket = createSocket("udp4");
+    await new Promise<void>((resolve) => socket.bind(port, "127.0.0.1", resolve));
+    const taken = await runCommand(program, ["agent", `-bind=127.0.0.1:${port}`]);
+    socket.close();
+    const [bind, rpc] = [await freePort(), await freePort()];
 
-      const alone = await runCommand(program, [
-        "agent",
-        `-bind=127.0.0.1:${bind}`,
-        `-rpc-addr=127.0.0.1:${rpc}`,
-        "-retry-join=127.0.0.1:1",
-        "-retry-max=1",
-        "-retry-interval=1s",
-      ]);
+    const alone = await runCommand(program, [
+      "agent",
+      `-bind=127.0.0.1:${bind}`,
+      `-rpc-addr=127.0.0.1:${rpc}`,
+      "-retry-join=127.0.0.1:1",
+      "-retry-max=1",
+      "-retry-interval=1s",
+    ]);
 
-      expect(taken.stdout).toContain(
-        `Failed to start UDP listener on "127.0.0.1" port ${port}: listen udp 127.0.0.1:${port}: bind: address already in use`,
-      );
-      expect(alone.stdout).toMatch(/\[WARN\] agent: Join failed: 1 error occurred:\n/);
-      expect(alone.stdout).toContain("[ERR] agent: maximum retry join attempts made, exiting\n");
-      expect(alone.stdout).not.toMatch(/\[ERR\] memberlist/);
-    },
-  );
+    expect(taken.stdout).toContain(
+      `Failed to start UDP listener on "127.0.0.1" port ${port}: listen udp 127.0.0.1:${port}: bind: address already in use`,
+    );
+    expect(alone.stdout).toMatch(/\[WARN\] agent: Join failed: 1 error occurred:\n/);
+    expect(alone.stdout).toContain("[ERR] agent: maximum retry join attempts made, exiting\n");
+    expect(alone.stdout).not.toMatch(/\[ERR\] memberlist/);
+  });
 });

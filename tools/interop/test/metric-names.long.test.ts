@@ -1,6 +1,6 @@
 /**
- * The metrics of both programs after the same story: whoever has dashboards for the reference finds
- * every name in our agent too, with the same counts where those are certain.
+ * Checks that dashboards built for HashiCorp Serf keep working. After the same scenario, our agent
+ * must emit the same metric names, and the same values for deterministic counters.
  */
 import { waitTimeoutMs, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
@@ -10,12 +10,14 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 
-/** Node's collector does not tell its pauses one by one. */
+/** Node's garbage collector does not report individual pauses. */
 const missingHere = ["runtime.gc_pause_ns"];
-/** The event of the other member may come after the query, and fall into a later interval. */
+/**
+ * Wait for both metrics, because the remote event may fall into a later interval than the query.
+ */
 const lastNames = ["serf.events.other", "serf.queries.load"];
 
-/** The reference leaves the present interval out of what USR1 prints. */
+/** Repeats SIGUSR1 until the final metrics appear. HashiCorp Serf omits the current interval. */
 async function dump(agent: AgentProcess): Promise<void> {
   await until("finished intervals with the last metrics", async () => {
     agent.signal("SIGUSR1");
@@ -24,10 +26,10 @@ async function dump(agent: AgentProcess): Promise<void> {
   });
 }
 
-/** Name → sum over all intervals, from the dumps so far. */
+/** Parses the dumps so far, and returns each metric's sum over all intervals. */
 function dumped(agent: AgentProcess): Map<string, number> {
   const line = /^\[(.*?)\]\[.\] 'serf-agent\.([^']+)'(?:.*Sum: ([\d.]+))?/gm;
-  // Each dump repeats the intervals before it: the last word about an interval counts.
+  // Dumps overlap, so keep only the latest value for each interval and metric.
   const latest = new Map(
     [...agent.output.matchAll(line)].map(([, time, name = "", sum = "0"]) => [
       `${time} ${name}`,
@@ -39,7 +41,7 @@ function dumped(agent: AgentProcess): Map<string, number> {
   return sums;
 }
 
-async function story(group: AgentGroup, program: Program): Promise<AgentProcess> {
+async function runScenario(group: AgentGroup, program: Program): Promise<AgentProcess> {
   const foo = await group.start(program, { node: "foo", flags: ["-event-handler=query=echo 1"] });
   const bar = await group.start(program, { node: "bar", flags: [`-join=${foo.bind}`] });
   await foo.lists({ foo: "alive", bar: "alive" });
@@ -51,16 +53,20 @@ async function story(group: AgentGroup, program: Program): Promise<AgentProcess>
 }
 
 it.skipIf(reference === undefined)(
-  "has every metric of the reference, and counts events as it does",
+  "emits every metric of HashiCorp Serf, with the same event counts",
   { timeout: 180_000 },
   async () => {
     if (reference === undefined) return;
     const group = new AgentGroup();
     onTestFinished(() => group.close());
-    const [theirFoo, ourFoo] = await Promise.all([story(group, reference), story(group, ours)]);
+    const [theirFoo, ourFoo] = await Promise.all([
+      runScenario(group, reference),
+      runScenario(group, ours),
+    ]);
     const theirs = dumped(theirFoo);
 
-    // The reference has run until the end of an interval. Ours has probed once or twice, and a late ack moves no coordinate.
+    // Keep polling, because our agent may have probed only once or twice so far. If those acks were
+    // late, it has not emitted coordinate metrics yet.
     const missing = (): string[] => {
       const here = dumped(ourFoo);
       ourFoo.signal("SIGUSR1");

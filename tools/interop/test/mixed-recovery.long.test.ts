@@ -1,6 +1,6 @@
 /**
- * What happens to members of a mixed cluster that are killed, forced out, replaced by the other
- * program, or named twice; each story once from either side.
+ * Tests force-leave, snapshot recovery and name conflicts in a mixed cluster. Each scenario runs
+ * twice, with our agent and HashiCorp Serf swapping roles.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ const reference = referenceProgram();
 const folder = mkdtempSync(join(tmpdir(), "mixed-recovery-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const config = join(folder, "agent.json");
-// A member that is back is found soon.
+// A short reconnect interval finds restarted members quickly.
 writeFileSync(config, JSON.stringify({ reconnect_interval: "1s" }));
 const flags = ["-profile=local", "-log-level=debug", `-config-file=${config}`];
 
@@ -31,7 +31,7 @@ const sides: readonly Sides[] =
     ? []
     : [
         { side: "our side", actor: ours, other: reference },
-        { side: "the reference's side", actor: reference, other: ours },
+        { side: "the HashiCorp side", actor: reference, other: ours },
       ];
 
 async function inGroup(tell: (group: AgentGroup) => Promise<void>): Promise<void> {
@@ -52,7 +52,7 @@ async function tell(agent: AgentProcess, payload: string, file: string): Promise
     payload,
   ]);
   expect(exitCode).toBe(0);
-  // What gossip misses, the next exchange of states brings.
+  // If gossip misses the event, the next push/pull delivers it.
   await until(
     `${payload} is heard`,
     () => existsSync(file) && readFileSync(file, "utf8").endsWith(`${payload}\n`),
@@ -62,8 +62,9 @@ async function tell(agent: AgentProcess, payload: string, file: string): Promise
 describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => {
   describe("a killed member", () => {
     /**
-     * Only one member dies, and the profile is not `local`. The reference gossips to the dead too, so they
-     * could get all the tellings of a prune, and no exchange of states makes up for that.
+     * Starts three members and kills one. HashiCorp Serf also gossips to dead members, which could
+     * absorb every transmission of a prune, and push/pull would not repair that loss. The test
+     * therefore avoids both a second victim and the `local` profile, which retransmits less.
      */
     async function afterDeath(group: AgentGroup, { actor, other }: Sides, program: Program) {
       const flags = ["-log-level=debug", `-config-file=${config}`];
@@ -87,7 +88,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
     const done = { exitCode: 0, stdout: "", stderr: "" };
 
     it.each(sides)(
-      "of the other program is forced out, and then pruned, from $side",
+      "of the other implementation is force-left and then pruned from $side",
       (side) =>
         inGroup(async (group) => {
           const { bothList, forceLeave } = await afterDeath(group, side, side.other);
@@ -101,7 +102,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
     );
 
     it.each(sides)(
-      "of the same program is pruned at once from $side",
+      "of the same implementation is pruned directly from $side",
       (side) =>
         inGroup(async (group) => {
           const { bothList, forceLeave } = await afterDeath(group, side, side.actor);
@@ -115,7 +116,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
 
   describe("a snapshot", () => {
     it.each(sides)(
-      "of the other program brings a member back and repeats no event ($side takes over)",
+      "from the other implementation restores membership without replaying events ($side takes over)",
       ({ side, actor, other }) =>
         inGroup(async (group) => {
           const mate = await group.start(actor, { node: "mate", flags });
@@ -137,7 +138,8 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           await tell(mate, "first", heard(1));
           await tell(peer, "second", heard(1));
 
-          // Not killed: the reference writes a line when the next one comes, or when it ends.
+          // Use SIGTERM, because HashiCorp Serf may not flush its last snapshot line until it
+          // exits.
           three.signal("SIGTERM");
           expect(await three.ends()).toBe(1);
           await allList([mate, peer], { ...all, walker: "failed" });
@@ -154,9 +156,9 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
     );
   });
 
-  describe("a name taken twice", () => {
+  describe("a name conflict", () => {
     it.each(sides)(
-      "ends with the latecomer gone, which is of $side",
+      "makes the newer member exit (newer member on $side)",
       ({ actor, other }) =>
         inGroup(async (group) => {
           const first = await group.start(other, { node: "first", flags });
@@ -168,7 +170,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
 
           const late = await group.launch(actor, { node: "twice", flags: joining });
 
-          // Of our program a supervisor shall notice it.
+          // Our agent exits with 1 so that a process supervisor notices the conflict.
           expect(await late.ends()).toBe(actor === ours ? 1 : 0);
           expect(late.output).toMatch(/minority in name conflict resolution, quitt?ing \[0 \/ 2\]/);
           expect(twice.exitCode).toBeUndefined();

@@ -1,6 +1,6 @@
 /**
- * What members tell each other in a cluster of our agents and the reference's: tags, events,
- * queries, keys and coordinates, each begun once from either side.
+ * Tests tags, events, queries, keys and coordinates in a cluster of our agents and HashiCorp Serf.
+ * Each operation is initiated once from each implementation.
  */
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
 import { waitTimeoutMs, until } from "@x/test-support";
@@ -13,13 +13,13 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 
-/** Two agents of each program. */
+/** Two agents of each implementation. */
 const names = ["our-a", "our-b", "ref-a", "ref-b"] as const;
 type Name = (typeof names)[number];
 
 const actors = [
   { side: "our side", actor: "our-a", other: "ref-a" },
-  { side: "the reference's side", actor: "ref-a", other: "our-a" },
+  { side: "the HashiCorp side", actor: "ref-a", other: "our-a" },
 ] as const;
 
 function programOf(name: Name): Program {
@@ -40,7 +40,7 @@ class MixedCluster {
     const cluster = new MixedCluster();
     let seed: string | undefined;
     for (const name of names) {
-      // Not the profile `local`: it tells each rumour twice only, and now and then a member misses one.
+      // Avoid the `local` profile. It transmits each broadcast only twice, so members can miss one.
       const flags = ["-log-level=debug", ...flagsOf(name)];
       if (seed !== undefined) flags.push(`-join=${seed}`);
       const agent = await cluster.group.start(programOf(name), { node: name, flags });
@@ -67,7 +67,7 @@ class MixedCluster {
     return recorder;
   }
 
-  /** Asks until every member expected has answered: a busy machine may miss the deadline. */
+  /** Retries a query until enough members respond, because a busy machine may miss the deadline. */
   async ask(name: Name, query: RpcQuery, members: number): Promise<Answers> {
     let answers = await this.#ask(name, query);
     await until(`${members} members answer ${name}`, async () => {
@@ -78,7 +78,7 @@ class MixedCluster {
     return answers;
   }
 
-  /** Every answer until the query's deadline, sorted. */
+  /** Collects and sorts all acks and responses that arrive before the query's deadline. */
   async #ask(name: Name, query: RpcQuery): Promise<Answers> {
     const answers: RpcAnswer[] = [];
     for await (const answer of this.recorder(name).client.query(query)) answers.push(answer);
@@ -100,7 +100,7 @@ class MixedCluster {
   }
 }
 
-/** The largest payload that is accepted for an event of this name; it has then been sent. */
+/** Sends the largest event that the agent accepts, and returns its payload size. */
 async function sendLargest(recorder: EventRecorder, name: string): Promise<number> {
   for (let size = 512; size > 300; size -= 1) {
     try {
@@ -117,7 +117,7 @@ async function sendLargest(recorder: EventRecorder, name: string): Promise<numbe
 
 describe.skipIf(reference === undefined)("a mixed cluster", () => {
   let cluster: MixedCluster;
-  /** What every member must have heard, in the end exactly once. */
+  /** The events sent so far. Every member must receive each event exactly once. */
   const sent: RecordedEvent[] = [];
   const largestPayloads: number[] = [];
 
@@ -129,37 +129,42 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
   }, 90_000);
   afterAll(() => cluster.close());
 
-  it.each(actors)("sees tags set, changed and deleted live from $side", async ({ actor }) => {
-    const agent = cluster.agent(actor);
-    const role = actor === "our-a" ? "web" : "db";
-    const wait = async (tags: Record<string, string>): Promise<void> => {
+  it.each(actors)(
+    "propagates tags that are set, changed and deleted from $side",
+    async ({ actor }) => {
+      const agent = cluster.agent(actor);
+      const role = actor === "our-a" ? "web" : "db";
+      const wait = async (tags: Record<string, string>): Promise<void> => {
+        for (const recorder of cluster.recorders.values()) {
+          await until(`${recorder.agent.node} knows ${JSON.stringify(tags)}`, async () => {
+            const known = Object.entries((await recorder.tagsOf(actor)) ?? {}).sort();
+            return JSON.stringify(known) === JSON.stringify(Object.entries(tags).sort());
+          });
+        }
+      };
+
+      await agent.command(agent.program, ["tags", "-set", "version=1", "-set", "note=ä\t\"'=, 🦊"]);
+      await wait({ role, version: "1", note: "ä\t\"'=, 🦊" });
+      await agent.command(agent.program, ["tags", "-set", "version=2", "-delete", "note"]);
+      await wait({ role, version: "2" });
+
       for (const recorder of cluster.recorders.values()) {
-        await until(`${recorder.agent.node} knows ${JSON.stringify(tags)}`, async () => {
-          const known = Object.entries((await recorder.tagsOf(actor)) ?? {}).sort();
-          return JSON.stringify(known) === JSON.stringify(Object.entries(tags).sort());
-        });
+        await until(`${recorder.agent.node} tells of it`, () =>
+          recorder.events.some(
+            (event) =>
+              // Our agent may coalesce the update into the join event, which then has the new tags.
+              (event.kind === "member-update" || event.kind === "member-join") &&
+              event.members.some(
+                (member) => member.name === actor && member.tags["version"] === "2",
+              ),
+          ),
+        );
       }
-    };
-
-    await agent.command(agent.program, ["tags", "-set", "version=1", "-set", "note=ä\t\"'=, 🦊"]);
-    await wait({ role, version: "1", note: "ä\t\"'=, 🦊" });
-    await agent.command(agent.program, ["tags", "-set", "version=2", "-delete", "note"]);
-    await wait({ role, version: "2" });
-
-    for (const recorder of cluster.recorders.values()) {
-      await until(`${recorder.agent.node} tells of it`, () =>
-        recorder.events.some(
-          (event) =>
-            // In one window with the member's join, ours tells the join with the newest tags.
-            (event.kind === "member-update" || event.kind === "member-join") &&
-            event.members.some((member) => member.name === actor && member.tags["version"] === "2"),
-        ),
-      );
-    }
-  });
+    },
+  );
 
   it.each(actors)(
-    "hears events from $side up to the size limit at every member",
+    "delivers events from $side to every member, up to the size limit",
     async ({ actor }) => {
       const recorder = cluster.recorder(actor);
       const bytes = Uint8Array.from({ length: 256 }, (_, index) => index);
@@ -177,7 +182,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
         .agent(actor)
         .command(programOf(actor), ["event", `${actor}-huge`, "x".repeat(513)]);
 
-      // One number for both programs: the encoded event, and the limit on it, are the same.
+      // The maximum payload size must be the same for both implementations.
       largestPayloads.push(largest);
       expect(new Set(largestPayloads).size).toBe(1);
       expect(largest).toBe(473);
@@ -193,16 +198,19 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
   const all = names.map((name) => `${name}: ${name} hears hello\n`);
   const payload = Buffer.from("hello");
 
-  it.concurrent.each(actors)("answers queries from $side, acks and all", async ({ actor }) => {
-    const query = { name: "load", payload, ack: true, timeoutMs: 4_000 };
+  it.concurrent.each(actors)(
+    "returns acks and responses for queries from $side",
+    async ({ actor }) => {
+      const query = { name: "load", payload, ack: true, timeoutMs: 4_000 };
 
-    const answers = await cluster.ask(actor, query, 4);
+      const answers = await cluster.ask(actor, query, 4);
 
-    expect(answers).toEqual({ acks: [...names], responses: all });
-  });
+      expect(answers).toEqual({ acks: [...names], responses: all });
+    },
+  );
 
   it.concurrent.each(actors)(
-    "answers queries from $side relayed, each answer told once",
+    "deduplicates relayed responses to queries from $side",
     async ({ actor }) => {
       const query = { name: "load", payload, ack: true, relayFactor: 3, timeoutMs: 4_000 };
 
@@ -210,7 +218,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
 
       expect(answers).toEqual({ acks: [...names], responses: all });
       const agent = cluster.agent(actor);
-      // The relayed copies did come: the metrics count what the asker dropped as told already.
+      // The metric for duplicate responses proves that the relayed copies arrived.
       let polls = 0;
       await until("the copies are counted", () => {
         if (polls++ % 50 === 0) agent.signal("SIGUSR1");
@@ -220,7 +228,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
   );
 
   it.concurrent.each(actors)(
-    "answers queries from $side by name only where asked",
+    "filters queries from $side by member name",
     async ({ actor, other }) => {
       const filterNodes = [actor, other, "nobody"];
       const query = { name: "load", payload, ack: true, filterNodes, timeoutMs: 3_000 };
@@ -235,7 +243,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
     },
   );
 
-  it.concurrent.each(actors)("answers queries from $side by tag", async ({ actor, other }) => {
+  it.concurrent.each(actors)("filters queries from $side by tag", async ({ actor, other }) => {
     const role = actor.startsWith("our") ? "d[a-c]" : "^w.b$";
     const query = { name: "load", payload, ack: true, filterTags: { role }, timeoutMs: 3_000 };
 
@@ -252,7 +260,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
     const agent = cluster.agent(actor);
 
     let last = "";
-    // The deadline is the program's own, which a busy machine may miss.
+    // Retry, because a busy machine may miss the command's built-in deadline.
     await until("all answered in time", async () => {
       const { exitCode, stdout } = await agent.command(agent.program, ["reachability"]);
       last = stdout;
@@ -282,7 +290,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
     }
   });
 
-  it("told nobody an event twice", () => {
+  it("has delivered no event twice", () => {
     const byName = (left: RecordedEvent, right: RecordedEvent): number =>
       left.name < right.name ? -1 : Number(left.name > right.name);
     const expected = sent.toSorted(byName);
@@ -307,7 +315,7 @@ describe.skipIf(reference === undefined)("keys of a mixed cluster", () => {
       const cluster = await MixedCluster.start(() => [`-encrypt=${keyOne}`]);
       try {
         const agent = cluster.agent(actor);
-        // Members that did not answer in time are asked again; every step may be repeated.
+        // Key operations are idempotent, so retry them if a member responds too late.
         const keys = async (...words: string[]): Promise<void> => {
           await until(`all members ${words.join(" ")}`, async () => {
             const { exitCode } = await agent.command(agent.program, ["keys", ...words]);

@@ -1,6 +1,6 @@
 /**
- * What a person types need not be valid UTF-8: a word copied from an older file has other bytes.
- * Names, tags, payloads and answers keep them, in every pairing of command line and agent.
+ * Checks that command-line arguments that are not valid UTF-8 are preserved byte for byte in tags,
+ * payloads and query responses, across CLI and agent implementations.
  */
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -20,10 +20,10 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** `é` as older encodings have it; Node cannot pass it to a process, a shell can. */
+/** `é` in Latin-1. Node cannot pass this raw byte as an argument, so the test uses a shell. */
 const accent = "\xe9";
 
-/** Runs a command whose words hold the accent as one byte. @returns what it printed, byte by byte. */
+/** Runs a command with `accent` passed as a single byte. Returns the output as Latin-1. */
 function typed(program: Program, rpc: string, words: readonly string[]): Promise<string> {
   const quoted = words.map((word) => `"$(printf -- '${word.replaceAll(accent, "\\351")}')"`);
   const command = [program.executable, ...program.words].map((word) => `'${word}'`).join(" ");
@@ -38,10 +38,10 @@ function typed(program: Program, rpc: string, words: readonly string[]): Promise
 describe.skipIf(process.platform !== "linux")("bytes that are not valid UTF-8", () => {
   it.each([
     ["ours", "ours", ours, ours],
-    ["ours", "the reference's", ours, reference],
-    ["the reference's", "ours", reference, ours],
+    ["ours", "HashiCorp", ours, reference],
+    ["HashiCorp", "ours", reference, ours],
   ])(
-    "reach handlers, tags and answers from %s command line through %s agent",
+    "are preserved in payloads, tags and responses (CLI: %s, agent: %s)",
     async (_cli, _agent, program, agentProgram) => {
       const received = join(folder, `${program.name}-${agentProgram.name}`);
       const flags = [`-event-handler=user:x=cat > ${received}`, "-event-handler=query:q=cat"];

@@ -1,4 +1,6 @@
-/** A long-lived member, client or signal must not retain the short-lived objects that have used it. */
+/**
+ * A long-lived member, client or signal must not retain the short-lived objects that have used it.
+ */
 import { getEventListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect } from "node:util";
@@ -16,7 +18,9 @@ import { followShards } from "../../../packages/shards/src/index.ts";
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-/** Passes a new callback to `use`, and then waits until that callback has been garbage-collected. */
+/**
+ * Passes a new callback to `use`, and then waits until that callback has been garbage-collected.
+ */
 async function expectFreed(use: (callback: () => boolean) => unknown): Promise<void> {
   const reference = new WeakRef(() => true);
   await use(reference.deref() ?? expect.unreachable());

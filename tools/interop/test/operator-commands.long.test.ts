@@ -1,4 +1,4 @@
-/** The commands with which an operator changes agents, as real programs and beside HashiCorp's. */
+/** End-to-end tests of `serf validate`, `reload`, `config`, `doctor` and `versions`. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -56,14 +56,14 @@ describe("an operator", () => {
     });
   });
 
-  it("is told that a path without a flag is not validated", async () => {
+  it("gets an error when passing a path to serf validate without a flag", async () => {
     expect(await runCommand(ours, ["validate", path])).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining("is not a flag") as string,
     });
   });
 
-  it("is told by the doctor that an agent is alone, and of no problems after its remedy", async () => {
+  it("learns from serf doctor that an agent is alone, and gets a working fix", async () => {
     const agent = await group.start(ours, { node });
     const other = await group.start(ours, { node: "other" });
 
@@ -81,8 +81,8 @@ describe("an operator", () => {
     });
   });
 
-  it("reads a warning of Node as JSON", async () => {
-    // Node warns when TLS begins, so something must accept the connection.
+  it("sees Node's warnings as JSON log lines", async () => {
+    // Node warns only when the TLS handshake starts, so a server must accept the connection.
     const web = await WebService.start("web");
     onTestFinished(() => web.close());
     const check = { http: `https://127.0.0.1:${web.port}/` };
@@ -141,7 +141,7 @@ describe.skipIf(reference === undefined)("an operator of a mixed cluster", () =>
     expect(text.stdout).toMatch(new RegExp(`\\n1  TypeScript Serf ${ownVersion}\\+[\\da-f]{8}\\n`));
   });
 
-  it("is told what HashiCorp's agent cannot do, without an error in its log", async () => {
+  it("gets a hint for commands that HashiCorp Serf lacks, without causing errors in its log", async () => {
     const agent = await group.start(theirs, { node });
 
     const reload = await agent.command(ours, ["reload"]);

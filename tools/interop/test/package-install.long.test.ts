@@ -1,7 +1,4 @@
-/**
- * Each package as a stranger gets it: packed, installed into an empty folder, its README's program
- * run.
- */
+/** Packs each package, installs it into an empty directory, and runs its README example. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +17,7 @@ interface Manifest {
   dependencies?: Record<string, string>;
 }
 
-/** What publishing would upload: workspace ranges become versions. */
+/** Builds a tarball as publishing would, replacing `workspace:` ranges with versions. */
 function pack(name: string): void {
   const source = join(root, "packages", name);
   const staged = join(folder, "staged", name);
@@ -43,7 +40,7 @@ function pack(name: string): void {
   tarballs.set(name, join(folder, filename));
 }
 
-/** Installs the tarballs into an empty folder, runs the README's first program, and returns what it says. */
+/** Installs the tarballs into an empty directory, and returns the first README example's output. */
 function runReadme(name: string, needs: readonly string[]): string {
   const place = join(folder, `alone-${name}`);
   mkdirSync(place);
@@ -55,7 +52,7 @@ function runReadme(name: string, needs: readonly string[]): string {
   const [, language, code = ""] = /```(ts|js)\n([\s\S]*?)```/.exec(readme) ?? [];
   writeFileSync(join(place, `program.${language}`), code);
   if (language === "ts") {
-    // `await using` and types are TypeScript's to remove, as every stranger's build does.
+    // Compile away types and `await using`, as a user's build would.
     const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
     const options = ["--module", "nodenext", "--target", "es2022", "--skipLibCheck", "--strict"];
     const types = ["--types", "node", "--typeRoots", join(root, "node_modules", "@types")];
@@ -68,24 +65,24 @@ function runReadme(name: string, needs: readonly string[]): string {
   });
 }
 
-describe("packages installed from their tarballs into an empty folder", () => {
+describe("packages installed from tarballs into an empty directory", () => {
   beforeAll(() => {
     for (const name of ["vivaldi", "gossip-broadcast", "swim", "services", "serf"]) pack(name);
   }, 120_000);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("@x/vivaldi alone runs its README's program", () => {
+  it("@x/vivaldi runs its README example without other packages", () => {
     expect(runReadme("vivaldi", [])).toMatch(/london \d+ ms, tokyo \d+ ms/);
   }, 120_000);
 
-  it("@x/swim with its one leaf runs its README's program", () => {
+  it("@x/swim runs its README example with only @x/gossip-broadcast", () => {
     const output = runReadme("swim", ["gossip-broadcast"]);
     expect(output).toContain("eve is dead");
     expect(output).toContain("ben is left");
     expect(output).toContain("still here: ann");
   }, 120_000);
 
-  it("@x/serf runs its README's program, in plain JavaScript", () => {
+  it("@x/serf runs its README example as plain JavaScript", () => {
     const output = runReadme("serf", ["services", "swim", "gossip-broadcast", "vivaldi"]);
     expect(output).toContain("deploy v1.2.3");
   }, 120_000);

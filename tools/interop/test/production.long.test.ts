@@ -1,4 +1,4 @@
-/** `docs/production.md`, word for word, on two machines with their own `/etc` and a real HAProxy. */
+/** Runs the commands of `docs/production.md` on two pods with private `/etc` and a real HAProxy. */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@x/test-support";
@@ -13,12 +13,12 @@ const WEB_NAME = "ip-10-77-0-3.eu-west-1.compute.internal";
 const SERVER = `require("node:http").createServer((_, answer) => answer.end("hello")).listen(8080)`;
 const OLD_FILE = "defaults\n  mode http\nfrontend old\n  bind :8080\n";
 
-/** It notes which units were started. The test runs them, so that they end with their machine. */
+/** A fake `systemctl` that records enabled units. The test runs them, so they stop with the pod. */
 const SYSTEMCTL = `#!/bin/sh
 if [ "$*" = "reload haproxy" ]; then exec kill -USR2 "$(cat /var/lib/haproxy.pid)"; fi
 for word; do case $word in enable | --*) ;; *) echo "$word" >> /var/lib/units ;; esac; done`;
 
-/** What the Debian package leaves on a machine. */
+/** Returns a script that simulates installing the Debian package. */
 function installation(folder: string): string {
   return `mkdir ${folder}; cp -a /etc ${folder}/etc; mount --bind ${folder}/etc /etc
     mkdir ${folder}/lib; mount --bind ${folder}/lib /var/lib; mkdir /var/lib/haproxy
@@ -41,7 +41,7 @@ class Machine {
     this.#folder = folder;
   }
 
-  /** What its programs have printed. */
+  /** The combined output of the machine's processes. */
   get log(): string {
     return this.#outputs.map((output) => output()).join("");
   }
@@ -59,10 +59,11 @@ class Machine {
     this.#outputs.push(started.output);
   }
 
-  /** Runs blocks of the page, and starts the units that they have enabled. */
+  /** Runs code blocks from the guide, and starts the units that they enable. */
   async follow(...blocks: readonly string[]): Promise<void> {
     await this.run(`umask 077\n${blocks.join("")}`);
-    // The checkout may be closed to other accounts, so the agent runs as root.
+    // Check the serf user's file access separately. The agent itself runs as root here, because
+    // other users may be unable to read the checkout.
     await this.run(`setpriv --reuid=serf --regid=serf --clear-groups sh -ec '
       cat /etc/serf/* /var/lib/serf/keyring; touch /var/lib/serf/keyring'`);
     for (const unit of (await this.run("cat /var/lib/units")).trim().split("\n")) {
@@ -78,8 +79,8 @@ class Machine {
 
 const canRun = (await canRunPods()) && ["haproxy", "openssl"].every((name) => programOnPath(name));
 
-describe.skipIf(!canRun)("the page of a production site", { timeout: 120_000 }, () => {
-  it("starts a balancer that keeps its file, then a web server that gets its requests", async () => {
+describe.skipIf(!canRun)("the production guide", { timeout: 120_000 }, () => {
+  it("keeps HAProxy's old configuration until a web server joins, then routes requests to it", async () => {
     await using network = await PodNetwork.start("IPv4");
     const { folder } = network;
     network.publish({ "seeds.example.com": [1, 2] });
@@ -111,7 +112,7 @@ describe.skipIf(!canRun)("the page of a production site", { timeout: 120_000 }, 
     await until("HAProxy passes its check", async () => isBalancing.test(await get(reader)));
     expect(await get("-o /dev/null -w %{http_code} 10.77.0.1:8373/metrics")).toBe("401");
 
-    // The only web server cannot be taken out.
+    // The confirmed drain must fail, because this is the only instance.
     expect(
       await web.run(`${CHECK.replace("serf drain -confirm", "! serf drain -confirm")}`),
     ).toMatch(

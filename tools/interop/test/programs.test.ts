@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { ProgramError, referenceProgram } from "../src/programs.ts";
 
-describe("the reference's program", () => {
+describe("referenceProgram", () => {
   const named = process.env["SERF_REFERENCE"];
   afterEach(() => {
     if (named === undefined) delete process.env["SERF_REFERENCE"];
@@ -11,7 +11,7 @@ describe("the reference's program", () => {
   it.each([
     ["/nope", "SERF_REFERENCE names /nope, which cannot be run"],
     [process.execPath, `SERF_REFERENCE names ${process.execPath}, which `],
-  ])("is not taken to be %s, in words", (executable, message) => {
+  ])("rejects SERF_REFERENCE=%s with a clear error", (executable, message) => {
     process.env["SERF_REFERENCE"] = executable;
 
     expect(() => referenceProgram()).toThrow(ProgramError);

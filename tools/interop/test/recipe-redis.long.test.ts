@@ -1,4 +1,4 @@
-/** The Redis recipe: the commands of its page on Debian's packages, and then a bad day. */
+/** Runs the Redis recipe's commands against Debian's packages, and then injects faults. */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -49,7 +49,7 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
     }
   });
 
-  it("takes the scripts of the earlier recipe out of the unit by the steps of the upgrade", async () => {
+  it("removes the earlier recipe's systemd hooks with the documented upgrade steps", async () => {
     const [first] = group.machines as [RedisMachine];
     const steps = commandsOf("docs/upgrading.md").find((block) => block.includes("before-start"));
     await first.shell(`mkdir -p ${UNIT_FOLDER}; cd /etc/serf-redis
@@ -64,7 +64,7 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
     expect(await group.healthyPrimary()).toBe(first);
   });
 
-  describe("beside plain Sentinel", () => {
+  describe("compared with plain Sentinel", () => {
     const stalePromotion = powerOutage(["primary", "stale replica", "replica"]);
     compareWithSentinel(
       () => group,
@@ -74,7 +74,7 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
 });
 
 it.skipIf(!(await canRunRedis()))(
-  "gives no reads to a Redis that is loading its data",
+  "fails the health check while Redis is loading its data",
   async () => {
     const folder = mkdtempSync(join(tmpdir(), "redis-loading-"));
     const network = await NetworkNamespace.open();

@@ -1,4 +1,4 @@
-/** The faults of the Redis recipe for which `recipe-redis.long` has no time. */
+/** Fault injection tests of the Redis recipe that are too slow for `recipe-redis.long.test.ts`. */
 import { afterAll, beforeAll, describe } from "vitest";
 import {
   canRunRedis,
@@ -25,7 +25,7 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 3 * FAILO
 
   afterAll(() => group[Symbol.asyncDispose]());
 
-  describe("beside plain Sentinel", () => {
+  describe("compared with plain Sentinel", () => {
     compareWithSentinel(() => group, [hang, partition, lostDisk, ...ORDERS.map(powerOutage)]);
   });
 });

@@ -1,7 +1,4 @@
-/**
- * The recipes that keep servers current: HAProxy, nginx, memcached, DNS and Prometheus, each
- * beside a cluster of our agents and the reference's.
- */
+/** Tests the HAProxy, nginx, memcached, DNS and Prometheus recipes against a mixed cluster. */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
@@ -38,7 +35,7 @@ function startSerf(servers: ServerGroup, agent: AgentProcess, words: readonly st
   servers.start(ours.executable, [...ours.words, command, `-rpc-addr=${agent.rpc}`, ...rest]);
 }
 
-/** `serf check` announces only after its start, and gossip takes time. An earlier file would lack a server. */
+/** Waits until gossip has delivered `count` passing instances, so the first render is complete. */
 async function seesPassing(agent: AgentProcess, service: string, count: number): Promise<void> {
   await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
   await until(`${count} instances of ${service} pass`, async () => {
@@ -47,7 +44,7 @@ async function seesPassing(agent: AgentProcess, service: string, count: number):
   });
 }
 
-/** Asks once, on a connection of its own: a proxy may close one that waits for more. */
+/** Sends one request on a new connection, because a proxy may close idle keep-alive connections. */
 function bodyOf(port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const request = get({ port, host: "127.0.0.1", agent: false }, (response) => {
@@ -89,7 +86,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     webServers.get(name)?.close();
   }
 
-  /** Who answers each proxy, asked several times. */
+  /** Sends 12 requests to each proxy, and returns the names of the backends that responded. */
   async function answering(): Promise<string[]> {
     const answers = proxyPorts.map(async (port) => {
       const names = new Set<string>();
@@ -103,7 +100,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
 
   beforeAll(async () => {
     const web = await startWeb(["web-1", "web-2", "web-3"]);
-    // Its wrong tag must not stop the updates.
+    // This member's invalid port tag must not block configuration updates.
     const typo = { node: "typo", flags: ["-tag=role=web", "-tag=port=http"] };
     agents = await startCluster(group, programs, [...web, typo]);
     const [agent] = agents;
@@ -178,8 +175,8 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     await until("both use five servers", all("web-1,web-2,web-3,web-4,web-5"));
     expect(readFileSync(reloads, "utf8").trim().split("\n").sort()).toEqual(["haproxy", "nginx"]);
 
-    // Retries hide a dead server, so the answers do not show that it has left the list. Several dead
-    // ones in one list could use up the retries of a request.
+    // Also check the rendered files, because proxy retries hide a dead backend. If dead backends
+    // accumulated, they could exhaust a request's retries.
     const only = (names: string) => async (): Promise<boolean> => {
       const counts = ["haproxy.cfg", "upstream.conf"].map(
         (file) => readFileSync(join(folder, file), "utf8").match(/^ {2}server /gm)?.length,
@@ -203,7 +200,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     expect(failures).toEqual([]);
   }, 120_000);
 
-  it("pass on the host name that the client has used", async () => {
+  it("forward the client's Host header", async () => {
     const hosts: unknown[] = [];
     const web = createServer((request, response) =>
       response.end(void hosts.push(request.headers.host)),
@@ -224,7 +221,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
   });
 
   it.each([`${haproxy} -c -f {}`, NGINX_CHECK])(
-    "never get the result of a broken template: %s",
+    "keep their configuration if the rendered file is invalid: %s",
     async (check) => {
       const target = join(folder, "kept.cfg");
       const before = "# as it was\n";
@@ -248,7 +245,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
 const memcached = programOnPath("memcached", "memcached");
 const nutcracker = programOnPath("nutcracker", "nutcracker");
 
-/** Sends lines to a memcached server. @returns its answer, up to the text `end`. */
+/** Sends commands to memcached, and reads the response until it ends with `end`. */
 function memcachedCall(port: number, lines: string, end: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, "127.0.0.1", () => socket.write(lines));
@@ -339,7 +336,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined || nutcracker === u
     const group = new AgentGroup();
     afterAll(() => group.close());
 
-    it("give files that their servers accept, for IPv6 and for any names", async () => {
+    it("render valid configurations for IPv6 addresses and unusual member names", async () => {
       const names = ["web/2", "app@host", "wéb", "c2:", "a b\n#"];
       const config = join(folder, "two-services.json");
       writeFileSync(
@@ -411,7 +408,7 @@ describe.skipIf(dig === undefined || dnsmasq === undefined || prometheus === und
       await group.close();
     });
 
-    it("answer for members by name, and no longer for one that died", async () => {
+    it("resolve members by name, and drop a failed member", async () => {
       const [agent] = agents;
       if (agent === undefined) throw new Error("no agent");
       const [serfPort, port] = [await freePort(), await freePort()];

@@ -1,7 +1,4 @@
-/**
- * The recipes of `examples/recipes`, in one cluster of our agents and the reference's, with real
- * servers beside them.
- */
+/** Runs the script recipes in `examples/recipes` against our agents and HashiCorp Serf. */
 import { execFile } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -30,14 +27,14 @@ const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), "recipes-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** One of a list that the test has filled. */
+/** Returns the item at `index`, and throws if there is none. */
 function nth<T>(list: readonly T[], index: number): T {
   const item = list[index];
   if (item === undefined) throw new Error(`there is no number ${index}`);
   return item;
 }
 
-/** Tag KEY of every living member that has it. */
+/** Returns a tag's value for every alive member that has the tag, keyed by member name. */
 async function tagValues(agent: AgentProcess, key: string): Promise<Record<string, string>> {
   await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
   const members = await client.membersFiltered({ status: "alive" });
@@ -66,7 +63,8 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     const flags = [
       "-tag=role=web",
       "-tag=candidate=yes",
-      // As a table, this would be a row of its own, and the first by name.
+      // If the script parsed table output, this tag would inject a fake member that wins the
+      // election.
       "-tag=note=x\na-stranger  127.0.0.1:1  alive  candidate=yes",
       `-event-handler=user:deploy=SERF=${root}/serf ${recipes}/rolling-deployment/on-deploy.sh`,
       `-event-handler=query:inventory=${recipes}/inventory/inventory.sh`,
@@ -84,7 +82,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     web.close();
   });
 
-  it("elects the first by name, and the next one when it dies", async () => {
+  it("elects the first member by name, and fails over when the leader dies", async () => {
     const [first, second] = [nth(agents, 0), nth(agents, 1)];
     await until("web-1 leads", async () => {
       const leaders = await tagValues(second, "leader");
@@ -99,7 +97,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     });
   });
 
-  it("gets an answer of every living machine to the inventory query", async () => {
+  it("collects an inventory response from every alive member", async () => {
     const { stdout } = await nth(agents, 2).command(ours, [
       "query",
       "-no-ack",
@@ -116,7 +114,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
   });
 
   it(
-    "deploys in the order of the names, and drains only the server whose turn it is",
+    "deploys in name order, and drains one server at a time",
     async () => {
       await nth(agents, 3).command(ours, ["event", "deploy", "v2"]);
 
@@ -136,7 +134,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
 
   it("lists the living replicas, nearest first", async () => {
     const agent = nth(agents, 2);
-    // A coordinate comes only with the prompt answer to one of the agent's own probes.
+    // Wait for coordinates, which the agent learns only from timely acks to its own probes.
     await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
     for (const name of names.slice(1)) {
       await until(
@@ -159,7 +157,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     expect(Math.max(...milliseconds)).toBeLessThan(10_000);
   });
 
-  it("does not take the name of a replica for a flag", async () => {
+  it("does not interpret a replica's name as a flag", async () => {
     let connectionCount = 0;
     const bait = createServer((socket) => {
       connectionCount += 1;

@@ -1,4 +1,4 @@
-/** `serf render -heartbeat` reports all day, so it must not leave lines in its agent's log. */
+/** Checks that the periodic heartbeats of `serf render` do not flood the agent's log. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 
-it("serf render -heartbeat reports again without a new connection", async () => {
+it("serf render -heartbeat reuses its RPC connection", async () => {
   const [ours, group] = [ourProgram(), new AgentGroup()];
   const folder = mkdtempSync(join(tmpdir(), "render-heartbeat-"));
   onTestFinished(() => group.close().then(() => rmSync(folder, { recursive: true })));
@@ -19,7 +19,7 @@ it("serf render -heartbeat reports again without a new connection", async () => 
   const agent = await group.start(ours, { node: "lb", flags });
   const words = ["-heartbeat=render", `-template=${folder}/in:${folder}/out`];
   agent.companions.push(RunningProgram.serf(ours, ["render", `-rpc-addr=${agent.rpc}`, ...words]));
-  // The short ttl makes each report a change of state, which the agent logs.
+  // The TTL expires between heartbeats, so the agent logs a state change for each heartbeat.
   const reports = (): string[] => agent.output.split(/render.* is passing/);
 
   await until("it has reported three times", () => reports().length > 3);

@@ -1,4 +1,4 @@
-/** docs/migration.md: among HashiCorp's agents, any agent is replaced by today's and back. */
+/** Tests the migration and rollback steps of docs/migration.md in a HashiCorp Serf cluster. */
 import { describe, it } from "vitest";
 import { canRunPods } from "../src/pod-network.ts";
 import { ourProgram, referenceProgram, type Program } from "../src/programs.ts";
@@ -12,7 +12,7 @@ const byDefault = ADDRESSINGS["no flag"] as Addressing;
 
 describe.skipIf(!canRun).concurrent("a replaced agent", { timeout: 240_000 }, () => {
   it.for(Object.entries(ADDRESSINGS))(
-    "HashiCorp's, ours, HashiCorp's: %s",
+    "migrates from HashiCorp Serf and rolls back: %s",
     async ([, addressing], { expect }) => {
       const programs = [reference, ourProgram(), reference];
 
@@ -23,7 +23,9 @@ describe.skipIf(!canRun).concurrent("a replaced agent", { timeout: 240_000 }, ()
     },
   );
 
-  it("ours, HashiCorp's, ours, each after the last has failed", async ({ expect }) => {
+  it("switches to HashiCorp Serf and back, being declared failed between steps", async ({
+    expect,
+  }) => {
     const programs = [ourProgram(), reference, ourProgram()];
 
     const { handled, neighbourLog } = await replaceInTurn(reference, programs, byDefault, {
@@ -34,7 +36,9 @@ describe.skipIf(!canRun).concurrent("a replaced agent", { timeout: 240_000 }, ()
     expect(neighbourLog).not.toContain("Conflicting address");
   });
 
-  it("e206de5, which has the other form of the address, and today's", async ({ expect }) => {
+  it("upgrades from e206de5, which encodes its address differently, and rolls back", async ({
+    expect,
+  }) => {
     const earlier = await releasedProgram("e206de5");
 
     const { handled } = await replaceInTurn(reference, [earlier, ourProgram(), earlier], byDefault);

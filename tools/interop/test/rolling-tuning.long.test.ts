@@ -38,7 +38,8 @@ it.skipIf(reference === undefined)(
       await tune(index);
     }
     await allList([seed, ...agents], alive);
-    // The untuned agent must count the failures that the tuned agents declare. Two are normally enough.
+    // The untuned agent must count the failures that the tuned agents declare. Two are normally
+    // enough.
     const holdsVictim = ({ output }: AgentProcess) =>
       /WARN.*serf: .*hashicorp-2 .*failed/.test(output);
     for (let failure = 0; failure < 5 && !agents.every(holdsVictim); failure += 1) {

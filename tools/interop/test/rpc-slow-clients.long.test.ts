@@ -1,6 +1,6 @@
 /**
- * Our agent with 200 RPC clients, every second of which never reads again once its stream is
- * granted, while 10,000 events pass: its memory keeps a bound, and it answers the others.
+ * Slow consumer test: 200 RPC clients subscribe to 10,000 events, but half of them stop reading.
+ * The agent's memory must stay bounded, and the agent must keep serving the other clients.
  */
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
@@ -13,19 +13,19 @@ import { ourProgram } from "../src/programs.ts";
 const clientCount = 200;
 const eventCount = 10_000;
 const payloadBytes = 400;
-/** What the agent may take, resident. */
+/** The limit on the agent's resident set size (RSS). */
 const residentLimitBytes = 256 * 1024 * 1024;
-/** What the agent may grow by, resident, over what it takes with the crowd connected. */
+/** The limit on RSS growth after all clients have connected. */
 const growthLimitBytes = 160 * 1024 * 1024;
-/** Longest an answer may take meanwhile, on a machine that is busy with the crowd itself. */
-const answerLimitMs = 5_000;
-/** Events under way in the sender's connection. */
+/** The limit on RPC latency. It allows for the CPU load that the test's clients cause. */
+const latencyLimitMs = 5_000;
+/** The number of event requests in flight at once. */
 const sendWindow = 50;
 
-/** The responses to the handshake and to the stream. */
+/** The combined size of the responses to `handshake` and `stream`. */
 const greetingBytes = 26;
 
-/** MessagePack of `{Command, Seq}`, and of a body with one field. */
+/** Encodes the request header `{Command, Seq}` as MessagePack. */
 function command(name: string, seq: number): Buffer {
   return Buffer.concat([Buffer.of(0x82), text("Command"), text(name), text("Seq"), Buffer.of(seq)]);
 }
@@ -35,15 +35,15 @@ function text(value: string): Buffer {
   return Buffer.concat([Buffer.of(0xa0 | bytes.length), bytes]);
 }
 
-/** A client that counts what it reads, since to decode millions of records would measure itself. */
-class CrowdClient {
+/** A client that only counts bytes. Decoding millions of records would make it the bottleneck. */
+class CountingClient {
   readonly #socket: Socket;
-  readonly #isDeaf: boolean;
+  readonly #stopsReading: boolean;
   readBytes = 0;
   isClosed = false;
 
-  constructor(port: number, isDeaf: boolean) {
-    this.#isDeaf = isDeaf;
+  constructor(port: number, stopsReading: boolean) {
+    this.#stopsReading = stopsReading;
     this.#socket = connect(port, "127.0.0.1");
     this.#socket.on("error", () => undefined);
     this.#socket.on("close", () => {
@@ -51,7 +51,7 @@ class CrowdClient {
     });
     this.#socket.on("data", (chunk) => {
       this.readBytes += chunk.length;
-      if (this.#isDeaf && this.isGranted) this.#socket.pause();
+      if (this.#stopsReading && this.isSubscribed) this.#socket.pause();
     });
     this.#socket.write(
       Buffer.concat([
@@ -67,7 +67,7 @@ class CrowdClient {
     );
   }
 
-  get isGranted(): boolean {
+  get isSubscribed(): boolean {
     return this.readBytes >= greetingBytes;
   }
 
@@ -76,23 +76,23 @@ class CrowdClient {
   }
 }
 
-/** Resident memory of a process; Linux tells it in a file. */
+/** Reads a process's resident set size from `/proc`. */
 function residentBytes(pid: number): number {
   const found = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"));
   return Number(found?.[1]) * 1024;
 }
 
 it.skipIf(process.platform !== "linux")(
-  "200 clients, half of them never reading, cost an agent bounded memory and nobody else the answers",
+  "keeps memory bounded and stays responsive when 100 of 200 clients stop reading",
   async () => {
     const group = new AgentGroup();
-    const crowd: CrowdClient[] = [];
+    const crowd: CountingClient[] = [];
     try {
       const agent = await group.start(ourProgram(), { node: "served" });
       for (let index = 0; index < clientCount; index += 1) {
-        crowd.push(new CrowdClient(agent.rpcPort, index % 2 === 1));
+        crowd.push(new CountingClient(agent.rpcPort, index % 2 === 1));
       }
-      await until("every stream is granted", () => crowd.every((client) => client.isGranted));
+      await until("every stream is granted", () => crowd.every((client) => client.isSubscribed));
       const beforeBytes = residentBytes(agent.pid);
       await using sender = await connectRpc({ address: agent.rpc });
       await using asker = await connectRpc({ address: agent.rpc });
@@ -129,8 +129,8 @@ it.skipIf(process.platform !== "linux")(
       console.log(`rpc-crowd: ${figures}`);
       expect(highestBytes - beforeBytes).toBeLessThan(growthLimitBytes);
       expect(highestBytes).toBeLessThan(residentLimitBytes);
-      expect(slowestMs).toBeLessThan(answerLimitMs);
-      // Those that read are served: each gets far more than a queue holds.
+      expect(slowestMs).toBeLessThan(latencyLimitMs);
+      // Each active client must receive more data than one queue can hold.
       const readers = crowd.filter((_, index) => index % 2 === 0);
       await until("the readers have been sent plenty", () =>
         readers.every((client) => client.readBytes > 512 * payloadBytes),

@@ -1,4 +1,4 @@
-/** A secret stands in every setting that can hold one, and nobody but the operator gets to see it. */
+/** Plants canary secrets in the settings, and checks that only the full RPC token reveals any. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { AgentGroup, runCommand } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 
-/** Only letters, so that it survives as part of a key in base64 or of a metric's name. */
+/** The canary uses only letters, so that it is valid inside a base64 key or a metric name. */
 const MARK = "planted";
 const secret = (name: string): string => `${MARK}${name}`;
 const [FULL, READ, SERVICES] = [secret("Full"), secret("Read"), secret("Services")];
@@ -24,7 +24,7 @@ function configFlag(name: string, settings: object): string {
   return `-config-file=${join(folder, name)}`;
 }
 
-/** Every command and check fails, so that there is something to report. */
+/** Returns settings whose commands and checks all fail, to provoke errors that could leak. */
 async function plantedSettings(): Promise<object> {
   const port = await freePort();
   const url = `http://ops:${secret("Password")}@127.0.0.1:${port}/up?token=${secret("Query")}`;
@@ -50,7 +50,7 @@ async function plantedSettings(): Promise<object> {
   };
 }
 
-/** The headers and the body of an answer. Of a stream, only what it begins with. */
+/** Returns a response's headers and body. For an event stream, it reads only the first chunk. */
 async function answerText(url: string, token?: string): Promise<string> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const response = await fetch(url, { headers });
@@ -64,7 +64,7 @@ async function answerText(url: string, token?: string): Promise<string> {
   return `${head}\n${Buffer.from(first?.value ?? []).toString()}`;
 }
 
-/** Everything that the server describes, for the member and for each service. */
+/** Lists every GET URL in the OpenAPI document, expanded for the member and each service. */
 async function urlsOf(base: string): Promise<string[]> {
   const { paths } = (await (await fetch(`${base}openapi.json`)).json()) as { paths: object };
   const described = Object.entries(paths).flatMap(([path, methods]) =>
@@ -76,7 +76,7 @@ async function urlsOf(base: string): Promise<string[]> {
   return [...new Set([...described, ...more])].map((path) => `${base}${path.slice(1)}`);
 }
 
-/** Those of Consul's requests that show the agent or its checks. */
+/** The Consul API endpoints that expose the agent or its health checks. */
 const CONSUL_PATHS = [
   "agent/self",
   "agent/members",
@@ -118,21 +118,24 @@ describe("a secret in a setting", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it.each(["agent", "ui"] as const)("is in no answer of the %s to a reader", async (place) => {
-    const urls = await urlsOf(bases[place]);
-    urls.push(...CONSUL_PATHS.map((path) => `${consulBases[place]}v1/${path}`));
+  it.each(["agent", "ui"] as const)(
+    "appears in no HTTP response of the %s without the full token",
+    async (place) => {
+      const urls = await urlsOf(bases[place]);
+      urls.push(...CONSUL_PATHS.map((path) => `${consulBases[place]}v1/${path}`));
 
-    const texts = await Promise.all(
-      urls.flatMap((url) => [answerText(url), answerText(url, READ), answerText(url, SERVICES)]),
-    );
+      const texts = await Promise.all(
+        urls.flatMap((url) => [answerText(url), answerText(url, READ), answerText(url, SERVICES)]),
+      );
 
-    expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
-    expect(texts.join()).toContain('"CheckID":"service:mail"');
-    expect(texts.join()).toContain('"member-join:": "(hidden)"');
-    expect(texts.join()).toContain("has not found another member yet (exec:(hidden)");
-  });
+      expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
+      expect(texts.join()).toContain('"CheckID":"service:mail"');
+      expect(texts.join()).toContain('"member-join:": "(hidden)"');
+      expect(texts.join()).toContain("has not found another member yet (exec:(hidden)");
+    },
+  );
 
-  it("is in no answer over RPC to the token for services", async () => {
+  it("appears in no RPC response for the services token", async () => {
     await using client = await connectRpc({ address: rpcAddress, authKey: SERVICES });
     const calls = [
       () => client.members(),
@@ -156,7 +159,7 @@ describe("a secret in a setting", () => {
     expect(texts.filter((text) => text.includes("does not allow"))).toHaveLength(5);
   });
 
-  it("is still shown to the full token where it helps to find a fault", async () => {
+  it("remains visible to the full token in diagnostic endpoints", async () => {
     const paths = ["v1/agent", "v1/status", "v1/doctor"];
 
     const texts = await Promise.all(paths.map((path) => answerText(bases.agent + path, FULL)));
@@ -174,7 +177,7 @@ describe("a secret in a setting", () => {
     );
   });
 
-  it("is not printed by serf validate if its setting has a fault", async () => {
+  it("is not printed by serf validate if the setting is invalid", async () => {
     const faulty = {
       encrypt_key: [secret("Key")],
       rpc_auth: 4_815_162_342,

@@ -1,4 +1,4 @@
-/** What the token for services allows on each port, beside the other two, in the running program. */
+/** End-to-end tests of the permissions of the services token, the read token and the RPC token. */
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -39,7 +39,7 @@ async function statusOf(method: string, url: string, body?: object): Promise<num
   return response.status;
 }
 
-/** The requests of the OpenAPI document that are no `GET`, and that the token may make. */
+/** Tries every non-GET operation in the OpenAPI document, and lists those the token may use. */
 async function allowedChanges(base: string): Promise<string[]> {
   const { paths } = (await (await fetch(`${base}openapi.json`)).json()) as { paths: object };
   const allowed: string[] = [];
@@ -57,7 +57,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-describe("the token for services", () => {
+describe("the services token", () => {
   let agent: AgentProcess;
   let other: AgentProcess;
   const serf = (program: Program, ...words: string[]): ReturnType<typeof runCommand> =>
@@ -72,7 +72,7 @@ describe("the token for services", () => {
     other = await group.start(ours, { node: "other", flags: otherFlags, token: SERVICES });
   });
 
-  it("registers, reports, drains and reads over RPC", async () => {
+  it("allows registration, heartbeats, drains and reads over RPC", async () => {
     const job = file("job.json", {
       services: [{ name: "job", id: "nightly", check: { ttl: "1h" } }],
     });
@@ -96,7 +96,7 @@ describe("the token for services", () => {
   });
 
   it.for([ours, reference].filter((program) => program !== undefined))(
-    "gives the command line $name nothing about keys, membership, events or the log",
+    "denies access to keys, membership changes, events and the log (CLI: $name)",
     async (program) => {
       const lines = [
         ["keys", "-list"],
@@ -119,7 +119,7 @@ describe("the token for services", () => {
     },
   );
 
-  it("drains over HTTP, and registers and reports on Consul's port", async () => {
+  it("allows drains over HTTP, and registration and heartbeats over the Consul API", async () => {
     const http = await agent.sees(/HTTP: (http:\S+)/);
     const consul = `${await agent.sees(/Consul API: (http:\S+)/)}v1/agent/`;
 
@@ -138,7 +138,7 @@ describe("the token for services", () => {
   });
 
   it.skipIf(reference === undefined)(
-    "drains through serf ui beside HashiCorp's agent",
+    "allows drains through a serf ui sidecar for HashiCorp Serf",
     async () => {
       const theirs = await group.start(reference as Program, { node: "theirs", flags: [secrets] });
       const words = ["ui", `-rpc-addr=${theirs.rpc}`, `-rpc-auth=${FULL}`, tokenFlag, ...ADDRESSES];
@@ -152,7 +152,7 @@ describe("the token for services", () => {
   );
 
   it.skipIf(reference === undefined)(
-    "runs no handler for all queries, except on HashiCorp's agent",
+    "cannot trigger catch-all query handlers on our agent, unlike on HashiCorp Serf",
     async () => {
       const flagsWith = (filter: string): string[] => [
         secrets,
@@ -194,7 +194,7 @@ describe("the token for services", () => {
     },
   );
 
-  it("sends the secret of a check to no other address, on any port", async () => {
+  it("cannot redirect a check's secret header to another address through any API", async () => {
     const seen: string[] = [];
     const server = createServer(({ url, headers }, response) => {
       seen.push(`${url} ${headers.authorization}`);
@@ -232,7 +232,7 @@ describe("the token for services", () => {
     await full.services.deregister("admin");
   });
 
-  it("stays at a reload, which names a changed file", async () => {
+  it("is unchanged by a reload, which reports that a restart is needed", async () => {
     file("token", "another-one");
 
     const { stdout } = await agent.command(ours, ["reload"]);
@@ -248,7 +248,7 @@ describe("the token for services", () => {
       { rpc_auth: FULL, http_read_token: SERVICES, http_addr: "127.0.0.1:0" },
       "must differ from the RPC token and the read token",
     ],
-  ])("is refused at the start beside %j", async (settings, fault) => {
+  ])("is rejected at startup when combined with %j", async (settings, fault) => {
     const path = file("faulty.json", { ...settings, services_token: SERVICES });
     const flags = [`-config-file=${path}`, "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
 
@@ -276,7 +276,7 @@ describe("the three tokens", () => {
     "content-type": "application/json",
   });
 
-  it("shows members, tags, events, outputs and the addresses of a command to the two lesser ones", async () => {
+  it("the read and services tokens can see members, tags, events, check output and seed addresses", async () => {
     const seed = `127.0.0.1:${await freePort()}`;
     const { agent, base } = await start({
       tags: { rack: "r7" },
@@ -305,7 +305,7 @@ describe("the three tokens", () => {
     }
   });
 
-  it("gives the keys, the handlers and the agent's end to the RPC token, on both ports", async () => {
+  it("the RPC token can access keys and trigger handlers over RPC and HTTP, and stop the agent", async () => {
     const handled = join(folder, "handled");
     const { agent, base } = await start({ event_handlers: [`user=cat >> ${handled}`] });
     const headers = headersOf(FULL);

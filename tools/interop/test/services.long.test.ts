@@ -1,4 +1,4 @@
-/** Services, checks and drain in the running program: in our agent, and beside the reference's. */
+/** End-to-end tests of services, health checks and drains, with our agent and HashiCorp Serf. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
@@ -26,14 +26,14 @@ async function tagsSeenBy(agent: AgentProcess): Promise<Record<string, string>> 
 }
 
 describe.each(reference === undefined ? [ours] : [ours, reference])(
-  "a member on IPv6, with the agent of $name",
+  "a member on IPv6 (agent: $name)",
   (program: Program) => {
     const group = new AgentGroup();
     const own = join(folder, program.name);
     const [file, updates] = [join(own, "services.json"), join(own, "updates")];
     let web: WebService;
     let agent: AgentProcess;
-    /** Of the other program, so that the tags cross between the two. */
+    /** Runs the other implementation, so that the tags are tested for interoperability. */
     let watcher: AgentProcess;
     /** The process that runs the checks. */
     let checker: RunningProgram;
@@ -52,7 +52,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       until(`${tag} is ${value}`, async () => (await tagsSeenBy(watcher))[tag] === value);
     const seesWeb = (state: string): Promise<void> => sees("service.web", `${web.port}:${state}`);
     const declare = (...services: object[]): void =>
-      // As an editor of Windows saves it.
+      // Use a BOM and CRLF line endings, as a Windows editor might.
       writeFileSync(
         file,
         `\uFEFF${JSON.stringify({ services }, null, 2).replaceAll("\n", "\r\n")}`,
@@ -104,7 +104,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       await Promise.all([checker.kill(), group.close()]);
     });
 
-    it("announces the services of flags, files and directories", async () => {
+    it("announces services defined in flags, files and directories", async () => {
       await seesWeb("passing");
 
       expect(await serf(watcher, "services")).toBe("job   1/1\nmail  1/1\nweb   1/1\n");
@@ -113,7 +113,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       );
     });
 
-    it("follows a service that fails, and tells why as text, as JSON and in top", async () => {
+    it("detects a failing service, and shows the reason in JSON output and in serf top", async () => {
       const why = `HTTP GET http://[::1]:${web.port}/health: 500 Internal Server Error: web-1`;
       web.status = 500;
       await seesWeb("critical");
@@ -164,7 +164,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       expect(await tagsSeenBy(watcher)).toMatchObject({ "serf.drain": "maintenance" });
     });
 
-    it("has its services after a reload and a restart of the agent, and ours its drain", async () => {
+    it("keeps services across an agent reload and restart, and our agent also keeps the drain", async () => {
       await serf(agent, "tags", "-set=mark=1");
       await sees("mark", "1");
       agent.signal("SIGHUP");
@@ -184,7 +184,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
 
     if (program === ours) return;
 
-    it("loses a service that a restarted serf check no longer has, and no other", async () => {
+    it("removes only the service that a restarted serf check no longer defines", async () => {
       const check = (...flags: string[]): RunningProgram =>
         RunningProgram.serf(ours, ["check", `-rpc-addr=127.0.0.1:${rpcPort}`, ...flags]);
       const neighbour = check(`-service=shop:${web.port}`);
@@ -225,7 +225,7 @@ describe("the start of an agent with services", () => {
   it.each([
     [["-service=web"], 'Invalid service "web": expected NAME:PORT or NAME:PORT:/PATH'],
     [["-service=web:80", `-tag=a=${"x".repeat(470)}`], "do not fit into the limit of 512 bytes"],
-  ])("stops at %j, and says why", async (flags, text) => {
+  ])("fails with a clear error for %j", async (flags, text) => {
     const words = [
       "agent",
       `-bind=127.0.0.1:${await freePort()}`,
@@ -240,7 +240,7 @@ describe("the start of an agent with services", () => {
   });
 
   it.skipIf(openssl === undefined)(
-    "checks HTTPS with its certificate, unless told not to",
+    "verifies the certificate in an HTTPS check unless tls_skip_verify is set",
     async () => {
       const pem = join(folder, "both.pem");
       const request = "req -x509 -newkey ed25519 -nodes -subj /CN=web -days 1".split(" ");

@@ -1,4 +1,4 @@
-/** Queries that go straight to a member, beside the reference's agents: the recipe `sharding`, and `serf query`. */
+/** Tests direct queries in a mixed cluster, through the sharding recipe and `serf query`. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,12 +1,14 @@
 /**
- * A soak test for leaks of memory and file descriptors in real processes. It needs Linux and a build.
+ * A soak test for leaks of memory and file descriptors in real processes. It needs Linux and a
+ * build.
  *
- * Each operation gets its own processes, and is repeated with a new name each time. The processes are
- * compared after 5 and after 10 times the warm-up count: by then caches are full, but a leak still grows.
+ * Each operation gets its own processes, and is repeated with a new name each time. The processes
+ * are compared after 5 and after 10 times the warm-up count: by then caches are full, but a leak
+ * still grows.
  *
  * To investigate a failure, select the operation with `-t` and set `SOAK_SNAPSHOTS` to a directory.
- * Then compare the two heap snapshots of the process in Chrome DevTools. Writing a snapshot allocates
- * memory too, so the printed results of such a run are too high.
+ * Then compare the two heap snapshots of the process in Chrome DevTools. Writing a snapshot
+ * allocates memory too, so the printed results of such a run are too high.
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -15,7 +17,10 @@ import { Deployment } from "./soak/deployment.ts";
 import type { Usage } from "./soak/measured-process.ts";
 import { libraryCall, type Operation, OPERATIONS } from "./soak/operations.ts";
 
-/** Without any leak, hash tables are resized, log buffers fill, and rare paths run for the first time. */
+/**
+ * Without any leak, hash tables are resized, log buffers fill, and rare paths run for the first
+ * time.
+ */
 const TOLERANCE = { bytes: 192 * 1_024, descriptors: 4 };
 /** Covers delayed writes of state files, and responses that are cached for a moment. */
 const DEFAULT_RETENTION_MS = 4_000;

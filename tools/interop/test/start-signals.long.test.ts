@@ -1,4 +1,4 @@
-/** What a supervisor and an agent tell each other during its start. */
+/** Tests signal handling and systemd readiness notification during agent startup. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,25 +18,28 @@ const AGENT = [...ours.words, "agent", "-node=new", "-bind=127.0.0.1:0", "-rpc-a
 afterEach(() => group.close());
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it.skipIf(process.platform !== "linux")("a SIGHUP during the start reloads after it", async () => {
-  // The start goes no further until the key has come.
-  const agent = spawn(ours.executable, [...AGENT, "-encrypt=-"], { env: cleanEnvironment() });
-  onTestFinished(() => void agent.kill("SIGKILL"));
-  let output = "";
-  agent.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  // The lowest bit of the mask is SIGHUP. Source: proc(5).
-  await expect
-    .poll(() => readFileSync(`/proc/${agent.pid}/status`, "utf8"), { ...soon, interval: 1 })
-    .toMatch(/^SigCgt:\s+\w+[13579bdf]$/m);
+it.skipIf(process.platform !== "linux")(
+  "a SIGHUP during startup is deferred until the agent is running",
+  async () => {
+    // `-encrypt=-` blocks startup until the key arrives on stdin.
+    const agent = spawn(ours.executable, [...AGENT, "-encrypt=-"], { env: cleanEnvironment() });
+    onTestFinished(() => void agent.kill("SIGKILL"));
+    let output = "";
+    agent.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
+    // Wait for the SIGHUP handler, which is the lowest bit of `SigCgt`. Source: proc(5).
+    await expect
+      .poll(() => readFileSync(`/proc/${agent.pid}/status`, "utf8"), { ...soon, interval: 1 })
+      .toMatch(/^SigCgt:\s+\w+[13579bdf]$/m);
 
-  agent.kill("SIGHUP");
-  agent.stdin.end("T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=");
+    agent.kill("SIGHUP");
+    agent.stdin.end("T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=");
 
-  await expect.poll(() => output, soon).toMatch(/agent running![\s\S]*Reloading configuration/);
-  expect(agent.signalCode).toBeNull();
-});
+    await expect.poll(() => output, soon).toMatch(/agent running![\s\S]*Reloading configuration/);
+    expect(agent.signalCode).toBeNull();
+  },
+);
 
-/** Starts an agent with a `systemd-notify` that writes down its words. */
+/** Starts an agent with a fake `systemd-notify` that records each notification. */
 function startUnderSystemd(settings: object): { agent: RunningProgram; told: () => string[] } {
   const place = mkdtempSync(join(folder, "unit-"));
   const [record, config] = [join(place, "told"), join(place, "a.json")];
@@ -54,7 +57,7 @@ function startUnderSystemd(settings: object): { agent: RunningProgram; told: () 
   return { agent, told: () => readFileSync(record, "utf8").split("\n").slice(0, -1) };
 }
 
-it("systemd hears READY=1 when retry_join has joined, and waits for that", async () => {
+it("extends systemd's timeout, and sends READY=1 only after retry_join succeeds", async () => {
   const seeds = join(folder, "seeds");
   const settings = { retry_join: [`file:${seeds}`], retry_interval: "1s", ready_timeout: "10m" };
   const { agent, told } = startUnderSystemd(settings);
@@ -69,7 +72,7 @@ it("systemd hears READY=1 when retry_join has joined, and waits for that", async
   await expect.poll(told, soon).toEqual(["EXTEND_TIMEOUT_USEC=630000000", "READY=1"]);
 });
 
-it("systemd hears READY=1 from the first agent of a cluster after ready_timeout", async () => {
+it("the first agent of a cluster sends READY=1 after ready_timeout", async () => {
   const settings = { retry_join: [`127.0.0.1:${await freePort()}`], ready_timeout: "500ms" };
   const { agent, told } = startUnderSystemd(settings);
 

@@ -18,7 +18,9 @@ import { Container } from "./systemd/container.ts";
 
 const SERF = "SERF_RPC_AUTH_FILE=/etc/serf/token serf";
 const TEMPLATE = "/etc/haproxy/haproxy.cfg.liquid";
-/** Responses are slow and there is no graceful shutdown, so an undrained stop always loses requests. */
+/**
+ * Responses are slow and there is no graceful shutdown, so an undrained stop always loses requests.
+ */
 const APPLICATION = `process.title = "shop";
 require("node:http").createServer((request, response) => {
   setTimeout(() => response.end(), request.url === "/health" ? 0 : 1000);
@@ -62,7 +64,9 @@ async function untilHealthy(): Promise<void> {
   }
 }
 
-/** Sends requests from before the action until the site is healthy again, and returns the failures. */
+/**
+ * Sends requests from before the action until the site is healthy again, and returns the failures.
+ */
 async function failuresDuring(
   action: () => Promise<unknown>,
   balancers = [lb1, lb2],

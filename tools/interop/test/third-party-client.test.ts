@@ -1,6 +1,4 @@
-/**
- * A client that no one here wrote, the registry's `serf-rpc`, against our real agent.
- */
+/** Tests our agent with an independent RPC client, the npm package `serf-rpc`. */
 import type { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { until } from "@x/test-support";
@@ -12,13 +10,13 @@ import { ourProgram } from "../src/programs.ts";
 type Reply = Readonly<Record<string, unknown>>;
 type Callback = (error: boolean | Error | undefined, reply: Reply) => void;
 
-/** As much of the package as is used here; it has no types. */
+/** Types for the parts of the untyped package that the tests use. */
 interface SerfRpc {
   readonly events: EventEmitter;
   connect(options: { rpc_host: string; rpc_port: number }, done: (error?: Error) => void): void;
 }
 
-// A process has one connection in this package: it keeps its socket in a module variable.
+// The package keeps its socket in a module variable, so all tests share one connection.
 const SerfRpcPackage = createRequire(import.meta.url)("serf-rpc") as new () => SerfRpc;
 const serf = new SerfRpcPackage();
 const group = new AgentGroup();
@@ -40,20 +38,20 @@ function call(command: string, body?: object): Promise<Reply> {
 }
 
 /**
- * Everything it told anybody. Of records that arrive together it tells only the last, and where
- * one comes together with the response, takes that for the response.
+ * Every record that the package has emitted. If several records arrive together, it emits only the
+ * last. It also mistakes a record that arrives together with a response for that response.
  */
-const told: Reply[] = [];
+const emittedRecords: Reply[] = [];
 
-function rememberWhatIsTold(): void {
+function recordEmissions(): void {
   const emit = serf.events.emit.bind(serf.events);
   serf.events.emit = (name: string | symbol, ...data: unknown[]) => {
-    told.push(data[0] as Reply);
+    emittedRecords.push(data[0] as Reply);
     return emit(name, ...data);
   };
 }
 
-/** Subscribes; what is heard gathers in the array. */
+/** Subscribes to an event type, and collects the received events in `heard`. */
 async function listen(type: string): Promise<{ readonly heard: Reply[]; readonly seq: unknown }> {
   const heard: Reply[] = [];
   const { Seq } = await call("stream", { Type: type });
@@ -64,23 +62,24 @@ async function listen(type: string): Promise<{ readonly heard: Reply[]; readonly
 beforeAll(async () => {
   const flags = [`-encrypt=${key}`, "-log-level=debug"];
   mate = await group.start(ours, { node: "mate", flags });
-  // It starts last: a second later it tells its own join, which must not meet the response to `stream`.
+  // Start this agent last. It emits its own join event after a second, and that event must not
+  // arrive together with the response to `stream`.
   agent = await group.start(ours, { node: "served", flags: [...flags, "-tag=role=web"] });
   await new Promise<void>((resolve, reject) => {
     const options = { rpc_host: "127.0.0.1", rpc_port: agent.rpcPort };
     serf.connect(options, (error) => (error ? reject(error) : resolve()));
   });
-  rememberWhatIsTold();
+  recordEmissions();
 });
 afterAll(() => group.close());
 
 describe("the serf-rpc package against our agent", () => {
-  it("joins a member, hears it join, and lists both", async () => {
+  it("joins a member, receives the join event, and lists both members", async () => {
     const { heard } = await listen("member-join");
 
     expect(await call("join", { Existing: [mate.bind] })).toEqual({ Num: 1 });
 
-    // Its own join may be told before, or together with it.
+    // The agent's own join may arrive first, or in the same batch.
     await until("the join is heard", () =>
       heard.some((record) =>
         (record["Members"] as Reply[]).some((member) => member["Name"] === "mate"),
@@ -106,7 +105,7 @@ describe("the serf-rpc package against our agent", () => {
     expect((Members as Reply[])[0]?.["Port"]).toBe(agent.bindPort);
   });
 
-  it("sends an event and hears it", async () => {
+  it("sends and receives a user event", async () => {
     const { heard } = await listen("user:deploy");
 
     await call("event", { Name: "other", Payload: "x", Coalesce: false });
@@ -121,7 +120,7 @@ describe("the serf-rpc package against our agent", () => {
     );
   });
 
-  it("answers a query asked by another member's command line", async () => {
+  it("responds to a query from another member", async () => {
     const { heard, seq } = await listen("query");
 
     const asking = mate.command(ours, ["query", "-format=json", "-timeout=5s", "load", "now"]);
@@ -134,12 +133,12 @@ describe("the serf-rpc package against our agent", () => {
     await call("stop", { Stop: seq });
   });
 
-  it("asks a query and is told the end", async () => {
-    const before = told.length;
+  it("sends a query and receives the done record", async () => {
+    const before = emittedRecords.length;
     await call("query", { Name: "who", Payload: "", RequestAck: true, Timeout: 2_000_000_000 });
 
     await until("the query ends", () =>
-      told.slice(before).some((record) => record["Type"] === "done"),
+      emittedRecords.slice(before).some((record) => record["Type"] === "done"),
     );
   });
 
@@ -155,10 +154,10 @@ describe("the serf-rpc package against our agent", () => {
     expect(await call("stats")).toMatchObject({ agent: { name: "served" } });
   });
 
-  it("follows the log, and is told errors", async () => {
+  it("streams the log and receives errors", async () => {
     await call("monitor", { LogLevel: "DEBUG" });
     await until("lines came", () =>
-      told.some((record) => / \[(DEBUG|INFO|WARN)\] \w+/.test(String(record["Log"]))),
+      emittedRecords.some((record) => / \[(DEBUG|INFO|WARN)\] \w+/.test(String(record["Log"]))),
     );
 
     await expect(call("monitor", { LogLevel: "loud" })).rejects.toThrow("Unknown log level: LOUD");

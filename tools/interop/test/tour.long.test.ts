@@ -1,7 +1,4 @@
-/**
- * The pages to type along with, word for word, with free ports instead of the printed ones: the
- * tour, and the load balancers on one machine.
- */
+/** Runs the commands of the tour and the load balancer tutorials, substituting free ports. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +14,7 @@ const root = fileURLToPath(new URL("../../../", import.meta.url));
 const traefik = condaProgram("traefik");
 const endMark = "--- end of command ---";
 
-/** A shell that is told one command at a time. */
+/** A persistent shell that runs one command at a time. */
 class Shell {
   readonly #process: ChildProcessByStdio<Writable, Readable, null>;
   #output = "";
@@ -33,11 +30,11 @@ class Shell {
       detached: true,
     });
     this.#process.stdout.on("data", (chunk: Buffer) => (this.#output += chunk.toString()));
-    // Job control, for `kill %3`; the word `serf` as a reader has it.
+    // Enable job control for `kill %3`, and define `serf` as if it were installed.
     this.#process.stdin.write(`set -m\nserf() { ${serf} "$@"; }\n`);
   }
 
-  /** Runs a command. @returns what it printed, without blanks at the ends of lines. */
+  /** Runs a command and returns its output, with trailing spaces removed from each line. */
   async run(command: string): Promise<string> {
     const start = this.#output.length;
     this.#process.stdin.write(`${command}\necho '${endMark}'\n`);
@@ -51,7 +48,7 @@ class Shell {
   }
 }
 
-/** The commands of the page, block by block, with the output that it promises for some of them. */
+/** Extracts each shell block from a page, with its documented output if there is any. */
 function steps(markdown: string): { commands: string; output: string | undefined }[] {
   return [...markdown.matchAll(/```sh\n(.*?)```(?:\n\n```text\n(.*?)\n```)?/gs)].map(
     ([, commands = "", output]) => ({ commands, output }),
@@ -60,7 +57,7 @@ function steps(markdown: string): { commands: string; output: string | undefined
 
 const PRINTED_PORT = /\b(?:[5789]0\d\d|8500)\b/g;
 
-/** Text with a free port for each port that it prints. The same port stays the same. */
+/** Replaces each documented port with a free port, consistently across files. */
 class FreePorts {
   readonly #ports = new Map<string, number>();
 
@@ -72,12 +69,12 @@ class FreePorts {
   }
 }
 
-/** A log appears a moment after its agent was started. */
+/** Reads a log file, which may not exist yet just after its agent has started. */
 function textOf(path: string): string {
   return existsSync(path) ? readFileSync(path, "utf8") : "";
 }
 
-/** A page shows a failure, which takes the cluster some seconds, or more on a busy machine. */
+/** Allows for failure detection, which takes several seconds, or longer on a busy machine. */
 const PAGE_LIMIT_MS = 180_000;
 
 const haproxy = programOnPath("haproxy", "haproxy");
@@ -106,7 +103,7 @@ describe.each([
   });
 
   it.skipIf(!isPossible)(
-    "prints what it promises",
+    "prints the documented output",
     async () => {
       const ports = new FreePorts();
       for (const file of files) {
@@ -121,7 +118,7 @@ describe.each([
       expect(promised.length).toBeGreaterThan(5);
 
       for (const { commands, output } of promised) {
-        // Only where the page sleeps may a reader who pastes all of it count on a pause.
+        // Wait only where the page has a `sleep`, because a user may paste all commands at once.
         const [first = "", last] = commands.split(/^sleep \d+\n/m);
         let shown = await shell.run(first);
         if (last !== undefined) {

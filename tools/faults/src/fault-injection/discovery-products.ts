@@ -1,8 +1,10 @@
 /**
- * What keeps the list of servers: our agents, HashiCorp's with `serf check`, or Consul.
+ * Adapters for the service discovery products under comparison: our agent, HashiCorp Serf with
+ * `serf check`, and Consul.
  *
- * Each checks a web server every second in two ways: as the service `web` with an HTTP GET and the product's
- * defaults, and as `quick` with a TCP connection whose first failure counts.
+ * Each web server is registered as two services, both checked every second. `web` has an HTTP check
+ * with the product's default thresholds. `quick` has a TCP check that turns critical on the first
+ * failure.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,36 +20,36 @@ export interface Machines {
   readonly server: Machine;
 }
 
-/** A service with an HTTP check every second, in the words that all products read. */
+/** A product-independent definition of a service with an HTTP check that runs every second. */
 export interface CheckedService {
   readonly name: string;
   readonly url: string;
-  /** Only ours and `serf check` know this. */
+  /** Sets `fail_open`. Ignored for Consul. */
   readonly failsOpen?: boolean;
 }
 
-/** How one product is started and operated. */
+/** Starts and operates one service discovery product. */
 export interface Product {
   readonly title: string;
-  /** The domain of its DNS server, which listens at the balancer's address. */
+  /** The domain of the product's DNS server, which runs on the load balancer. */
   readonly domain: string;
-  /** Whether `serf render` can follow it. */
+  /** Whether the site runs HAProxy, which requires a product that works with `serf render`. */
   readonly hasHaproxy: boolean;
-  /** Whether Traefik follows the agent of the balancer. */
+  /** Whether the site runs Traefik against the load balancer's agent. */
   readonly hasTraefik: boolean;
-  /** Starts the program with the title `agent`. */
+  /** Starts the agent under the process title `agent`. */
   startAgent(machine: Machine): void;
-  /** Starts what runs beside the agent, and goes on while that restarts. */
+  /** Starts the supporting processes, which keep running when the agent restarts. */
   startCompanions(machine: Machine): void;
-  /** Puts these services in the place of `web`, or brings that back, and reloads. */
+  /** Replaces the `web` service and reloads. Omit `services` to restore the default. */
   declare(web: Machine, services?: readonly CheckedService[]): void;
-  /** Whether the fifth machine is its server. Otherwise that one is free. */
+  /** Whether the product needs the fifth machine as a dedicated server. */
   readonly hasServer: boolean;
-  /** Whether `serf register` and its kin work. */
+  /** Whether the product supports `serf register` and related commands. */
   readonly canRegister: boolean;
-  /** Succeeds when the agent takes commands. */
+  /** A command that succeeds once the agent accepts requests. */
   readonly probe: CommandLine;
-  /** Returns when requests have had `DRAIN_WAIT_S` to end. */
+  /** A command that starts a drain and waits `DRAIN_WAIT_S` for requests in flight. */
   readonly drain: CommandLine;
   readonly endDrain: CommandLine;
 }
@@ -55,7 +57,7 @@ export interface Product {
 export const DNS_PORT = 8653;
 export const DRAIN_WAIT_S = 5;
 
-function usualServices({ host }: Machine): readonly CheckedService[] {
+function defaultServices({ host }: Machine): readonly CheckedService[] {
   return [{ name: "web", url: `http://${host.address}/health` }];
 }
 
@@ -63,7 +65,7 @@ function writeJson(machine: Machine, file: string, value: unknown): void {
   writeFileSync(join(machine.folder, file), JSON.stringify(value));
 }
 
-/** A command of our program. */
+/** Builds a command line for our CLI. */
 export function serf(...words: readonly string[]): CommandLine {
   const ours = ourProgram();
   return [ours.executable, ...ours.words, ...words];
@@ -76,7 +78,7 @@ export function serfProduct(
   config: object = {},
 ): Product {
   const isOurs = program.name === "ours";
-  const write = (web: Machine, services = usualServices(web)): void => {
+  const write = (web: Machine, services = defaultServices(web)): void => {
     const quick = { name: "quick", port: 80, check: { tcp: ":80", rise: 1, fall: 1 } };
     const checked = services.map(({ name, url, failsOpen }) => {
       return { name, port: 80, check: { http: url }, fail_open: failsOpen };
@@ -136,7 +138,7 @@ export function consulProduct(consul: string, { webs, balancer, server }: Machin
     const services = webs.includes(machine) ? ["-config-file=services.json"] : [];
     machine.start(title, [consul, "agent", "-config-file=consul.json", ...services]);
   };
-  const write = (web: Machine, services = usualServices(web)): void => {
+  const write = (web: Machine, services = defaultServices(web)): void => {
     const timing = { interval: "1s", timeout: "1s" };
     const quick = { name: "quick", port: 80, check: { tcp: `${web.host.address}:80`, ...timing } };
     const checked = services.map(({ name, url }) => {

@@ -20,21 +20,23 @@ type Kind = (typeof KINDS)[number];
 /** Each product has a site of its own. */
 export const SITES_HOST_COUNT = KINDS.length * SITE_HOST_COUNT;
 
-/** Requests go on for this long after the servers are back in the lists, since HAProxy still reloads. */
+/** Traffic continues for this long after recovery, to cover HAProxy's final reload. */
 const AFTER_MS = 1_000;
-/** The minimum pause between timed faults. It keeps each victim below the threshold of flap damping. */
+/**
+ * The minimum pause between timed faults. It keeps each victim below the threshold of flap damping.
+ */
 const SETTLE_MS = 3_000;
 /** A random delay of up to one probe round (three peers) puts a timed fault at a random phase. */
 const JITTER_MS = 3_000;
 
-/** What to measure. */
+/** The parameters of a benchmark run. */
 export interface Plan {
   readonly hosts: readonly TestHost[];
   /** Some of `ours`, `reference`, `consul` and `tuned`. Other names are ignored. */
   readonly clusters: readonly string[];
   readonly chosen: readonly Disturbance[];
   readonly runs: number;
-  /** For the logs. */
+  /** The directory for log files. */
   readonly folder: string;
 }
 
@@ -58,7 +60,9 @@ export async function measureRequests(plan: Plan): Promise<readonly Outcome[]> {
   return all;
 }
 
-/** Repeats each fault on the same sites, without client traffic. Logs each result to standard error. */
+/**
+ * Repeats each fault on the same sites, without client traffic. Logs each result to standard error.
+ */
 export async function measureDetection(plan: Plan): Promise<Values> {
   const values: Values = {};
   await withSites({ ...plan, folder: join(plan.folder, "detection") }, async (site, kind) => {
@@ -84,7 +88,8 @@ export async function measureDetection(plan: Plan): Promise<Values> {
 }
 
 /**
- * Calls `use` with the site of each installed product. The sites run concurrently, since they mostly wait.
+ * Calls `use` with the site of each installed product. The sites run concurrently, since they
+ * mostly wait.
  *
  * @throws {Error} if a site does not recover, after all sites have been shut down.
  */
@@ -118,7 +123,7 @@ function victimOf({ webs }: Site, turn: number): Machine {
 }
 
 async function measure(site: Site, disturbance: Disturbance, victim: Machine): Promise<Outcome> {
-  // Otherwise a fault would always begin at the same moment between two checks.
+  // Add jitter so that faults start at a random phase of the health check interval.
   await pause(1_000 * Math.random());
   let extras: Extras = {};
   const routes = await withTraffic(site.routes, async () => {

@@ -1,4 +1,4 @@
-/** The injected faults, in the order of the table. Each is repaired before it returns. */
+/** The injected faults, in table order. Each `run` function repairs its fault before returning. */
 import {
   DISCOVERY_LIMIT_MS,
   type FigureName,
@@ -12,19 +12,22 @@ import type { Site } from "./load-balanced-site.ts";
 import { serverCountInTraefik, traefikOn } from "./traefik.ts";
 import { answers } from "./load-generator.ts";
 
-/** Results other than failed requests: detection times in milliseconds, and the number of HAProxy reloads. */
+/**
+ * Results other than failed requests: detection times in milliseconds, and the number of HAProxy
+ * reloads.
+ */
 export type Extras = Readonly<Partial<Record<FigureName | "reloads", number>>>;
 
 /** One row of the table. */
 export interface Disturbance {
   readonly name: string;
   readonly title: string;
-  /** Default: every product. */
+  /** Selects the products that the fault applies to. Default: all products. */
   readonly suits?: (product: Product) => boolean;
   readonly run: (site: Site, victim: Machine) => Promise<Extras | void>;
 }
 
-/** A fault lasts this long after DNS has noticed it, so that every slower list shows in the figures. */
+/** How long a fault continues after DNS reflects it, so that slower routes are measured too. */
 const LINGER_MS = 5_000;
 const FLAP_MS = 3_000;
 const FLAP_COUNT = 20;
@@ -33,7 +36,7 @@ const LONG_FAULT_MS = 20_000;
 /** The default of `ready_timeout`. */
 const READY_TIMEOUT_MS = 60_000;
 
-/** @returns the milliseconds until DNS answers without the machine. */
+/** Returns the milliseconds until the machine disappears from DNS responses. */
 async function goneFromDns(site: Site, service: string, { host }: Machine): Promise<number> {
   const isGone = async (): Promise<boolean> =>
     (await site.lookUp(service))?.includes(host.address) === false;
@@ -47,15 +50,18 @@ async function goneFromTraefik({ balancer, product, webs }: Site): Promise<Extra
   return { "machine-killed-traefik": goneMs };
 }
 
-/** Lets a fault of the victim last until it has been noticed. @returns as `goneFromDns`. */
-async function endure(site: Site, victim: Machine): Promise<number> {
+/** Waits until DNS drops the victim, plus `LINGER_MS`. Returns the detection time in ms. */
+async function waitForDetection(site: Site, victim: Machine): Promise<number> {
   const goneMs = await goneFromDns(site, "web", victim);
   await pause(LINGER_MS);
   return goneMs;
 }
 
-/** Blocks gossip between the balancers and the web servers for a time. Consul's server stands with the balancer. */
-async function cutOff(
+/**
+ * Blocks gossip between the load balancers and the web servers while `meanwhile` runs. Consul's
+ * server is on the load balancer's side of the partition.
+ */
+async function withPartition(
   site: Site,
   balancerCount: 1 | 2,
   meanwhile: () => Promise<void>,
@@ -100,13 +106,13 @@ async function restartAgents(
   await site.recovery();
 }
 
-/** Gives every web server other checks for a while. */
+/** Replaces every web server's service definitions while `during` runs. */
 async function withServices(
   site: Site,
   servicesOf: (web: Machine) => readonly CheckedService[],
   during: () => Promise<void>,
 ): Promise<void> {
-  // In turn, since a new check of Consul's begins as critical.
+  // Update one server at a time, because a new Consul check starts as critical.
   const declare = async (declared?: typeof servicesOf): Promise<void> => {
     for (const web of site.webs) {
       site.product.declare(web, declared?.(web));
@@ -126,7 +132,7 @@ export const disturbances: readonly Disturbance[] = [
       const killed = victim.stop("web");
       const [quick, usual] = await Promise.all([
         goneFromDns(site, "quick", victim),
-        endure(site, victim),
+        waitForDetection(site, victim),
       ]);
       await killed;
       await site.startService(victim);
@@ -138,7 +144,7 @@ export const disturbances: readonly Disturbance[] = [
     title: "A service returns HTTP 500",
     async run(site, victim) {
       victim.signal("web", "SIGUSR2");
-      const goneMs = await endure(site, victim);
+      const goneMs = await waitForDetection(site, victim);
       victim.signal("web", "SIGUSR2");
       return { "service-500": goneMs };
     },
@@ -148,7 +154,7 @@ export const disturbances: readonly Disturbance[] = [
     title: "A service hangs",
     async run(site, victim) {
       victim.signal("web", "SIGSTOP");
-      const goneMs = await endure(site, victim);
+      const goneMs = await waitForDetection(site, victim);
       victim.signal("web", "SIGCONT");
       return { "service-hangs": goneMs };
     },
@@ -171,7 +177,7 @@ export const disturbances: readonly Disturbance[] = [
     async run(site, victim) {
       victim.host.setLink("down");
       const [goneMs, inTraefik] = await Promise.all([
-        endure(site, victim),
+        waitForDetection(site, victim),
         goneFromTraefik(site),
         victim.killAll(),
       ]);
@@ -217,7 +223,7 @@ export const disturbances: readonly Disturbance[] = [
     title: "A machine's network link goes down",
     async run(site, victim) {
       victim.host.setLink("down");
-      await endure(site, victim);
+      await waitForDetection(site, victim);
       victim.host.setLink("up");
     },
   },
@@ -268,18 +274,19 @@ export const disturbances: readonly Disturbance[] = [
   {
     name: "gossip-blocked",
     title: "Gossip partition between two load balancers and the web servers",
-    run: (site) => cutOff(site, 2, () => pause(LONG_FAULT_MS)),
+    run: (site) => withPartition(site, 2, () => pause(LONG_FAULT_MS)),
   },
   {
     name: "restart-in-cut",
     title: "Gossip partition, during which one of two load balancers restarts its agent",
-    run: (site) => cutOff(site, 2, () => restartBalancer(site, LONG_FAULT_MS)),
+    run: (site) => withPartition(site, 2, () => restartBalancer(site, LONG_FAULT_MS)),
   },
   {
     name: "restart-alone",
     title:
       "Gossip partition of over a minute, during which the only load balancer restarts its agent",
-    run: (site) => cutOff(site, 1, () => restartBalancer(site, READY_TIMEOUT_MS + LINGER_MS)),
+    run: (site) =>
+      withPartition(site, 1, () => restartBalancer(site, READY_TIMEOUT_MS + LINGER_MS)),
   },
   {
     name: "agents-killed",

@@ -1,4 +1,4 @@
-/** Three web servers, and a machine with HAProxy and a DNS server that follow them. */
+/** A test site: three web servers, and a load balancer that runs the proxies and DNS. */
 import { Resolver } from "node:dns/promises";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,16 +10,16 @@ import { serverCountInTraefik, startTraefik, traefikOn } from "./traefik.ts";
 import { answers, type Routes, type Target } from "./load-generator.ts";
 import { type CheckAnswer, WEB_SERVER } from "./web-server.ts";
 
-/** As in the recipe's template. */
+/** Must match the port in the HAProxy recipe's template. */
 const HAPROXY_PORT = 8080;
 
-/** A site that one product keeps current. */
+/** A site that uses one product for service discovery. */
 export class Site {
   readonly product: Product;
   readonly webs: readonly Machine[];
   readonly balancer: Machine;
   readonly server: Machine;
-  /** The DNS client asks for the port too. */
+  /** Makes the DNS client use SRV records instead of assuming port 80. */
   usesSrv = false;
   readonly #resolver = new Resolver({ timeout: 1_000, tries: 1 });
 
@@ -31,7 +31,9 @@ export class Site {
     this.#resolver.setServers([`${balancer.host.address}:${DNS_PORT}`]);
   }
 
-  /** The ways of a client to a web server. The DNS client takes the first address, and tries once. */
+  /**
+   * The routes from a client to a web server. DNS clients use the first address and never retry.
+   */
   get routes(): Routes {
     const haproxy = { host: this.balancer.host.address, port: HAPROXY_PORT };
     return {
@@ -74,7 +76,7 @@ export class Site {
     await this.#until(`${web.name} answers`, () => answers({ host: web.host.address, port }));
   }
 
-  /** Changes what every web server answers to its check, but not to clients. */
+  /** Changes every web server's health check response. Client requests are unaffected. */
   async answerChecks(answer: CheckAnswer): Promise<void> {
     for (const { host } of this.webs) {
       await (await fetch(`http://${host.address}/answer-checks/${answer}`)).text();
@@ -111,7 +113,10 @@ export class Site {
     );
   }
 
-  /** Waits until the balancer's agent lists every web server as alive. A last resort hides that in DNS. */
+  /**
+   * Waits until the load balancer's agent lists every web server as alive. DNS cannot show this,
+   * because the last-resort fallback also returns instances on failed members.
+   */
   async reunion(): Promise<void> {
     for (const { name } of this.webs) {
       const listed = ["sh", "-c", '"$@" | grep "^$0 .* alive"', name, ...this.product.probe];
@@ -120,7 +125,7 @@ export class Site {
   }
 
   async close(): Promise<void> {
-    // Its workers would survive a SIGKILL.
+    // Use SIGTERM, because SIGKILL would orphan HAProxy's workers.
     await this.balancer.stop("haproxy", "SIGTERM");
     await Promise.all([...this.webs, this.balancer, this.server].map((each) => each.killAll()));
     for (const { host } of this.webs) host.setLink("up");

@@ -1,7 +1,7 @@
-/** Steady requests to a site, and which of them fail. */
+/** An open-loop load generator: sends HTTP requests at a fixed rate and counts the failures. */
 import { request } from "node:http";
 
-/** Where a request goes. */
+/** The destination of a request. */
 export interface Target {
   readonly host: string;
   readonly port: number;
@@ -10,10 +10,10 @@ export interface Target {
 
 export type RouteName = "haproxy" | "traefik" | "dns";
 
-/** For each route, finds the target of one request; `undefined` fails that request. */
+/** A target resolver for each route. A request fails if its resolver returns `undefined`. */
 export type Routes = Readonly<Partial<Record<RouteName, () => Promise<Target | undefined>>>>;
 
-/** What happened on one route. */
+/** Request statistics for one route. */
 export interface RouteFigures {
   readonly sentCount: number;
   readonly failedCount: number;
@@ -43,7 +43,7 @@ export async function withTraffic(
 ): Promise<Partial<Record<RouteName, RouteFigures>>> {
   const startMs = performance.now();
   const flows = Object.entries(routes).map(([name, find]) => {
-    /** For each request: when it was sent if it has failed, and `undefined` otherwise. */
+    /** Each entry resolves to the send time of a failed request, or `undefined` on success. */
     const outcomes: Promise<number | undefined>[] = [];
     const send = async (method: string): Promise<number | undefined> => {
       const sentMs = performance.now() - startMs;

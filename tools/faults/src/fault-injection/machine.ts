@@ -8,11 +8,11 @@ import { switchAddress, type TestHost } from "../namespace-network.ts";
 /** An executable and its arguments. */
 export type CommandLine = readonly string[];
 
-/** Its programs are known by a title, which is also the name of their log. */
+/** Manages a host's processes. Each process is identified by a title, which also names its log. */
 export class Machine {
   readonly host: TestHost;
   readonly name: string;
-  /** The working directory of its programs. */
+  /** The working directory of the machine's processes. */
   readonly folder: string;
   readonly #running = new Map<string, ChildProcess>();
 
@@ -40,7 +40,7 @@ export class Machine {
     return child;
   }
 
-  /** Runs a command to its end. @returns whether it has succeeded. */
+  /** Runs a command and returns whether it exited with code 0. */
   async succeeds(line: CommandLine): Promise<boolean> {
     const [exitCode] = (await once(this.start("commands", line), "exit")) as [number | null];
     return exitCode === 0;
@@ -55,7 +55,7 @@ export class Machine {
     this.#running.get(title)?.kill(signal);
   }
 
-  /** Waits for the end of the program, if it runs. */
+  /** Signals the process, if it is running, and waits for it to exit. */
   async stop(title: string, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const child = this.#running.get(title);
     if (child === undefined) return;

@@ -3,7 +3,7 @@ import { aligned } from "../fault-table.ts";
 import type { Extras } from "./injected-faults.ts";
 import type { RouteFigures, RouteName } from "./load-generator.ts";
 
-/** One disturbance of one product's site. */
+/** The result of injecting one fault into one product's site. */
 export interface Outcome {
   readonly product: string;
   readonly disturbance: string;
@@ -18,7 +18,7 @@ const ROUTE_TITLES = [
 ] as const;
 
 /**
- * Of several runs, the table shows the run with the most failures.
+ * Formats the table. If a fault ran several times, the run with the most failures is shown.
  *
  * @param untimed - the titles of rows that omit the time of the last failure.
  */

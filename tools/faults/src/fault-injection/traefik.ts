@@ -1,4 +1,4 @@
-/** Traefik on the balancer, which asks the agent there through Consul's API. */
+/** Runs Traefik on the load balancer. Traefik discovers services through the local Consul API. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { condaProgram } from "../../../interop/src/conda-programs.ts";
@@ -6,21 +6,21 @@ import { adapted } from "../../../interop/src/recipe-cluster.ts";
 import type { Machine } from "./machine.ts";
 import type { Target } from "./load-generator.ts";
 
-/** Absent, its columns are left out. */
+/** The path to Traefik. If Traefik is not installed, the results omit its columns. */
 export const traefik: string | undefined = condaProgram("traefik");
 
-/** As in the recipe. */
+/** Must match the port in the Traefik recipe. */
 const PORT = 8000;
 const API_PORT = 8001;
-/** The service `web` is at `/`, and any other at `/NAME`. */
+/** Routes `/` to the `web` service, and `/NAME` to any other service. */
 const RULE = 'Path(`/{{ if ne .Name "web" }}{{ .Name }}{{ end }}`)';
 
-/** Where clients reach it. */
+/** Returns the address on which Traefik accepts client requests. */
 export function traefikOn({ host }: Machine): Target {
   return { host: host.address, port: PORT };
 }
 
-/** How many instances of `web` it uses; 0 while it does not answer. */
+/** Counts the `web` instances that Traefik routes to. Returns 0 if Traefik is unreachable. */
 export async function serverCountInTraefik({ host }: Machine): Promise<number> {
   const url = `http://${host.address}:${API_PORT}/api/http/services/web@consulcatalog`;
   const text = await fetch(url).then(
@@ -31,8 +31,8 @@ export async function serverCountInTraefik({ host }: Machine): Promise<number> {
 }
 
 /**
- * Starts it with the recipe's settings. The recipe has the rule and the retry in the tags of a service.
- * Here they are in Traefik's files, so that the services are the same for every route.
+ * Starts Traefik with the recipe's settings. The routing rule and retry policy are moved from
+ * service tags into Traefik's files, so that all routes can share the same service definitions.
  */
 export function startTraefik(balancer: Machine): void {
   const retry = { http: { middlewares: { again: { retry: { attempts: 3 } } } } };

@@ -1,9 +1,10 @@
-/** What a web server answers at `/health`. */
+/** The kind of response that a web server sends for `/health`. */
 export type CheckAnswer = "usual" | "busy" | "unavailable" | "folded" | "upgrade-once";
 
 /**
- * A web server as a program of its own; its argument is the port. SIGUSR2 switches all answers between 200
- * and 500. A request for `/answer-checks/ANSWER` changes only those at `/health`.
+ * The source of a standalone web server, which takes its port as an argument. SIGUSR2 toggles all
+ * responses between 200 and 500. Requesting `/answer-checks/ANSWER` changes only the response for
+ * `/health`.
  */
 export const WEB_SERVER = String.raw`
 let isBroken = false;

@@ -1,6 +1,6 @@
 /**
- * The recipe for autoscaling groups. Two balancers and Prometheus are real programs. The machines
- * are real agents in this process, which saves most of the time.
+ * A churn test for the autoscaling recipe. Two load balancer agents and Prometheus run as child
+ * processes. For speed, the agents of the autoscaled machines run inside the test process.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -19,7 +19,7 @@ import { ourProgram } from "../../src/programs.ts";
 import { commandsOf, recipes, root } from "../../src/recipe-cluster.ts";
 import { RunningProgram } from "../../src/running-program.ts";
 
-/** So many machines start at once, while the previous ones die. */
+/** The number of machines that start together while the previous wave is killed. */
 const WAVE_SIZE = 8;
 const RECIPE = "examples/recipes/autoscaling/README.md";
 const SETTINGS = /```json\n(.*?)```/s.exec(readFileSync(join(root, RECIPE), "utf8"))?.[1] ?? "";
@@ -33,7 +33,7 @@ const machines = new Set<RunningNode>();
 const web = createServer((_, answer) => answer.end());
 let prometheus: RunningProgram | undefined;
 
-/** Ends all that `comeAndGo` has started. */
+/** Stops everything that `runChurn` started. */
 export async function closeGroup(): Promise<void> {
   await Promise.all([agents.close(), prometheus?.kill(), kill([...machines])]);
   web.close();
@@ -68,13 +68,13 @@ async function startMachine(name: string, image?: string): Promise<RunningNode> 
   return machine;
 }
 
-/** They do not leave. */
+/** Stops the machines without a graceful leave. */
 async function kill(doomed: readonly RunningNode[]): Promise<void> {
   for (const machine of doomed) machines.delete(machine);
   await Promise.all(doomed.map((machine) => machine.close()));
 }
 
-/** Registers blue, and runs the commands of the manual, without the wait for requests. */
+/** Registers the blue instance, then runs the documented deployment with no drain delay. */
 async function deploy({ rpcAddress = "" }: RunningNode): Promise<void> {
   const { port } = web.address() as AddressInfo;
   const lines = [...DEPLOYMENT.matchAll(/^serf ([^#\n]*)/gm)].map(([, line = ""]) =>
@@ -88,7 +88,7 @@ async function deploy({ rpcAddress = "" }: RunningNode): Promise<void> {
   }
 }
 
-/** @returns a function that asks it. Every alert fires at once. */
+/** Starts Prometheus with the alerts' `for` delays removed. Returns a PromQL query function. */
 async function startPrometheus(
   balancers: readonly Balancer[],
 ): Promise<(query: string) => Promise<readonly Record<string, string>[]>> {
@@ -117,7 +117,10 @@ async function startPrometheus(
   };
 }
 
-/** Lets machines start from one image, deploy and die. Then no alert and no trace of them may stay. */
+/**
+ * Starts machines from one disk image, deploys to them and kills them. Asserts that all alerts
+ * clear and that the survivors eventually forget the dead machines.
+ */
 export async function runChurn(machineCount: number): Promise<void> {
   const waveCount = machineCount / WAVE_SIZE;
   await new Promise<void>((resolve) => void web.listen(0, "127.0.0.1", resolve));
@@ -127,7 +130,7 @@ export async function runChurn(machineCount: number): Promise<void> {
   const first = { node: "lb-1", bindPort: await freePort(), httpPort: await freePort() };
   const second = { node: "lb-2", bindPort: await freePort(), httpPort: await freePort() };
   const site = {
-    // A minute of the recipe is a tenth of a second here.
+    // Speed up the recipe's timeout from 1 h to 6 s.
     ...(JSON.parse(SETTINGS.replace('"1h"', '"6s"')) as object),
     profile: "local",
     label: "prod",
@@ -137,7 +140,8 @@ export async function runChurn(machineCount: number): Promise<void> {
   writeFileSync(join(folder, "site.json"), JSON.stringify(site));
   const [steady, restarted] = await Promise.all([startBalancer(first), startBalancer(second)]);
 
-  // The image remembers a member that is dead when it is used. Half of the machines get it cleaned.
+  // Build an image whose snapshot lists a dead member. Half of the machines boot from a copy that
+  // has been through the recipe's cleanup step.
   const early = [await startMachine(`early${GROUP}`), await startMachine("builder")];
   await kill(early.toReversed());
   expect(readFileSync(join(folder, "builder/snapshot"), "utf8")).toContain(`early${GROUP}`);
@@ -180,7 +184,8 @@ export async function runChurn(machineCount: number): Promise<void> {
   expect(survivor.agent.readiness.missingMembers).toEqual([]);
   for (const node of nodes) expect(fileOf(node).length).toBeLessThan(4_000);
 
-  // The snapshot is a log, which is written anew at 128 KiB. A restart shows what it still holds.
+  // The snapshot is append-only until it is compacted at 128 KiB, so it may still mention dead
+  // members. Restart the agent to check which members it restores.
   expect(readFileSync(join(folder, "lb-1/snapshot")).length).toBeLessThan(140_000);
   await steady.kill("SIGTERM");
   const again = await startBalancer(first);

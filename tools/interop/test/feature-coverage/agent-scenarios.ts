@@ -1,4 +1,4 @@
-/** What the keys and flags of `serf agent` do. */
+/** Scenarios that verify the settings and flags of `serf agent`. */
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { answerTo, bytes, listen, memberOf, worked } from "./scenario-helpers.ts";
@@ -7,7 +7,7 @@ import type { Scenario } from "./scenario.ts";
 const keys = ["YWFhYWFhYWFhYWFhYWFhYQ==", "YmJiYmJiYmJiYmJiYmJiYg=="];
 
 const member: Scenario = {
-  title: "a member of an encrypted cluster, with files and limits of its own",
+  title: "an encrypted member with state files and custom size limits",
   expected: {
     "key node_name": "two",
     "key bind": "the port others see",
@@ -25,7 +25,7 @@ const member: Scenario = {
     "key statsd_addr": "gets figures",
     "key statsite_addr": "gets figures",
     "key user_event_size_limit": [true, false],
-    // The script counts a line break after the payload.
+    // The handler's byte count includes the newline that is appended to the payload.
     "key query_size_limit": "1101",
     "key query_response_size_limit": 1_500,
     "key leave_on_terminate": 0,
@@ -100,7 +100,7 @@ const member: Scenario = {
     const exitCode = await agent.ends();
     statsd.close();
     statsite.close();
-    // The reference may write a line only with the next one.
+    // Read the snapshot after exit, because HashiCorp Serf may buffer its last line until then.
     const remembers = harness.read("snapshot").includes("alive: seed") && "remembers the seed";
     return { ...seen, "key leave_on_terminate": exitCode, "key snapshot_path": remembers };
   },
@@ -132,14 +132,14 @@ const returning: Scenario = {
       skip_leave_on_interrupt: true,
     });
     await seed.sees("EventMemberJoin: one");
-    // Its own log may come later than the seed's. The line about the snapshot is before this one.
+    // The agent's log may lag the seed's. Wait for a line that follows the snapshot message.
     await agent.sees("Join completed");
     const client = await harness.client(agent);
     const self = await memberOf(client, "one");
     const held = (await client.listKeys()).keys;
     const seen = {
       "key interface": self?.address,
-      // The seed knows no other key: they could not talk if this member wrote with the second.
+      // The seed has only the first key, so the join proves that this key is the primary key.
       "key keyring_file":
         keys.every((key) => key in held) && "writes with the first key, knows both",
       "key role": self?.tags["role"],
@@ -152,20 +152,20 @@ const returning: Scenario = {
   },
 };
 
-/** The kinds of messages that begin a join. Source: wire specification §2. */
+/** The message types that can start a push/pull. Source: wire specification §2. */
 const pushPull = 6;
 const compressed = 9;
 
 const uncompressed: Scenario = {
-  title: "a member that sends its state as it is",
-  // The reference reads the key and does not obey it.
+  title: "push/pull with and without compression",
+  // HashiCorp Serf ignores this setting in a configuration file.
   referenceForms: ["flags"],
   expected: { "key enable_compression": { without: pushPull, with: compressed } },
   async play(harness) {
     const firstByte = async (enable_compression: boolean): Promise<number> => {
       const server = await listen("tcp");
       const agent = await harness.start({ enable_compression });
-      // Ours compresses only what does not fit into one segment: its state includes old events.
+      // Enlarge the state with events, because our agent compresses only above one TCP segment.
       const client = await harness.client(agent);
       for (let count = 0; count < 4; count += 1) {
         await client.userEvent(`long-${count}`, bytes("x".repeat(400)));
@@ -184,7 +184,7 @@ const uncompressed: Scenario = {
 };
 
 const own: Scenario = {
-  title: "what only our agent has",
+  title: "settings tested only with our agent",
   forms: ["file"],
   referenceForms: [],
   expected: {
@@ -216,7 +216,7 @@ const own: Scenario = {
 
 const discovered: Scenario = {
   title: "members that find each other by mDNS on the loopback interface",
-  // The reference's release has no flags for it, and its agent crashes on this interface.
+  // HashiCorp Serf's release lacks the mDNS interface flag, and crashes with mDNS on loopback.
   referenceForms: [],
   expected: {
     "key discover": "finds the other",

@@ -1,4 +1,4 @@
-/** Every scene: the longest first. */
+/** All feature scenarios, slowest first. */
 import { agentScenarios } from "./agent-scenarios.ts";
 import { commandScenarios } from "./command-scenarios.ts";
 import { detectionScenario } from "./detection-scenario.ts";

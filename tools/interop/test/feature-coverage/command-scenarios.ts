@@ -1,4 +1,4 @@
-/** What the commands and flags do that `../../src/cli-cases.ts` cannot show. */
+/** Scenarios for the commands and flags that `../../src/cli-cases.ts` cannot cover. */
 import { until } from "@x/test-support";
 import { runCommand } from "../../src/agent-process.ts";
 import type { Scenario } from "./scenario.ts";

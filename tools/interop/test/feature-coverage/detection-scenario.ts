@@ -1,4 +1,6 @@
-/** The effect of the failure detection settings. Slow values leave a wide margin on a busy machine. */
+/**
+ * The effect of the failure detection settings. Slow values leave a wide margin on a busy machine.
+ */
 import type { Scenario } from "./scenario.ts";
 
 export const detectionScenario: Scenario = {

@@ -1,10 +1,9 @@
 /**
- * Walks the program's own tables (keys and flags of the agent, commands and their flags, commands of
- * the RPC port) and fails for every entry that no test has seen doing its job in the running
- * program: `scenarios.long.test.ts` plays the scenes, `../command-line.long.test.ts` runs the lines.
+ * Checks that every setting, flag, CLI command and RPC command has an end-to-end test. The tests
+ * themselves run in `scenarios.long.test.ts` and `../command-line.long.test.ts`.
  *
- * A new entry needs a line in a scene (`*-scenes.ts`), a line in
- * `../../src/cli-cases.ts`, or the name of its test in `tested-elsewhere.ts`.
+ * To cover a new feature, add it to a scenario (`*-scenarios.ts`) or to `../../src/cli-cases.ts`,
+ * or cite its test in `tested-elsewhere.ts`.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +20,7 @@ import { testedElsewhere } from "./tested-elsewhere.ts";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
-/** Entries with a test, by name. */
+/** Returns the names of all features that have a test. */
 function seenEntries(): ReadonlySet<string> {
   const seen = new Set<string>();
   const see = (entry: string, forms: readonly Form[]): void => {
@@ -33,7 +32,7 @@ function seenEntries(): ReadonlySet<string> {
   for (const { expected, forms = bothForms } of scenarios) {
     for (const entry of Object.keys(expected)) see(entry, forms);
   }
-  // The stage starts every agent with one of them.
+  // The scenario harness uses these two flags to pass settings to agents.
   seen.add("flag -config-file").add("flag -config-dir");
   for (const { to, words } of lines) {
     const [command = "", ...rest] = words;
@@ -47,7 +46,7 @@ function seenEntries(): ReadonlySet<string> {
   return seen;
 }
 
-/** These flags are one table for all commands: what one command does with them, all do. */
+/** All commands share the implementation of these flags, so only `query` must cover them. */
 const connectionFlags: ReadonlySet<string> = new Set(["rpc-addr", "rpc-auth", "rpc-auth-file"]);
 
 async function allEntries(): Promise<readonly string[]> {
@@ -70,14 +69,14 @@ async function allEntries(): Promise<readonly string[]> {
   ];
 }
 
-describe("every entry of the program's tables", () => {
-  it("has a test in which it does its job", async () => {
+describe("feature coverage", () => {
+  it("includes every setting, flag and command", async () => {
     const seen = seenEntries();
 
     expect((await allEntries()).filter((entry) => !seen.has(entry))).toEqual([]);
   });
 
-  it("is still there if it has a test, and so is a test that is named", async () => {
+  it("refers only to features and tests that exist", async () => {
     const entries = new Set(await allEntries());
     const tested = [...scenarios.map(({ expected }) => expected), testedElsewhere].flatMap(
       Object.keys,

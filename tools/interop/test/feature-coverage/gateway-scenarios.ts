@@ -1,4 +1,4 @@
-/** What the gateway does, inside an agent and beside one. Only ours has it. */
+/** Scenarios for the gateway, both embedded and as a sidecar. HashiCorp Serf has no gateway. */
 import { Resolver } from "node:dns/promises";
 import { request } from "node:http";
 import { freePort, until } from "@x/test-support";
@@ -6,7 +6,9 @@ import { type AgentProcess } from "../../src/agent-process.ts";
 import type { Scenario } from "./scenario.ts";
 import type { ScenarioHarness } from "./scenario-harness.ts";
 
-/** The status of `/healthz` for a browser that was sent to this host name; 0 = nobody listens. */
+/**
+ * Requests `/healthz` with the given Host header. Returns the status, or 0 on a connection error.
+ */
 function statusFor(port: number, host: string): Promise<number> {
   return new Promise((resolve) => {
     const options = { host: "127.0.0.1", port, path: "/healthz", headers: { host } };
@@ -19,7 +21,7 @@ function statusFor(port: number, host: string): Promise<number> {
   });
 }
 
-/** The address and time to live of a name; nothing while nobody answers. */
+/** Resolves a name to `[address, ttl]`. Returns an empty array if the lookup fails. */
 async function lookUp(port: number, name: string): Promise<readonly unknown[]> {
   const resolver = new Resolver({ timeout: 1_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
@@ -27,8 +29,8 @@ async function lookUp(port: number, name: string): Promise<readonly unknown[]> {
   return records.flatMap(({ address, ttl }) => [address, ttl]);
 }
 
-/** What is seen of HTTP and DNS, whoever serves them. */
-async function look(httpPort: number, dnsPort: number) {
+/** Waits for the HTTP and DNS servers, and returns their observed behaviour. */
+async function observeGateway(httpPort: number, dnsPort: number) {
   await until("HTTP", async () => (await statusFor(httpPort, "localhost")) === 200);
   await until("DNS", async () => (await lookUp(dnsPort, "one.node.cluster")).length > 0);
   return {
@@ -62,7 +64,7 @@ const inside: Scenario = {
       dns_domain: "cluster.",
       dns_ttl: "5s",
     });
-    const { http, names, dns } = await look(httpPort, dnsPort);
+    const { http, names, dns } = await observeGateway(httpPort, dnsPort);
     return {
       "key http_addr": http,
       "key http_names": names,
@@ -102,7 +104,7 @@ const beside: Scenario = {
     harness.background(["ui", rpc, http, "-http-name=serf.example"]);
     const dnsAddress = `-dns-addr=127.0.0.1:${dnsPort}`;
     harness.background(["dns", rpc, dnsAddress, "-dns-domain=cluster.", "-dns-ttl=5s"]);
-    const seen = await look(httpPort, dnsPort);
+    const seen = await observeGateway(httpPort, dnsPort);
     return {
       "command ui": seen.http,
       "command ui -http-addr": seen.http,
@@ -117,9 +119,9 @@ const beside: Scenario = {
   },
 };
 
-/** Two members offer `web` in two zones. The first one serves DNS, inside and beside it. */
+/** Two members offer `web` in different zones. Tests both embedded and sidecar DNS. */
 const preferring: Scenario = {
-  title: "DNS that prefers the own zone",
+  title: "DNS that prefers the local zone",
   referenceForms: [],
   expected: { "key dns_prefer": ["one.node.serf"], "command dns -dns-prefer": ["one.node.serf"] },
   async play(harness) {
@@ -177,12 +179,12 @@ async function render(harness: ScenarioHarness, agent: AgentProcess) {
   };
 }
 
-/** `script` gives the command a terminal. */
+/** Runs `serf top` in a pseudo-terminal provided by `script`. */
 async function top(harness: ScenarioHarness, agent: AgentProcess): Promise<string> {
   const { executable, words } = harness.program;
   const line = [executable, ...words, "top", `-rpc-addr=${agent.rpc}`].join(" ");
   const sized = `stty cols 100 rows 30; exec ${line}`;
-  // The key waits in the terminal until the command reads it.
+  // The terminal buffers the `q` keystroke until `serf top` reads it.
   const keys = `printf q | script -qec '${sized}' /dev/null; echo "ended $?"`;
   const shown = harness.background(["-c", keys], "sh");
   await until("q", () => shown().includes("ended 0"));

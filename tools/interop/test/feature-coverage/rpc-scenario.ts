@@ -1,4 +1,4 @@
-/** What the commands of the RPC port do. */
+/** A scenario that verifies the RPC commands. */
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import type { Scenario } from "./scenario.ts";

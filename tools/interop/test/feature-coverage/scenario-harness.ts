@@ -1,7 +1,4 @@
-/**
- * Where the scenes play: starts agents of one program with settings that are given by their key,
- * and puts them into a file or on the command line.
- */
+/** The scenario fixture. Starts agents and passes their settings through a file or as flags. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,13 +10,13 @@ import { flagName } from "../../../../packages/agent/src/config/settings/setting
 import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import type { Program } from "../../src/programs.ts";
 
-/** How settings are given: by their keys in a file, or by flags where there are some. */
+/** How settings reach the agent. With `flags`, settings that have no flag still use a file. */
 export type Form = "file" | "flags";
 
-/** Values by their key in a configuration file; those of `mdns` as `mdns.interface`. */
+/** Agent settings. Nested settings use dotted names, such as `mdns.interface`. */
 export type Settings = Readonly<Record<string, unknown>>;
 
-/** Agents and files of one run of one scene. */
+/** Owns the processes and temporary files of one scenario run. */
 export class ScenarioHarness {
   readonly program: Program;
   readonly form: Form;
@@ -44,7 +41,7 @@ export class ScenarioHarness {
     return path;
   }
 
-  /** @returns nothing for a file that is not there yet. */
+  /** Reads a temporary file. Returns an empty string if the file does not exist yet. */
   read(name: string): string {
     try {
       return readFileSync(this.path(name), "utf8");
@@ -60,7 +57,7 @@ export class ScenarioHarness {
     return agent;
   }
 
-  /** Starts an agent; what is not set is a name, free ports and the quickest profile. */
+  /** Starts an agent without waiting. Defaults: name `one`, free ports and the `local` profile. */
   async launch(settings: Settings): Promise<AgentProcess> {
     const [bindPort, rpcPort] = [await freePort(), await freePort()];
     const all: Settings = {
@@ -80,7 +77,7 @@ export class ScenarioHarness {
     });
   }
 
-  /** A client of the agent, until the scene is over: it costs less than a command. */
+  /** Opens an RPC client, which is cheaper than spawning the CLI. `close` disconnects it. */
   async client(agent: AgentProcess, authKey?: string): Promise<RpcClient> {
     const client = await connectRpc({
       address: agent.rpc,
@@ -91,10 +88,10 @@ export class ScenarioHarness {
   }
 
   /**
-   * Runs a command that goes on until the scene is over.
+   * Starts a background command, which runs until the scenario ends.
    *
-   * @param executable - in place of the program.
-   * @returns what gives all that it has printed so far.
+   * @param executable - an executable to run instead of `serf`.
+   * @returns a function that returns the command's output so far.
    */
   background(words: readonly string[], executable?: string): () => string {
     const { program } = this;
@@ -132,13 +129,13 @@ export class ScenarioHarness {
     const folder = `config-${this.#fileCount}`;
     mkdirSync(this.path(folder));
     const file = this.write(join(folder, "agent.json"), JSON.stringify(inFile));
-    // Each flag for files has its turn.
+    // Vary the flag so that both `-config-file` and `-config-dir` are covered.
     const flag = this.form === "file" ? `-config-file=${file}` : `-config-dir=${this.path(folder)}`;
     return [flag, ...words];
   }
 }
 
-/** The flag for a key of the configuration, without its dash. */
+/** Returns the name of a setting's flag, without the leading dash. */
 export function flagOfKey(key: string): string | undefined {
   const entry = configKeys.find((each) => each.key === key);
   return entry && flagName(entry);

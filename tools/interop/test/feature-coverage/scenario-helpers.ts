@@ -1,4 +1,4 @@
-/** What the scenes look at, and with. */
+/** Helpers for observing agent behaviour in scenarios. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
@@ -6,7 +6,7 @@ import type { RpcClient, RpcMember, RpcQuery } from "@x/agent/rpc-client";
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** Whether the agent did what it was asked. */
+/** Resolves to whether the request succeeded. */
 export const worked = (asked: Promise<unknown>): Promise<boolean> =>
   asked.then(
     () => true,
@@ -17,7 +17,7 @@ export async function memberOf(client: RpcClient, name: string): Promise<RpcMemb
   return (await client.members()).find((member) => member.name === name);
 }
 
-/** The texts a query brought back, one after the other. */
+/** Sends a query and returns the concatenated response payloads. */
 export async function answerTo(client: RpcClient, query: RpcQuery): Promise<string> {
   let text = "";
   for await (const answer of client.query(query)) {
@@ -26,7 +26,7 @@ export async function answerTo(client: RpcClient, query: RpcQuery): Promise<stri
   return text;
 }
 
-/** A UDP or TCP port that remembers what came. */
+/** Listens on a free UDP or TCP port and records all received data. */
 export async function listen(protocol: "udp" | "tcp") {
   let received = "";
   const take = (chunk: Buffer): void => void (received += chunk.toString("latin1"));

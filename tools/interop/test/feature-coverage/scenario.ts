@@ -1,18 +1,18 @@
-/** One story in which entries of the program's tables do their job. */
+/** Defines a scenario: an end-to-end test of several settings, flags or commands. */
 import type { Form, ScenarioHarness } from "./scenario-harness.ts";
 
-/** To add a case: add an entry to a scene, or a scene to a list of scenes (`agentScenes`, …). */
+/** To cover a feature, extend a scenario or add a new one to a list such as `agentScenarios`. */
 export interface Scenario {
   readonly title: string;
   /**
-   * What is seen when an entry does its job, by its name: `key retry_join` (its flag is tried as
-   * well), `command query -format`, `rpc stats`.
+   * The expected observation for each feature. Features have names such as `key retry_join` (which
+   * also covers the setting's flag), `command query -format` and `rpc stats`.
    */
   readonly expected: Readonly<Record<string, unknown>>;
-  /** How settings are given; default: both ways, one after the other. */
+  /** How to pass settings to our agent. Default: one run with a file and one with flags. */
   readonly forms?: readonly Form[];
-  /** How the reference can be told the same; default: as `forms`. Empty = it has no such thing. */
+  /** How to pass settings to HashiCorp Serf, or empty to skip it. Defaults to `forms`. */
   readonly referenceForms?: readonly Form[];
-  /** Plays the story. @returns what was seen. */
+  /** Runs the scenario and returns the observations to compare with `expected`. */
   readonly play: (harness: ScenarioHarness) => Promise<Readonly<Record<string, unknown>>>;
 }

@@ -1,7 +1,4 @@
-/**
- * Plays the scenes in which the entries of the program's tables do their job, with our program and
- * with the reference's, which must show the same.
- */
+/** Runs the feature scenarios against our agent and HashiCorp Serf, expecting equal results. */
 import { describe, expect, it } from "vitest";
 import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
 import { bothForms, scenarios } from "./all-scenarios.ts";
@@ -9,42 +6,42 @@ import type { Scenario } from "./scenario.ts";
 import { type Form, ScenarioHarness } from "./scenario-harness.ts";
 
 const reference = referenceProgram();
-/** Seconds on a machine with nothing else to do. */
+/** Allows for a busy machine. On an idle machine, a scenario takes only seconds. */
 const waitTimeoutMs = 180_000;
 const ours = ourProgram();
-const runs = scenarios.flatMap((scene) => [
-  ...(scene.forms ?? bothForms).map((form) => ({ scene, program: ours, form })),
+const runs = scenarios.flatMap((scenario) => [
+  ...(scenario.forms ?? bothForms).map((form) => ({ scenario, program: ours, form })),
   ...(reference === undefined
     ? []
-    : (scene.referenceForms ?? scene.forms ?? bothForms).map((form) => ({
-        scene,
+    : (scenario.referenceForms ?? scenario.forms ?? bothForms).map((form) => ({
+        scenario,
         program: reference,
         form,
       }))),
 ]);
 
-describe.concurrent("settings do their job", () => {
-  it.each(runs.map((run) => [run.scene.title, run.program.name, run.form, run] as const))(
+describe.concurrent("feature scenarios", () => {
+  it.each(runs.map((run) => [run.scenario.title, run.program.name, run.form, run] as const))(
     "%s (%s, by %s)",
     async (_title, _name, _form, run) => {
-      expect(await play(run)).toEqual(run.scene.expected);
+      expect(await play(run)).toEqual(run.scenario.expected);
     },
     waitTimeoutMs,
   );
 });
 
 async function play({
-  scene,
+  scenario,
   program,
   form,
 }: {
-  readonly scene: Scenario;
+  readonly scenario: Scenario;
   readonly program: Program;
   readonly form: Form;
 }): Promise<Readonly<Record<string, unknown>>> {
   const harness = new ScenarioHarness(program, form);
   try {
-    return await scene.play(harness);
+    return await scenario.play(harness);
   } finally {
     await harness.close();
   }

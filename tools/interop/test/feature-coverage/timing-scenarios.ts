@@ -1,11 +1,11 @@
-/** What the keys and flags of `serf agent` do that say how long and how often. */
+/** Scenarios that verify the timeout and interval settings of `serf agent`. */
 import { until } from "@x/test-support";
 import { type AgentProcess } from "../../src/agent-process.ts";
 import { listen, worked } from "./scenario-helpers.ts";
 import type { Scenario } from "./scenario.ts";
 
-const forgetful: Scenario = {
-  title: "a member that forgets others soon, and is not asked about its name",
+const reaping: Scenario = {
+  title: "short reap timeouts and disabled name conflict resolution",
   forms: ["file"],
   expected: {
     "key disable_name_resolution": "(Resolution enabled: false)",
@@ -29,9 +29,10 @@ const forgetful: Scenario = {
     await agent.sees("EventMemberJoin: dead");
     await agent.sees("EventMemberJoin: left");
     await dead.kill();
-    // A failure is told sooner when a second member confirms it: so this one leaves later.
+    // Keep `left` running for now, because its confirmation speeds up failure detection.
     await agent.sees("EventMemberFailed: dead");
-    // While two members live, each tries only in half of its rounds, and may forget the dead one first.
+    // Stop `left` now. With two alive members, the agent attempts a reconnect in only half of its
+    // rounds, and might reap `dead` before the first attempt.
     left.signal("SIGINT");
     await agent.sees("attempting reconnect to dead");
     await agent.sees("EventMemberReap: left");
@@ -49,7 +50,7 @@ const forgetful: Scenario = {
 };
 
 const flapping: Scenario = {
-  title: "a member that is cut off again and again",
+  title: "a flapping member",
   forms: ["file"],
   referenceForms: [],
   expected: { "key disable_flap_damping": ["held back", "shown each time"] },
@@ -71,7 +72,7 @@ const flapping: Scenario = {
         [damping, plain].every((agent) => times(agent, "EventMemberFailed: cut") === count),
       );
       cut.signal("SIGCONT");
-      // A member that has missed the first return would see no second failure.
+      // Both agents must see the first recovery, or they could not observe a second failure.
       const showing = count === 1 ? [damping, plain] : [plain];
       await until("it is back", () =>
         showing.every((agent) => times(agent, "EventMemberJoin: cut") === count + 1),
@@ -91,24 +92,25 @@ const refused: Scenario = {
   async play(harness) {
     const watcher = await harness.start({ node_name: "watcher", ignore_refusals: true });
     const victim = await harness.start({ node_name: "victim", start_join: [watcher.bind] });
-    // A victim that is still busy with its start may be suspected before it is killed.
+    // Wait for the victim to respond, so that a slow startup does not trigger an early suspicion.
     await (await harness.client(victim)).members();
     const killedMs = performance.now();
     await victim.kill();
     await watcher.sees("EventMemberFailed: victim");
-    // With the profile `local`, the probe takes 1 to 2 s, and the suspicion 3 s. A believed refusal halves the latter.
+    // With the `local` profile, the probe takes 1–2 s and the suspicion timeout is 3 s. Without
+    // `ignore_refusals`, the refused connection would halve the suspicion timeout.
     const hasWaited = performance.now() - killedMs > 3_500;
     return { "key ignore_refusals": hasWaited && "waits for a whole suspicion" };
   },
 };
 
-const hurried: Scenario = {
-  title: "members with a profile, and with little time for their news",
+const shortTimeouts: Scenario = {
+  title: "timing profiles and a short broadcast timeout",
   expected: {
     "key profile": "gives up on a silent member within seconds",
     "key broadcast_timeout": "timeout waiting for update broadcast",
   },
-  // The reference sometimes tells its news within the second.
+  // Skip HashiCorp Serf, which sometimes completes the broadcast within the 1 s timeout.
   referenceForms: [],
   async play(harness) {
     const silent = await listen("tcp");
@@ -117,11 +119,11 @@ const hurried: Scenario = {
     await worked((await harness.client(local)).join([`127.0.0.1:${silent.port}`]));
     const passedMs = performance.now() - startMs;
     silent.close();
-    // Far members hear news every half second, and each piece is told four times.
+    // The `wan` profile sends each update four times, 500 ms apart, which exceeds the 1 s timeout.
     const wan = await harness.start({ node_name: "wan", profile: "wan", broadcast_timeout: "1s" });
     await harness.start({ node_name: "other", profile: "wan", start_join: [wan.bind] });
     const client = await harness.client(wan);
-    // Pings carry news too, so that now and then a change is told within the second.
+    // Retry, because piggybacking on pings occasionally completes a broadcast in time.
     let fault: string | undefined;
     for (let change = 0; change < 20 && fault === undefined; change += 1) {
       fault = await client.updateTags({ set: { a: String(change) } }).then(
@@ -130,14 +132,14 @@ const hurried: Scenario = {
       );
     }
     return {
-      // One second; it would be ten with the profile `lan`, and thirty with `wan`.
+      // The TCP timeout is 1 s with the `local` profile, 10 s with `lan` and 30 s with `wan`.
       "key profile": passedMs < 9_000 && "gives up on a silent member within seconds",
       "key broadcast_timeout": fault,
     };
   },
 };
 
-const lonely: Scenario = {
+const unreachableSeed: Scenario = {
   title: "a member that finds nobody",
   expected: {
     "key retry_interval": "a second between the tries",
@@ -162,5 +164,11 @@ const lonely: Scenario = {
   },
 };
 
-/** The longest first. */
-export const timingScenarios: readonly Scenario[] = [forgetful, flapping, refused, hurried, lonely];
+/** Slowest first. */
+export const timingScenarios: readonly Scenario[] = [
+  reaping,
+  flapping,
+  refused,
+  shortTimeouts,
+  unreachableSeed,
+];

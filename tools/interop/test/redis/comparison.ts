@@ -1,10 +1,10 @@
-/** Lets the same faults happen to the recipe and to plain Sentinel, and compares what they keep. */
+/** Injects the same faults into the Redis recipe and plain Sentinel, and compares lost writes. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { PodProcess } from "../../src/pod-network.ts";
 import { RedisGroup, type RedisMachine, slowly } from "../../src/redis-group.ts";
 import { type Fault, WRITES_OF_ONE_CHECK } from "./faults.ts";
 
-/** Declares a test for each fault. @param recipe - gives a group whose setup is done. */
+/** Declares a test for each fault. @param recipe - returns a fully configured group. */
 export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly Fault[]): void {
   let plain: RedisGroup;
   let writers: PodProcess[];
@@ -23,7 +23,7 @@ export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly F
     });
   }
 
-  /** @returns the confirmed writes that the group lacks after the fault. */
+  /** Injects the fault, and returns the replica-confirmed writes that were lost. */
   async function lostMarks(group: RedisGroup, fault: Fault, prefix: string): Promise<string[]> {
     const marks: string[] = [];
     const mark = (client: RedisMachine): Promise<void> => {
@@ -62,7 +62,7 @@ export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly F
   });
 
   it.each(faults.map((fault) => [fault.name, fault] as const))(
-    "loses no write that Sentinel keeps in %s",
+    "loses no write that plain Sentinel preserves: %s",
     async (name, fault) => {
       const prefix = `mark-${(markCount += 1)}`;
 

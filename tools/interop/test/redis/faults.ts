@@ -1,26 +1,29 @@
-/** What can happen to a group of Redis machines. Each story ends with all machines running. */
+/** Fault scenarios for a Redis group. Each scenario ends with all machines running. */
 import { type RedisGroup, type RedisMachine, slowly } from "../../src/redis-group.ts";
 
-/** A story, and what the recipe's page promises about it. */
+/** A fault scenario, and the data loss that the recipe allows for it. */
 export interface Fault {
   readonly name: string;
-  /** `mark` makes a confirmed write, as a client on that machine. */
+  /** Injects and repairs the fault. `mark` makes a replica-confirmed write from a machine. */
   happen(
     group: RedisGroup,
     primary: RedisMachine,
     mark: (client: RedisMachine) => Promise<void>,
   ): Promise<void>;
-  /** Sentinel itself may lose confirmed writes here. */
+  /** Whether even plain Sentinel may lose confirmed writes in this scenario. */
   readonly mayLoseMarks?: boolean;
-  /** How many writes without `WAIT` the clients of our name may lose; absent = as Sentinel's. */
+  /**
+   * The maximum number of writes without `WAIT` that DNS clients may lose. Defaults to the loss of
+   * the Sentinel clients plus `WRITES_OF_ONE_CHECK`.
+   */
   readonly lossLimit?: number;
 }
 
-/** Three clients, twenty writes a second each, from one check to the end of the next. */
+/** Three clients at 20 writes per second, for the 2 s until the next health check completes. */
 export const WRITES_OF_ONE_CHECK: number = 3 * 20 * 2;
 
-/** The primary is gone until another one has taken a write. */
-function absence(
+/** Builds a fault that keeps the primary down until a new primary has accepted a write. */
+function primaryOutage(
   name: string,
   lossLimit: number,
   go: (primary: RedisMachine) => Promise<unknown>,
@@ -38,43 +41,43 @@ function absence(
   };
 }
 
-export const plannedSwitch: Fault = absence(
+export const plannedSwitch: Fault = primaryOutage(
   "a planned switch",
   0,
   (primary) => primary.shell("systemctl stop redis-server"),
   (primary) => primary.shell("systemctl start redis-server"),
 );
 
-export const crash: Fault = absence(
+export const crash: Fault = primaryOutage(
   "the crash of the primary's machine",
   9,
   (primary) => primary.crash(),
   (primary) => primary.boot(),
 );
 
-export const lostDisk: Fault = absence(
+export const lostDisk: Fault = primaryOutage(
   "a primary that returns without its data, after the name has moved",
   9,
   (primary) => primary.crash(),
   (primary) => primary.shell("rm -r /var/lib/redis/*").then(() => primary.boot()),
 );
 
-export const hang: Fault = absence(
+export const hang: Fault = primaryOutage(
   "a primary that hangs and runs again",
   WRITES_OF_ONE_CHECK,
   (primary) => primary.shell("kill -STOP $(cat /run/redis-server.main-pid)"),
   (primary) => primary.shell("kill -CONT $(cat /run/redis-server.main-pid)"),
 );
 
-export const partition: Fault = absence(
+export const partition: Fault = primaryOutage(
   "a primary whose machine is cut off",
   20 * 5,
   (primary) => primary.link("down"),
   (primary) => primary.link("up"),
 );
 
-/** Gossip goes on, so the other machines still see what the old primary's check says. */
-export const redisPartition: Fault = absence(
+/** Gossip is not blocked, so the other machines still see the old primary's health check state. */
+export const redisPartition: Fault = primaryOutage(
   "a primary that is cut off from the other Redis and Sentinels only",
   20 * 5,
   (primary) =>
@@ -103,14 +106,17 @@ export const ORDERS: readonly (readonly [Role, Role, Role])[] = [
   ["stale replica", "replica", "primary"],
 ];
 
-/** One replica is off and misses a write. Then all lose power, and Sentinel acts after each return. */
+/**
+ * Stops one replica so that it misses a write, then crashes the other two machines. The machines
+ * boot in the given order, and Sentinel has time to react after each boot.
+ */
 export function powerOutage(order: readonly [Role, Role, Role]): Fault {
   return {
     name: `a power cut, and the return of ${order.join(", ")}`,
     mayLoseMarks: order[2] === "primary",
     async happen(group, primary, mark) {
       const [replica, stale] = group.othersThan(primary);
-      // Between two replicas that have restarted, Sentinel chooses by lot. Both groups get the bad lot.
+      // Sentinel picks randomly between restarted replicas. Force the worst case in both groups.
       await setPriority(stale, 1);
       await stale.crash();
       await mark(primary);

@@ -1,6 +1,7 @@
 /**
  * A long-running application that embeds a member and also talks to an agent. The test sends it
- * commands over IPC. All commands share one member, one client and one signal, which are never closed.
+ * commands over IPC. All commands share one member, one client and one signal, which are never
+ * closed.
  */
 import { equal } from "node:assert/strict";
 import { setMaxListeners } from "node:events";

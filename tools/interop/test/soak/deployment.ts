@@ -1,4 +1,6 @@
-/** The processes of one soak test: an agent on loopback, and the consumers that the test asks for. */
+/**
+ * The processes of one soak test: an agent on loopback, and the consumers that the test asks for.
+ */
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
@@ -85,7 +87,9 @@ export class Deployment {
     await Promise.all(consumers.map((name) => this.#startConsumer(name)));
   }
 
-  /** @param version - appears in a tag, a handler, a service and a health check. @returns the path. */
+  /**
+   * @param version - appears in a tag, a handler, a service and a health check. @returns the path.
+   */
   writeConfig(version: string): string {
     const check = { http: `http://${this.address("backend")}/${version}`, timeout: "20s" };
     const config = {

@@ -16,7 +16,9 @@ export interface Operation {
   readonly warmUpCount: number;
   /** How many repetitions run at the same time. Default 8. */
   readonly concurrency?: number;
-  /** How long the processes deliberately remember the operation, for example to discard duplicates. */
+  /**
+   * How long the processes deliberately remember the operation, for example to discard duplicates.
+   */
   readonly retentionMs?: number;
   /** The bytes that each repetition may add to bounded tables that are too large to fill here. */
   readonly cachedBytes?: number;
@@ -78,7 +80,8 @@ export const OPERATIONS: readonly Operation[] = [
     consumers: ["application"],
     warmUpCount: 250,
     retentionMs: HISTORY_MS,
-    // Nobody responds, so each query lasts until its timeout. A connection may have 256 open queries.
+    // Nobody responds, so each query lasts until its timeout. A connection may have 256 open
+    // queries.
     concurrency: 100,
     async run({ client }, name) {
       const filterTags = { version: `initial|${name}` };

@@ -1,4 +1,7 @@
-/** Debian containers that boot systemd under `systemd-nspawn`. The host does not need to run systemd. */
+/**
+ * Debian containers that boot systemd under `systemd-nspawn`. The host does not need to run
+ * systemd.
+ */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
@@ -19,7 +22,9 @@ const COMMAND_TIMEOUT_MS = 180_000;
 /** With `--keep-unit`, systemd-nspawn exits with this code instead of rebooting by itself. */
 const REBOOT_EXIT_CODE = 133;
 
-/** Returns the path of a root file system archive, which is built on first use and kept in `.cache`. */
+/**
+ * Returns the path of a root file system archive, which is built on first use and kept in `.cache`.
+ */
 export async function debianImage(): Promise<string> {
   const hash = createHash("sha256").update(DEBOOTSTRAP_ARGUMENTS.join(" ")).digest("hex");
   const image = join(root, ".cache", `debian-${hash.slice(0, 8)}.tar`);
@@ -52,7 +57,9 @@ export class Container {
   readonly #pod: Pod;
   readonly #directory: string;
   readonly #shared: string;
-  /** Each systemd needs its own cgroup subtree, or it would manage the other containers' services. */
+  /**
+   * Each systemd needs its own cgroup subtree, or it would manage the other containers' services.
+   */
   readonly #cgroups: string;
   #nspawn: PodProcess | undefined;
 

@@ -1,6 +1,6 @@
 /**
- * `node load.mjs ADDRESS...`: sends ten requests a second to each load balancer, and prints one line
- * per result. It stops on SIGTERM or after ten minutes, and waits for the requests in flight.
+ * `node load.mjs ADDRESS...`: sends ten requests a second to each load balancer, and prints one
+ * line per result. It stops on SIGTERM or after ten minutes, and waits for the requests in flight.
  */
 const INTERVAL_MS = 100;
 const DURATION_LIMIT_MS = 600_000;
