@@ -9,13 +9,12 @@
  */
 import { SortedNumberQueue } from "../core/sorted-number-queue.ts";
 
-/** The numbers from `first` to before `end`. */
+/** A range of missing sequence numbers, from `first` (inclusive) to `end` (exclusive). */
 export interface Gap {
   readonly first: number;
   readonly end: number;
 }
 
-/** Two numbers, and the numbers that wait between them. */
 export class DeliveryWindow {
   #next: number;
   #end: number;
@@ -25,53 +24,53 @@ export class DeliveryWindow {
     this.#next = this.#end = next;
   }
 
-  /** The event to deliver next. All earlier ones are delivered, given up, or from before this member's time. */
+  /** The next sequence number to deliver. All earlier events were delivered or skipped. */
   get next(): number {
     return this.#next;
   }
 
-  /** All earlier numbers are known to exist. */
+  /** One past the highest sequence number that is known to exist. */
   get end(): number {
     return this.#end;
   }
 
-  /** The events that are here but not delivered, in order. */
+  /** The sequence numbers that have been received but not delivered, in ascending order. */
   get buffered(): Iterable<number> {
     return this.#buffered;
   }
 
-  /** An event has come. @param number - not below `next`, and not waiting yet. */
+  /** Buffers a received event. Its number must be at least `next`, and not already buffered. */
   add(number: number): void {
     this.#buffered.add(number);
     this.extendTo(number + 1);
   }
 
-  /** The events before this number exist. */
+  /** Records that all sequence numbers below `end` exist. */
   extendTo(end: number): void {
     this.#end = Math.max(this.#end, end);
   }
 
-  /** Moves past the next event, if that is here. @returns its number. */
+  /** Removes and returns the next sequence number, if that event is buffered. */
   takeNext(): number | undefined {
     if (this.#buffered.lowest !== this.#next) return undefined;
     this.skipTo(this.#next + 1);
     return this.#next - 1;
   }
 
-  /** Gives up the missing events at `next`, but none from this number on. @returns how many. */
+  /** Skips missing events up to the first buffered event or `before`, and returns their count. */
   skipGap(before: number): number {
     const count = Math.max(0, Math.min(before, this.#buffered.lowest ?? before) - this.#next);
     this.#next += count;
     return count;
   }
 
-  /** Skips all events before this number, also those that are here. @param number - from `next` to `end`. */
+  /** Advances `next` to `number` (at most `end`), and discards any buffered events below it. */
   skipTo(number: number): void {
     this.#next = number;
     this.#buffered.dropBelow(number);
   }
 
-  /** The first gaps before a number, `limit` at most. */
+  /** Returns up to `limit` gaps below `end`, lowest first. */
   gaps(end: number, limit: number): readonly Gap[] {
     const gaps: Gap[] = [];
     let first = this.#next;

@@ -19,41 +19,46 @@ import type { LamportTime } from "../serf-event.ts";
 import type { UserEventMessage } from "../wire/message.ts";
 import type { EventId } from "../wire/session-codec.ts";
 
-/** How often old events are forgotten, while there are some. */
 const EVICTION_INTERVAL_MS = 5_000;
-/** A full log frees this share at once. */
+/** The fraction of the byte limit that is freed when the log is full. */
 const EVICTION_SHARE = 1 / 16;
 
-/** A remembered event. */
 export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" | "serial"> {
   serial: EventId | undefined;
-  /** Time, name and payload as one text, which needs less memory than a byte array. */
+  /** The Lamport time, name and payload in one string, which uses less memory than a byte array. */
   readonly key: string;
   /** Where the payload begins in `key`; -1 for a nil payload. */
   readonly payloadIndex: number;
   /** See `eventBytes`. */
   readonly bytes: number;
-  /** When it reached this member, or the one that it was fetched from. */
+  /** When this member received the event. For a fetched event, when the peer received it. */
   receivedMs: number;
-  /** Whether the user gets this copy: not if it is old, or was delivered as a plain copy before. */
+  /** Whether to deliver this copy to the application. False for old events and duplicates. */
   isShown: boolean;
-  /** How a copy without a serial has come, if one has: among the `old` events of a join, or as a `new` event. */
+  /**
+   * Set if a copy without an event ID was received: `old` if a join response listed the copy as
+   * history, and `new` otherwise.
+   */
   plainCopy: "old" | "new" | undefined;
-  /** Whether it is from before this member's time. Then it is remembered only to recognise copies, and given to nobody. */
+  /**
+   * Whether the event predates this member's join. Such an event is kept only for deduplication,
+   * and is never sent to peers.
+   */
   isSkipped: boolean;
-  /** Whether it was queued for gossip. */
+  /** Whether the event has been queued for gossip. */
   isForwarded: boolean;
 }
 
-/** The remembered user events, within a limit of time and of bytes. */
 export class EventLog {
-  /** Plain events with earlier times are from before this member. */
+  /** Events without an ID are ignored below this Lamport time, because they predate the join. */
   minimumTime: LamportTime = 0n;
-  /** Plain events with earlier times may have been forgotten. */
+  /**
+   * Events below this Lamport time may have been evicted, so their duplicates cannot be detected.
+   */
   evictedBelow: LamportTime = 0n;
-  /** In the order of their arrival. */
+  /** The retained events, in arrival order. */
   events: LoggedEvent[] = [];
-  /** Of all events: at most the limit, or those of a single event. */
+  /** The total size of the retained events. It exceeds the limit only if a single event does. */
   bytes = 0;
   readonly #context: SerfContext;
   readonly #onEvicted: (event: LoggedEvent, nowMs: number) => void;
@@ -61,9 +66,9 @@ export class EventLog {
   readonly #byKey = new Map<string, LoggedEvent>();
   #isEvictionScheduled = false;
 
-  constructor(context: SerfContext, forgotten: (event: LoggedEvent, nowMs: number) => void) {
+  constructor(context: SerfContext, onEvicted: (event: LoggedEvent, nowMs: number) => void) {
     this.#context = context;
-    this.#onEvicted = forgotten;
+    this.#onEvicted = onEvicted;
   }
 
   /** The latest event with the same time, name and payload. */
@@ -82,7 +87,7 @@ export class EventLog {
     this.#scheduleEviction(nowMs);
   }
 
-  /** Whether a push/pull carries the event: it has one of the last Lamport times. */
+  /** Whether the event's Lamport time is recent enough for push/pull to include the event. */
   isRecent({ lamportTime }: LoggedEvent): boolean {
     const { clocks, options } = this.#context;
     const behind = clocks.event.time - lamportTime;
@@ -91,7 +96,7 @@ export class EventLog {
 
   #scheduleEviction(nowMs: number): void {
     const { firstSync, registry, timers } = this.#context;
-    // Events from before the first join count as sent at that join.
+    // Nothing expires before the first join, because that join restamps the local events.
     if (this.#isEvictionScheduled || (registry.size <= 1 && firstSync.atMs === undefined)) return;
     this.#isEvictionScheduled = true;
     timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {
@@ -120,7 +125,7 @@ export class EventLog {
   }
 }
 
-/** An event in the form in which it is remembered. */
+/** Converts a message to a log entry. */
 export function loggedEvent(message: UserEventMessage, receivedMs: number): LoggedEvent {
   const { coalesce, lamportTime, name, payload, serial } = message;
   // The length separates name and payload. A nil payload equals an empty one.
@@ -141,12 +146,12 @@ export function loggedEvent(message: UserEventMessage, receivedMs: number): Logg
   };
 }
 
-/** Stands for an event's time, name and payload in a snapshot. */
+/** Hashes an event's Lamport time, name and payload, to identify the event in a snapshot. */
 export function copyHash({ key }: LoggedEvent): number {
   return nameHash(key);
 }
 
-/** A remembered event as it was received. The payload is a new copy. */
+/** Converts a log entry back to a message, with a new copy of the payload. */
 export function messageOf(event: LoggedEvent): UserEventMessage {
   const { coalesce, key, lamportTime, name, payloadIndex, serial } = event;
   const payload = payloadIndex < 0 ? undefined : encodeName(key.slice(payloadIndex));

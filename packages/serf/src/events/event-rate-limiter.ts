@@ -16,39 +16,44 @@ import { SerfError } from "../errors.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { UserEventMessage } from "../wire/message.ts";
 
-/** For all members together, counted by `eventBytes`. The default log then reaches back more than 20 s. */
+/**
+ * The cluster-wide rate limit. At this rate, a log of the default size holds over 20 s of events.
+ */
 const BYTES_PER_SECOND = 1.5 * 1_048_576;
-/** The share of `eagerGossipPerSecond` for events. The rest is for other news, and for packets that are not full. */
+/**
+ * The fraction of `eagerGossipPerSecond` that events may use. The remainder allows for other
+ * broadcasts and partly filled packets.
+ */
 const DATAGRAM_SHARE = 0.9;
-/** What an event needs in a packet besides its own bytes. */
+/** The framing overhead of each event in a compound packet. */
 const PART_OVERHEAD_BYTES = 3;
-/** The cluster may be this far ahead of the rate. So a burst of about a thousand small events leaves at once. */
+/** The burst allowance, as time at the full rate. It covers about a thousand small events. */
 const BURST_MS = 250;
-/** Members of the reference send at any rate. We make up for at most this much of it. */
+/** Caps the token debt that HashiCorp Serf members can cause, since they have no rate limit. */
 const MAX_DEBT_MS = 5_000;
-/** How often events that are held back try again. */
+/** The interval between attempts to send queued events. */
 const RETRY_MS = 10;
-/** There is *room* while fewer bytes than this are held back. */
+/** `waitForRoom` applies backpressure once the backlog reaches this size. */
 const HIGH_WATER_BYTES = 65_536;
-/** The most bytes that are held back for a caller that does not wait for room. */
+/** The hard limit on the backlog, for callers that ignore backpressure. */
 export const BACKLOG_BYTES_LIMIT: number = 32 * 1_048_576;
 
-/** An own event that has no Lamport time yet. */
+/** A local event that has not been assigned a Lamport time yet. */
 export interface OutgoingEvent extends Pick<UserEventMessage, "name" | "payload" | "coalesce"> {
-  /** Its length as a message. */
+  /** The size of the encoded message. */
   readonly encodedBytes: number;
 }
 
-/** Where own events go. */
+/** Transmits the events that pass the rate limit. */
 export interface EventSink {
-  /** Whether the way of this event is free. */
+  /** Whether the gossip queue or TCP sender has capacity for this event. */
   accepts(event: OutgoingEvent): boolean;
   send(event: OutgoingEvent, nowMs: number): void;
 }
 
-/** Lets this member's user events leave at a rate that the cluster can carry. */
+/** Limits local user events to a rate that the cluster can sustain. */
 export class EventRateLimiter {
-  /** How many own events have left. */
+  /** The number of local events that have been sent. */
   sentCount = 0;
   readonly #context: SerfContext;
   readonly #sink: EventSink;
@@ -56,12 +61,12 @@ export class EventRateLimiter {
   readonly #backlog = new Set<OutgoingEvent>();
   #backlogBytes = 0;
   readonly #waiters: (() => void)[] = [];
-  /** Pays for the events of all members. A token is a millisecond of cost. */
+  /** Charged for every member's events. One token is one millisecond at the full rate. */
   readonly #clusterBucket = new TokenBucket(1_000, {
     burst: BURST_MS,
     debtLimit: MAX_DEBT_MS - BURST_MS,
   });
-  /** When our last event is paid for from our own part of the rate. */
+  /** When this member's fair share (1/n of the rate) next allows an event. */
   #fairShareAvailableMs = -Infinity;
 
   constructor(context: SerfContext, sink: EventSink) {
@@ -77,13 +82,13 @@ export class EventRateLimiter {
     return this.#backlogBytes < HIGH_WATER_BYTES;
   }
 
-  /** @param settled - called once: when there is room, or on shutdown. */
+  /** Calls `settled` once the backlog is below the high-water mark, or on shutdown. */
   waitForRoom(settled: () => void): void {
     if (this.hasRoom) settled();
     else this.#waiters.push(settled);
   }
 
-  /** Sends the event now, or after those that wait. @throws {SerfError} `event-limit`. */
+  /** Sends or queues the event. @throws {SerfError} `event-limit` if the backlog is full. */
   send(event: OutgoingEvent, nowMs: number): void {
     if (this.#backlog.size === 0 && this.#trySending(event, nowMs)) return;
     if (this.#backlogBytes + eventBytes(event) > BACKLOG_BYTES_LIMIT) {
@@ -95,12 +100,12 @@ export class EventRateLimiter {
     this.#backlogBytes += eventBytes(event);
   }
 
-  /** Another member has sent an event. */
+  /** Counts an event against the cluster-wide rate limit. */
   chargeRemoteEvent(event: OutgoingEvent, nowMs: number): void {
     this.#clusterBucket.charge(this.#costMs(event), nowMs);
   }
 
-  /** Drops what waits. @returns how many events that were. */
+  /** Discards the queued events, and returns their count. */
   dropBacklog(): number {
     const { size } = this.#backlog;
     this.#backlog.clear();
@@ -145,7 +150,7 @@ export class EventRateLimiter {
       queues.payloadBytesLimit / (event.encodedBytes + PART_OVERHEAD_BYTES),
     );
     const targetCount = Math.ceil(Math.log2(Math.max(2, registry.presentCount)));
-    // An event that fits into no packet goes over TCP, which has its own limit (`large-event-sender.ts`).
+    // An event that is too large for a packet goes over TCP, so it costs no datagrams.
     const datagrams = perPacket === 0 ? 0 : targetCount / perPacket;
     const datagramsPerSecond = DATAGRAM_SHARE * options.swim.eagerGossipPerSecond;
     return 1_000 * Math.max(eventBytes(event) / BYTES_PER_SECOND, datagrams / datagramsPerSecond);

@@ -41,21 +41,30 @@ import type { SessionReports } from "./session-reports.ts";
 import type { SenderSession } from "./sender-session.ts";
 import { BUCKET_COUNT, type SessionTable } from "./session-table.ts";
 
-/** Gossip gets this long to close a gap. Then we ask this often, and less often about a gap that stays. */
+/**
+ * The interval between repair rounds. Gossip gets one round to close a gap before a request is
+ * sent. For a persistent gap, requests back off to one every `SLOW_ROUNDS` rounds.
+ */
 export const ROUND_MS = 200;
 const SLOW_ROUNDS = 5;
-/** For so long a member asks where it begins in a run. */
+/** How long a member keeps requesting a session's start offset before it gives up. */
 export const START_OFFSET_TIMEOUT_MS = 65_000;
-/** The most senders that are asked in one round. */
+/** The maximum number of senders that get a start offset request in one round. */
 const SENDER_LIMIT = 8;
-/** A question says how long ago the asker arrived. If it has waited somewhere, the answer names too late a beginning. */
+/**
+ * A start offset is ignored if its response took longer than this. The request gives the join time
+ * as an age, so a delay in transit makes the peer propose an offset that is too high.
+ */
 const MAX_RESPONSE_AGE_MS = 2 * JOIN_PROPAGATION_MS;
-/** The most summaries written, and the most summaries and questions read, per second. Each reads all runs. */
+/**
+ * The rate limit for creating digests and, separately, for processing digests and requests. Each of
+ * these operations scans all sessions.
+ */
 const COMPARISONS_PER_SECOND = 40;
-/** How many partners are remembered. */
+/** The maximum number of peers that are tracked as anti-entropy partners. */
 const PARTNER_LIMIT = 64;
 
-/** The other parts that a repair needs. */
+/** The dependencies of `EventRepair`. */
 export interface RepairParts {
   readonly runs: SessionTable;
   readonly delivery: FifoDelivery;
@@ -64,27 +73,30 @@ export interface RepairParts {
   readonly reports: SessionReports;
 }
 
-/** What a question asks for, besides a report on the own run. */
+/** The contents of a request. Every request also asks for a report on the local session. */
 interface RequestScope {
-  /** One bit for each bucket whose runs are compared. */
+  /** A bitmask of the session buckets to compare. */
   readonly buckets?: number;
   readonly gaps?: readonly SequenceRange[];
-  /** Runs without a beginning. */
+  /** The sessions whose start offset is unknown. */
   readonly unknown?: readonly SenderSession[];
-  /** Whether a summary goes before it, so that the partner fetches what it lacks. */
+  /** Whether to send a digest first, so that the partner fetches the events that it is missing. */
   readonly isOffer?: boolean;
 }
 
-/** How long a run has been incomplete. */
+/** The repair state of an incomplete session. */
 interface RepairProgress {
-  /** Its `end` a round ago. Gossip may still bring the later events, so they are not asked for yet. */
+  /**
+   * The window's `end` one round ago. Newer events are not requested yet, as gossip may deliver
+   * them.
+   */
   readonly lastEnd: number;
-  /** Its `end` when the wait began. The wait begins anew when `next` has reached it. */
+  /** The window's `end` when this repair started. `rounds` is reset once delivery reaches it. */
   readonly goal: number;
   readonly rounds: number;
 }
 
-/** Asks other members for the user events that this one lacks, and answers their questions. */
+/** Requests missing user events from peers, and responds to their requests. */
 export class EventRepair {
   readonly #context: SerfContext;
   readonly #sessions: SessionTable;
@@ -92,26 +104,32 @@ export class EventRepair {
   readonly #localSession: LocalSession;
   readonly #joinTimes: JoinTimes;
   readonly #responder: RepairResponder;
-  /** The members of ours that have spoken to us lately, the latest last. */
+  /** The peers that recently sent an anti-entropy message, with the most recent last. */
   readonly #partners = new Map<string, true>();
   readonly #pendingRequests: PendingRepairRequests;
-  /** The buckets of unanswered questions. A summary may not come again before the next push/pull. */
+  /**
+   * The buckets of requests that timed out. They are kept for the TCP retry, because the next
+   * digest may not arrive until the next push/pull.
+   */
   #unansweredBuckets = 0;
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   #progress = new Map<SenderSession, RepairProgress>();
   #isRoundScheduled = false;
-  /** A question has a *stamp*, its time, which the answer repeats. This is added, so that those of another life mean nothing. */
+  /**
+   * A random offset for request timestamps, which responses echo. The offset prevents a response to
+   * an earlier process from looking fresh.
+   */
   #stampBase: number | undefined;
 
   constructor(
     context: SerfContext,
-    { joinTimes, delivery, localSession: own, reports, runs }: RepairParts,
+    { joinTimes, delivery, localSession, reports, runs }: RepairParts,
   ) {
     this.#context = context;
     this.#sessions = runs;
     this.#delivery = delivery;
-    this.#localSession = own;
+    this.#localSession = localSession;
     this.#joinTimes = joinTimes;
     this.#responder = new RepairResponder(context, runs, reports);
     this.#pendingRequests = new PendingRepairRequests(context);
@@ -124,19 +142,22 @@ export class EventRepair {
     return { kind: "summary", from, cluster: lineage.cluster, salt, sums };
   }
 
-  /** The summary for an ack. A minute after the last news, that in a push/pull is enough. */
+  /**
+   * Returns a digest to piggyback on an ack. After a minute without changes, digests are sent only
+   * by push/pull.
+   */
   digestForAck(nowMs: number): Uint8Array | undefined {
     if (nowMs - this.#sessions.changedMs > EVENT_RETENTION_MS || !this.#writeTokens.take(nowMs))
       return;
     return encodeRepairMessage(this.digest(nowMs));
   }
 
-  /** Takes the lineage of another member. */
   mergePeerLineage(other: LineageReport, member: PeerInfo, nowMs: number): LineageMergeResult {
     if (!this.#context.lineage.covers(other)) this.#localSession.noteOtherCluster(nowMs);
     const mergeResult = this.#joinTimes.mergePeerLineage(other, member, nowMs);
     if (mergeResult === "adopted") {
-      // The id that this member had until now is known to nobody. The other's present id may be younger than our arrival.
+      // No peer knows this member's previous cluster ID, so relabel the sessions. Use the oldest
+      // ID, because the current ID may come from a merge after this member joined.
       const { oldestCluster } = this.#context.lineage;
       for (const { timestamps } of this.#sessions.active(nowMs))
         timestamps.originCluster = oldestCluster;
@@ -144,7 +165,7 @@ export class EventRepair {
     return mergeResult;
   }
 
-  /** Only living members are answered, and only at the address that we know. */
+  /** Handles a message from a live member. Any response goes to the address in the member table. */
   handle(message: RepairMessage, nowMs: number): void {
     const partner = this.#admit(message, nowMs);
     if (partner === undefined) return;
@@ -154,7 +175,10 @@ export class EventRepair {
     if (answer !== undefined) this.#send(partner, answer, nowMs);
   }
 
-  /** @returns the answer to a question whose sender waits on its connection; `undefined` for any other message. */
+  /**
+   * Returns the response to a request whose sender is waiting on its TCP connection, or `undefined`
+   * for any other message.
+   */
   replyTo(encoded: Uint8Array, nowMs: number): Uint8Array | undefined {
     if (!this.#context.usesEventIds || !isRepairRequest(encoded)) return undefined;
     const message = attempt(() => decodeRepairMessage(encoded));
@@ -166,12 +190,17 @@ export class EventRepair {
     );
   }
 
-  /** Notes the sender of a message, and takes its lineage. @returns the sender, unless the message is ignored. */
+  /**
+   * Records the sender as a partner and merges its lineage.
+   *
+   * @returns the sender, or `undefined` if the message must be ignored.
+   */
   #admit(message: RepairMessage, nowMs: number): SwimMember | undefined {
     const partner = this.#findLiveMember(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
-    // A question may overtake the answer to our first join, before which our events do not count as sent.
+    // Ignore requests that overtake the first join response, because the local events have not been
+    // restamped yet.
     if (message.kind === "question" && this.#context.firstSync.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);
@@ -191,8 +220,8 @@ export class EventRepair {
     const isFresh =
       stamp === 0 || (this.#stamp(nowMs) - stamp + ID_SPAN) % ID_SPAN <= MAX_RESPONSE_AGE_MS;
     for (const report of runs) {
-      // A beginning is too late if the question has waited somewhere, or if this member has since learned that it
-      // arrived earlier than it said. Then it asks again.
+      // The proposed start offset may be too high if the request was delayed, or if this member has
+      // since learned of an earlier join time. In both cases, request it again.
       const arrivalMs = this.#joinTimes.sinceMs(report.originCluster);
       const isLate = !isFresh || nowMs - report.skippedAgeMs > arrivalMs;
       if (isLate && this.#sessions.find(report.id)?.isReportable !== true) continue;
@@ -206,30 +235,35 @@ export class EventRepair {
     return (this.#stampBase + Math.floor(nowMs)) % ID_SPAN;
   }
 
-  /** Whether a member of ours that has spoken to this one has failed since. */
+  /** Whether any recent anti-entropy partner has failed. */
   get hasFailedPartner(): boolean {
     const { registry } = this.#context;
     return [...this.#partners.keys()].some((name) => registry.find(name)?.status === "failed");
   }
 
-  /** A living member of ours. Half the time it is the latest, which has probably told us what we lack. */
+  /**
+   * Picks a live partner at random. The most recent partner gets half of the picks, because it
+   * probably has the missing events.
+   */
   choosePartner(): SwimMember | undefined {
     const living = [...this.#partners.keys()].flatMap((name) => this.#findLiveMember(name) ?? []);
     return living[Math.floor(2 * this.#context.random() * living.length)] ?? living.at(-1);
   }
 
-  /** Makes a member fetch what it lacks, and asks how many of our own events it has. */
+  /** Prompts a peer to fetch the events that it is missing, and to confirm the local events. */
   offer(partner: SwimMember, nowMs: number): void {
     this.#send(partner, encodeRepairMessage(this.digest(nowMs)), nowMs);
     this.#sendRequest(partner, { isOffer: true }, nowMs);
   }
 
-  /** Call it after gaps may have opened. */
+  /**
+   * Schedules a repair round if any session is incomplete. Call it whenever a gap may have opened.
+   */
   scheduleRound(nowMs: number): void {
     if (this.#isRoundScheduled || this.#delivery.incompleteSessions.size === 0) return;
     this.#isRoundScheduled = true;
     const { incompleteSessions: incomplete } = this.#delivery;
-    // A run may have been pushed out of the table.
+    // Stop repairing sessions that have been evicted from the table.
     for (const session of incomplete)
       if (this.#sessions.find(session.id) !== session) incomplete.delete(session);
     const waits = [...incomplete].map((session) => {
@@ -246,7 +280,7 @@ export class EventRepair {
     });
   }
 
-  /** One round: gives up what is too old, and asks for the other gaps and for beginnings. */
+  /** Skips expired gaps, and requests the remaining gaps and unknown start offsets. */
   #runRound(nowMs: number): void {
     const gaps: SequenceRange[] = [];
     const unknown: SenderSession[] = [];
@@ -262,7 +296,8 @@ export class EventRepair {
       }
       if (rounds * ROUND_MS >= EVENT_RETENTION_MS)
         this.#delivery.skipMissingBefore(session, goal, nowMs);
-      // What is missing before an old event is older still.
+      // If a buffered event is past the retention time, the missing events before it have expired
+      // too.
       const old = isLasting
         ? session
             .bufferedEvents()
@@ -279,7 +314,12 @@ export class EventRepair {
     if (partner !== undefined) this.#sendRequest(partner, scope, nowMs);
   }
 
-  /** Only the sender is known to be one of ours, and it knows best. @returns the runs whose sender was not asked. */
+  /**
+   * Requests start offsets from the sessions' senders, which are sure to support anti-entropy and
+   * have the best timestamps.
+   *
+   * @returns the sessions for which no request was sent.
+   */
   #requestFromSenders(runs: readonly SenderSession[], nowMs: number): readonly SenderSession[] {
     const hashes = runs.map(({ startOffset }) =>
       startOffset.state === "asking" ? startOffset.sender : undefined,
@@ -317,7 +357,7 @@ export class EventRepair {
     this.#pendingRequests.add({ partner: partner.name, stamp: question.stamp, unanswered }, nowMs);
   }
 
-  /** Asks over TCP for what other answers have not brought meanwhile. */
+  /** Retries a request over TCP, leaving out anything that has arrived in the meantime. */
   #retryOverTcp(name: string, scope: RequestScope, nowMs: number): void {
     const { swim } = this.#context;
     const buckets = (this.#unansweredBuckets |= scope.buckets ?? 0);
@@ -341,9 +381,9 @@ export class EventRepair {
     const { lineage, name: from } = this.#context;
     const { gaps = [], unknown = [] } = scope;
     const { session } = this.#localSession;
-    // An empty range asks only for a report, which confirms our events.
+    // An empty range requests only a session report, which confirms the local events.
     const own = session === undefined ? [] : [{ run: session.id, first: 0, end: 0 }];
-    // Earlier releases tell of an unknown run only if they are asked for its bucket.
+    // Earlier releases ignore the `unknown` field, so also request the buckets of those sessions.
     const buckets = unknown.reduce(
       (all, { id }) => all | (1 << (id % BUCKET_COUNT)),
       scope.buckets ?? 0,
@@ -372,7 +412,7 @@ export class EventRepair {
   #send(partner: SwimMember, encoded: Uint8Array, nowMs: number): void {
     const { queues, swim } = this.#context;
     if (encoded.length <= queues.payloadBytesLimit) swim.sendBestEffort(partner, encoded, nowMs);
-    // SWIM reports a failure, and the next question makes up for it.
+    // A send error needs no handling here: SWIM reports it, and the next request is the retry.
     else swim.sendReliable(partner, encoded, nowMs, () => {});
   }
 }

@@ -27,25 +27,31 @@ import {
 } from "./session-report-rules.ts";
 import type { SessionTable } from "./session-table.ts";
 
-/** A longer gap is a *jump*, and its length is not believed. A sender needs hours at the highest rate for it. */
+/**
+ * A longer gap is reported as a jump in sequence numbers, and its size is not counted as lost
+ * events. A real sender would need hours at the maximum rate to send this many events.
+ */
 export const MAX_PLAUSIBLE_GAP: number = 2 ** 26;
-/** A member that must forget younger events than this has a small log. Others may still have them. */
+/** Peers are assumed to still have an event that the local log evicts before this age. */
 const MIN_PEER_RETENTION_MS = 10_000;
-/** After a gap, thousands of events may be ready. So that readers can follow, this many go within this time. */
+/**
+ * The maximum number of events delivered per `SLICE_MS`. Closing a gap can release thousands of
+ * events at once, which would overflow the consumers' buffers.
+ */
 const SLICE_COUNT = 256;
 const SLICE_MS = 10;
-/** Losses are reported together, at most this often. */
+/** The minimum interval between loss reports. Losses within an interval are combined. */
 const REPORT_INTERVAL_MS = 1_000;
 
-/** Holds each event back until the one before it in its run is delivered or given up. */
+/** Buffers each event until its predecessor in the session has been delivered or skipped. */
 export class FifoDelivery {
-  /** The runs that wait for an event, or to learn where they begin. */
+  /** The sessions that have a gap or an unknown start offset. */
   readonly incompleteSessions: Set<SenderSession> = new Set();
   readonly #context: SerfContext;
   readonly #pipeline: DeliveryPipeline;
   readonly #sessions: SessionTable;
   readonly #joinTimes: JoinTimes;
-  /** Events whose turn has come. */
+  /** Events that are in order and ready for delivery. */
   readonly #ready = new BoundedQueue<LoggedEvent>({});
   #slice = { endMs: -Infinity, count: 0, isNextPlanned: false };
   #loss: { count: number; mayBeMore: boolean } | undefined;
@@ -63,7 +69,7 @@ export class FifoDelivery {
     this.#joinTimes = joinTimes;
   }
 
-  /** Takes a new event. A plain one has no order. */
+  /** Accepts a new event. An event without an ID is unordered, so it is released immediately. */
   add(event: LoggedEvent, nowMs: number): void {
     if (event.serial === undefined) return this.#release(event, nowMs);
     const { clocks, lineage } = this.#context;
@@ -82,7 +88,7 @@ export class FifoDelivery {
     this.#advance(session, nowMs);
   }
 
-  /** Takes what another member knows of a run. */
+  /** Merges a peer's report into the local state of the session. */
   applySessionReport(report: SessionReport, nowMs: number): void {
     const session = this.#sessions.find(report.id) ?? new SenderSession(report.id, nowMs);
     const { timestamps, window } = session;
@@ -107,12 +113,13 @@ export class FifoDelivery {
     this.skipMissingBefore(session, Math.min(report.goneBelow, window.end), nowMs);
   }
 
-  /** Stops waiting for an answer about where this member begins in the run, if it still does. */
+  /** Stops waiting for the session's start offset, and skips the events known so far. */
   abandonStartOffsetRequest(session: SenderSession, nowMs: number): void {
     if (session.state !== "asking") return;
     const waiting = session.bufferedEvents();
     for (const event of waiting) {
-      // Its plain copy was held back in favour of this one, and is delivered after all.
+      // The copy without an ID was suppressed as a duplicate of this event. Deliver that copy now,
+      // because this event is about to be skipped.
       if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
     }
     this.#applyStartOffset(session, startOffsetOnTimeout(waiting, session.window.end), nowMs);
@@ -120,8 +127,9 @@ export class FifoDelivery {
   }
 
   /**
-   * Reports a loss, once, for each run in which this member has skipped an event from after its arrival. That happens
-   * if it learns the true date of a merger too late (the end of the merger in `start-offset/README.md`).
+   * Reports one loss for each session whose start offset turns out to have been too high. This
+   * happens when a member later learns that two clusters merged earlier than it assumed (see
+   * `start-offset/README.md`).
    */
   reportLateStartOffsets(nowMs: number): void {
     for (const session of this.#sessions.active(nowMs)) {
@@ -133,7 +141,7 @@ export class FifoDelivery {
     }
   }
 
-  /** Stops waiting for the events before this number. */
+  /** Skips the missing events below this sequence number, and counts them as lost. */
   skipMissingBefore(session: SenderSession, number: number, nowMs: number): void {
     this.#advance(session, nowMs);
     for (let count; (count = session.skipGap(number)) > 0; this.#advance(session, nowMs)) {
@@ -144,23 +152,23 @@ export class FifoDelivery {
         this.#context.report({ kind: "event-numbers-jumped", from: to - count, to });
         this.#countLoss("uncounted", nowMs);
       }
-      // The position in the snapshot must not pass events that wait for their slice.
+      // Do not advance the snapshot past events that are still queued for delivery.
       if (this.#ready.length === 0) this.#savePosition(session, session.window.next);
     }
   }
 
-  /** The log has dropped an event. It must not go on waiting. */
+  /** Handles an event's eviction from the log, first skipping any gap that blocks its delivery. */
   handleEviction({ receivedMs, serial }: LoggedEvent, nowMs: number): void {
     const session = serial && this.#sessions.find(serial.run);
     if (serial === undefined || session === undefined) return;
     this.abandonStartOffsetRequest(session, nowMs);
     this.skipMissingBefore(session, serial.number, nowMs);
-    // If it was sent before its sender's join, others may have it with a later date.
+    // An event sent before its sender joined may have been restamped, so peers may still have it.
     const isGone = nowMs - receivedMs > MIN_PEER_RETENTION_MS && serial.isBeforeJoin !== true;
     session.evict(serial.number, { isGone });
   }
 
-  /** On shutdown. Events that still wait for another one are left to the next start. */
+  /** Delivers the ready events on shutdown. Events behind a gap are left for the next start. */
   flush(nowMs: number): void {
     for (let event; (event = this.#ready.take());) this.#deliver(event, nowMs);
     this.#reportLoss(nowMs);
@@ -177,7 +185,7 @@ export class FifoDelivery {
     if (startOffset.hasUncountedLoss === true) this.#countLoss("uncounted", nowMs);
   }
 
-  /** Releases the events whose turn has come. */
+  /** Releases the buffered events that are now in order. */
   #advance(session: SenderSession, nowMs: number): void {
     for (let event; (event = session.takeNext());) {
       if (session.state === "resuming") this.#resumeAt(session, event, nowMs);
@@ -187,15 +195,16 @@ export class FifoDelivery {
     if (next < end) return void this.incompleteSessions.add(session);
     this.incompleteSessions.delete(session);
     if (session.state !== "resuming") return;
-    // The run's last event is later than the snapshot, and was given up.
+    // Count a loss if the session's last event, which is newer than the snapshot, was skipped.
     if (session.goneBelow === end) this.#countLoss("uncounted", nowMs);
     session.markFollowing();
     this.#savePosition(session, next);
   }
 
   /**
-   * Hides an event that was delivered before the restart. The first later one ends the state `resuming`. If events
-   * just before it were given up, some of those may have been later than the snapshot too.
+   * Suppresses events that were delivered before the restart. The first newer event ends the
+   * `resuming` state. If that event follows a skipped gap, the gap may have contained newer events
+   * too, so a loss is reported.
    */
   #resumeAt(session: SenderSession, event: LoggedEvent, nowMs: number): void {
     const { clocks, options } = this.#context;
@@ -203,7 +212,8 @@ export class FifoDelivery {
     if (event.lamportTime <= savedTime) return void (event.isShown = false);
     session.markFollowing();
     const followsGap = session.goneBelow > 1 && session.goneBelow === event.serial?.number;
-    // Nobody forgets the events of the last Lamport times.
+    // Peers retain all events of the last `eventBufferSlots` Lamport times, so none of those is
+    // lost.
     const isRemembered = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
     const mayHaveMissedTimes = event.lamportTime > savedTime + 1n;
     if (followsGap && mayHaveMissedTimes && !isRemembered) this.#countLoss("uncounted", nowMs);
@@ -240,7 +250,9 @@ export class FifoDelivery {
     this.#pipeline.raise({ kind: "user", lamportTime, name, payload, coalesce }, nowMs);
   }
 
-  /** Writes the position in a run to the snapshot. While the run resumes, the saved time stands for it. */
+  /**
+   * Saves the delivery position in the snapshot. A resuming session has no reliable position yet.
+   */
   #savePosition({ timestamps, id, state }: SenderSession, next: number): void {
     if (state === "resuming") return;
     const { lastTime, originCluster } = timestamps;
@@ -267,7 +279,7 @@ export class FifoDelivery {
     const { count, mayBeMore } = this.#loss;
     this.#loss = undefined;
     this.#reportedMs = nowMs;
-    // A loss without a number is reported as "one, and maybe more".
+    // A loss of unknown size is reported as a count of 1 with `mayBeMore` set.
     this.#context.reportLostEvents("missed", Math.max(1, count), mayBeMore ? { mayBeMore } : {});
   }
 }

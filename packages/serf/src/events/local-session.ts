@@ -17,19 +17,19 @@ import { SenderSession } from "./sender-session.ts";
 import { type SessionTable } from "./session-table.ts";
 
 /**
- * After this silence a new run begins, before others retire the old one. None of the old events is fetched any more
- * by then, so none can come after a new one.
+ * After this idle time, the next event starts a new session. The time is short enough that peers
+ * have not retired the old session, and long enough that they no longer fetch its events, which
+ * preserves FIFO order.
  */
 export const SESSION_IDLE_MS: number = (FETCH_HORIZON_MS + SESSION_ACTIVE_MS) / 2;
-/** A member that has known others for this long is in a cluster with them, even if its seeds never answer. */
+/** A member that has had peers for this long counts as joined, even if its seeds never respond. */
 export const PRE_JOIN_WINDOW_MS: number = 10 * 60_000;
 
-/** In a stream, one event in this time names the sender. The others save its five bytes. */
+/** At most one event per interval includes the sender hash, which saves five bytes on the rest. */
 const SENDER_HASH_INTERVAL_MS = 100;
 
-/** Numbers this member's events, and follows their way to another member. */
 export class LocalSession {
-  /** Whether this member was told where to join, and has not reached that cluster. */
+  /** Whether this member has seeds, but has not reached their cluster yet. */
   isJoining = false;
   readonly #context: SerfContext;
   readonly #sessions: SessionTable;
@@ -37,9 +37,9 @@ export class LocalSession {
   #session: SenderSession | undefined;
   #number = 0;
   #senderHashSentMs = -Infinity;
-  /** Another member has all events before this number. */
+  /** A peer has confirmed all events below this sequence number. */
   #confirmedBelow = 0;
-  /** How many of the later events a newcomer has, which lacks those in between. */
+  /** The number of events confirmed by a new peer whose start offset is above `#confirmedBelow`. */
   #laterCount = 0;
 
   constructor(context: SerfContext, sessions: SessionTable) {
@@ -53,17 +53,20 @@ export class LocalSession {
     return this.#session;
   }
 
-  /** How many own events no other member is known to have. */
+  /** The number of local events that no peer has confirmed. */
   get unconfirmedCount(): number {
     return (this.#session?.window.end ?? 0) - this.#confirmedBelow - this.#laterCount;
   }
 
-  /** Whether an event of this moment is one before the join. */
+  /** Whether an event sent now would predate this member's join. */
   isBeforeJoin(nowMs: number): boolean {
     return this.isJoining && nowMs - (this.#context.firstSync.atMs ?? nowMs) < PRE_JOIN_WINDOW_MS;
   }
 
-  /** A new run also begins if a faulty member has used our numbers. */
+  /**
+   * Assigns the next event ID. Starts a new session after a long idle time, when sequence numbers
+   * run out, or if a faulty peer has used this session's numbers.
+   */
   nextEventId(nowMs: number): EventId {
     const { firstSync, lineage, queues, registry } = this.#context;
     let session = this.#session;
@@ -73,12 +76,13 @@ export class LocalSession {
     if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isSilent) {
       session = this.#startSession(nowMs);
     }
-    // When all others have left, nobody waits for the event.
+    // If all peers have left gracefully, the event needs no confirmation.
     if (queues.isAlone && registry.failed.size === 0 && firstSync.atMs !== undefined) {
       this.#confirmedBelow = this.#number + 1;
       this.#laterCount = 0;
     }
-    // Nobody would know the cluster of a member that has met only plain ones.
+    // Omit the cluster ID if this member has met only standard-gossip peers, since no peer would
+    // recognise the ID.
     const namesCluster = this.#number === 1 && (!lineage.isNew || queues.isAlone);
     const isBeforeJoin = this.isBeforeJoin(nowMs);
     if (
@@ -97,32 +101,32 @@ export class LocalSession {
     };
   }
 
-  /** At the first meeting: what this member has sent so far counts as sent now. */
+  /** Treats all local events so far as sent now. Called at the first push/pull. */
   restampAll(nowMs: number): void {
     this.#restamp(-Infinity, nowMs);
   }
 
-  /** This member has met a further cluster, which may be the one that it looks for. */
+  /** Restamps recent events on meeting another cluster, which may be the cluster of the seeds. */
   noteOtherCluster(nowMs: number): void {
     if (this.isBeforeJoin(nowMs)) this.#restamp(nowMs - EVENT_RETENTION_MS, nowMs);
   }
 
-  /** This member has reached the cluster that it was told to join. */
+  /** Records that this member has reached the cluster of its seeds. */
   markJoined(nowMs: number): void {
     const wasBeforeJoin = this.isBeforeJoin(nowMs);
     this.isJoining = false;
     if (wasBeforeJoin) this.#restamp(nowMs - EVENT_RETENTION_MS, nowMs);
   }
 
-  /** Nobody waits for the events so far. */
+  /** Stops waiting for confirmation of the events sent so far. */
   confirmAll(): void {
     this.#confirmedBelow = this.#session?.window.end ?? 0;
     this.#laterCount = 0;
   }
 
   /**
-   * Takes another member's report on the own run. That member has the events from `first` to before `next`. Those
-   * before `first` stay unconfirmed, unless they are too old for everybody.
+   * Marks the events from `first` up to `next` in a peer's report as confirmed. Earlier events stay
+   * unconfirmed until their retention time has passed.
    */
   confirm({ first, id, next }: SessionReport, nowMs: number): void {
     if (id !== this.#session?.id) return;

@@ -8,20 +8,20 @@
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
 
-/** This long a question waits for its answer. */
 export const RESPONSE_TIMEOUT_MS = 1_000;
-/** After a sender's death all members have the same gap, so each opens few connections. */
+/**
+ * The rate limit for TCP retries. It is low because all members retry at once when a sender dies.
+ */
 export const CONNECTIONS_PER_SECOND = 1;
 
-/** A question that was sent. */
 export interface PendingRepairRequest {
   readonly partner: string;
   readonly stamp: number;
-  /** Called if no answer has come in time. */
+  /** Called if the request times out. */
   readonly unanswered: (nowMs: number) => void;
 }
 
-/** Notices the questions that stay unanswered, and limits how many are asked again. */
+/** Detects request timeouts, and rate-limits the retries. */
 export class PendingRepairRequests {
   readonly #context: SerfContext;
   readonly #pending = new Set<PendingRepairRequest>();
@@ -38,7 +38,10 @@ export class PendingRepairRequests {
     });
   }
 
-  /** @param stamp - 0 in the answer of an earlier release, which then stands for all questions to that member. */
+  /**
+   * Completes the matching request. Earlier releases send a `stamp` of 0, which matches every
+   * request to that partner.
+   */
   noteResponse(partner: string, stamp: number): void {
     for (const request of this.#pending) {
       const isMeant = request.partner === partner && (stamp === 0 || stamp === request.stamp);

@@ -13,7 +13,7 @@ import { messageOf } from "./event-log.ts";
 import type { SessionReports } from "./session-reports.ts";
 import type { SessionTable } from "./session-table.ts";
 
-/** Writes answers, within a budget of bytes for each asker. */
+/** Builds responses, within a byte budget for each requester. */
 export class RepairResponder {
   readonly #context: SerfContext;
   readonly #sessions: SessionTable;
@@ -26,7 +26,7 @@ export class RepairResponder {
     this.#reports = reports;
   }
 
-  /** @returns nothing if the asker has used up its budget. */
+  /** Returns the encoded response, or `undefined` if the requester has exhausted its budget. */
   respondTo(request: RepairRequest, nowMs: number): Uint8Array | undefined {
     const { lineage, name: from } = this.#context;
     if (nowMs < this.#budget.paidMs(request.from)) return undefined;
@@ -42,11 +42,11 @@ export class RepairResponder {
     return answer;
   }
 
-  /** The asker asks again for those that do not fit. */
+  /** Collects as many requested events as fit in a response. The peer requests the rest later. */
   #eventsIn(wanted: readonly SequenceRange[], nowMs: number): RepairResponse["events"] {
     const events: RepairResponse["events"][number][] = [];
     let bytes = 0;
-    // The numbers that we lack count too, so that no range can keep us busy.
+    // Limit the lookups, including misses, so that a huge range cannot stall this member.
     let triesLeft = 16 * REPAIR_EVENT_LIMIT;
     for (const { end, first, run: id } of wanted) {
       const session = this.#sessions.find(id);

@@ -12,15 +12,17 @@ import { SessionTimestamps } from "./start-offset/session-timestamps.ts";
 import { DeliveryWindow } from "./delivery-window.ts";
 import type { LoggedEvent } from "./event-log.ts";
 
-/** Keeps the parts of one run in step. */
 export class SenderSession {
   readonly id: number;
   readonly window: DeliveryWindow;
   readonly timestamps: SessionTimestamps;
   startOffset: StartOffset | UnknownStartOffset = { state: "asking" };
-  /** Nobody need ask this member for earlier events: it has given them up, or they are too old for everybody. */
+  /**
+   * Events below this sequence number were skipped or have expired, so peers should not request
+   * them.
+   */
   #goneBelow = 1;
-  /** The remembered events by number: those that wait, and delivered ones that others may ask for. */
+  /** The retained events by sequence number, including delivered events that peers may request. */
   readonly #events = new Map<number, LoggedEvent>();
 
   constructor(id: number, nowMs: number, next: number = 1) {
@@ -29,7 +31,9 @@ export class SenderSession {
     this.timestamps = new SessionTimestamps(this.#events, nowMs);
   }
 
-  /** Restores a run from a snapshot, where `home` is its origin cluster. Of its dates we know only that they lie before now. */
+  /**
+   * Restores a session from a snapshot, which has the origin cluster (`home`) but no timestamps.
+   */
   static fromSnapshot(
     { home, id, lastTime, next }: RunPosition,
     cluster: number,
@@ -47,7 +51,7 @@ export class SenderSession {
     return this.startOffset.state;
   }
 
-  /** Whether this member knows enough of the run to report on it. */
+  /** Whether this member knows enough about the session to report it to peers. */
   get isReportable(): boolean {
     return this.state === "following" || this.state === "resuming";
   }
@@ -56,17 +60,16 @@ export class SenderSession {
     return this.#goneBelow;
   }
 
-  /** A remembered event. */
   event(number: number): LoggedEvent | undefined {
     return this.#events.get(number);
   }
 
-  /** The events that wait for their turn, in order. */
+  /** The received events that have not been delivered yet, in order. */
   bufferedEvents(): readonly LoggedEvent[] {
     return [...this.window.buffered].flatMap((number) => this.#events.get(number) ?? []);
   }
 
-  /** Takes an event that is not here, and whose turn is not over. @param clockTime - the event clock. */
+  /** Buffers a new event. @param clockTime - the current value of the event clock. */
   add(number: number, event: LoggedEvent, clockTime: LamportTime): void {
     const { startOffset, timestamps, window } = this;
     if (number >= window.end)
@@ -78,13 +81,13 @@ export class SenderSession {
     }
   }
 
-  /** The event whose turn has come, if it is here. */
+  /** Returns the next event to deliver and advances the window, if that event has arrived. */
   takeNext(): LoggedEvent | undefined {
     const number = this.state === "asking" ? undefined : this.window.takeNext();
     return number === undefined ? undefined : this.#events.get(number);
   }
 
-  /** Gives up the missing events at `next`, but none from this number on. @returns how many. */
+  /** Skips missing events up to the first buffered event or `before`, and returns their count. */
   skipGap(before: number): number {
     const count = this.state === "asking" ? 0 : this.window.skipGap(before);
     if (count === 0) return 0;
@@ -95,7 +98,7 @@ export class SenderSession {
     return count;
   }
 
-  /** Drops an event whose turn is over. @param isGone - whether it is so old that others have dropped it too. */
+  /** Drops a retained event. @param isGone - whether peers will have evicted the event too. */
   evict(number: number, { isGone }: { readonly isGone: boolean }): void {
     const event = this.#events.get(number);
     if (event === undefined) return;
@@ -104,7 +107,7 @@ export class SenderSession {
     if (isGone) this.#goneBelow = Math.max(this.#goneBelow, number + 1);
   }
 
-  /** Ends the state `asking`. The events before the beginning are old, however late they have come. */
+  /** Leaves the `asking` state, and discards any buffered events below the start offset. */
   setStartOffset({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
     const number = Math.max(1, Math.min(startOffset.number, this.window.end));
     this.startOffset = { ...startOffset, number, skippedMs: number > 1 ? skippedMs : undefined };
@@ -119,20 +122,23 @@ export class SenderSession {
     this.window.skipTo(number);
   }
 
-  /** Ends the state `resuming` or `unanswered`. */
+  /** Moves from the `resuming` or `unanswered` state to `following`. */
   markFollowing(): void {
     const { startOffset } = this;
     if (startOffset.state !== "asking") this.startOffset = { ...startOffset, state: "following" };
   }
 
-  /** Takes where and when the run began. That is what an `unanswered` run lacked. */
+  /**
+   * Records the session's origin cluster and start time, which makes an `unanswered` session
+   * reportable.
+   */
   setOrigin(cluster: number, beganMs: number): void {
     this.timestamps.originCluster = cluster;
     this.timestamps.beganMs = beganMs;
     if (this.state === "unanswered") this.markFollowing();
   }
 
-  /** What this member tells another one. @param sinceMs - from when on the run's events are meant for that one. */
+  /** Builds the session report for a peer that joined at `sinceMs`. */
   report(sinceMs: number, nowMs: number): SessionReport {
     const { startOffset, timestamps, window } = this;
     const { begin, isUnsure, skippedMs } = timestamps.proposeStartOffset(sinceMs, window);
@@ -152,7 +158,7 @@ export class SenderSession {
     };
   }
 
-  /** For the own run: its events after this moment count as sent now. @returns these events. */
+  /** Treats the local events sent after `afterMs` as sent now, and returns them. */
   restamp(afterMs: number, nowMs: number): readonly LoggedEvent[] {
     const events = [...this.#events.values()].filter(({ receivedMs }) => receivedMs > afterMs);
     for (const event of events) event.receivedMs = nowMs;

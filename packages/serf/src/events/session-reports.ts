@@ -8,7 +8,6 @@ import type { LocalSession } from "./local-session.ts";
 import type { SenderSession } from "./sender-session.ts";
 import type { SessionTable } from "./session-table.ts";
 
-/** Writes the reports in answers. */
 export class SessionReports {
   readonly #context: SerfContext;
   readonly #sessions: SessionTable;
@@ -20,14 +19,20 @@ export class SessionReports {
     this.#localSession = localSession;
   }
 
-  /** For the answer to a join. The member that joins asks for the runs that are left out. */
+  /**
+   * Returns the reports for a join response. The joining member requests any omitted sessions
+   * later.
+   */
   forJoinResponse(nowMs: number): readonly SessionReport[] {
     const unsent = this.#context.firstSync.isAwaited ? this.#localSession.session : undefined;
     const listed = this.#sessions.active(nowMs).filter((session) => session !== unsent);
     return listed.flatMap((session) => this.#withStartOffset(session, Infinity, nowMs) ?? []);
   }
 
-  /** On the runs that a question names, and on those in its buckets of which the asker knows less. */
+  /**
+   * Reports the explicitly requested sessions, and any session in the requested buckets in which
+   * the requester is behind.
+   */
   forRepairRequest(request: RepairRequest, nowMs: number): readonly SessionReport[] {
     const mergerMs = this.#context.lineage.sinceMsOf(request.lineage, nowMs);
     const ends = new Map(request.known.map(({ end, run: sessionId }) => [sessionId, end]));
@@ -51,7 +56,10 @@ export class SessionReports {
     return reports.slice(0, SESSION_LIMIT);
   }
 
-  /** A report for a member that has yet to begin in the run. @returns nothing if another member may know better. */
+  /**
+   * Builds a report with a proposed start offset, or returns `undefined` if another peer may have
+   * better timestamps.
+   */
   #withStartOffset(
     session: SenderSession,
     sinceMs: number,
@@ -59,7 +67,8 @@ export class SessionReports {
   ): SessionReport | undefined {
     const { timestamps, window } = session;
     if (session === this.#localSession.session) {
-      // Until this member has reached its cluster, whoever meets it gets its events of the last minute.
+      // While this member is still joining, every new peer gets the local events of the last
+      // minute.
       const latestMs = this.#localSession.isBeforeJoin(nowMs)
         ? nowMs - EVENT_RETENTION_MS
         : Infinity;

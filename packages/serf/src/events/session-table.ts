@@ -11,20 +11,19 @@ import { murmurMix } from "../core/random-id.ts";
 import { SESSION_LIMIT, type SessionReport } from "../wire/session-codec.ts";
 import type { SenderSession } from "./sender-session.ts";
 
-/** A summary has a sum of 16 bits for each bucket of runs. */
+/** Sessions are divided into this many buckets. A digest has a 16-bit checksum for each bucket. */
 export const BUCKET_COUNT = 32;
-/** How many retired runs a push/pull names. */
+/** The maximum number of retired sessions reported in a push/pull. */
 const RETIRED_REPORT_LIMIT = 16;
 
-/** All runs that this member knows. */
 export class SessionTable {
-  /** When this member last learned something that others may lack. */
+  /** When the table last changed. Digests are piggybacked on acks for a minute afterwards. */
   changedMs: number = -Infinity;
   readonly #active = new Map<number, SenderSession>();
-  /** The latest last. */
+  /** In order of retirement. */
   readonly #retired = new Map<number, SenderSession>();
 
-  /** The ids of the snapshot's runs that were never listed. */
+  /** The sessions that were restored from the snapshot and have not been active since. */
   readonly #snapshotOnlyIds = new Set<number>();
 
   find(id: number): SenderSession | undefined {
@@ -36,20 +35,21 @@ export class SessionTable {
   }
 
   /**
-   * Whether it was listed and is no longer. Only a new event lists it again. Otherwise members with full tables would
-   * push each other's runs out, and compare for ever.
+   * Whether the session was active and has been retired. Only a new event reactivates such a
+   * session. If reports did too, members with full tables would keep evicting each other's
+   * sessions.
    */
   wasActive({ id }: SenderSession): boolean {
     return this.#retired.has(id) && !this.#snapshotOnlyIds.has(id);
   }
 
-  /** Adds a run of the snapshot. */
+  /** Adds a session from the snapshot. */
   restore(session: SenderSession): void {
     this.#snapshotOnlyIds.add(session.id);
     this.retire(session);
   }
 
-  /** Lists a run, of which there is news. */
+  /** Marks a session as active, and retires the oldest session if the table is full. */
   activate(session: SenderSession, nowMs: number): void {
     this.changedMs = nowMs;
     if (this.isActive(session)) return;
@@ -65,7 +65,7 @@ export class SessionTable {
     setBounded(this.#retired, session.id, session, SESSION_LIMIT);
   }
 
-  /** The listed runs on which this member can report. Retires those whose time is over. */
+  /** Retires idle sessions, and returns the active sessions that can be reported to peers. */
   active(nowMs: number): readonly SenderSession[] {
     for (const session of this.#active.values()) {
       if (nowMs - session.timestamps.lastMs > SESSION_ACTIVE_MS) this.retire(session);
@@ -73,13 +73,16 @@ export class SessionTable {
     return [...this.#active.values()].filter(({ isReportable }) => isReportable);
   }
 
-  /** @param buckets - one bit for each. */
+  /** @param buckets - a bitmask of the buckets to include. */
   activeInBuckets(buckets: number, nowMs: number): readonly SenderSession[] {
     if (buckets === 0) return [];
     return this.active(nowMs).filter(({ id }) => (buckets >>> (id % BUCKET_COUNT)) & 1);
   }
 
-  /** The summary: one sum over the ids and ends in each bucket. With another salt, different runs that happen to have equal sums get different ones. */
+  /**
+   * Computes the digest: for each bucket, a checksum over the IDs and `end` values of its sessions.
+   * The salt varies, so that a checksum collision does not persist.
+   */
   checksums(salt: number, nowMs: number): Uint8Array {
     const view = new DataView(new ArrayBuffer(2 * BUCKET_COUNT));
     for (const { id, window } of this.active(nowMs)) {
@@ -92,7 +95,10 @@ export class SessionTable {
     return new Uint8Array(view.buffer);
   }
 
-  /** The latest retired runs. A member that has missed them all may have missed earlier ones too. */
+  /**
+   * Reports the most recently retired sessions. If the list is truncated, its first report warns of
+   * an uncounted loss.
+   */
   retiredReports(nowMs: number): readonly SessionReport[] {
     const retired = [...this.#retired.values()].filter(({ isReportable }) => isReportable);
     return retired.slice(-RETIRED_REPORT_LIMIT).map((session, index) => ({

@@ -33,23 +33,26 @@ import { SessionReports } from "./session-reports.ts";
 import { SenderSession } from "./sender-session.ts";
 import { SessionTable } from "./session-table.ts";
 
-/** The longest time that an event needs through the collector and along the ring. */
+/** The maximum expected latency of an event through the collector and the broadcast tree. */
 const TREE_LATENCY_MS = 1_000;
-/** Own events wait while this share of the queue for gossip has not been sent once. */
+/** Local events are held back while unsent events fill this fraction of the gossip queue. */
 const UNSENT_SHARE = 1 / 2;
-/** What a serial adds to an event of a stream. Others have up to 15 bytes more. */
+/** The minimum encoded size of an event ID. Its optional fields add up to 15 bytes. */
 const EVENT_ID_BYTES = 17;
 
 /**
- * How an event has come. `fetched`: by a repair or a push/pull. `old`: in the answer to a join, from before this
- * member's time. Such a one is only remembered, so that later copies are not delivered either.
+ * How an event arrived. `fetched` means by anti-entropy or push/pull. `old` means that a join
+ * response listed it as history, so it is logged for deduplication but not delivered.
  */
 export interface EventOrigin {
   readonly way: "gossip" | "fetched" | "old";
   readonly ageMs: number;
 }
 
-/** Sends, receives and remembers user events. */
+/**
+ * Sends, receives and deduplicates user events. The counterparts in HashiCorp Serf are `UserEvent`
+ * and `handleUserEvent`.
+ */
 export class UserEvents {
   readonly runs: SessionTable = new SessionTable();
   readonly joinTimes: JoinTimes;
@@ -61,9 +64,9 @@ export class UserEvents {
   readonly repair: EventRepair;
   readonly largeEventSender: LargeEventSender;
   readonly #context: SerfContext;
-  /** The own events since this member has left. Nobody takes those over. */
+  /** The number of local events sent after leaving. They are never handed off to a peer. */
   #sentAfterLeaveCount = 0;
-  /** The `copyHash` of the events that were delivered as plain copies before the restart. */
+  /** The `copyHash` of each event that was delivered without an event ID before the restart. */
   #savedCopyHashes = new Set<number>();
 
   constructor(context: SerfContext, pipeline: DeliveryPipeline) {
@@ -81,7 +84,7 @@ export class UserEvents {
     });
   }
 
-  /** Plain events with earlier times are no longer delivered. */
+  /** Stops delivering events that have no ID and a Lamport time below `time`. */
   raiseMinimumTime(time: LamportTime): void {
     if (time > this.log.minimumTime) this.log.minimumTime = time;
   }
@@ -98,7 +101,7 @@ export class UserEvents {
       this.runs.restore(SenderSession.fromSnapshot(position, cluster, nowMs));
   }
 
-  /** @throws {SerfError} `event-too-large` with the reference's text; `event-limit`; `not-alive` after shutdown. */
+  /** @throws {SerfError} `event-too-large`, `event-limit`, or `not-alive` after shutdown. */
   send(name: string, given: Payload | undefined, coalesce: boolean, nowMs: number): void {
     checkArgument("event name", name, argumentKinds.text);
     const view = payloadBytes(given);
@@ -113,7 +116,7 @@ export class UserEvents {
     if (nameByteLength(name) + (view?.length ?? 0) > limit) {
       throw tooLargeError(`user event exceeds configured limit of ${limit} bytes before encoding`);
     }
-    // Not `slice`: of a Node `Buffer` that is a view, which the caller could change.
+    // Copy the payload. `slice` would not do that for a Node `Buffer`.
     const event = { name, payload: view && new Uint8Array(view), coalesce };
     const lamportTime = clocks.event.time;
     const { length } = encodeSerfMessage({ kind: "user-event", lamportTime, ...event });
@@ -128,14 +131,18 @@ export class UserEvents {
     );
   }
 
-  /** An event from gossip. @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
+  /**
+   * Handles a gossiped event. The received bytes are forwarded unchanged to preserve unknown
+   * fields.
+   */
   handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
     const { firstSync, queues } = this.#context;
-    // Gossip may overtake the answer to a join, which tells what is old. The rest is fetched later.
+    // Drop gossip until the join response identifies the old events. New events are fetched later.
     if (nowMs < firstSync.holdsUntilMs) return NOT_FORWARDED;
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return NOT_FORWARDED;
-    // If a repair or a push/pull has overtaken the ring, the members behind us still depend on us.
+    // Forward a recent event even if it was already fetched, because this member's subtree of the
+    // broadcast tree still needs it.
     if (event.isForwarded || nowMs - event.receivedMs > TREE_LATENCY_MS) {
       return queues.noteDuplicate("event", queueKey(event));
     }
@@ -148,7 +155,7 @@ export class UserEvents {
     return queues.forward("event", encoded, queueKey(event));
   }
 
-  /** A message of a repair. Events that it brings are delivered if new, but not passed on. */
+  /** Handles an anti-entropy message. Any new events in it are delivered but not gossiped. */
   handleRepair(message: RepairMessage, nowMs: number): void {
     if (!this.#context.usesEventIds) return;
     for (const { ageMs, message: event } of message.kind === "answer" ? message.events : []) {
@@ -158,7 +165,11 @@ export class UserEvents {
     this.repair.scheduleRound(nowMs);
   }
 
-  /** Every event passes here. @returns the remembered event, new or not; nothing if it is invalid or too old. */
+  /**
+   * Validates, deduplicates, logs and delivers an event from any source.
+   *
+   * @returns the new or existing log entry, or `undefined` if the event is invalid or too old.
+   */
   admit(
     message: UserEventMessage,
     { ageMs, way }: EventOrigin,
@@ -180,7 +191,7 @@ export class UserEvents {
     const source = way === "gossip" ? "message" : "private";
     if (!context.witness("event", lamportTime, source) && serial === undefined) return undefined;
     const event = loggedEvent({ ...message, serial }, nowMs - ageMs);
-    // One event may come both with its serial and as a plain copy. The user gets only one of them.
+    // An event can arrive both with and without its ID. Only one of the copies is delivered.
     const equal = this.log.findEqual(event);
     if (serial === undefined) {
       if (way !== "old" && lamportTime < this.log.minimumTime) return equal;
@@ -189,7 +200,8 @@ export class UserEvents {
       if (lamportTime < this.log.evictedBelow) return this.#rejectTooOld(message, way);
       event.isSkipped = way === "old";
       event.isShown = !event.isSkipped;
-      // Gossip keeps a serial, so only an event from a push/pull may come again with one.
+      // Save a hash to detect a copy with an ID after a restart. Only push/pull can strip an ID, so
+      // gossiped events do not need this.
       if (way === "fetched" && context.usesEventIds) {
         context.snapshot?.recordCopy(copyHash(event));
       }
@@ -208,7 +220,9 @@ export class UserEvents {
     return event;
   }
 
-  /** On shutdown: delivers the events whose turn has come. @returns how many own ones nobody has got. They are reported. */
+  /**
+   * Delivers the ready events on shutdown. Reports and returns the number of unsent local events.
+   */
   stop(nowMs: number): number {
     this.delivery.flush(nowMs);
     const beforeJoinCount = this.#context.firstSync.isAwaited
@@ -222,7 +236,10 @@ export class UserEvents {
     return unsentCount;
   }
 
-  /** Gossip ends after seconds, so what it brings with a forgotten time is probably new, and is reported. In a state, old events are normal. */
+  /**
+   * Drops an event that is too old to deduplicate. A gossiped event is reported, because it is
+   * probably new. Old events in a push/pull are normal.
+   */
   #rejectTooOld({ lamportTime, name }: UserEventMessage, way: EventOrigin["way"]): undefined {
     if (way !== "gossip") return;
     const currentTime = this.#context.clocks.event.time;
@@ -236,11 +253,11 @@ export class UserEvents {
 
   #hasSendCapacity({ encodedBytes }: OutgoingEvent): boolean {
     if (this.#isLarge(encodedBytes)) return this.largeEventSender.hasRoom;
-    // A small event must not overtake large ones that wait.
+    // A small event must not overtake queued large events.
     return this.largeEventSender.isIdle && this.#context.queues.unsentEventShare < UNSENT_SHARE;
   }
 
-  /** Gives an own event its time and its serial, delivers it here, and sends it. */
+  /** Assigns a Lamport time and an ID to a local event, delivers it locally, and broadcasts it. */
   #publish({ coalesce, name, payload }: OutgoingEvent, nowMs: number): void {
     const { clocks, usesEventIds, queues, swim } = this.#context;
     const serial = usesEventIds ? this.localSession.nextEventId(nowMs) : undefined;

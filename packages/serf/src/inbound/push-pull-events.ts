@@ -23,28 +23,30 @@ import type { LamportTime } from "../serf-event.ts";
 import type { PushPullStateMessage, RecentUserEvent, UserEventMessage } from "../wire/message.ts";
 import { ID_SPAN, type SessionReport, type EventSyncState } from "../wire/session-codec.ts";
 
-/** The most bytes of events (`eventBytes`) in a state that we write, and of received ones that wait. The latest stay. */
+/**
+ * The byte limit for the events in an outgoing state, and for received events awaiting a merge. The
+ * oldest events are dropped first.
+ */
 export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
-/** So many bytes of events are merged in one step. Between two steps the member handles packets. */
+/** Events are merged in slices of this size, so that the member can handle packets in between. */
 export const SLICE_BYTES = 262_144;
-/** What a member does with old events when it has joined another cluster itself. */
+/** The policies that imply that this member initiated a join to another cluster. */
 const LOCAL_JOIN_MODES = new Set<OldEventPolicy>(["replay", "skip-all", "skip-listed"]);
 
 type EventPart = Pick<PushPullStateMessage, "events" | "standing">;
 type StateEvent = UserEventMessage & Pick<RecentUserEvent, "ageMs">;
 type Slot = { readonly lamportTime: LamportTime; readonly events: RecentUserEvent[] };
 
-/** What is known about a received state. */
+/** The circumstances in which a state was received. */
 export interface MergeContext {
-  /** `undefined` unless it has come with a join. */
+  /** How to treat the state's events, or `undefined` if the push/pull is not a join. */
   readonly oldEvents: OldEventPolicy | undefined;
-  /** The event clock of the other member; `undefined` if it is not believed. */
+  /** The peer's event clock, or `undefined` if its value is implausible. */
   readonly clockTime: LamportTime | undefined;
-  /** Whether it is the first state of another member. */
+  /** Whether this is the first state received from any peer. */
   readonly isFirst: boolean;
 }
 
-/** Writes and merges the events of states. */
 export class PushPullEvents {
   readonly #context: SerfContext;
   readonly #events: UserEvents;
@@ -57,7 +59,10 @@ export class PushPullEvents {
     this.#events = events;
   }
 
-  /** @param partnerName - as in `SwimDelegate.localState`: absent in an answer. */
+  /**
+   * @param partnerName - the peer's name if this member initiates the push/pull, otherwise
+   * `undefined`.
+   */
   write(isJoin: boolean, partnerName: string | undefined): EventPart {
     const { firstSync, usesEventIds, lineage, nowMs, registry } = this.#context;
     const { repair, reports, runs } = this.#events;
@@ -66,7 +71,8 @@ export class PushPullEvents {
       partnerName === undefined
         ? registry.lastAddedMs
         : (registry.find(partnerName)?.firstSeenMs ?? nowMs);
-    // The events in the first state may have any age, and own ones from before it were meant for this cluster.
+    // Except in a join response, omit events from before the first sync. They are either of unknown
+    // age, or local events intended only for the first cluster.
     const firstMs = answersJoin ? undefined : firstSync.atMs;
     const events = this.#slots(
       firstMs === undefined ? undefined : Math.max(firstMs, metMs - JOIN_PROPAGATION_MS),
@@ -87,7 +93,7 @@ export class PushPullEvents {
     const standing = this.#context.usesEventIds ? state.standing : undefined;
     const isReturn = events.joinTimes.recogniseSnapshotCluster(state);
     let { oldEvents = "deliver" } = mergeContext;
-    // What has happened since the snapshot is not old.
+    // When rejoining the cluster in the snapshot, do not skip the events sent during the downtime.
     if (isReturn && oldEvents === "skip-all") oldEvents = isFirst ? "deliver" : "leave-out";
     if (clockTime !== undefined && oldEvents === "skip-all") events.raiseMinimumTime(clockTime);
     else if (clockTime !== undefined && isFirst) {
@@ -102,7 +108,7 @@ export class PushPullEvents {
     const isArrival = !isReturn && (isFirst || mergeResult === "merged");
     if (isArrival && clockTime !== undefined) events.joinTimes.recordJoin(clockTime);
     if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
-    // Only the answer to a join has the runs.
+    // Session reports are present only in a join response.
     const isEntering = isArrival && (mergeResult === "adopted" || mergeResult === "merged");
     const runs = isEntering ? standing.runs : undefined;
     const messages = messagesOf(state.events);
@@ -111,7 +117,8 @@ export class PushPullEvents {
       this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
     } else {
       if (runs !== undefined && mergeResult === "adopted") this.#applyStartOffsets(runs, [], nowMs);
-      // The answer to a join has events of any age. A repair tells which numbered ones are meant for this member.
+      // A join response contains events of any age, so leave events with IDs to anti-entropy, which
+      // applies the start offsets.
       const isTaken = ({ ageMs = 0, serial }: StateEvent): boolean =>
         serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
       this.#queue(
@@ -130,12 +137,13 @@ export class PushPullEvents {
     const { joinTimes, localSession: own, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
       joinTimes.noteStandardSeed(state, joinTimes.atMs);
-      // Our other members notice this one by its summaries.
+      // Start piggybacking digests, so that peers with anti-entropy support discover this member.
       runs.changedMs = nowMs;
     }
     const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
     if (isOwnCluster) own.restampAll(nowMs);
-    // A stranger joins this member, whose events so far are the past of a cluster of its own.
+    // An unrelated member is joining this one. Treat that as a cluster merge, so that the earlier
+    // local events stay history.
     else if (own.session !== undefined) {
       lineage.isNew = false;
       own.confirmAll();
@@ -164,7 +172,9 @@ export class PushPullEvents {
     return false;
   }
 
-  /** From the answer to a join. @param replayed - the old events that this member wants. */
+  /**
+   * Applies the start offsets in a join response, lowering them to include the `replayed` events.
+   */
   #applyStartOffsets(
     runs: readonly SessionReport[],
     replayed: readonly UserEventMessage[],
@@ -182,7 +192,7 @@ export class PushPullEvents {
     }
   }
 
-  /** Whether a retired run has events that were meant for this member. */
+  /** Whether a retired session contains events that this member should have delivered. */
   #hasMissedEvents(report: SessionReport, nowMs: number): boolean {
     const { joinTimes, runs } = this.#events;
     const known = runs.find(report.id);
@@ -194,7 +204,7 @@ export class PushPullEvents {
     );
   }
 
-  /** Old events are remembered, so that their copies are known as old. They are given to nobody else. */
+  /** Queues events for merging. Events that the policy skips are logged only for deduplication. */
   #queue(messages: readonly StateEvent[], oldEvents: OldEventPolicy, nowMs: number): void {
     if (oldEvents === "leave-out") return;
     const isOld = oldEvents === "skip-all" || oldEvents === "skip-listed";
@@ -230,7 +240,10 @@ export class PushPullEvents {
     }
   }
 
-  /** One slot for each recent time, in a ring. @param afterMs - leaves out the events up to this moment. */
+  /**
+   * Builds the ring buffer of recent events, with one slot per Lamport time. Includes only events
+   * received after `afterMs`.
+   */
   #slots(afterMs: number | undefined): EventPart["events"] {
     const { log } = this.#events;
     const slotCount = this.#context.options.eventBufferSlots;
@@ -257,7 +270,9 @@ function listed(event: LoggedEvent, nowMs: number): RecentUserEvent {
   return { name, payload, serial, ageMs, ...(coalesce && { coalesce }) };
 }
 
-/** The events of a state, oldest first. The reference does not say whether they may be coalesced. */
+/**
+ * Lists a state's events, oldest first. HashiCorp Serf omits `coalesce`, so it defaults to false.
+ */
 function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
   return slots
     .filter((slot) => slot !== undefined)
@@ -272,7 +287,7 @@ function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
     );
 }
 
-/** The last items that have at most so many bytes together. */
+/** Returns the longest suffix of `items` that fits in `limitBytes`. */
 function latestWithin<Item>(
   items: readonly Item[],
   limitBytes: number,

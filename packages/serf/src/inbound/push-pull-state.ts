@@ -1,5 +1,6 @@
 /**
- * The state that two members exchange in a push/pull: clocks, intents, recent user events.
+ * Serf's part of a push/pull: Lamport clocks, intents and recent user events. The counterparts in
+ * HashiCorp Serf are `LocalState` and `MergeRemoteState` in `delegate.go`.
  *
  * Source: Serf specification §8.4, §8.5, §3.3; its weaknesses 1 and 2.
  */
@@ -24,18 +25,24 @@ interface WaitingJoins {
   readonly left: ReadonlySet<string>;
 }
 
-/** Several seeds may name this member itself, and each such exchange writes two states. */
+/**
+ * The size of `#sentStates`. Several seeds may resolve to this member, and each push/pull with
+ * itself produces two states.
+ */
 const SENT_LIMIT = 16;
 
-/** How many intents are merged in one step. Between two steps the member handles packets. */
+/** Intents are merged in slices of this size, so that the member can handle packets in between. */
 const INTENT_SLICE = 1_024;
-/** Limit for the waiting intents of all states. Intents beyond it are merged at once. */
+/** If more intents than this are pending, they are merged synchronously. */
 const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 
-/** Writes the state of this member, and merges that of others. */
+/** Encodes the local state, and merges the states of peers. */
 export class PushPullState {
   #waitingIntents = 0;
-  /** The last states that this member has written, until it has merged one of another member. */
+  /**
+   * The most recently sent states, kept until the first sync to detect a push/pull with this member
+   * itself.
+   */
   #sentStates: readonly Uint8Array[] | undefined = [];
   readonly #context: SerfContext;
   readonly #membership: Membership;
@@ -75,8 +82,10 @@ export class PushPullState {
   }
 
   /**
-   * Merges clocks and leaves at once, and events and joins in steps: ten thousand of them would delay
-   * the answer to a ping. `joins` decides about the events of a state that has come with a join.
+   * Merges clocks and leave intents immediately. Events and join intents are merged in slices,
+   * because thousands of them would delay acks.
+   *
+   * @param joins - supplies the policy for old events, or `false` if the push/pull is not a join.
    */
   merge(bytes: Uint8Array, joins: Pick<JoinQueue, "takeOldEvents"> | false, nowMs: number): void {
     const state = attempt(() => decodeMessageOf("push-pull", bytes));
@@ -89,11 +98,11 @@ export class PushPullState {
     const { firstSync, registry } = this.#context;
     const isBelieved = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
-    // A state with large events lists no members, and says nothing about the other clocks.
+    // A state without members only transports large events, so it does not count as a sync.
     const isMeeting = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
     const circumstances = {
       oldEvents: joins === false ? undefined : joins.takeOldEvents(state.statusTimes ?? []),
-      // A minimum far in the future would silence all plain events for ever.
+      // Ignore an implausible clock. As the minimum time, it would block all events without an ID.
       clockTime: isBelieved ? state.eventLamportTime : undefined,
       isFirst: isMeeting && firstSync.atMs === undefined,
     };
@@ -102,7 +111,9 @@ export class PushPullState {
     if (isMeeting) this.#detectFirstSync(bytes);
   }
 
-  /** An exchange with itself teaches a member nothing, even if it has heard of others by gossip. */
+  /**
+   * Reports the first push/pull with a peer. A push/pull with this member itself does not count.
+   */
   #detectFirstSync(bytes: Uint8Array): void {
     const isOwn = (sent: Uint8Array): boolean =>
       sent.length === bytes.length && sent.every((byte, at) => byte === bytes[at]);
@@ -112,7 +123,11 @@ export class PushPullState {
     this.#context.report({ kind: "state-exchanged" });
   }
 
-  /** Subtracts one, for the last used times. @returns whether the event clock is plausible. */
+  /**
+   * Witnesses the last time that each of the peer's clocks issued, which is its value minus one.
+   *
+   * @returns whether the event clock is plausible.
+   */
   #witnessClocks(state: PushPullStateMessage, source: "state" | "join"): boolean {
     const witness = (clock: keyof Clocks, time: LamportTime): boolean =>
       time === 0n || this.#context.witness(clock, time - 1n, source);
@@ -157,9 +172,11 @@ export class PushPullState {
 }
 
 /**
- * A state cannot say that a member is leaving: its reader takes the time for that of a join, and then ignores
- * the leave intent with the same time. HashiCorp's agent reports a failure after that. So the time is the one
- * before the leave. Deviation: the reference lists the time of the leave.
+ * Returns the status time to send. A state cannot express `leaving`, so a peer would read the
+ * leave's time as a join, ignore the real leave intent, and report a failure. A leaving member is
+ * therefore listed with the preceding time.
+ *
+ * Deviation: HashiCorp Serf lists the time of the leave.
  */
 function advertisedStatusTime({ status, statusTime }: RegistryEntry): LamportTime {
   return status === "leaving" && statusTime > 0n ? statusTime - 1n : statusTime;

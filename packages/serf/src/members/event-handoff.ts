@@ -10,13 +10,12 @@ import { ROUND_MS } from "../events/event-repair.ts";
 import type { UserEvents } from "../events/user-event.ts";
 import type { SerfContext } from "../serf-context.ts";
 
-/** How often a member that leaves looks whether its events are handed over. */
 const POLL_INTERVAL_MS = 10;
 
 /**
- * Hands over the events that were accepted until now, within `broadcastTimeoutMs`.
+ * Hands off the events accepted so far, waiting for at most `broadcastTimeoutMs`.
  *
- * @param settled - called once, with the number of events that no other member is known to have. They are reported.
+ * @param settled - called once, with the number of events that were reported as unsent.
  */
 export function handOffEvents(
   context: SerfContext,
@@ -25,7 +24,7 @@ export function handOffEvents(
   settled: (unsentCount: number) => void,
 ): void {
   const { largeEventSender: large, localSession: own, rateLimiter, repair } = events;
-  // A program that goes on sending must not keep the member from leaving.
+  // Ignore later events, so that an application that keeps sending cannot block the leave.
   const acceptedCount = rateLimiter.sentCount + rateLimiter.waitingCount;
   let offerMs = startMs;
   const check = (nowMs: number): void => {
@@ -34,9 +33,9 @@ export function handOffEvents(
     const openCount = Math.max(0, own.unconfirmedCount - Math.max(0, laterCount));
     const partner = openCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
-    // A member that has just appeared may be one of ours, which has not spoken yet.
+    // A member that has just joined may still turn out to support confirmations.
     const hasNewMember = nowMs - registry.lastAddedMs < JOIN_PROPAGATION_MS;
-    // After a cut, the members that still count as alive may just not have been probed yet.
+    // A failed partner suggests a partition, even while other members are still listed as alive.
     const mayFindPartner = isLast || hasNewMember || repair.hasFailedPartner;
     const isCutOff = mayFindPartner && (firstSync.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? openCount : 0;

@@ -1,9 +1,9 @@
 /**
- * Turns the events of SWIM and received intents into changes of members, events and rebroadcasts.
+ * Serf's membership logic, the counterpart of the `handleNode…` functions in HashiCorp's `serf.go`.
  *
- * `member-registry.ts` has the transitions themselves. This file has their consequences: which
- * events users get, what is passed on, when this member refutes a claim about itself, and how a
- * force-leave with prune continues.
+ * It applies SWIM events and join and leave intents to the state machine in `member-registry.ts`,
+ * and handles the side effects: emitting member events, rebroadcasting intents, refuting a leave
+ * and pruning members.
  *
  * Source: Serf specification §5, §6.2, §8.5; its weaknesses 1 to 4.
  */
@@ -32,13 +32,12 @@ const CHANGE_OF: Readonly<Record<MemberEventKind, MemberChange>> = {
   "member-reap": "reap",
 };
 
-/** Called when a member is erased, so that others can remove their data about it. */
+/** Called when a member is erased, so that other components can drop their data about it. */
 export type EraseHook = (name: string, endpoint: Endpoint) => void;
 
 /** Called for a leave intent about a name that is not in the member table. */
 export type UnknownLeaveHook = (intent: LeaveIntentMessage) => void;
 
-/** Applies the consequences of each transition. */
 export class Membership {
   readonly #context: SerfContext;
   readonly #intents: IntentBuffer;
@@ -67,7 +66,7 @@ export class Membership {
     this.#onUnknownLeave = parts.unknownLeft;
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionDetector(context, (name) => {
-      // If it is alive again already, show it: once forgotten, nothing would.
+      // Release a held member before dropping its flap history, or it would stay listed as failed.
       this.#damping.noteJoin(name, context.nowMs);
       this.#damping.forget(name);
     });
@@ -99,7 +98,7 @@ export class Membership {
     this.#context.report({ kind, member: entry.member });
   }
 
-  /** @returns whether the intent is news to be passed on. */
+  /** @returns whether the intent is new and should be rebroadcast. */
   handleLeaveIntent(message: LeaveIntentMessage, nowMs: number): boolean {
     const { registry, clocks } = this.#context;
     if (!this.#context.witness("member", message.lamportTime)) return false;
@@ -112,8 +111,8 @@ export class Membership {
       return isNews;
     }
     if (message.lamportTime < entry.statusTime) return false;
-    // Deviation: the reference ignores a leave with the time of its own join. But members that got the
-    // leave first ignore the join, and would show this member as leaving for ever.
+    // Refute a leave even if it has the same time as the local join, because peers that received
+    // the leave first ignore the join. Deviation: HashiCorp Serf ignores such a leave.
     if (message.node === this.#context.name && this.#context.state === "alive") {
       this.#context.report({ kind: "leave-refuted", lamportTime: message.lamportTime });
       this.announce(clocks.member.time, nowMs);
@@ -125,8 +124,10 @@ export class Membership {
   }
 
   /**
-   * Another member's state lists a member as left or pruned. That may be about an earlier life, so it never changes
-   * a member that is alive here. Deviation: the reference takes it for a leave intent, with the next Lamport time.
+   * Handles a member that a peer's state lists as left or pruned. The entry may predate a restart,
+   * so it never changes the status of a live member.
+   *
+   * Deviation: HashiCorp Serf treats the entry as a leave intent with the next Lamport time.
    */
   handlePushPullLeave(listed: LeaveIntentMessage, nowMs: number): void {
     const { name, registry, swim } = this.#context;
@@ -137,8 +138,8 @@ export class Membership {
       if (!this.pruned.has(node)) this.handleLeaveIntent(listed, nowMs);
       return;
     }
-    // A later leave does not undo a prune. An equal time counts: a lister that has missed the leave intent lists the
-    // time of the last join.
+    // A prune only has to be as new as the last join. An equal time is accepted, because a peer
+    // that missed the leave intent still lists the time of that join.
     if (lamportTime < (prune ? entry.joinTime : entry.statusTime)) return;
     if (entry.status === "left" && !prune) return;
     const state = swim.member(node)?.state;
@@ -153,30 +154,34 @@ export class Membership {
     if (leave.prune) this.#prune(entry, nowMs);
   }
 
-  /** @returns whether the intent is news to be passed on. */
+  /** @returns whether the intent is new and should be rebroadcast. */
   handleJoinIntent(message: JoinIntentMessage, nowMs: number): boolean {
     if (!this.#context.witness("member", message.lamportTime)) return false;
     const entry = this.#context.registry.find(message.node);
     if (entry === undefined) return this.#buffer(message, nowMs);
     if (message.lamportTime <= entry.statusTime) return false;
-    // Only SWIM ends `left`. Deviation: the reference takes the time. If it then misses that whole life, its state
-    // lists a leave after the join, and turns a crash into a leave everywhere.
+    // Buffer the intent until SWIM sees the member alive again. Deviation: HashiCorp Serf applies
+    // the intent's time to the `left` entry. If the member then crashes unseen, push/pull spreads
+    // the crash as a graceful leave.
     if (this.#isGone(entry)) return this.#buffer(message, nowMs);
     const transition = this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
-    // Deviation: the reference raises no event, so a program that follows events keeps it as leaving.
+    // Deviation: HashiCorp Serf emits no event here, so consumers still see the member as leaving.
     if (transition === "recovered") this.#raise("member-update", entry, nowMs, false);
     this.#damping.noteJoin(message.node, nowMs);
     return true;
   }
 
-  /** Passes a join intent on. That of a flapping member is urgent: others show it as failed until then. */
+  /**
+   * Rebroadcasts a join intent. A flapping member's intent gets priority, because peers list that
+   * member as failed until they receive it.
+   */
   forwardJoinIntent(message: JoinIntentMessage, encoded: Uint8Array): void {
     const { queues } = this.#context;
     if (this.#damping.isFlapping(message.node)) queues.queueIntent(message, encoded);
     else queues.queueJoin(message, encoded);
   }
 
-  /** Announces that this member is here: on joining, and to refute a leave. */
+  /** Broadcasts a join intent for this member, on joining or to refute a leave. */
   announce(lamportTime: LamportTime, nowMs: number): void {
     const { name, queues } = this.#context;
     const message: JoinIntentMessage = { kind: "join", lamportTime, node: name };
@@ -189,7 +194,7 @@ export class Membership {
     return this.#reconnectingCount > 0;
   }
 
-  /** Joins a member that this one has lost or never reached. @param joined - called only if that succeeds. */
+  /** Tries to join an unreachable member, and calls `joined` on success. */
   reconnect(target: JoinTarget, nowMs: number, joined: () => void): void {
     this.#reconnectingCount += 1;
     this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
@@ -201,9 +206,10 @@ export class Membership {
   }
 
   /**
-   * Repeats the last announcement after a reconnect, for members that missed it. The time stays the
-   * same, since a newer one would mean a new join (`flap-damping.ts`). Deviation: the reference
-   * announces nothing here.
+   * Repeats the last join intent after a reconnect, for peers that missed it. The Lamport time is
+   * reused, because flap damping would treat a newer time as a new join.
+   *
+   * Deviation: HashiCorp Serf sends no intent after a reconnect.
    */
   reannounce(nowMs: number): void {
     const { clocks, name, registry } = this.#context;
@@ -212,13 +218,14 @@ export class Membership {
   }
 
   /**
-   * Another member's state lists this one as left, so it missed the return. A listed time that is
-   * not newer than its own gets at most one announcement per broadcast timeout. Deviation: the
-   * reference does not answer it.
+   * Broadcasts a join intent because a peer still lists this member as left. An outdated entry
+   * triggers at most one intent per broadcast timeout.
+   *
+   * Deviation: HashiCorp Serf ignores an outdated entry.
    */
   #announceReturn(listedTime: LamportTime, nowMs: number): void {
     const { name, state, options, clocks } = this.#context;
-    // HashiCorp's members take the entry for a leave with the next time, so the answer must be later than that.
+    // HashiCorp Serf reads the entry as a leave at the next Lamport time, so refute that time.
     const lamportTime = listedTime + 1n;
     this.handleLeaveIntent({ kind: "leave", lamportTime, node: name, prune: false }, nowMs);
     if (state !== "alive" || nowMs - this.#lastReannouncedMs < options.broadcastTimeoutMs) return;
@@ -226,7 +233,7 @@ export class Membership {
     this.announce(clocks.member.time, nowMs);
   }
 
-  /** Creates a leave intent, about this member or another one. @returns the message. */
+  /** Creates and applies a leave intent for any member, and returns the encoded message. */
   issueLeave(node: string, prune: boolean, nowMs: number): Uint8Array {
     const { member } = this.#context.clocks;
     const message: LeaveIntentMessage = { kind: "leave", lamportTime: member.time, node, prune };
@@ -235,7 +242,9 @@ export class Membership {
     return encodeSerfMessage(message);
   }
 
-  /** Removes a member from the table and emits the event. @param isForced - by a prune. */
+  /**
+   * Removes a member and emits `member-reap`. @param isForced - whether a prune caused the removal.
+   */
   erase(entry: RegistryEntry, nowMs: number, isForced: boolean): void {
     if (isForced) this.pruned.add(entry.name, entry.statusTime, nowMs);
     this.#damping.forget(entry.name);
@@ -245,8 +254,9 @@ export class Membership {
   }
 
   /**
-   * Members that announced a leave but stay are alive again. Deviation: in the reference they stay
-   * `leaving`.
+   * Restores the `alive` status of members that announced a leave but kept running.
+   *
+   * Deviation: in HashiCorp Serf, such members stay `leaving`.
    */
   recoverStuckLeavers(nowMs: number): void {
     const { registry, options, swim, name } = this.#context;
@@ -281,7 +291,7 @@ export class Membership {
     const known = registry.find(member.name);
     this.#context.missing.noteFound(member.name);
     this.pruned.delete(member.name);
-    // At a new address it is a new process, and not one whose network comes and goes.
+    // A new address indicates a new process rather than a flapping link.
     if (
       known !== undefined &&
       endpointText(known.swimMember.endpoint) !== endpointText(member.endpoint)
@@ -311,11 +321,11 @@ export class Membership {
     if (transition !== "ignored") {
       this.#raise(transition === "left" ? "member-leave" : "member-failed", entry, nowMs, false);
     }
-    // Prune waits only for members that are leaving, and such a member has left now.
+    // Complete a prune that was deferred until the member had left.
     if (entry.isPrunePending) this.erase(entry, nowMs, true);
   }
 
-  /** A held member has been stable for long enough, or has joined again. */
+  /** Lists a member as alive again when flap damping stops holding it. */
   #release(name: string, nowMs: number): void {
     const { registry, swim } = this.#context;
     const member = swim.member(name);
@@ -326,15 +336,16 @@ export class Membership {
 
   #handleUpdated(member: SwimMember, nowMs: number): void {
     const entry = this.#context.registry.updated(member);
-    // A held member is shown with its newest record when it is released.
+    // Emit nothing for a member held by flap damping. Its release event will include the update.
     if (entry === undefined || this.#damping.isHeld(member.name)) return;
     this.#raise("member-update", entry, nowMs, false);
   }
 
   /**
-   * Deviation: if the member is about to leave, the reference waits six seconds and then forgets it
-   * even if it is alive, so it is missing until it fails and returns. Here the prune waits until
-   * the member has left, and is cancelled if the member refutes the leave.
+   * Erases a member once it has left. The prune is cancelled if the member refutes the leave.
+   *
+   * Deviation: HashiCorp Serf erases a leaving member after six seconds even if it is still alive.
+   * That member then stays unlisted until it fails and rejoins.
    */
   #prune(entry: RegistryEntry, nowMs: number): void {
     // For a failed member the intent itself has changed the status to `left`.
@@ -342,15 +353,17 @@ export class Membership {
     else entry.isPrunePending = true;
   }
 
-  /** A held member may be shown as left after a force-leave, but SWIM sees it alive. */
+  /**
+   * Whether the member has really left. A member held by flap damping is still alive in SWIM, even
+   * if a force-leave has set its status to `left`.
+   */
   #isGone({ name, status }: RegistryEntry): boolean {
     return status === "left" && !this.#damping.isHeld(name);
   }
 
   #buffer({ lamportTime, node }: JoinIntentMessage | LeaveIntentMessage, nowMs: number): boolean {
     const { nameBytesLimit } = this.#context.options.swim;
-    // SWIM accepts no member with a longer name. A string has at most as many UTF-16 units as UTF-8
-    // bytes.
+    // SWIM rejects longer names. The string's length is a cheap lower bound on its size in bytes.
     if (node.length > nameBytesLimit) {
       this.#context.report({
         kind: "message-rejected",

@@ -11,24 +11,23 @@ import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { SESSION_LIMIT, type EventId } from "../wire/session-codec.ts";
 
-/** For so long a call may come after a later one of its asker. By then its repeats have arrived, or it has ended. */
+/** How long a query is still accepted after a later query from the same requester has arrived. */
 export const REORDER_WINDOW_MS = 60_000;
 
 interface RequesterSession {
-  /** Lower numbers have run, or are too late. */
+  /** Sequence numbers below this value are rejected. */
   floor: number;
   readonly numbers: Set<number>;
-  /** The Lamport time of its latest query. */
+  /** The Lamport time of the session's latest query. */
   lastTime: LamportTime;
 }
 
-/** The numbers of the direct queries that have run. */
 export class DirectQueryDedup {
   readonly #context: SerfContext;
-  /** The latest last. */
+  /** By session ID, least recently used first. */
   readonly #sessions = new Map<number, RequesterSession>();
   readonly #remembered: BoundedQueue<{ session: RequesterSession; number: number; atMs: number }>;
-  /** A run whose queries have earlier times may have been forgotten. */
+  /** Sessions whose last query is older than this Lamport time may have been evicted. */
   #evictedBelow: LamportTime = 0n;
 
   constructor(context: SerfContext) {
@@ -41,7 +40,10 @@ export class DirectQueryDedup {
     if (calls.length >= SESSION_LIMIT) this.#evictedBelow = lastTime;
   }
 
-  /** Remembers a new query. That of an unknown run is too old if a gossiped one with its time would be. */
+  /**
+   * Classifies a query, and records it if it is new. A query from an unknown session is subject to
+   * the same Lamport time window as a gossiped query.
+   */
   admit(
     { number, run: id }: EventId,
     lamportTime: LamportTime,

@@ -1,13 +1,12 @@
 /**
- * Decides by name and tags whether this member should answer a query.
+ * Evaluates a query's node and tag filters, like `shouldProcessQuery` in HashiCorp Serf.
  *
- * All filters must match. If a filter cannot be decoded, has an unknown type or contains an invalid
- * expression, this member does not answer. The query is still passed on to others; that is decided
- * elsewhere.
+ * This member responds only if every filter is valid and matches. The query is rebroadcast either
+ * way.
  *
- * Filters come from other members, so the work for one query is limited. Expressions run in linear
- * time (`re2-expression.ts`), the cost of compiling them is estimated first (`re2-cost.ts`), and
- * the total of all filters must stay below a limit. `filter-cpu-budget.ts` limits many queries together.
+ * Filters are untrusted input, so each query has a CPU limit. Regular expressions run in linear
+ * time (`re2-expression.ts`), and their compilation cost is estimated in advance (`re2-cost.ts`).
+ * `filter-cpu-budget.ts` limits the total across queries.
  *
  * Source: Serf specification §3.6, §10.2.
  */
@@ -26,13 +25,14 @@ import { decodeFilter, type QueryFilter } from "../wire/filter-codec.ts";
 
 /** Limits of a `QueryFilterMatcher`. */
 export interface QueryFilterLimits {
-  /** Longest expression, in bytes of UTF-8. */
+  /** The maximum size of a regular expression, in UTF-8 bytes. */
   readonly expressionBytes: number;
   /** How many compiled expressions are kept for later queries. */
   readonly cachedExpressions: number;
   /**
-   * The most work for one query, in instructions times characters of the tag's value; compiling
-   * counts too. The default takes about 20 ms; a usual filter needs some thousands.
+   * The CPU limit per query, in matching steps (regex instructions times characters of the tag
+   * value), including compilation. The default takes about 20 ms. A typical filter needs a few
+   * thousand steps.
    */
   readonly work: number;
 }
@@ -46,7 +46,7 @@ export const defaultQueryFilterLimits: QueryFilterLimits = {
 
 /** How many steps of matching take as long as one unit of compiling (see `re2-cost.ts`). */
 const WORK_PER_COMPILE_UNIT = 100;
-/** The work of estimating that, for each character of an expression. */
+/** The cost of the estimate itself, in matching steps per character of the expression. */
 const WORK_PER_ESTIMATED_CHARACTER = 10;
 
 /**
@@ -58,15 +58,15 @@ const RECOMPILE_AFTER_CHARACTERS = 4096;
 interface CachedExpression {
   readonly expression: Re2Expression;
   charactersLeft: number;
-  /** By the value of the tag. A query that is asked again and again takes nothing of the budget. */
+  /** Memoised results by tag value, so that a repeated query uses none of the CPU budget. */
   readonly results: Map<string, boolean>;
 }
 
 /**
- * Applies filters, and keeps compiled expressions for later queries.
+ * Applies filters, with an LRU cache of compiled expressions.
  *
- * Deviation: the reference has no limit for this work. Here a query beyond the limits is handled
- * like one with filters that cannot be decoded. Source: Serf specification §20 item 22.
+ * Deviation: HashiCorp Serf has no CPU limit for filters. Here, a filter that exceeds the limits is
+ * treated as invalid. Source: Serf specification §20 item 22.
  */
 export class QueryFilterMatcher {
   readonly #limits: QueryFilterLimits;
@@ -85,12 +85,11 @@ export class QueryFilterMatcher {
   /**
    * Whether all filters match.
    *
-   * @param filters - as received; `undefined` filters nothing.
+   * @param filters - the encoded filters. `undefined` matches every member.
    * @param name - this member's name, compared byte for byte.
-   * @param onUnreadable - called with the reason, in the reference's words, if a filter cannot be
-   *   applied. The result is then `false`.
-   * @param charge - pays for the work that is really done.
-   * @throws {FilterBudgetExhausted} if the budget does not allow a decision.
+   * @param onUnreadable - receives the error message for an invalid filter, which never matches.
+   * @param charge - charges uncached work to the CPU budget.
+   * @throws {FilterBudgetExhausted} if the CPU budget runs out.
    */
   matches(
     filters: readonly Uint8Array[] | undefined,
@@ -127,8 +126,8 @@ export class QueryFilterMatcher {
       const costLimit = workLeft / WORK_PER_COMPILE_UNIT;
       const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, payer));
       const { expression } = cached;
-      // A cached expression costs as much as a new one. Otherwise earlier queries would decide
-      // which members answer this one.
+      // Count the compilation cost even on a cache hit, so that the result does not depend on
+      // earlier queries.
       workLeft -= expression.compileCost * WORK_PER_COMPILE_UNIT;
       workLeft -= expression.programSize * value.length;
       if (workLeft < 0) throw new UnreadableFilter("query filters are too expensive to evaluate");
@@ -175,7 +174,9 @@ function testMemoised(
   return result;
 }
 
-/** A filter this member cannot apply; the message is what the reference logs. */
+/**
+ * An invalid or too expensive filter. Messages match HashiCorp Serf's log lines where it has any.
+ */
 class UnreadableFilter extends Error {}
 
 function readFilter(encoded: Uint8Array): QueryFilter {

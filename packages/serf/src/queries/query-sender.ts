@@ -1,12 +1,12 @@
 /**
- * Sends queries to the cluster, and collects the answers.
+ * Scatter-gather queries, the counterpart of `Query` and `handleQueryResponse` in HashiCorp Serf.
  *
- * Some features go beyond the reference, without a change on the wire. A query knows which members
- * should answer, ends as soon as all have answered, names the missing ones, and asks them again
- * (`reask.ts`). A query that names a few members is not gossiped at all (`direct-query.ts`).
+ * In addition, a query tracks which members should respond, retries those that have not
+ * (`reask.ts`), and ends as soon as all have responded. A query for a few named members is sent
+ * directly instead of gossiped (`direct-query.ts`).
  *
- * Deviation: answers are matched by time *and* number. In the reference, two queries with the same
- * time overwrite each other.
+ * Deviation: responses are matched by Lamport time and query ID. In HashiCorp Serf, two queries
+ * with the same Lamport time overwrite each other.
  *
  * Source: Serf specification §10.1, §10.5; its weaknesses 16 to 18.
  */
@@ -55,12 +55,14 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 /** The lowest protocol version that may send queries. Source: Serf specification §16 rule 3. */
 const QUERY_PROTOCOL_MIN = 4;
 
-/** Numbers of queries are below this, as in the reference. */
+/** The exclusive upper bound of query IDs, as in HashiCorp Serf. */
 const ID_LIMIT = 0x8000_0000;
 
 export type { QueryEnd, QueryListener };
 
-/** A running query. While it waits for the first join, its time and `expected` are not final. */
+/**
+ * A running query. If it is waiting for the first join, `lamportTime` and `expected` may change.
+ */
 export interface QueryHandle {
   readonly id: number;
   readonly lamportTime: LamportTime;
@@ -70,16 +72,18 @@ export interface QueryHandle {
    * is too expensive, this is empty, a report is emitted, and the query runs until its deadline.
    */
   readonly expected: readonly string[];
-  /** Expected members whose ack is missing, or, if no acks are wanted, their answer. */
+  /**
+   * Lists the expected members that have not acked or, if acks were not requested, not responded.
+   */
   missing(): readonly string[];
-  /** Ends the query. Later answers are dropped. */
+  /** Ends the query. Later responses are dropped. */
   close(): void;
 }
 
-/** Handles a query on the member that sends it, like one from another member. */
+/** Delivers a query to the local member, as if it had come from a peer. */
 export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: number) => void;
 
-/** Answers accepted beyond two for each known member, since some members may be unknown here. */
+/** A query accepts two replies per known member, plus this many for members not yet known. */
 const UNKNOWN_RESPONDER_ALLOWANCE = 32;
 
 /**
@@ -106,19 +110,21 @@ export class Queries {
     this.#direct = new DirectQueries(context);
   }
 
-  /** How many queries wait for answers. */
   get outstandingCount(): number {
     return this.#outstanding.size;
   }
 
-  /** Grows with the logarithm of the cluster's size. Source: Serf specification §10.1. */
+  /**
+   * The default query timeout, which is logarithmic in the cluster size. Source: Serf specification
+   * §10.1.
+   */
   defaultTimeoutMs(): number {
     const { options, swim } = this.#context;
     const rounds = retransmitLimit(options.queryTimeoutMultiplier, swim.memberCount);
     return options.swim.gossipIntervalMs * rounds;
   }
 
-  /** @throws {SerfError} as `Serf.query`. @throws {RangeError | TypeError} naming the parameter. */
+  /** Sends a query. See `Serf.query` for the errors that it throws. */
   ask(
     name: string,
     payload: Payload | undefined,
@@ -161,12 +167,12 @@ export class Queries {
     return this.#createHandle(query);
   }
 
-  /** Called for every received ack or answer. */
+  /** Handles an ack or a response. */
   handleResponse(message: QueryResponseMessage, nowMs: number): void {
     const query = this.#outstanding.get(message.id);
     if (query?.message.lamportTime !== message.lamportTime)
       return this.#drop(message, "unknown-query");
-    // The timer may be late.
+    // Check the deadline here too, because its timer may fire late.
     if (nowMs > query.deadlineMs) return this.#end(query, "deadline");
     if (isDirect(query.message) && (message.flags & QueryResponseFlag.direct) === 0) {
       this.#direct.noteUsedTime(message.lamportTime, nowMs);
@@ -203,7 +209,7 @@ export class Queries {
     if (query.endsEarly && isComplete(query)) this.#end(query, "all-answered");
   }
 
-  /** On shutdown: no more answers can arrive. */
+  /** Ends all outstanding queries on shutdown. */
   endAll(): void {
     for (const query of this.#outstanding.values()) this.#end(query, "shut-down");
   }
@@ -248,28 +254,31 @@ export class Queries {
     return runsOnce(name, parameters) && this.#outstanding.size < HIDDEN_ACK_QUERY_LIMIT;
   }
 
-  /** Counts from a random start. Among thousands of direct queries with one time, random numbers would repeat. */
+  /**
+   * Returns sequential IDs from a random start. Random IDs would collide among thousands of direct
+   * queries with the same Lamport time.
+   */
   #takeId(): number {
     const id = this.#nextId ?? Math.floor(this.#context.random() * ID_LIMIT);
     this.#nextId = (id + 1) % ID_LIMIT;
     return id;
   }
 
-  /** @returns why a query of this length cannot be sent. */
+  /** Returns an error message if the query is too large to send. */
   #sizeError(message: QueryMessage, bytes: number): string | undefined {
     const { options, queues } = this.#context;
     const bytesLimit = isDirect(message) ? DIRECT_BYTES_LIMIT : options.querySizeLimit;
     if (bytes > bytesLimit) return `query exceeds limit of ${bytesLimit} bytes`;
     if (isDirect(message) || bytes <= queues.payloadBytesLimit) return undefined;
-    // Deviation: the reference accepts a query that fits into no packet, and never sends it.
+    // Deviation: HashiCorp Serf accepts a query that is too large for a packet, and never sends it.
     return `query of ${bytes} bytes does not fit into a packet: the limit is ${queues.payloadBytesLimit} bytes`;
   }
 
   /**
-   * Before its first join this member knows nobody to ask, and the others would take its time for too old.
-   * Half of the timeout is left for the answers, since this member may be the only one.
+   * Delays a query until the first sync. Before then, this member has no peers and its Lamport
+   * clock is behind. The delay is at most half of the timeout, in case the member stays alone.
    *
-   * Deviation: the reference sends the query at once, to nobody.
+   * Deviation: HashiCorp Serf sends the query immediately, even with no peers.
    */
   #holdUntilFirstSync(query: OutstandingQuery, parameters: QueryParameters, askedMs: number): void {
     const { clocks, firstSync } = this.#context;

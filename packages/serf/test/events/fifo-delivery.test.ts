@@ -13,8 +13,8 @@ function member(...events: readonly UserEventMessage[]): Listener {
   return new Listener().hear(...events);
 }
 
-describe("numbered events", () => {
-  it("wait for the one before them in their run, and for nothing else", () => {
+describe("events with IDs", () => {
+  it("wait only for their predecessor in the same session", () => {
     const parts = member(event(A, 1), event(A, 3), event(B, 1, 9n));
     expect(parts.story()).toEqual(["user a1", "user b1"]);
 
@@ -23,7 +23,7 @@ describe("numbered events", () => {
     expect(parts.story()).toEqual(["user a1", "user b1", "user a2", "user a3"]);
   });
 
-  it("go on after a minute without the missing ones, which are counted and never come late", () => {
+  it("skip a gap after a minute, count the loss, and never deliver the missing events late", () => {
     const parts = member(event(A, 1), event(A, 4), event(A, 6)).advance(EVENT_RETENTION_MS - 1_000);
     expect(parts.story()).toEqual(["user a1"]);
 
@@ -43,7 +43,7 @@ describe("numbered events", () => {
     expect(parts.context.clocks.event.time).toBe(2n);
   });
 
-  it("are two events if only their runs differ", () => {
+  it("are distinct even if only their sessions differ", () => {
     const parts = member(event(A, 1), { ...event(A, 1), serial: { run: B, number: 1 } });
 
     expect(parts.story()).toEqual(["user a1", "user a1"]);
@@ -55,7 +55,7 @@ describe("numbered events", () => {
     ["numbered, plain", 1],
     ["plain, numbered, equal", 2],
     ["numbered, plain, equal, plain", 2],
-  ])("match a copy without a serial once: %s", (order, count) => {
+  ])("are deduplicated against one copy without an ID: %s", (order, count) => {
     const copies: Record<string, UserEventMessage> = {
       numbered: event(A, 1),
       plain: { ...event(A, 1), serial: undefined },
@@ -67,16 +67,16 @@ describe("numbered events", () => {
     expect(parts.story()).toHaveLength(count);
   });
 
-  it("come in slices when a thousand are ready at once", () => {
+  it("are delivered in slices when a thousand are ready at once", () => {
     const parts = member(event(A, 1), ...series(3, 1_002), event(A, 2));
 
     expect(parts.events.length).toBeLessThan(500);
-    // One timer for the next slice, and those of the log and the repair.
+    // The next slice, the event log and anti-entropy each have a timer.
     expect(parts.context.timers.size).toBe(3);
     expect(parts.advance(200).events).toHaveLength(1_002);
   });
 
-  it("do not wait for a slice with more bytes than the log may have", () => {
+  it("bypass slicing when the ready queue exceeds the log's byte limit", () => {
     const parts = new Listener({ options: { eventBufferBytesLimit: 10_000 } });
 
     parts.hear(...series(1, 500));
@@ -85,7 +85,7 @@ describe("numbered events", () => {
     expect(parts.events.length).toBeLessThan(500);
   });
 
-  it("are delivered on shutdown if their turn has come, and the losses are reported", () => {
+  it("are flushed on shutdown if they are in order, and losses are reported", () => {
     const parts = member(...series(1, 300), event(A, 302), event(A, 304));
     parts.learn({ end: 305, goneBelow: 302 });
 
@@ -95,7 +95,7 @@ describe("numbered events", () => {
     expect(parts.advance(1_000).losses).toBe("missed 1");
   });
 
-  it("are delivered and forgotten also if other runs have pushed theirs out", () => {
+  it("are delivered and evicted even after their session has been evicted", () => {
     const parts = new Listener({ options: { eventBufferSlots: 1 } }).hear(...series(1, 300));
     const { log, runs } = parts.userEvents;
 
@@ -108,7 +108,7 @@ describe("numbered events", () => {
     ]);
   });
 
-  it("are remembered and passed on once, however often they come", () => {
+  it("are logged and forwarded only once, despite duplicates", () => {
     const parts = member(event(A, 1), event(A, 3), event(B, 1), event(B, 0), event(0xc, 0));
     expect(parts.packet()).toHaveLength(3);
     parts.context.queues.clear();
@@ -128,14 +128,14 @@ describe("numbered events", () => {
     expect(parts.context.timers.nextDueMs).toBe(Infinity);
   });
 
-  it("are plain ones for a member that behaves as the reference", () => {
+  it("have their IDs ignored by a member that uses standard gossip", () => {
     const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
     const parts = new Listener({ options: { swim: { advertiseEndpoint, eagerGossip: false } } });
 
     expect(parts.hear(event(A, 3), event(A, 2)).delivered).toBe("a3,a2");
   });
 
-  it("begin a new run if a faulty member uses the numbers of ours", () => {
+  it("start a new session if a faulty peer uses the local session's sequence numbers", () => {
     const parts = member();
     const send = (): number => {
       parts.userEvents.send("deploy", undefined, false, parts.nowMs);
@@ -174,14 +174,14 @@ it.each([
   expect(parts.story().join().replace("user ", "")).toBe(got);
 });
 
-describe("a run whose first event a member has not heard", () => {
+describe("a session whose first event was not received", () => {
   it.each([
     { heard: [3, 4], begin: 2, expected: "a2,a3,a4" },
     { heard: [3, 4], begin: 0, expected: "a1,a2,a3,a4" },
     { heard: [4, 3], begin: 5, expected: "" },
     { heard: [], begin: 4, expected: "a4" },
     { heard: [], begin: 9, expected: "" },
-  ])("begins where the member is told, whatever gossip has brought: %j", (row) => {
+  ])("starts at the offset that a peer reports, regardless of buffered events: %j", (row) => {
     const parts = member(...row.heard.map((number) => event(A, number)));
     expect(parts.delivered).toBe("");
 
@@ -192,7 +192,7 @@ describe("a run whose first event a member has not heard", () => {
     expect(parts.hear(event(A, 5)).delivered).toMatch(/a5$/);
   });
 
-  it("is a loss if nobody tells it for 65 s. Later events come, and it tells nobody where to begin", () => {
+  it("reports a loss after 65 s without a start offset, then delivers new events but proposes no offset", () => {
     const parts = member(event(A, 4), event(A, 3));
     expect(parts.advance(START_OFFSET_TIMEOUT_MS - 1).losses).toBe("");
 
@@ -207,7 +207,7 @@ describe("a run whose first event a member has not heard", () => {
     { isToldBetter: true, delivered: "a1", losses: "" },
     { isToldBetter: false, delivered: "", losses: "missed 1+" },
   ])(
-    "is not called old by a Lamport time alone, if its date says otherwise: %j",
+    "trusts timestamps over a Lamport time that looks old: %j",
     ({ delivered, isToldBetter, losses }) => {
       const parts = member();
       parts.userEvents.joinTimes.recordJoin(9n);
@@ -222,7 +222,7 @@ describe("a run whose first event a member has not heard", () => {
     },
   );
 
-  it("does not take with it the events that a plain member has passed on too", () => {
+  it("still delivers events that also arrived without an ID", () => {
     const parts = member(event(A, 3), event(A, 4), { ...event(A, 4), serial: undefined });
     expect(parts.delivered).toBe("");
 
@@ -231,7 +231,7 @@ describe("a run whose first event a member has not heard", () => {
     expect([parts.delivered, parts.losses]).toEqual(["a4", "missed 1+"]);
   });
 
-  it("is no loss then if the answer to its join has listed these events", () => {
+  it("reports no loss on timeout if the join response listed the events as old", () => {
     const parts = member();
     parts.userEvents.admit(event(A, 3), { way: "old", ageMs: Infinity }, parts.nowMs);
 
@@ -243,7 +243,7 @@ describe("a run whose first event a member has not heard", () => {
   it.each([
     { hasUncountedLoss: false, losses: "" },
     { hasUncountedLoss: true, losses: "missed 1+" },
-  ])("may stand for more than anybody can count: %j", ({ losses, ...told }) => {
+  ])("can report a loss of unknown size: %j", ({ losses, ...told }) => {
     expect(
       member()
         .learn({ ...told, end: 2 })
@@ -251,7 +251,7 @@ describe("a run whose first event a member has not heard", () => {
     ).toBe(losses);
   });
 
-  it("leaves the member unsure where an earlier one than itself begins", () => {
+  it("yields an unsure start offset for a peer that joined earlier", () => {
     const parts = member().learn({ begin: 5, end: 5, beganAgeMs: 9_000, lastAgeMs: 2_000 });
 
     expect([parts.tell(1_000)?.hasUncountedLoss, parts.tell(3_000)?.hasUncountedLoss]).toEqual([
@@ -261,11 +261,11 @@ describe("a run whose first event a member has not heard", () => {
   });
 });
 
-describe("what a member says of a run", () => {
+describe("a session report", () => {
   const told = { originCluster: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
   const later = { originCluster: 6, end: 4, beganAgeMs: 1, lastAgeMs: 7, lastTime: 3n };
 
-  it("has its cluster and beginning from the first report, and its end from the latest news", () => {
+  it("takes the origin and start time from the first report, and the end from the latest update", () => {
     const parts = member(event(B, 1, 9n), event(A, 2)).learn({ ...told, end: 2 });
     expect(parts.tell()).toMatchObject({ ...told, lastAgeMs: 0 });
 
@@ -282,7 +282,7 @@ describe("what a member says of a run", () => {
     });
   });
 
-  it("is all new if it had retired the run, but only if the end has moved", () => {
+  it("is replaced for a retired session only if the end has advanced", () => {
     const parts = member(event(B, 1, 9n))
       .learn(told)
       .hear(event(A, 1), event(A, 2));
@@ -295,7 +295,7 @@ describe("what a member says of a run", () => {
     expect(parts.userEvents.runs.active(parts.nowMs)).toHaveLength(1);
   });
 
-  it("is all new for a run of its snapshot, except that the end never goes back", () => {
+  it("is replaced for a session from the snapshot, but the end never decreases", () => {
     const parts = member(event(B, 1, 9n));
     parts.userEvents.runs.restore(
       SenderSession.fromSnapshot({ id: A, next: 3, lastTime: 1n }, 5, parts.nowMs),
@@ -307,15 +307,15 @@ describe("what a member says of a run", () => {
     expect(parts.userEvents.runs.active(parts.nowMs)).toHaveLength(2);
   });
 
-  it("has no Lamport time that its clock has not reached", () => {
+  it("never has a Lamport time ahead of the local clock", () => {
     const parts = member(event(A, 1, 4n), event(A, 2, 2n ** 63n)).learn({ end: 9, lastTime: 5n });
 
     expect(parts.tell()?.lastTime).toBe(4n);
   });
 });
 
-describe("events that another member has forgotten", () => {
-  it("are given up at once, and later ones are still awaited", () => {
+describe("events that a peer has evicted", () => {
+  it("are skipped immediately, while later events are still awaited", () => {
     const parts = member(...[1, 3, 5, 7].map((number) => event(A, number)));
 
     parts.learn({ end: 8, goneBelow: 5 }).advance(0);
@@ -341,7 +341,7 @@ describe("events that another member has forgotten", () => {
     { heard: [3], hasUncountedLoss: [true, false, false] },
     { heard: [], hasUncountedLoss: [true, true, false] },
   ])(
-    "came before the event after them, or else before the last: %j",
+    "are assumed to predate the next buffered event, or else the session's last event: %j",
     ({ heard, hasUncountedLoss }) => {
       const parts = member(event(A, 1)).advance(20);
       parts.hear(...heard.map((number) => event(A, number))).advance(20);
@@ -368,7 +368,7 @@ describe("a faulty member", () => {
 });
 
 describe("the position in the snapshot", () => {
-  it("follows what is skipped, delivered and given up", () => {
+  it("advances past old, delivered and lost events", () => {
     const parts = member()
       .learn({ begin: 3, end: 3 })
       .hear(event(A, 3, 8n));
@@ -382,32 +382,32 @@ describe("the position in the snapshot", () => {
     ]);
   });
 
-  it("is never ahead of an event that waits for its slice", () => {
+  it("never passes an event that is queued for delivery", () => {
     const parts = member(...series(1, 300)).learn({ end: 400, goneBelow: 400 });
 
     expect(parts.positions.at(-1)?.next).toBe(parts.events.length + 1);
   });
 });
 
-describe("the rare turns of a run", () => {
+describe("session edge cases", () => {
   const { bytes } = loggedEvent(event(A, 1), 0);
   const small = { options: { eventBufferBytesLimit: 2.5 * bytes } };
 
-  it("an event that fills a gap is no news", () => {
+  it("an event that fills a gap does not mark the table as changed", () => {
     const parts = member(event(A, 1), event(A, 3)).advance(50).hear(event(A, 2));
 
     expect(parts.nowMs - parts.userEvents.runs.changedMs).toBe(50);
   });
 
-  it("the first report dates the last event, whenever gossip has brought it", () => {
+  it("the first report sets the timestamp of the last event, even if gossip delivered the event", () => {
     expect(member(event(A, 2)).learn({ end: 3, lastAgeMs: 700 }).tell()?.lastAgeMs).toBe(700);
   });
 
-  it("a full log ends the question where it begins", () => {
+  it("a full log abandons the start offset request", () => {
     expect(new Listener(small).hear(...series(2, 5)).advance(0).losses).toBe("missed 1+");
   });
 
-  it("nobody is told to give up an event from before its sender's join", () => {
+  it("an evicted event from before its sender's join is not reported as gone", () => {
     const early = { ...event(A, 1), serial: { run: A, number: 1, isBeforeJoin: true } };
 
     expect(
@@ -419,7 +419,7 @@ describe("the rare turns of a run", () => {
     ).toBe(1);
   });
 
-  it("a first event is saved once, and a cluster that is not known is left out", () => {
+  it("the first event's position is saved once, and an unknown cluster ID is omitted", () => {
     expect(member(event(A, 1)).positions).toHaveLength(1);
     expect(member().learn({ originCluster: 0 }).positions).toEqual([
       { id: A, next: 1, lastTime: 0n },
@@ -427,7 +427,7 @@ describe("the rare turns of a run", () => {
   });
 });
 
-describe("a run that nobody can date", () => {
+describe("a session without timestamps", () => {
   const restored = { beganAgeMs: Infinity, lastTime: 8n };
 
   it.each([
@@ -438,7 +438,7 @@ describe("a run that nobody can date", () => {
     { told: { lastTime: 8n, lastAgeMs: SESSION_ACTIVE_MS }, next: 1 },
     { told: { lastTime: 8n, lastAgeMs: SESSION_ACTIVE_MS + 1 }, next: 3 },
   ])(
-    "is over if its time is before the arrival, and nobody can know better: %#",
+    "is skipped if its Lamport time predates the join and no peer can have timestamps: %#",
     ({ next, told }) => {
       const parts = member();
       parts.userEvents.joinTimes.recordJoin(9n);
@@ -450,7 +450,7 @@ describe("a run that nobody can date", () => {
   );
 });
 
-it("the past of a whole run is as old as its last event, also if that has not come", () => {
+it("a fully skipped session has the age of its last event, even if that event never arrived", () => {
   expect(member().learn({ end: 5, beganAgeMs: 900, lastAgeMs: 200 }).tell()?.skippedAgeMs).toBe(
     200,
   );

@@ -9,19 +9,19 @@ class Sender extends Listener {
     super({ options: { userEventSizeLimit: 9_216, maxQueueDepth: 10 } });
   }
 
-  /** @returns the serial of the latest event that has left. */
+  /** Returns the ID of the most recently sent event. */
   send(name = "n", bytes = 0): EventId | undefined {
     this.userEvents.send(name, new Uint8Array(bytes), false, this.nowMs);
     return this.userEvents.log.events.at(-1)?.serial;
   }
 }
 
-describe("the run of a sender", () => {
+describe("the local session", () => {
   it.each([
     { pauseMs: SESSION_IDLE_MS, isAlone: false, number: 2 },
     { pauseMs: SESSION_IDLE_MS + 1, isAlone: false, number: 1 },
     { pauseMs: SESSION_ACTIVE_MS, isAlone: true, number: 2 },
-  ])("ends before others retire it: %j", ({ isAlone, number, pauseMs }) => {
+  ])("is replaced before peers retire it: %j", ({ isAlone, number, pauseMs }) => {
     const sender = new Sender();
     if (isAlone) sender.departed("bar", "left");
     const first = sender.send();
@@ -32,7 +32,7 @@ describe("the run of a sender", () => {
     expect([second?.number, second?.run === first?.run]).toEqual([number, number === 2]);
   });
 
-  it("counts as sent at the first meeting, however long ago it began", () => {
+  it("is restamped at the first sync, however old it is", () => {
     const sender = new Sender();
     sender.userEvents.localSession.restampAll(sender.nowMs);
     sender.send();
@@ -48,7 +48,7 @@ describe("the run of a sender", () => {
     { other: "dead", hasMet: true, count: 1 },
     { other: "left", hasMet: false, count: 1 },
     { other: "left", hasMet: true, count: 0 },
-  ] as const)("awaits no receipt only if all others have left: %j", ({ count, hasMet, other }) => {
+  ] as const)("needs confirmation unless all peers have left: %j", ({ count, hasMet, other }) => {
     const sender = new Sender();
     if (hasMet) sender.context.firstSync.markSynced(sender.nowMs);
     if (other !== "alive") sender.departed("bar", other);
@@ -59,8 +59,8 @@ describe("the run of a sender", () => {
   });
 });
 
-describe("an own event", () => {
-  it("is not passed on again when gossip brings it back", () => {
+describe("a local event", () => {
+  it("is not forwarded again when it returns by gossip", () => {
     const sender = new Sender();
     sender.send();
     const told = sender.packet();
@@ -71,7 +71,7 @@ describe("an own event", () => {
     expect([told.length, sender.packet(), sender.delivered]).toEqual([1, [], "n"]);
   });
 
-  it("waits while half of the queue for gossip has not been sent, unless it goes over TCP", () => {
+  it("is held back while unsent events fill half of the gossip queue, unless it goes over TCP", () => {
     const [small, large] = [new Sender(), new Sender()];
     for (const sender of [small, large]) for (const name of "abcde") sender.send(name);
 
@@ -94,7 +94,7 @@ describe("an own event", () => {
     expect(sender.losses).toBe("unsent 2");
   });
 
-  it("is large also if only its serial makes it so", () => {
+  it("counts as large if its event ID pushes it over the packet size", () => {
     const limit = new Sender().context.queues.payloadBytesLimit;
     const sender = new Sender();
     for (const name of "abcde") sender.send(name);
@@ -120,8 +120,8 @@ it.each([
   expect(sender.userEvents.stop(sender.nowMs)).toBe(count);
 });
 
-describe("a serial", () => {
-  it("names the sender at first and then once in 100 ms, and the cluster only at first", () => {
+describe("an event ID", () => {
+  it("includes the sender hash once per 100 ms, and the cluster ID only in the first event", () => {
     const sender = new Sender();
     sender.context.lineage.isNew = false;
 
@@ -134,7 +134,7 @@ describe("a serial", () => {
     ]);
   });
 
-  it("begins a run that stands for no other, after 55 minutes of silence", () => {
+  it("starts an independent session after 55 idle minutes", () => {
     const sender = new Sender();
 
     const numbers = [0, 55 * 60_000, 55 * 60_000 + 1].map(
@@ -148,8 +148,8 @@ describe("a serial", () => {
   });
 });
 
-describe("a sender on its way to its cluster", () => {
-  /** It has sent two events a minute ago, and one 10 s ago. */
+describe("a sender that has not reached its seeds", () => {
+  /** Creates a member that sent two events a minute ago, and one event 10 s ago. */
   function early(isJoining = true): Sender {
     const sender = new Sender();
     sender.userEvents.localSession.isJoining = isJoining;
@@ -162,7 +162,7 @@ describe("a sender on its way to its cluster", () => {
       .map((one) => `${nowMs - one.receivedMs} ${one.serial?.isBeforeJoin}`)
       .join();
 
-  it("is early for ten minutes after it has got company", () => {
+  it("counts as joining for ten minutes after its first sync", () => {
     const { context, nowMs, userEvents } = early();
     context.firstSync.markSynced(nowMs);
 
@@ -177,7 +177,7 @@ describe("a sender on its way to its cluster", () => {
     ["noteOtherCluster", false, "60000 undefined,60000 undefined,10000 undefined"],
     ["markJoined", false, "60000 undefined,60000 undefined,10000 undefined"],
   ] as const)(
-    "dates the early events of the last minute anew: %s, %s",
+    "restamps the pre-join events of the last minute: %s, %s",
     (call, isBeforeJoin, expected) => {
       const sender = early(isBeforeJoin);
       const { localSession: own } = sender.userEvents;
@@ -191,7 +191,7 @@ describe("a sender on its way to its cluster", () => {
     },
   );
 
-  it("keeps the date of a run that has ended before that minute", () => {
+  it("does not restamp a session whose last event is over a minute old", () => {
     const { nowMs, userEvents } = early().advance(50_000);
 
     userEvents.localSession.markJoined(nowMs);
@@ -199,7 +199,7 @@ describe("a sender on its way to its cluster", () => {
     expect(userEvents.localSession.session?.timestamps.lastMs).toBe(nowMs - 60_000);
   });
 
-  it("gives a newcomer the events of that minute, but none while it awaits its first meeting", () => {
+  it("gives a new peer the events of the last minute, but none while awaiting its first sync", () => {
     const { context, nowMs, userEvents } = early()
       .advance(1)
       .hear(event(A, 1))
@@ -213,7 +213,7 @@ describe("a sender on its way to its cluster", () => {
     expect(begins()).toEqual([2]);
   });
 
-  it("may stop waiting for receipts, with or without events", () => {
+  it("can stop waiting for confirmations, with or without events", () => {
     const counts = [early(), new Sender()].map(({ userEvents: { localSession: own } }) => {
       own.confirmAll();
       return own.unconfirmedCount;
@@ -223,7 +223,7 @@ describe("a sender on its way to its cluster", () => {
   });
 });
 
-it("a new run names its sender, however soon it follows the last one", () => {
+it("the first event of a new session always includes the sender hash", () => {
   const sender = new Sender();
 
   sender.hear(event(sender.send()?.run ?? 0, 1_000));

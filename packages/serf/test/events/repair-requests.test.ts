@@ -1,4 +1,4 @@
-/** What one member asks and answers. `event-repair.test.ts` has two that talk to each other. */
+/** Tests one member's anti-entropy messages. `event-repair.test.ts` tests two members together. */
 import { describe, expect, it } from "vitest";
 import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
 import { JOIN_PROPAGATION_MS } from "../../src/core/first-sync-barrier.ts";
@@ -26,7 +26,7 @@ import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 const NOTHING = { arrivalAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
 const STRANGER = { name: "bar", sinceMs: Infinity, namesRuns: true };
 
-/** A member that has joined a minute ago, and to which `bar` has spoken. */
+/** Creates a member that joined a minute ago and has `bar` as an anti-entropy partner. */
 class Member extends Listener {
   readonly repair = this.userEvents.repair;
   readonly lineage: LineageReport;
@@ -48,7 +48,7 @@ class Member extends Listener {
     return this.handle({ kind: "answer", from, lineage: this.lineage, stamp, runs, events: [] });
   }
 
-  /** What it has sent since the last look. */
+  /** Returns the messages sent since the previous call. */
   said(): (RepairMessage | undefined)[] {
     return this.swim.sent.splice(0).map(({ payload }) => decodeRepairMessage(payload));
   }
@@ -58,7 +58,7 @@ class Member extends Listener {
     return this.said().find((message) => message?.kind === "answer");
   }
 
-  /** Events of run A, each so old. */
+  /** Creates events of session A with the given age. */
   fetched(ageMs: number, ...numbers: readonly number[]): this {
     for (const number of numbers) {
       this.userEvents.admit(event(A, number), { way: "fetched", ageMs }, this.nowMs);
@@ -72,7 +72,7 @@ function range(first: number, end: number, run = A): RepairRequest["wanted"][num
 }
 
 describe("a member with a gap", () => {
-  it("leaves a round to gossip, then asks for exactly what is missing", () => {
+  it("waits one round for gossip, then requests exactly the missing events", () => {
     const member = new Member().hear(...[1, 4, 5, 7].map((number) => event(A, number)));
     member.hear(event(A, 9), event(B, 1));
     expect(member.advance(ROUND_MS - 1).said()).toEqual([]);
@@ -83,13 +83,13 @@ describe("a member with a gap", () => {
     ]);
   });
 
-  it("asks nothing if gossip closes it in time, also if a newer one has opened", () => {
+  it("sends no request if gossip closes the gap in time, even if a newer gap has opened", () => {
     const member = new Member().hear(event(A, 1), event(A, 3), event(A, 2), event(A, 5));
 
     expect(member.advance(ROUND_MS).said()).toEqual([]);
   });
 
-  it("asks in each of ten rounds, then in every fifth, and quickly again for the next gap", () => {
+  it("backs off to every fifth round after ten rounds, and resets the backoff for the next gap", () => {
     const member = new Member().hear(event(A, 1), event(A, 3));
     const rounds = (length: number): string =>
       Array.from({ length }, () => member.advance(ROUND_MS).said().length).join("");
@@ -99,7 +99,7 @@ describe("a member with a gap", () => {
     expect(rounds(3)).toBe("011");
   });
 
-  it("gives up after a minute what it knew of then, and no more", () => {
+  it("skips only the events that have been missing for a minute", () => {
     const member = new Member().learn({ end: 4 });
     member.userEvents.repair.scheduleRound(member.nowMs);
 
@@ -107,14 +107,14 @@ describe("a member with a gap", () => {
     expect(member.advance(1).losses).toBe("missed 3");
   });
 
-  it("gives up sooner before an event that is a minute old, but asks first", () => {
+  it("requests, and then skips early, a gap before an event that is a minute old", () => {
     const member = new Member().fetched(EVENT_RETENTION_MS, 1, 3).fetched(0, 5);
 
     expect([member.advance(10 * ROUND_MS).delivered, member.said().length]).toEqual(["a1", 10]);
     expect(member.advance(5 * ROUND_MS).delivered).toBe("a1,a3");
   });
 
-  it("asks for the bucket of a run whose beginning it does not know", () => {
+  it("requests the bucket of a session with an unknown start offset", () => {
     const member = new Member().hear(event(A, 3), event(A + 32, 1), event(B, 1));
 
     expect(member.advance(ROUND_MS).said()).toMatchObject([
@@ -122,7 +122,7 @@ describe("a member with a gap", () => {
     ]);
   });
 
-  it("asks its sender and other members in turn, also a sender that has never spoken", () => {
+  it("alternates between the sender and other peers, even if the sender is not yet a partner", () => {
     const serial = { run: A, number: 3, sender: nameHash("quiet") };
     const member = new Member().joined("quiet").hear({ ...event(A, 3), serial });
 
@@ -137,7 +137,7 @@ describe("a member with a gap", () => {
     { answer: "a prompt", lateMs: 500, shift: 0, delivered: "a3" },
     { answer: "a late", lateMs: 9_000, shift: 0, delivered: "" },
     { answer: "another member's", lateMs: 0, shift: 1e9, delivered: "" },
-  ])("gets $delivered from $answer answer about its beginning", ({ delivered, lateMs, shift }) => {
+  ])("delivers $delivered after $answer start offset response", ({ delivered, lateMs, shift }) => {
     const member = new Member().hear(event(A, 3));
     const { stamp } = member.advance(ROUND_MS).said()[0] as RepairRequest;
     const report = { ...(member.tell() as SessionReport), begin: 3 };
@@ -158,7 +158,7 @@ describe("a member with a gap", () => {
     expect(question?.kind === "question" && question.wanted.length).toBe(RANGE_LIMIT);
   });
 
-  it("stops asking for a run that others have pushed out", () => {
+  it("stops requesting a session that has been evicted", () => {
     const member = new Member().hear(event(A, 1), event(A, 3));
     const { runs } = member.userEvents;
     for (const run of runs.active(member.nowMs)) runs.retire(run);
@@ -171,7 +171,7 @@ describe("a member with a gap", () => {
   });
 });
 
-it("a partner is a living member that has spoken, and more than half of the time the latest", () => {
+it("chooses a live partner, and the most recent partner more than half of the time", () => {
   const member = new Member();
   for (const name of ["dead", "suspect", "silent"]) member.joined(name);
   for (const name of ["suspect", "bar", "dead", "self", "stranger"]) member.answered([], name);
@@ -183,10 +183,10 @@ it("a partner is a living member that has spoken, and more than half of the time
   expect(names.filter((name) => name === "bar").length / 200).toBeCloseTo(0.75, 1);
 });
 
-describe("a summary", () => {
+describe("a digest", () => {
   const summaryOf = (member: Member) => ({ ...member.repair.digest(member.nowMs), from: "bar" });
 
-  it("leads to a question about the buckets that differ, or about another cluster", () => {
+  it("triggers a request if a bucket or the cluster ID differs", () => {
     const member = new Member().hear(event(A, 1));
     const before = summaryOf(member);
     expect(member.handle(before).said()).toEqual([]);
@@ -197,21 +197,21 @@ describe("a summary", () => {
     expect(member.said()).toMatchObject([{ buckets: 1 << B, known: [{ run: B, end: 2 }] }]);
   });
 
-  it("of an earlier release is ignored, as is a question without a cluster", () => {
+  it("is ignored if it comes from an earlier release, as is a request without a cluster ID", () => {
     const member = new Member();
 
     expect(member.handle({ ...summaryOf(member), cluster: 0 }).said()).toEqual([]);
     expect(member.ask({ lineage: { ...member.lineage, cluster: 0 } })).toBeUndefined();
   });
 
-  it("has another salt in each second", () => {
+  it("uses a new salt every second", () => {
     const member = new Member();
     const salts = [0, 999, 1].map((ms) => summaryOf(member.advance(ms)).salt);
 
     expect([salts[0] === salts[1], salts[1] === salts[2]]).toEqual([true, false]);
   });
 
-  it("is written and read at a limited rate, which does not hold up answers", () => {
+  it("is rate-limited in both directions, without delaying responses", () => {
     const member = new Member().hear(event(A, 1));
     const written = Array.from({ length: 100 }, () => member.repair.digestForAck(member.nowMs));
     for (const _ of written) member.handle({ ...summaryOf(member), cluster: 9 });
@@ -222,7 +222,7 @@ describe("a summary", () => {
     expect(member.tell()?.end).toBe(7);
   });
 
-  it("goes with acks for a minute after news, such as a meeting with another cluster", () => {
+  it("is piggybacked on acks for a minute after a change, such as a cluster merge", () => {
     const member = new Member();
     const hasNews = () => member.repair.digestForAck(member.nowMs) !== undefined;
     expect(hasNews()).toBe(false);
@@ -240,7 +240,7 @@ describe("a summary", () => {
   });
 });
 
-it("a new member takes its runs into the cluster that it meets, and records that", () => {
+it("a new member relabels its sessions with the cluster ID that it adopts, and saves the ID", () => {
   const clusters: number[] = [];
   const recordCluster = (id: number) => void clusters.push(id);
   const member = new Listener({ environment: { snapshot: { recordCluster } } });
@@ -257,7 +257,7 @@ it("a new member takes its runs into the cluster that it meets, and records that
   expect([member.tell()?.originCluster, clusters]).toEqual([9, [9, 8]]);
 });
 
-it("a new member says so in its questions, so that nobody takes it for a cluster", () => {
+it("a new member sets isNew in its requests, so that peers record no cluster merge", () => {
   const { swim, userEvents } = new SerfParts().joined("bar");
 
   userEvents.repair.offer(swimMember("bar"), 0);
@@ -269,7 +269,7 @@ it("a new member says so in its questions, so that nobody takes it for a cluster
   ).toBe("adopted");
 });
 
-describe("own events", () => {
+describe("local events", () => {
   function sender(eventBufferSlots = 512): {
     member: Member;
     run: SenderSession;
@@ -285,7 +285,7 @@ describe("own events", () => {
     return { member, run, told };
   }
 
-  it("are asked about until another member has them", () => {
+  it("trigger requests until a peer confirms them", () => {
     const { member, run, told } = sender();
     const summary = { ...member.repair.digest(member.nowMs), from: "bar" };
     expect(member.handle(summary).said()).toMatchObject([{ wanted: [range(0, 0, run.id)] }]);
@@ -297,7 +297,7 @@ describe("own events", () => {
     expect(told(6, 7)).toBe(0);
   });
 
-  it("are not confirmed by a newcomer from before its time, until they are a minute old", () => {
+  it("stay unconfirmed for a minute if they predate the confirming peer's join", () => {
     const { member, told } = sender();
 
     expect([told(4, 6), told(4, 5), told(1, 1), told(1, 3)]).toEqual([3, 3, 3, 3]);
@@ -307,7 +307,7 @@ describe("own events", () => {
     expect(told(4, 6)).toBe(0);
   });
 
-  it("are confirmed by a newcomer if the earlier ones are forgotten", () => {
+  it("are confirmed by a new peer if the earlier events have been evicted", () => {
     const { member, told } = sender(1);
 
     member.advance(2 * EVENT_RETENTION_MS);
@@ -315,7 +315,7 @@ describe("own events", () => {
     expect(told(4, 6)).toBe(0);
   });
 
-  it("are offered with a summary and a question", () => {
+  it("are offered with a digest and a request", () => {
     const { member, run } = sender();
 
     member.repair.offer(swimMember("bar"), member.nowMs);
@@ -324,10 +324,10 @@ describe("own events", () => {
   });
 });
 
-describe("an answer", () => {
+describe("a response", () => {
   const ALL = 0xffff_ffff;
 
-  it("is not given before the first meeting", () => {
+  it("is not sent before the first sync", () => {
     const early = new Listener();
     const lineage = { cluster: 9, isNew: false, clusters: [] };
 
@@ -341,7 +341,7 @@ describe("an answer", () => {
     expect(early.swim.sent).toHaveLength(1);
   });
 
-  it("has the wanted events that are here, with their ages, and the reports on their runs", () => {
+  it("contains the available events with their ages, and their session reports", () => {
     const member = new Member().fetched(70, 1, 2, 4, 5).hear(event(B, 2));
 
     const answer = member.ask({ wanted: [range(2, 5), range(1, 9, 0xc), range(0, 0, B)] });
@@ -352,7 +352,7 @@ describe("an answer", () => {
     });
   });
 
-  it("names the runs in the buckets of which the asker knows less", () => {
+  it("reports the sessions in the requested buckets in which the requester is behind", () => {
     const member = new Member().hear(event(A, 1), event(A + 32, 1), event(A + 64, 1), event(B, 1));
     const known = [
       { run: A, end: 2 },
@@ -371,7 +371,7 @@ describe("an answer", () => {
     { arrivalAgeMs: 90_000, unionAgeMs: 15_000, begin: 3 },
     { arrivalAgeMs: 25_000, unionAgeMs: undefined, isNew: true, begin: 2 },
     { arrivalAgeMs: 25_000, unionAgeMs: undefined, begin: 2 },
-  ])("lets the asker begin where it, or its cluster, has come: %j", (row) => {
+  ])("proposes a start offset at the requester's join or cluster merge: %j", (row) => {
     const { begin, arrivalAgeMs, isNew = false, unionAgeMs } = row;
     const member = new Member().hear(event(A, 1)).advance(10_000).hear(event(A, 2)).advance(10_000);
     member.hear(event(A, 3)).advance(10_000);
@@ -384,7 +384,7 @@ describe("an answer", () => {
     expect(runs?.map((run) => run.begin)).toEqual([begin]);
   });
 
-  it("names a retired run to a member that asks where it begins there", () => {
+  it("reports a retired session if its start offset is requested", () => {
     const member = new Member().hear(event(A, 1)).advance(2 * 3_600_000);
 
     expect(member.ask({ buckets: ALL })?.runs).toEqual([]);
@@ -394,7 +394,7 @@ describe("an answer", () => {
     });
   });
 
-  it("leaves it to the sender to skip an early event, which may yet count as sent later", () => {
+  it("defers to the sender for a pre-join event that may still be restamped", () => {
     const member = new Member().hear({
       ...event(A, 1),
       serial: { run: A, number: 1, isBeforeJoin: true },
@@ -408,7 +408,7 @@ describe("an answer", () => {
     ]).toEqual([1, 0]);
   });
 
-  it("takes a run of a forgotten cluster for one of the asker's", () => {
+  it("attributes a session from an unknown cluster to the requester's cluster", () => {
     const member = new Member().learn({ originCluster: 77, end: 2 });
 
     expect(member.ask({ buckets: ALL })?.runs).toMatchObject([{ id: A }]);
@@ -419,7 +419,7 @@ describe("an answer", () => {
     { told: { begin: 5, lastAgeMs: EVENT_RETENTION_MS }, count: 1 },
     { told: { begin: 5 }, arrivalAgeMs: 0, count: 1 },
     { told: { begin: 1, goneBelow: 3, beganAgeMs: 0, hasUncountedLoss: true }, count: 1 },
-  ])("leaves an unsure beginning to members that may remember it: %j", (row) => {
+  ])("defers an unsure start offset to peers that may still have the events: %j", (row) => {
     const { count, arrivalAgeMs = 2 * EVENT_RETENTION_MS, told } = row;
     const member = new Member().learn({
       end: 5,
@@ -431,7 +431,7 @@ describe("an answer", () => {
     expect(member.ask({ buckets: ALL, arrivalAgeMs })?.runs).toHaveLength(count);
   });
 
-  it("has no more runs than a message may have, the wanted ones first", () => {
+  it("limits the number of sessions, and puts the requested sessions first", () => {
     const member = new Member().hear(event(A, 1));
     for (let id = 100; id < 100 + SESSION_LIMIT; id += 1) {
       const run = SenderSession.fromSnapshot(
@@ -449,7 +449,7 @@ describe("an answer", () => {
     expect([runs?.length, runs?.[0]?.id]).toEqual([SESSION_LIMIT, A]);
   });
 
-  it("has a limited number of events, and comes over TCP if it fits into no packet", () => {
+  it("limits the number of events, and uses TCP if it is too large for a packet", () => {
     const numbers = Array.from({ length: REPAIR_EVENT_LIMIT / 16 + 1 }, (_, index) => index + 1);
     const member = new Member().fetched(0, ...numbers);
     const whole = range(1, numbers.length + 1);
@@ -463,7 +463,7 @@ describe("an answer", () => {
     expect(ask(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
   });
 
-  it("looks at a limited number of numbers, of which the forgotten ones are none", () => {
+  it("limits its lookups, without counting evicted sequence numbers", () => {
     const member = new Member().learn({ end: 100_000, goneBelow: 100_000 }).fetched(0, 100_000);
     const count = (...wanted: RepairRequest["wanted"]) => member.ask({ wanted })?.events.length;
     const last = range(1, 100_001);
@@ -471,7 +471,7 @@ describe("an answer", () => {
     expect([count(last), count(range(100_001, 200_000), last)]).toEqual([1, 0]);
   });
 
-  it("has a megabyte of events, and all members together get a limited number of such", () => {
+  it("is limited to a megabyte of events, within a total budget for all peers", () => {
     const member = new Member().hear({ ...event(A, 1), payload: new Uint8Array(9_000) });
     const wanted = Array.from({ length: 200 }, () => range(1, 2));
 
@@ -484,8 +484,8 @@ describe("an answer", () => {
   });
 });
 
-describe("a beginning that leaves out an event for its age", () => {
-  /** Of a cluster that the member has met 10 s ago. */
+describe("a start offset that skips an event because of its age", () => {
+  /** The session belongs to a cluster that the member met 10 s ago. */
   function told(skippedAgeMs: number): Member {
     const member = new Member();
     meetAt(member, 10_000);
@@ -503,11 +503,11 @@ describe("a beginning that leaves out an event for its age", () => {
     return member.handle({ ...member.repair.digest(member.nowMs), from: "bar" }).advance(0);
   }
 
-  it("is not taken if the member knows by now that the event was meant for it", () => {
+  it("is rejected if the member now knows that it joined before the event", () => {
     expect([told(9_999).tell()?.next, told(10_000).tell()?.next]).toEqual([undefined, 3]);
   });
 
-  it("is a loss, once, if the member learns that later", () => {
+  it("is reported as one loss if the member learns of the earlier join afterwards", () => {
     const member = told(20_000);
     expect(meetAt(member, 20_000).losses).toBe("");
 
@@ -517,15 +517,15 @@ describe("a beginning that leaves out an event for its age", () => {
   });
 });
 
-describe("a member with many runs without a beginning", () => {
-  it("asks eight living senders in a round, and a partner about the rest", () => {
+describe("a member with many unknown start offsets", () => {
+  it("asks eight live senders per round, and a partner about the remaining sessions", () => {
     const member = new Member();
     for (const [index, name] of ["", "stranger", "", ..."abcdefghi"].entries()) {
       if (index > 2) member.joined(name);
       const serial = { run: index + 1, number: 3, ...(name !== "" && { sender: nameHash(name) }) };
       member.hear({ ...event(index + 1, 3), serial });
     }
-    // Only the first run is watched in the first round.
+    // The first round covers only the first session.
     member.advance(ROUND_MS).said();
 
     const said = member.advance(ROUND_MS).said() as RepairRequest[];
@@ -533,7 +533,7 @@ describe("a member with many runs without a beginning", () => {
     expect(said.map(({ unknown }) => unknown.join()).join(" ")).toBe("4 5 6 7 8 9 10 11 1,2,3,12");
   });
 
-  it("asks for no more than a question may name, also beside its own run", () => {
+  it("stays within the request limit, including the local session", () => {
     const member = new Member();
     member.userEvents.send("own", undefined, false, member.nowMs);
     for (let index = 0; index <= RANGE_LIMIT; index += 1) {
@@ -546,7 +546,7 @@ describe("a member with many runs without a beginning", () => {
   });
 });
 
-it("a late answer still tells the end of a run whose beginning is known", () => {
+it("a late response still updates the end of a session with a known start offset", () => {
   const member = new Member().hear(event(A, 1));
 
   member.answered([{ ...(member.tell() as SessionReport), end: 7 }], "bar", 1);
@@ -554,7 +554,7 @@ it("a late answer still tells the end of a run whose beginning is known", () => 
   expect(member.tell()?.end).toBe(7);
 });
 
-it("a stamp depends on chance, so that one of another life means nothing", () => {
+it("request stamps are randomised, so that they do not match across restarts", () => {
   const stamps = [0.25, 0.5].map((chance) => {
     const member = new Member({ environment: { random: () => chance } }).hear(event(A, 3));
     return (member.advance(ROUND_MS).said()[0] as RepairRequest).stamp;
@@ -563,7 +563,7 @@ it("a stamp depends on chance, so that one of another life means nothing", () =>
   expect(stamps[0]).not.toBe(stamps[1]);
 });
 
-it("a member knows whether a partner has failed, and not only left", () => {
+it("a failed partner is distinguished from a partner that has left", () => {
   const member = new Member();
   for (const name of ["left", "erased"])
     member.joined(name).answered([], name).departed(name, "left");
@@ -573,7 +573,7 @@ it("a member knows whether a partner has failed, and not only left", () => {
   expect(member.departed("bar").repair.hasFailedPartner).toBe(true);
 });
 
-it("a member that takes its cluster from an answer is not settled, since that names only some runs", () => {
+it("adopting a cluster ID from a repair response does not settle a member, as the session list is partial", () => {
   const { nowMs, userEvents } = new Listener();
   const lineage = { cluster: 9, isNew: false, clusters: [{ cluster: 9, ageMs: Infinity }] };
 
@@ -585,7 +585,7 @@ it("a member that takes its cluster from an answer is not settled, since that na
   expect(userEvents.joinTimes.isSettled).toBe(false);
 });
 
-it("early events count as sent again when their sender meets a further cluster", () => {
+it("pre-join events are restamped when their sender meets another cluster", () => {
   const member = new Member();
   const { localSession: own } = member.userEvents;
   own.isJoining = true;
@@ -600,7 +600,7 @@ it("early events count as sent again when their sender meets a further cluster",
   expect(agesMs).toEqual([10, 0]);
 });
 
-it("a member that only SWIM lists gets an answer too", () => {
+it("a peer that is known only to SWIM also gets a response", () => {
   const member = new Member();
   member.swim.memberStates.set("unlisted", "alive");
 

@@ -7,7 +7,10 @@ import { BUCKET_COUNT, SessionTable } from "../../src/events/session-table.ts";
 import { SESSION_LIMIT, sessionReports } from "../../src/wire/session-codec.ts";
 import { A, event } from "../support/sequenced-events.ts";
 
-/** A run that began at 100 ms. Event n came at n times 100 ms, and was delivered if its turn had come. */
+/**
+ * Creates a session that started at 100 ms, in which event n arrived at n × 100 ms. Events that are
+ * in order have been delivered.
+ */
 function runWith(numbers: readonly number[], id = A): SenderSession {
   const run = new SenderSession(id, 100);
   run.setStartOffset({ state: "following", number: 1 });
@@ -24,14 +27,14 @@ function listing(...all: readonly SenderSession[]): SessionTable {
   return runs;
 }
 
-describe("a run", () => {
-  it("knows which events wait", () => {
+describe("a session", () => {
+  it("lists its buffered events", () => {
     const run = runWith([10, 1, 4, 9]);
 
     expect(run.bufferedEvents().map(({ receivedMs }) => receivedMs)).toEqual([400, 900, 1_000]);
   });
 
-  // Events 1 and 2 are forgotten, 3 and 4 delivered, 5 is missing, and 6 waits.
+  // Events 1 and 2 are evicted, 3 and 4 are delivered, 5 is missing, and 6 is buffered.
   it.each([
     { sinceMs: 100, begin: 1, hasUncountedLoss: false },
     { sinceMs: 199, begin: 3, hasUncountedLoss: true },
@@ -39,7 +42,7 @@ describe("a run", () => {
     { sinceMs: 300, begin: 4, hasUncountedLoss: false },
     { sinceMs: 600, begin: 5, hasUncountedLoss: false },
     { sinceMs: 601, begin: 7, hasUncountedLoss: false },
-  ])("tells a newcomer where it begins, and whether that is sure: %j", ({ sinceMs, ...told }) => {
+  ])("proposes a start offset, and says whether it is certain: %j", ({ sinceMs, ...told }) => {
     const run = runWith([1, 2, 3, 4, 6]);
     for (const number of [1, 2]) run.evict(number, { isGone: false });
 
@@ -53,12 +56,12 @@ describe("a run", () => {
   });
 });
 
-describe("the runs of a member", () => {
-  it("are no news while there are none", () => {
+describe("the sessions in the table", () => {
+  it("count as unchanged while the table is empty", () => {
     expect(new SessionTable().changedMs).toBeLessThan(0);
   });
 
-  it("are listed for an hour after their last event, then named as retired, with nothing to fetch", () => {
+  it("are active for an hour after their last event, then reported as retired with nothing to fetch", () => {
     const runs = listing(runWith([1]), new SenderSession(0xb, 100));
     const endMs = 100 + SESSION_ACTIVE_MS;
     expect(runs.active(endMs).map(({ id }) => id)).toEqual([A]);
@@ -67,7 +70,7 @@ describe("the runs of a member", () => {
     expect(runs.retiredReports(endMs + 1)).toMatchObject([{ id: A, begin: 1, goneBelow: 2 }]);
   });
 
-  it("are retired early at the limit, the first one first, whose events can still be fetched", () => {
+  it("are retired oldest first at the limit, and their events can still be fetched", () => {
     const all = Array.from({ length: SESSION_LIMIT + 1 }, (_, id) => runWith([1], id + 1));
 
     expect(listing(...all).retiredReports(100)).toMatchObject([{ id: 1, goneBelow: 1 }]);
@@ -76,19 +79,22 @@ describe("the runs of a member", () => {
   it.each([
     { count: 16, first: 1, vague: [] },
     { count: 20, first: 5, vague: [5] },
-  ])("name the last 16 retired ones, and say if there are more: %j", ({ count, first, vague }) => {
-    const runs = new SessionTable();
-    for (let id = 1; id <= count; id += 1) runs.retire(runWith([], id));
+  ])(
+    "are reported up to the last 16 retired sessions, with a flag if there are more: %j",
+    ({ count, first, vague }) => {
+      const runs = new SessionTable();
+      for (let id = 1; id <= count; id += 1) runs.retire(runWith([], id));
 
-    const reports = runs.retiredReports(100);
+      const reports = runs.retiredReports(100);
 
-    expect([reports.length, reports[0]?.id]).toEqual([16, first]);
-    expect(reports.filter(({ hasUncountedLoss }) => hasUncountedLoss).map(({ id }) => id)).toEqual(
-      vague,
-    );
-  });
+      expect([reports.length, reports[0]?.id]).toEqual([16, first]);
+      expect(
+        reports.filter(({ hasUncountedLoss }) => hasUncountedLoss).map(({ id }) => id),
+      ).toEqual(vague);
+    },
+  );
 
-  it("have a sum for each bucket of ids", () => {
+  it("have one checksum per bucket", () => {
     const sums = listing(runWith([], BUCKET_COUNT + 5)).checksums(0, 100);
 
     expect([...new Uint16Array(sums.buffer)].map(Boolean)).toEqual(
@@ -96,7 +102,7 @@ describe("the runs of a member", () => {
     );
   });
 
-  it("have sums that depend on the salt, on each end and on the whole id", () => {
+  it("have checksums that depend on the salt, each end and the full ID", () => {
     const sums = (salt: number, id: number, end: number): string =>
       listing(runWith([end - 1], id))
         .checksums(salt, 100)
@@ -109,7 +115,7 @@ describe("the runs of a member", () => {
   });
 });
 
-it("a report of an earlier release, which ends before the age of the past, tells of no past", () => {
+it("a report from an earlier release, which omits skippedAgeMs, implies no skipped events", () => {
   const writer = new MsgpackWriter();
   writer.writeArrayHeader(1);
   writer.writeArrayHeader(11);
@@ -121,7 +127,7 @@ it("a report of an earlier release, which ends before the age of the past, tells
   expect(reports).toMatchObject([{ begin: 5, skippedAgeMs: Infinity }]);
 });
 
-describe("the past of a run", () => {
+describe("the skipped history of a session", () => {
   it.each([
     { sinceMs: 100, skippedAgeMs: Infinity },
     { sinceMs: 199, skippedAgeMs: Infinity },
@@ -129,7 +135,7 @@ describe("the past of a run", () => {
     { sinceMs: 300, skippedAgeMs: 700 },
     { sinceMs: 601, skippedAgeMs: 400 },
   ])(
-    "is as old as the event before the beginning, if that is sure: %j",
+    "has the age of the event before the start offset, if the offset is certain: %j",
     ({ skippedAgeMs, sinceMs }) => {
       const run = runWith([1, 2, 3, 4, 6]);
       for (const number of [1, 2]) run.evict(number, { isGone: false });
@@ -138,7 +144,7 @@ describe("the past of a run", () => {
     },
   );
 
-  it("is sure if that event is remembered, whatever else is forgotten", () => {
+  it("is certain if its last event is retained, whatever else was evicted", () => {
     const run = runWith([1, 2]);
     run.evict(2, { isGone: false });
     run.add(4, loggedEvent(event(A, 4), 50), 99n);
@@ -149,7 +155,7 @@ describe("the past of a run", () => {
   });
 
   it.each([true, false])(
-    "is left to others for a minute, if a forgotten event was sent before its sender's join: %s",
+    "is deferred to peers for a minute if an evicted event predates its sender's join: %s",
     (isBeforeJoin) => {
       const run = runWith([]);
       run.add(
@@ -174,25 +180,28 @@ describe("the past of a run", () => {
   it.each([
     { told: { skippedMs: 30 }, skippedAgeMs: 970 },
     { told: {}, skippedAgeMs: 800 },
-  ])("is dropped at the beginning, however late it has come: %j", ({ told, skippedAgeMs }) => {
-    const run = new SenderSession(A, 100);
-    const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
-    for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
+  ])(
+    "is discarded when the start offset is set, however late it arrived: %j",
+    ({ told, skippedAgeMs }) => {
+      const run = new SenderSession(A, 100);
+      const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
+      for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
 
-    run.setStartOffset({ state: "resuming", number: 2, ...told });
+      run.setStartOffset({ state: "resuming", number: 2, ...told });
 
-    expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
-    expect([run.event(1), run.isReportable]).toEqual([undefined, true]);
-    expect(run.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
-    run.markFollowing();
-    expect(run.state).toBe("following");
-  });
+      expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
+      expect([run.event(1), run.isReportable]).toEqual([undefined, true]);
+      expect(run.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
+      run.markFollowing();
+      expect(run.state).toBe("following");
+    },
+  );
 
-  it("is not given up while the beginning is unknown", () => {
+  it("is not skipped while the start offset is unknown", () => {
     expect(new SenderSession(A, 100).skipGap(5)).toBe(0);
   });
 
-  it("is not in doubt in a run of a snapshot", () => {
+  it("is certain for a session restored from a snapshot", () => {
     const run = SenderSession.fromSnapshot({ id: A, next: 1, lastTime: 0n }, 5, 100);
 
     expect(run.report(-Infinity, 100).hasUncountedLoss).toBe(false);

@@ -11,29 +11,33 @@ import type { LamportTime } from "../../serf-event.ts";
 import type { SessionReport, EventId } from "../../wire/session-codec.ts";
 import type { JoinTimes } from "./join-times.ts";
 
-/** This member does not know yet where it begins. It keeps the run's events, and delivers none. */
+/** While the start offset is unknown, the session's events are buffered and not delivered. */
 export interface UnknownStartOffset {
   readonly state: "asking";
-  /** Whom to ask first: the hash of the sender's name, if an event has brought it. */
+  /** The hash of the sender's name, if an event included it. The sender gets the first request. */
   readonly sender?: number | undefined;
 }
 
-/** The first event of a run that is meant for this member. */
+/** The first sequence number of a session that this member delivers. */
 export interface StartOffset {
   /**
-   * - `following`: the usual case. It delivers the events in order, and counts those that it gives up.
-   * - `resuming`: its snapshot has only a Lamport time. It hides the events up to that time, and then follows.
-   * - `unanswered`: nobody has answered. It delivers the later events, but reports on the run to nobody.
+   * - `following`: the normal state. Events are delivered in order, and losses are counted.
+   * - `resuming`: events up to the Lamport time in the snapshot are suppressed as duplicates.
+   * - `unanswered`: the request timed out. New events are delivered, but the session is not
+   * reported.
    */
   readonly state: "following" | "resuming" | "unanswered";
   readonly number: number;
-  /** Whether earlier events may have been meant for it too. Nobody knows how many. */
+  /** Whether an unknown number of events below the offset may have been lost. */
   readonly hasUncountedLoss?: boolean;
-  /** When the event before `number` came, if that date is why it was skipped. */
+  /** The timestamp of the event just below the offset, if the offset was chosen by timestamp. */
   readonly skippedMs?: number | undefined;
 }
 
-/** The shortcut that needs no question: the event is number 1 of its run, and was sent after this member's arrival. */
+/**
+ * The fast path, which needs no request: the offset is 1 if this is the session's first event and
+ * it was sent after this member joined.
+ */
 export function startOffsetFromEvent(
   event: { readonly lamportTime: LamportTime; readonly serial: EventId | undefined },
   joinTimes: JoinTimes,
@@ -42,16 +46,19 @@ export function startOffsetFromEvent(
   const { lamportTime, serial } = event;
   const isAlone = registry.size <= 1;
   if (serial?.number !== 1 || isAlone || lamportTime < joinTimes.firstNewTime) return undefined;
-  // Members that have met only plain ones have no cluster id in common. Among them the Lamport time decides alone.
+  // Members that have met only standard-gossip peers share no cluster ID, so they rely on the
+  // Lamport time alone.
   if (serial.originCluster !== undefined && !lineage.isNew) {
     const mergedMs = lineage.sinceMs(serial.originCluster);
-    // The Lamport times of another cluster say nothing until the two clocks have met.
+    // Lamport times from another cluster are not comparable until the merge has settled.
     if (mergedMs === undefined || (mergedMs > -Infinity && !joinTimes.isSettled)) return undefined;
   }
   return { state: "following", number: 1 };
 }
 
-/** Takes the advice in another member's report. @returns `undefined` if this member must ask on. */
+/**
+ * Derives the start offset from a peer's report. Returns `undefined` if another request is needed.
+ */
 export function startOffsetFromReport(
   report: SessionReport,
   joinTimes: JoinTimes,
@@ -62,7 +69,8 @@ export function startOffsetFromReport(
   const endedBeforeRestart = savedTime !== undefined && lastTime > 0n && lastTime <= savedTime;
   if (endedBeforeRestart) return { state: "following", number: end };
   if (endedBeforeJoin(report, joinTimes)) {
-    // The reporter has restarted and lost its dates. Another member may still have them, and dates count for more.
+    // The peer lost its timestamps in a restart. Keep asking if another peer may still have them,
+    // because timestamps are more reliable than Lamport times.
     const mayOthersKnowBetter = begin < end && lastAgeMs <= SESSION_ACTIVE_MS;
     return mayOthersKnowBetter ? undefined : { state: "following", number: end };
   }
@@ -71,10 +79,10 @@ export function startOffsetFromReport(
 }
 
 /**
- * Nobody has answered, so this member skips all events so far. That is a loss, unless the answer to its join has listed
- * each of them as old.
+ * Skips all known events, because no peer has responded. This counts as a loss unless the join
+ * response listed every buffered event as old.
  *
- * @param waiting - the events that it has kept meanwhile.
+ * @param waiting - the buffered events.
  */
 export function startOffsetOnTimeout(
   waiting: readonly { readonly plainCopy: "old" | "new" | undefined }[],
@@ -85,8 +93,9 @@ export function startOffsetOnTimeout(
 }
 
 /**
- * Whether a run without usable dates has ended before this member arrived, judged by its Lamport time. Dates are
- * missing if the reporter has the run from its snapshot, or if nobody lists it any more.
+ * Uses Lamport times to decide whether a session without usable timestamps ended before this member
+ * joined. This applies to retired sessions, and to sessions that the peer restored from its
+ * snapshot.
  */
 export function endedBeforeJoin(report: SessionReport, joinTimes: JoinTimes): boolean {
   const { beganAgeMs, lastAgeMs, lastTime, originCluster } = report;

@@ -10,20 +10,19 @@ import { setBounded } from "../../core/bounded-map.ts";
 import { CLUSTER_LIMIT, type LineageReport } from "../../wire/session-codec.ts";
 
 /**
- * What a meeting with another member has changed.
+ * The effect of merging a peer's lineage.
  *
- * - `adopted`: this member was new, and has taken the other's lineage.
- * - `merged`: the two had no cluster in common.
- * - `renamed`: they had one, and this member has taken the other's lower id.
+ * - `adopted`: this member was new, and has copied the peer's lineage.
+ * - `merged`: the two lineages had no cluster in common.
+ * - `renamed`: the lineages overlapped, and this member has switched to the peer's lower ID.
  */
 export type LineageMergeResult = "adopted" | "merged" | "renamed" | "nothing";
 
-/** The id of this member's cluster, and the moments at which it became one with others. */
 export class ClusterLineage {
   cluster: number;
-  /** Whether this member has met none of ours, so that nobody else has its id. */
+  /** Whether this member has yet to exchange a lineage, so that no peer knows its cluster ID. */
   isNew: boolean;
-  /** For each cluster: the date of our merger with it, or -Infinity for the one in which we began. */
+  /** The merge time for each cluster ID. The member's original cluster has `-Infinity`. */
   #sinceMs: Map<number, number>;
 
   constructor(cluster: number, origin: "new" | "restored") {
@@ -32,12 +31,12 @@ export class ClusterLineage {
     this.#sinceMs = new Map([[cluster, -Infinity]]);
   }
 
-  /** Since when the events of a cluster are ours; `undefined` if it is unknown. */
+  /** Returns the time of the merge with a cluster, or `undefined` if the cluster is unknown. */
   sinceMs(cluster: number): number | undefined {
     return this.#sinceMs.get(cluster);
   }
 
-  /** The cluster whose events have been ours for the longest time. */
+  /** The cluster with the earliest merge time. */
   get oldestCluster(): number {
     const firstMs = Math.min(...this.#sinceMs.values());
     return [...this.#sinceMs].find(([, ms]) => ms === firstMs)?.[0] ?? this.cluster;
@@ -47,22 +46,25 @@ export class ClusterLineage {
     return this.#sinceMs.has(cluster);
   }
 
-  /** Whether another member knows no cluster that this one does not. */
+  /** Whether this lineage contains every cluster in the peer's lineage. */
   covers({ isNew, clusters }: LineageReport): boolean {
     return isNew || clusters.every(({ cluster }) => this.has(cluster));
   }
 
-  /** Only a request says that this member is new: whoever gets an answer must have something to adopt. */
+  /**
+   * Builds the lineage to send to a peer. A response never sets `isNew`, so that a new requester
+   * always has a lineage to adopt.
+   */
   report(role: "request" | "answer", nowMs: number): LineageReport {
     const clusters = [...this.#sinceMs].map(([cluster, ms]) => ({ cluster, ageMs: nowMs - ms }));
     return { cluster: this.cluster, isNew: this.isNew && role === "request", clusters };
   }
 
   /**
-   * Takes the clusters of another member. Each gets the earliest date at which we are known to have been one with it.
+   * Merges a peer's lineage, keeping the earliest known merge time for each cluster.
    *
-   * @param newMergerMs - the date of the merger, if neither lineage has one.
-   * @param knownTogetherMs - both members are known to have been in one cluster then, whatever their lineages say.
+   * @param newMergerMs - the merge time to record if the lineages have no cluster in common.
+   * @param knownTogetherMs - a time at which both members are known to have shared a cluster.
    */
   merge(
     other: LineageReport,
@@ -96,9 +98,8 @@ export class ClusterLineage {
   }
 
   /**
-   * As `sinceMs`, for another member: what its lineage will say once it has met ours.
-   *
-   * @returns a function of the cluster. One that both have forgotten counts as the other member's own.
+   * Predicts the peer's `sinceMs` function after the peer has merged this lineage. A cluster that
+   * neither lineage contains is treated as the peer's current cluster.
    */
   sinceMsOf(other: LineageReport, nowMs: number): (cluster: number) => number {
     if (other.isNew) return () => -Infinity;
@@ -120,7 +121,7 @@ export class ClusterLineage {
     return mergedMs;
   }
 
-  /** At the limit the cluster that was noted first is forgotten, unless it is the own one. */
+  /** Records a merge time. At the limit, evicts the oldest entry other than the current cluster. */
   #recordCluster(cluster: number, sinceMs: number): void {
     const ownMs = this.#sinceMs.get(this.cluster) ?? sinceMs;
     setBounded(this.#sinceMs, cluster, sinceMs, CLUSTER_LIMIT);

@@ -16,52 +16,58 @@ import type { PushPullStateMessage } from "../../wire/message.ts";
 import type { LineageReport } from "../../wire/session-codec.ts";
 import { judgeSettling, receivedAllSessions } from "./settling-rules.ts";
 
-/** How many members from the lists of plain seeds are remembered. */
+/** The maximum size of `#listedBySeed`. */
 const SEED_MEMBER_LIMIT = 65_536;
 
-/** What is known about the member whose lineage has come. */
+/** Describes the peer that sent a lineage. */
 export interface PeerInfo {
   readonly name: string;
-  /** Since when both have listed each other, and so have been in one cluster. */
+  /** When the peer and this member first listed each other as members. */
   readonly sinceMs: number;
-  /** Whether it also names all its runs, as the answer to a join does. */
+  /** Whether the message also reports all of the peer's sessions, as a join response does. */
   readonly namesRuns: boolean;
 }
 
-/** When this member has arrived, by date and by Lamport time. */
 export class JoinTimes {
   readonly #context: SerfContext;
-  /** The event clock at the arrival in its own cluster. */
+  /** The event clock when this member joined its original cluster. */
   #firstJoinLamportTime: LamportTime | undefined;
-  /** The event clock at its latest arrival, which may be a merger. */
+  /** The event clock at the most recent join or cluster merge. */
   #latestJoinLamportTime: LamportTime = 0n;
-  /** If it has started from a snapshot: when, and the Lamport time of the last event in there. */
+  /**
+   * After a start from a snapshot, the startup time and the Lamport time of the last saved event.
+   */
   #restart: { readonly atMs: number; readonly savedTime: LamportTime } | undefined;
-  /** Whether it has met a member that its snapshot names. */
+  /** Whether a push/pull has listed any member from the snapshot. */
   #hasMetSavedMember = false;
-  /** When it last heard of a cluster whose runs it may not know; `undefined` if it is settled. */
+  /** When the settling period started, or `undefined` if this member is settled. */
   #unsettledSinceMs: number | undefined;
-  /** By `nameHash`: since when a member that a plain seed has listed is in one cluster with this one, until both have spoken. */
+  /**
+   * When a standard-gossip seed first listed each member, keyed by `nameHash`. See
+   * `noteStandardSeed`.
+   */
   readonly #listedBySeed = new Map<number, number>();
 
   constructor(context: SerfContext) {
     this.#context = context;
   }
 
-  /** The date of the arrival in its own cluster; -Infinity after a restart. */
+  /** When this member joined its original cluster, or `-Infinity` after a restart. */
   get atMs(): number {
     const { environment, firstSync, nowMs } = this.#context;
     const isRestart = this.#hasMetSavedMember || environment.recovered?.cluster !== undefined;
     return isRestart ? -Infinity : (firstSync.atMs ?? nowMs);
   }
 
-  /** The date of the arrival in any cluster; now, if it has not heard of that one. */
+  /**
+   * Returns when this member joined the given cluster, or the current time for an unknown cluster.
+   */
   sinceMs(cluster: number): number {
     const { lineage, nowMs } = this.#context;
     return Math.max(this.atMs, lineage.sinceMs(cluster) ?? nowMs);
   }
 
-  /** The event clock at the arrival in a cluster. All events from before the arrival have lower times. */
+  /** Returns the event clock when this member joined a cluster. Earlier events have lower times. */
   lamportTimeIn(cluster: number): LamportTime {
     const isOwn = this.#context.lineage.sinceMs(cluster) === -Infinity;
     return isOwn
@@ -69,39 +75,40 @@ export class JoinTimes {
       : this.#latestJoinLamportTime;
   }
 
-  /** An event with this Lamport time or a higher one was sent after the latest arrival, and after the restart. */
+  /** The lowest Lamport time that proves an event to be newer than the latest join and restart. */
   get firstNewTime(): LamportTime {
     const savedTime = this.#restart?.savedTime ?? -1n;
     return savedTime < this.#latestJoinLamportTime ? this.#latestJoinLamportTime : savedTime + 1n;
   }
 
   /**
-   * Whether this member knows the runs of every cluster that it has heard of. Until then its snapshot keeps the old
-   * cluster's id: with the new one, a restart would take the other side's past for events that it has missed.
+   * Whether this member knows the sessions of every cluster in its lineage. Until then, the
+   * snapshot keeps the old cluster ID, so that a restart does not replay the other cluster's
+   * history.
    */
   get isSettled(): boolean {
     return this.#unsettledSinceMs === undefined;
   }
 
-  /** Continues from a snapshot. @param savedTime - the Lamport time of its last event. */
+  /** Restores the join times from a snapshot whose last event has the Lamport time `savedTime`. */
   restore(savedTime: LamportTime, nowMs: number): void {
     const { arrivalTime = savedTime, cluster } = this.#context.environment.recovered ?? {};
     this.#restart = { atMs: nowMs, savedTime };
     this.#latestJoinLamportTime = (cluster === undefined ? savedTime : arrivalTime) + 1n;
-    // Without a cluster the snapshot may be empty, and then the first arrival is still to come.
+    // A snapshot without a cluster ID may be empty, so it does not prove an earlier join.
     if (cluster !== undefined) this.#firstJoinLamportTime = this.#latestJoinLamportTime;
   }
 
   /**
-   * Where a member stood in a run that has no position in its snapshot. Only two kinds of snapshot need this, and neither
-   * has a cluster's id:
+   * Returns the Lamport time up to which events count as old, for a session that has no position in
+   * the snapshot. This applies only to the two kinds of snapshot without a cluster ID:
    *
-   * - HashiCorp's agent and our first releases write no positions. The member has had all events up to the saved time.
-   * - A member that stopped before it was settled has written a position for each run that it knew. So it has had no
-   *   event of any other run, and gets those after its arrival.
+   * - HashiCorp Serf and our first releases save no positions, so the last event's time is used.
+   * - An unsettled member saves a position for every session that it knows. It has delivered
+   * nothing from other sessions, so its join time is used.
    *
-   * @param beganMs - when the run began. Nothing was saved about one that is younger than the restart.
-   * @returns the Lamport time up to which the run's events are old; `undefined` if the snapshot is no such one.
+   * @param beganMs - when the session started. The result is `undefined` for a session that started
+   * after the restart.
    */
   savedTimeFor(beganMs: number = -Infinity): LamportTime | undefined {
     const { arrivalTime, cluster, runs } = this.#context.environment.recovered ?? {};
@@ -110,7 +117,10 @@ export class JoinTimes {
     return runs === undefined ? restart.savedTime : (arrivalTime ?? restart.savedTime);
   }
 
-  /** Looks whether a state comes from the cluster of the snapshot: by its id, or else by the names of its members. */
+  /**
+   * Whether a push/pull state comes from the cluster in the snapshot. Compares cluster IDs if both
+   * are available, and member names otherwise.
+   */
   recogniseSnapshotCluster({ standing, statusTimes }: PushPullStateMessage): boolean {
     const { environment, usesEventIds, name: self } = this.#context;
     if (environment.recovered === undefined) return false;
@@ -126,7 +136,9 @@ export class JoinTimes {
     return false;
   }
 
-  /** This member arrives now, at this event clock. The snapshot keeps it, so that a restart brings no earlier events. */
+  /**
+   * Records a join at this Lamport time, and saves it so that a restart replays no earlier events.
+   */
   recordJoin(clockTime: LamportTime): void {
     const { snapshot } = this.#context;
     this.#firstJoinLamportTime ??= clockTime;
@@ -135,9 +147,9 @@ export class JoinTimes {
   }
 
   /**
-   * Takes the state of a plain member through which this one has entered a cluster. That has no cluster's id, so during
-   * a cut this member may keep another id than the rest. But the state lists the members, and when it meets one of them
-   * later, their merger gets the date of the entry.
+   * Records the members that a standard-gossip seed lists. Such a seed sends no cluster ID, so a
+   * later contact with one of those members looks like a cluster merge. That merge is then
+   * backdated to `enteredMs`.
    */
   noteStandardSeed({ leftMembers, statusTimes }: PushPullStateMessage, enteredMs: number): void {
     for (const [name] of statusTimes ?? []) {
@@ -152,7 +164,7 @@ export class JoinTimes {
     for (const name of leftMembers ?? []) this.#listedBySeed.delete(nameHash(name));
   }
 
-  /** Takes the lineage of another member. */
+  /** Merges a peer's lineage, and updates the settling period. */
   mergePeerLineage(
     other: LineageReport,
     { name, namesRuns, sinceMs }: PeerInfo,

@@ -8,55 +8,55 @@ import { EVENT_RETENTION_MS } from "../../core/event-retention.ts";
 import type { LamportTime } from "../../serf-event.ts";
 import type { EventId } from "../../wire/session-codec.ts";
 
-/** What is needed of a remembered event. */
 export interface TimestampedEvent {
   readonly receivedMs: number;
   readonly serial: EventId | undefined;
 }
 
-/** Where another member begins. */
+/** The start offset that this member proposes to a peer. */
 export interface StartOffsetProposal {
   readonly begin: number;
-  /** Whether forgotten events before `begin` may have been meant for that member too. */
+  /** Whether some evicted events below `begin` may have been sent after the peer joined. */
   readonly isUnsure: boolean;
-  /** When the event before `begin` came; -Infinity if there is none, or if the advice is unsure. */
+  /** The timestamp of the event before `begin`. `-Infinity` if there is none, or if `isUnsure`. */
   readonly skippedMs: number;
 }
 
-/** The dates of one run, on this member's clock. */
+/** The timestamps of one session, on the local clock. */
 export class SessionTimestamps {
-  /** The cluster in which the run began; 0 if that is not known. */
+  /** The cluster in which the session started, or 0 if unknown. */
   originCluster = 0;
-  /** When it began; -Infinity for a run that is known only from a snapshot. */
+  /** When the session started, or `-Infinity` if it is known only from a snapshot. */
   beganMs: number;
-  /** When its last event came. */
+  /** When the session's last event arrived. */
   lastMs: number;
-  /** The Lamport time of that event. */
+  /** The Lamport time of the session's last event. */
   lastTime: LamportTime = 0n;
-  /** The events before `next` that are not remembered came at this moment or earlier. */
+  /** An upper bound on the timestamps of all evicted and skipped events. */
   #lastEvictedMs = -Infinity;
-  /** The same for those among them that were sent before their sender's join. */
+  /** The newest timestamp among evicted events that were sent before their sender joined. */
   #lastEvictedBeforeJoinMs = -Infinity;
   readonly #events: ReadonlyMap<number, TimestampedEvent>;
 
-  /** @param events - the remembered events of the run, by number. */
+  /** @param events - the session's retained events, by sequence number. */
   constructor(events: ReadonlyMap<number, TimestampedEvent>, nowMs: number) {
     this.#events = events;
     this.beganMs = this.lastMs = nowMs;
   }
 
-  /** @param clockTime - the event clock. A Lamport time that it has not reached is not believed. */
+  /**
+   * Records the newest event. Its Lamport time is ignored unless it is below the local `clockTime`.
+   */
   noteLastEvent(lastMs: number, lastTime: LamportTime, clockTime: LamportTime): void {
     this.lastMs = lastMs;
     if (lastTime < clockTime) this.lastTime = lastTime;
   }
 
-  /** This member has passed events that it does not have. They came at this moment or earlier. */
+  /** Records that events with timestamps up to `latestMs` were skipped. */
   noteSkipped(latestMs: number): void {
     this.#lastEvictedMs = Math.max(this.#lastEvictedMs, latestMs);
   }
 
-  /** This member no longer remembers the event. */
   noteEvicted({ receivedMs, serial }: TimestampedEvent): void {
     this.noteSkipped(receivedMs);
     if (serial?.isBeforeJoin !== true) return;
@@ -64,10 +64,10 @@ export class SessionTimestamps {
   }
 
   /**
-   * Finds the first event that came after a moment.
+   * Finds the first event that arrived after a peer joined.
    *
-   * @param sinceMs - from when on the run's events are meant for the other member.
-   * @param window - how far this member has got.
+   * @param sinceMs - the peer's join time.
+   * @param window - the local delivery window.
    */
   proposeStartOffset(
     sinceMs: number,
@@ -84,21 +84,22 @@ export class SessionTimestamps {
     return { begin, isUnsure, skippedMs };
   }
 
-  /** Whether another member may give better advice than this. Then this one says nothing, and the asker asks on. */
+  /** Whether to withhold a proposal because another peer may be able to make a better one. */
   shouldDeferToPeers(
     { begin, isUnsure }: StartOffsetProposal,
     sinceMs: number,
     nowMs: number,
   ): boolean {
-    // Others have not forgotten the events yet.
+    // Other peers may still have the events that this member has evicted.
     if (isUnsure && nowMs - this.#lastEvictedMs < EVENT_RETENTION_MS) return true;
-    // For a minute, the sender may give an event from before its join a later date. Only it knows of that.
+    // If the last skipped event predates its sender's join, the sender may restamp it for up to a
+    // minute. Only the sender knows whether that has happened.
     return (
       begin > 1 && Math.min(sinceMs, nowMs) < this.#beforeJoinMs(begin - 1) + EVENT_RETENTION_MS
     );
   }
 
-  /** When an event came, if it was sent before its sender's join; otherwise -Infinity. */
+  /** Returns the event's timestamp if it predates its sender's join, and `-Infinity` otherwise. */
   #beforeJoinMs(number: number): number {
     const event = this.#events.get(number);
     if (event === undefined) return this.#lastEvictedBeforeJoinMs;

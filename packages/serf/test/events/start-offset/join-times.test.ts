@@ -4,10 +4,10 @@ import type { RecoveredState, RunPosition } from "../../../src/serf-context.ts";
 import type { PushPullStateMessage } from "../../../src/wire/message.ts";
 import { A, event, Listener } from "../../support/sequenced-events.ts";
 
-/** A member that starts anew, or from a snapshot whose last event has the time 5. */
+/** A member that starts either fresh, or from a snapshot whose last event has Lamport time 5. */
 class Member extends Listener {
   readonly arrival = this.userEvents.joinTimes;
-  /** What it has given to its snapshot. */
+  /** The records that the member has written to its snapshot. */
   readonly saved: readonly string[];
 
   constructor(snapshotHas?: Partial<RecoveredState>, eagerGossip = true) {
@@ -36,7 +36,7 @@ class Member extends Listener {
     if (recovered) this.userEvents.restore(recovered, this.nowMs);
   }
 
-  /** Meets a member of a cluster that has become one with others so long ago. */
+  /** Merges the lineage of a peer, given the ages of that peer's cluster merges. */
   meet(cluster: number, { agesMs = [] as number[], name = "bar", namesRuns = true } = {}): this {
     const others = agesMs.map((ageMs, index) => ({ cluster: 100 + index, ageMs }));
     const clusters = [{ cluster, ageMs: Infinity }, ...others];
@@ -45,7 +45,7 @@ class Member extends Listener {
     return this;
   }
 
-  /** Finds the members of a snapshot that names no cluster. */
+  /** Recognises the cluster by member names, as needed for a snapshot without a cluster ID. */
   comeBack(): this {
     this.arrival.recogniseSnapshotCluster(state(["bar"]));
     return this;
@@ -60,8 +60,8 @@ function state(names?: readonly string[], ids?: readonly number[]): PushPullStat
   } as unknown as PushPullStateMessage;
 }
 
-describe("the arrival of a member", () => {
-  it("is its first meeting, and in another cluster their merger", () => {
+describe("the join time", () => {
+  it("is the first sync for the original cluster, and the merge time for other clusters", () => {
     const member = new Member();
     const startMs = member.nowMs;
     member.context.firstSync.markSynced(startMs);
@@ -71,7 +71,7 @@ describe("the arrival of a member", () => {
     expect([5, 6, 7].map((one) => member.arrival.sinceMs(one) - startMs)).toEqual([0, 10, 20]);
   });
 
-  it("lies before a restart, if the snapshot names the cluster or its members are found", () => {
+  it("predates a restart if the snapshot has a cluster ID or its members are recognised", () => {
     const members = [new Member({ cluster: 5 }), new Member({}).comeBack(), new Member({})];
 
     expect(members.map(({ arrival, nowMs }) => nowMs - arrival.atMs)).toEqual([
@@ -81,7 +81,7 @@ describe("the arrival of a member", () => {
     ]);
   });
 
-  it("has the first Lamport time in its own cluster, and the latest in others", () => {
+  it("uses the first Lamport time for the original cluster, and the latest for other clusters", () => {
     const { arrival, saved } = new Member().meet(5).meet(6, { namesRuns: false });
     expect([arrival.lamportTimeIn(5), arrival.firstNewTime]).toEqual([0n, 0n]);
 
@@ -101,7 +101,7 @@ describe("the arrival of a member", () => {
     { has: { cluster: 5, arrivalTime: 7n }, times: [8n, 8n, 8n] },
     { has: { cluster: 5 }, times: [6n, 6n, 6n] },
     { has: { arrivalTime: 2n }, times: [6n, 6n, 20n] },
-  ])("comes from a snapshot only together with its cluster: %#", ({ has, times }) => {
+  ])("is restored from a snapshot only together with the cluster ID: %#", ({ has, times }) => {
     const { arrival, context } = new Member(has);
     const before = [arrival.lamportTimeIn(77), arrival.firstNewTime];
 
@@ -110,7 +110,7 @@ describe("the arrival of a member", () => {
     expect([...before, arrival.lamportTimeIn(context.lineage.cluster)]).toEqual(times);
   });
 
-  it("is no merger with a member that a plain seed has named, unless that had left", () => {
+  it("is backdated for a peer that a standard-gossip seed listed, unless that peer had left", () => {
     const member = new Member().meet(5);
     const startMs = member.nowMs;
     member.context.firstSync.markSynced(startMs);
@@ -136,7 +136,7 @@ it.each([
   { has: { cluster: 5 }, names: ["bar"], clusters: [6], isKnown: false },
   { has: { cluster: 5 }, names: ["bar"], clusters: [6], isEager: false, isKnown: true },
   { has: { cluster: 5 }, clusters: [6, 5], isKnown: true },
-])("a member knows its cluster again by the id, or else by a name: %j", (row) => {
+])("a member recognises its cluster by ID, or else by a member name: %j", (row) => {
   const { arrival } = new Member(row.has, row.isEager);
 
   expect(arrival.recogniseSnapshotCluster(state(row.names, row.clusters))).toBe(row.isKnown);
@@ -147,11 +147,11 @@ describe("a member is settled", () => {
     { met: { agesMs: [SETTLE_MS + 1] }, isSettled: true },
     { met: { agesMs: [SETTLE_MS] }, isSettled: false },
     { met: { namesRuns: false }, isSettled: false },
-  ])("at once if a settled member names all runs to it: %j", ({ isSettled, met }) => {
+  ])("immediately if a settled peer reports all sessions: %j", ({ isSettled, met }) => {
     expect(new Member().meet(5, met).arrival.isSettled).toBe(isSettled);
   });
 
-  it("30 s after a merger, and only then saves the cluster and a new arrival", () => {
+  it("30 s after a merge, and only then saves the cluster ID and the new join time", () => {
     const member = new Member()
       .meet(5)
       .meet(4)
@@ -163,7 +163,7 @@ describe("a member is settled", () => {
     expect(member.saved).toEqual(["cluster 5", "arrival 7", "cluster 4"]);
   });
 
-  it("also without a snapshot", () => {
+  it("even without a snapshot", () => {
     const { nowMs, userEvents } = new Listener({ environment: { snapshot: undefined as never } });
     const acquaintance = { name: "bar", namesRuns: true, sinceMs: nowMs };
 
@@ -178,24 +178,27 @@ describe("a member is settled", () => {
   });
 });
 
-describe("a snapshot without a position in a run", () => {
+describe("a snapshot without a position for a session", () => {
   it.each([
     { has: { arrivalTime: 2n }, time: 5n },
     { has: { arrivalTime: 2n, runs: [] }, time: 2n },
     { has: { runs: [] }, time: 5n },
     { has: { cluster: 5 }, time: undefined },
-  ])("has a time instead, for older runs of the members that it names: %#", ({ has, time }) => {
-    const member = new Member(has);
-    expect(member.arrival.savedTimeFor()).toBeUndefined();
+  ])(
+    "supplies a Lamport time for older sessions, once its members are recognised: %#",
+    ({ has, time }) => {
+      const member = new Member(has);
+      expect(member.arrival.savedTimeFor()).toBeUndefined();
 
-    const { arrival, nowMs } = member.comeBack();
+      const { arrival, nowMs } = member.comeBack();
 
-    expect([arrival.savedTimeFor(), arrival.savedTimeFor(nowMs)]).toEqual([time, undefined]);
-  });
+      expect([arrival.savedTimeFor(), arrival.savedTimeFor(nowMs)]).toEqual([time, undefined]);
+    },
+  );
 
   const OLD = { beganAgeMs: 9_000 };
 
-  it("hides the events up to that time, and saves a position only after them", () => {
+  it("suppresses events up to the saved time, and saves a position only afterwards", () => {
     const member = new Member({}).comeBack().learn({ ...OLD, end: 4, lastTime: 7n });
 
     member.hear(event(A, 1, 5n), event(A, 2, 6n), event(A, 3, 2n));
@@ -208,13 +211,16 @@ describe("a snapshot without a position in a run", () => {
     { lastTime: 5n, next: 4, state: "following" },
     { lastTime: 6n, next: 1, state: "resuming" },
     { lastTime: 0n, next: 1, state: "resuming" },
-  ])("skips a run whose last event is known to be no later: %#", ({ lastTime, ...expected }) => {
-    const member = new Member({}).comeBack().learn({ ...OLD, end: 4, lastTime });
+  ])(
+    "skips a session whose last event is no newer than the saved time: %#",
+    ({ lastTime, ...expected }) => {
+      const member = new Member({}).comeBack().learn({ ...OLD, end: 4, lastTime });
 
-    const { state, window } = member.userEvents.runs.find(A) ?? {};
+      const { state, window } = member.userEvents.runs.find(A) ?? {};
 
-    expect([{ next: window?.next, state }, member.advance(0).losses]).toEqual([expected, ""]);
-  });
+      expect([{ next: window?.next, state }, member.advance(0).losses]).toEqual([expected, ""]);
+    },
+  );
 
   it.each([
     { goneBelow: 3, time: 7n, clock: 517n, losses: "" },
@@ -223,7 +229,7 @@ describe("a snapshot without a position in a run", () => {
     { goneBelow: 1, time: 7n, clock: 518n, losses: "" },
     { goneBelow: 2, time: 7n, clock: 518n, losses: "" },
   ])(
-    "reports a gap only if it may hold a later event: %#",
+    "reports a gap only if the gap may contain a newer event: %#",
     ({ clock, goneBelow, losses, time }) => {
       const member = new Member({}).comeBack().hear(event(0xc, 1, clock));
       member.learn({ ...OLD, end: 4, goneBelow, lastTime: time });
@@ -238,7 +244,7 @@ describe("a snapshot without a position in a run", () => {
   it.each([
     { goneBelow: 3, losses: "missed 1+" },
     { goneBelow: 2, losses: "" },
-  ])("reports it if the last event of the run does not come: %j", ({ goneBelow, losses }) => {
+  ])("reports a loss if the session's last event never arrives: %j", ({ goneBelow, losses }) => {
     const member = new Member({}).comeBack().learn({ ...OLD, end: 3, goneBelow });
 
     member.hear(event(A, 2, 4n), event(A, 3, 4n));
@@ -247,11 +253,11 @@ describe("a snapshot without a position in a run", () => {
   });
 });
 
-it("a snapshot without runs brings none", () => {
+it("a snapshot without sessions restores none", () => {
   expect(new Member({}).userEvents.runs.retiredReports(0)).toEqual([]);
 });
 
-it("a plain event from before the arrival is remembered only if a join lists it", () => {
+it("a pre-join event without an ID is logged only if a join response lists it", () => {
   const { nowMs, userEvents } = new Member({});
   const plain = { ...event(A, 1), serial: undefined };
 
@@ -262,7 +268,7 @@ it("a plain event from before the arrival is remembered only if a join lists it"
   expect(ways.map((one) => one?.plainCopy)).toEqual([undefined, "old"]);
 });
 
-it("a snapshot with an impossible time says nothing about older runs", () => {
+it("an implausible time in a snapshot is not applied to older sessions", () => {
   const member = new Member({ eventLamportTime: 2n ** 63n, arrivalTime: 2n, runs: [] });
 
   expect(member.comeBack().arrival.savedTimeFor()).toBeUndefined();
