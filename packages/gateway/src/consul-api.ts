@@ -1,27 +1,16 @@
 /** The way into `consul/`. It loads that folder only when its server is started. */
-import { completeAgent } from "./compat/gateway-agent.ts";
-import type { HttpServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
-
-/** The options of `startConsulApi`. */
-export interface ConsulApiOptions extends HttpServerOptions {
-  /**
-   * The datacenter name, as returned by `parseDatacenter`. The API presents the cluster as a single
-   * datacenter.
-   */
-  readonly datacenter: string;
-}
+import type { ServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
 
 /**
  * Starts a Consul-compatible API server.
  *
  * @throws as `startHttpServer`.
  */
-export async function startConsulApi(options: ConsulApiOptions): Promise<ReloadableHttpServer> {
+export async function startConsulApi(
+  options: ServerOptions & { readonly datacenter: string },
+): Promise<ReloadableHttpServer> {
   const { serveConsulApi } = await import("./consul/consul-server.ts");
-  return serveConsulApi(
-    { ...options, agent: completeAgent(options.agent, "answers") },
-    options.datacenter,
-  );
+  return serveConsulApi(options, options.datacenter);
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The agent in this process. Nothing is copied, and all data is current. */
-import type { AgentEvent, LogLevel, MetricsSnapshot } from "@x/agent";
+import type { AgentEvent, AgentLog, LogLevel, MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type Backend, linkOf, toRpcMember } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
@@ -9,14 +9,8 @@ import {
   type CallResult,
   type CallWith,
 } from "@x/agent/rpc-client/internal";
+import type { RunningSerf } from "@x/serf/node";
 import type { CatalogueReader } from "@x/services/node/internal";
-import { type CompleteParts, completeParts, type LocalAgentParts } from "../compat/local-parts.ts";
-import {
-  type KeptCatalogue,
-  keptCatalogue,
-  trustedList,
-  type TrustedList,
-} from "../compat/released-lists.ts";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
 import {
@@ -35,12 +29,26 @@ import { listedMembers } from "./list-state-policy.ts";
 
 const LEVELS: readonly LogLevel[] = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"];
 
-/** The `GatewayAgent` for an agent in the same process. */
+/** The dependencies of a `LocalAgent`. */
+export interface LocalAgentDependencies extends Pick<
+  ClusterAgent,
+  "services" | "missingMembers" | "diagnose"
+> {
+  readonly serf: RunningSerf;
+  readonly backend: Backend;
+  readonly log: Pick<AgentLog, "ring">;
+  readonly metrics: () => MetricsSnapshot;
+  readonly reader: () => CatalogueReader<ClusterMember>;
+  readonly warn: (text: string) => void;
+  readonly count: (metric: readonly string[]) => void;
+  readonly close: () => void;
+}
+
+/** The `ClusterAgent` for an agent in the same process. */
 export class LocalAgent implements ClusterAgent {
   readonly events: RecordFeed = new RecordFeed(Date.now() * 1_000);
-  readonly #parts: LocalAgentParts;
+  readonly #parts: LocalAgentDependencies;
   readonly #logs: LogFeeds;
-  readonly #complete: CompleteParts;
   readonly #unsubscribes: readonly (() => void)[];
 
   readonly stats: ClusterAgent["stats"] = () => this.#callBackend((backend) => backend.stats());
@@ -61,11 +69,10 @@ export class LocalAgent implements ClusterAgent {
   readonly changeKey: ClusterAgent["changeKey"] = (action, key) =>
     this.#keys((keys) => keys[action](key));
 
-  constructor(parts: LocalAgentParts) {
+  constructor(parts: LocalAgentDependencies) {
     this.#parts = parts;
     this.#logs = new LogFeeds((level, feed) => Promise.resolve(this.#followLog(level, feed)));
-    this.#complete = completeParts(parts, { stats: this.stats, updateTags: this.updateTags });
-    const { backend, count, warn } = this.#complete;
+    const { backend, count, warn } = this.#parts;
     this.events.onDrop = ({ isFirst }) => {
       count(["serf", "lost_events"]);
       if (isFirst) warn("Dropping events for a slow HTTP client");
@@ -77,42 +84,34 @@ export class LocalAgent implements ClusterAgent {
   }
 
   get services(): ClusterAgent["services"] {
-    return this.#complete.services;
+    return this.#parts.services;
   }
 
   get link(): ReaderLink {
-    const { state } = this.#parts.agent.serf;
+    const { state } = this.#parts.serf;
     if (state !== "alive") {
       return { isReady: false, isAnswering: true, fault: `this member is ${state}` };
     }
-    return linkOf(this.#complete.reader());
+    return linkOf(this.#parts.reader());
   }
 
   members(): Promise<readonly ClusterMember[]> {
-    return Promise.resolve(listedMembers(this.#complete.reader().catalogue));
+    return Promise.resolve(listedMembers(this.#parts.reader().catalogue));
   }
 
   /** @internal */
   async serviceList(): Promise<CatalogueReader<ClusterMember>> {
-    return this.#complete.reader();
-  }
-
-  async catalogue(_maxAgeMs?: number): Promise<KeptCatalogue> {
-    return keptCatalogue(await this.serviceList());
-  }
-
-  trusted(maxAgeMs?: number): Promise<TrustedList> {
-    return trustedList(this, maxAgeMs);
+    return this.#parts.reader();
   }
 
   missingMembers(): Promise<readonly MissingMember[]> {
-    return this.#complete.missingMembers();
+    return this.#parts.missingMembers();
   }
 
   async leave(): Promise<void> {
     await this.#callBackend((backend) => backend.leave());
     // Send the answer first, and then stop the program, as after `serf leave`.
-    setImmediate(() => this.#complete.backend.shutdown());
+    setImmediate(() => this.#parts.backend.shutdown());
   }
 
   async query(query: ClusterQuery): Promise<ClusterAnswers> {
@@ -135,7 +134,7 @@ export class LocalAgent implements ClusterAgent {
   }
 
   diagnose(): Promise<Diagnosis> {
-    return this.#callBackend(this.#complete.diagnose);
+    return this.#callBackend(this.#parts.diagnose);
   }
 
   /** @internal */
@@ -148,12 +147,12 @@ export class LocalAgent implements ClusterAgent {
   }
 
   metrics(): MetricsSnapshot {
-    return this.#parts.metrics.snapshot();
+    return this.#parts.metrics();
   }
 
   async close(): Promise<void> {
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
-    this.#complete.close();
+    this.#parts.close();
     this.events.close();
     await this.#logs.close();
   }
@@ -172,7 +171,7 @@ export class LocalAgent implements ClusterAgent {
   /** The messages of the backend's errors are meant for clients. */
   async #callBackend<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
     try {
-      return await call(this.#complete.backend);
+      return await call(this.#parts.backend);
     } catch (error) {
       throw new RpcError("remote", (error as Error).message, { cause: error });
     }

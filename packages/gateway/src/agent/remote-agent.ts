@@ -18,13 +18,6 @@ import type { ServiceCalls } from "@x/agent/services";
 import { forwardedCalls } from "@x/services/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";
-import {
-  type KeptCatalogue,
-  keptCatalogue,
-  toTrustedList,
-  trustedList,
-  type TrustedList,
-} from "../compat/released-lists.ts";
 import { RecordFeed } from "../records/record-feed.ts";
 import { confirmDrain } from "./confirm-drain.ts";
 import { eventRecord } from "./event-record.ts";
@@ -47,7 +40,7 @@ import { RemoteAnswers } from "./remote-query-answers.ts";
 import { RemoteEventSender } from "./remote-event-sender.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { isPending, listedMembers, listForFiles, waitWhilePending } from "./list-state-policy.ts";
+import { listedMembers } from "./list-state-policy.ts";
 
 /** An agent's address and token, and a listener for connection changes. */
 export interface RemoteAgentOptions extends RemoteAddress {
@@ -64,7 +57,7 @@ export interface RemoteAgentOptions extends RemoteAddress {
 const DEFAULT_AGE_MS = 5;
 
 /**
- * The `GatewayAgent` for an agent at an RPC address.
+ * The `ClusterAgent` for an agent at an RPC address.
  *
  * While no agent answers it keeps its last data, and `link` has the reason.
  */
@@ -106,7 +99,7 @@ export class RemoteAgent implements ClusterAgent {
   readonly changeKey: ClusterAgent["changeKey"] = (action, key) =>
     this.#command((client) => client[`${action}Key`](key));
 
-  private constructor(remote: RemoteAgentOptions) {
+  protected constructor(remote: RemoteAgentOptions) {
     this.#remote = remote;
     this.events = new RecordFeed(Date.now() * 1_000);
     this.#logs = new LogFeeds((level, feed) => followRemoteLog(remote, level, feed));
@@ -129,7 +122,7 @@ export class RemoteAgent implements ClusterAgent {
    * @throws {RpcError} `remote` if the agent answers but does not accept the token.
    */
   static async open(options: RemoteAgentOptions): Promise<RemoteAgent> {
-    const agent = new RemoteAgent(options);
+    const agent = new this(options);
     await agent.#replicator.remote.attempted;
     const { wasRefused, disconnectReason: fault } = agent.#replicator.remote;
     if (!wasRefused) return agent;
@@ -157,25 +150,6 @@ export class RemoteAgent implements ClusterAgent {
   async serviceList(maxAgeMs: number = DEFAULT_AGE_MS): Promise<CatalogueReader<ClusterMember>> {
     await this.#replicator.refresh(maxAgeMs);
     return this.#replicator.reader;
-  }
-
-  async catalogue(maxAgeMs?: number): Promise<KeptCatalogue> {
-    return keptCatalogue(await this.serviceList(maxAgeMs));
-  }
-
-  trusted(maxAgeMs?: number): Promise<TrustedList> {
-    return trustedList(this, maxAgeMs);
-  }
-
-  /** What a file that does not exist yet would be made of. @internal */
-  async listForFiles(): Promise<TrustedList | undefined> {
-    let list = await listForFiles(this, 0);
-    // One lost answer makes a document late. The first update of a file waits for it too.
-    if (list === undefined && (await isPending(this))) {
-      await waitWhilePending(this);
-      list = await listForFiles(this, 0);
-    }
-    return list && toTrustedList(list);
   }
 
   async missingMembers(): Promise<readonly MissingMember[]> {

@@ -1,9 +1,9 @@
-/** Completes what a program of an earlier release gives to `new LocalAgent`. */
+/** Adapts the released constructor argument of `LocalAgent` to its current dependencies. */
 import type { Agent, AgentLog, Metrics } from "@x/agent";
-import { type Backend, completeBackend, LocalCatalogue } from "@x/agent/readers/internal";
+import { completeBackend, LocalCatalogue } from "@x/agent/readers/internal";
 import type { RunningSerf } from "@x/serf/node";
-import type { CatalogueReader } from "@x/services/node/internal";
-import type { ClusterAgent, ClusterMember } from "../agent/cluster-agent.ts";
+import type { ClusterAgent } from "../agent/cluster-agent.ts";
+import type { LocalAgentDependencies } from "../agent/local-agent.ts";
 import { completeServices } from "./gateway-agent.ts";
 
 /** The parts of an agent that `LocalAgent` depends on. */
@@ -15,28 +15,19 @@ export interface LocalAgentParts {
   readonly authKey: string;
 }
 
-/** What the parts may lack. */
-export interface CompleteParts extends Pick<
-  ClusterAgent,
-  "services" | "missingMembers" | "diagnose"
-> {
-  readonly backend: Backend;
-  readonly reader: () => CatalogueReader<ClusterMember>;
-  readonly warn: (text: string) => void;
-  readonly count: (metric: readonly string[]) => void;
-  readonly close: () => void;
-}
-
-/** @param local - drains by its tags if the backend cannot. */
+/** @param local - used for tag-based drains if the backend has no service calls. */
 export function completeParts(
   { agent, log, metrics }: LocalAgentParts,
   local: Pick<ClusterAgent, "stats" | "updateTags">,
-): CompleteParts {
+): LocalAgentDependencies {
   const { backend } = agent;
   const warn = (text: string): void => log.log?.("WARN", "agent", text);
   const reader = backend.catalogue?.read();
   return {
     ...(reader === undefined ? standIn(agent, warn) : { reader: () => reader, close: () => {} }),
+    serf: agent.serf,
+    log,
+    metrics: () => metrics.snapshot(),
     backend: completeBackend(backend),
     services: completeServices({ ...local, services: backend.services }),
     missingMembers: () => Promise.resolve(backend.readiness()?.missingMembers ?? []),
@@ -49,11 +40,11 @@ export function completeParts(
   };
 }
 
-/** For a backend that has no catalogue. */
+/** Creates a catalogue for a backend that does not provide one. */
 function standIn(
   { serf, backend }: LocalAgentParts["agent"],
-  warn: CompleteParts["warn"],
-): Pick<CompleteParts, "reader" | "close"> {
+  warn: LocalAgentDependencies["warn"],
+): Pick<LocalAgentDependencies, "reader" | "close"> {
   const own = new LocalCatalogue({ serf, knowledge: () => backend.readiness(), warn });
   own.read();
   const unsubscribe = backend.subscribeEvents((event) => {

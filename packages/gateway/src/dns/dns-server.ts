@@ -8,7 +8,6 @@ import { isLoopback } from "@x/swim/address/internal";
 import { AttachedNetworks } from "@x/swim/internal";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { readyList } from "../agent/list-state-policy.ts";
-import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import { type ResponseTransport, DnsResponder, type DeferredResponse } from "./dns-responder.ts";
@@ -29,7 +28,7 @@ const PORT_ATTEMPTS = 5;
 /** The options of `startDnsServer`. */
 export interface DnsServerOptions {
   /** The agent that supplies the cluster state. */
-  readonly agent: GatewayAgent;
+  readonly agent: ClusterAgent;
   /** The address to listen on. */
   readonly listen: ListenAddress;
   /** The domain of the zone, such as `serf.`. */
@@ -120,7 +119,7 @@ class QueryHandler {
     // A name, or one of the addresses 0.0.0.0 and ::, which stand for all addresses.
     const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
-    this.#agent = completeAgent(agent, "answers");
+    this.#agent = agent;
     this.#responder = new DnsResponder({ ...zone, serverAddress, lookUp });
     this.#logError = throttleLog(onFault);
     this.#warn = throttleLog((text) => onWarning?.(text));

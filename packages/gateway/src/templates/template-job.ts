@@ -4,8 +4,7 @@ import { goQuote, harmless } from "@x/agent/formats/internal";
 import { shellWord } from "@x/agent/shell/internal";
 import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
-import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
-import { catalogueOf, type TemplateInput } from "../compat/member-lists.ts";
+import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import type { TaintOrigin, TaintOwner } from "./tainted-string.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";
 import { pendingCommandMarker, readSource, statsOf, withCandidateFile } from "./template-files.ts";
@@ -64,7 +63,7 @@ export class TemplateJob {
   #examinedDrains: ReadonlySet<string> = new Set();
   #hasReportedDrain = false;
 
-  private constructor(spec: TemplateSpec, template: Template, options: TemplateJobOptions) {
+  protected constructor(spec: TemplateSpec, template: Template, options: TemplateJobOptions) {
     this.spec = spec;
     this.#template = template;
     this.#check = options.check;
@@ -77,7 +76,7 @@ export class TemplateJob {
 
   /** @throws an error with the position in the template, or the reason why it cannot be read. */
   static async open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
-    const job = new TemplateJob(spec, await readTemplate(spec), options);
+    const job = new this(spec, await readTemplate(spec), options);
     job.#isCommandDue =
       spec.command !== "" && (await statsOf(pendingCommandMarker(spec.target))) !== undefined;
     return job;
@@ -107,8 +106,7 @@ export class TemplateJob {
   }
 
   /** Renders the template. Each reason for which a member is left out is reported once. */
-  render(members: TemplateInput): string {
-    const catalogue = catalogueOf(members);
+  render({ catalogue }: Pick<ServiceList, "catalogue">): string {
     const { text, refused, failures } = this.#template.render(catalogue);
     const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
     for (const warning of warnings) {
@@ -124,13 +122,16 @@ export class TemplateJob {
    * If the text has changed and passes the check, replaces the file and runs the command. A command
    * that failed the last time runs in any case.
    */
-  async update(members: TemplateInput): Promise<JobOutcome> {
-    const outcome = await this.write(members, {});
+  async update(list: Pick<ServiceList, "catalogue">): Promise<JobOutcome> {
+    const outcome = await this.write(list, {});
     return (await TemplateJob.runDueCommands([this], undefined)) ? outcome : "failed";
   }
 
   /** Like `update`, but it leaves the command to `runDueCommands`. @internal */
-  async write(list: TemplateInput, { doubt, signal }: WriteOptions): Promise<JobOutcome> {
+  async write(
+    list: Pick<ServiceList, "catalogue">,
+    { doubt, signal }: WriteOptions,
+  ): Promise<JobOutcome> {
     const { target, command } = this.spec;
     this.#writeError = "";
     try {

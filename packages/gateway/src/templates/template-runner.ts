@@ -13,7 +13,6 @@ import {
   waitWhilePending,
 } from "../agent/list-state-policy.ts";
 import { findUnresponsiveMembers } from "../agent/unresponsive-members.ts";
-import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
 
@@ -40,7 +39,7 @@ const SILENCE_MS = 60_000;
 /** The options of a `TemplateRunner`. */
 export interface TemplateRunnerOptions {
   /** The agent that supplies the cluster state. */
-  readonly agent: GatewayAgent;
+  readonly agent: ClusterAgent;
   /** The templates to render. */
   readonly jobs: readonly TemplateJob[];
   /** The debounce periods for updates. */
@@ -78,7 +77,7 @@ export class TemplateRunner {
   constructor(options: TemplateRunnerOptions) {
     const { agent, heartbeatId = "", report = () => {}, onWarning = report } = options;
     this.#options = options;
-    this.#agent = completeAgent(agent, "files");
+    this.#agent = agent;
     if (heartbeatId !== "")
       this.#heartbeat = new TemplateHeartbeat(this.#agent, heartbeatId, onWarning);
   }

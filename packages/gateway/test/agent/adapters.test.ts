@@ -2,8 +2,7 @@ import { Agent, AgentLog, defaultAgentConfig, Metrics } from "@x/agent";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ScriptedBackend } from "../../../agent/test/support/scripted-backend.ts";
 import type { ClusterAgent } from "../../src/agent/cluster-agent.ts";
-import { LocalAgent } from "../../src/agent/local-agent.ts";
-import { RemoteAgent } from "../../src/agent/remote-agent.ts";
+import { LocalAgent, RemoteAgent } from "../../src/index.ts";
 import type { LocalAgentParts } from "../../src/compat/local-parts.ts";
 import { FEED_RECORD_LIMIT, type FeedReader } from "../../src/records/record-feed.ts";
 

@@ -10,7 +10,7 @@ import {
   ScriptedBackend,
 } from "../../../agent/test/support/scripted-backend.ts";
 import { filterMembers } from "../../src/agent/member-filter.ts";
-import { RemoteAgent } from "../../src/agent/remote-agent.ts";
+import { RemoteAgent } from "../../src/index.ts";
 import { member } from "../support/members.ts";
 
 const patience = { timeout: 30_000 };

@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type ConsulApiOptions, parseDatacenter, startConsulApi } from "../../src/consul-api.ts";
+import { type ConsulApiOptions, parseDatacenter, startConsulApi } from "../../src/index.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { enter, hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";

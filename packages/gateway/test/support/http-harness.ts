@@ -1,7 +1,7 @@
 import { connect, type Socket } from "node:net";
 import { expect, onTestFinished } from "vitest";
 import {
-  type HttpServerOptions,
+  type ServerOptions,
   type ReloadableHttpServer,
   startHttpServer,
 } from "../../src/http/server/http-server.ts";
@@ -32,7 +32,7 @@ export interface ServedAgent {
 }
 
 /** Starts a server for one test, which fails if the server reports a fault. */
-export async function serve(more: Partial<HttpServerOptions> = {}): Promise<ServedAgent> {
+export async function serve(more: Partial<ServerOptions> = {}): Promise<ServedAgent> {
   const agent = new ScriptedAgent();
   agent.list = [member("a")];
   const [faults, warnings]: [string[], string[]] = [[], []];

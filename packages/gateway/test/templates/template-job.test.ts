@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { TemplateJob } from "../../src/templates/template-job.ts";
+import { TemplateJob } from "../../src/index.ts";
 import { member } from "../support/members.ts";
 
 describe.skipIf(process.platform === "win32")("a template's commands", () => {

@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
-import { completeAgent, type GatewayAgent } from "../../compat/gateway-agent.ts";
 import type { ListenAddress } from "../../listen-address.ts";
 import { Connections } from "./connections.ts";
 import type { HttpResponse, HttpRequest } from "../request-response.ts";
@@ -20,12 +19,6 @@ import { SET_TOKEN_HINT, type Tokens } from "../token-auth.ts";
 /** The options of a server for any API. */
 export interface ServerOptions extends HttpGateOptions, HttpSecrets {
   readonly listen: ListenAddress;
-}
-
-/** The options of `startHttpServer`. */
-export interface HttpServerOptions extends Omit<ServerOptions, "agent"> {
-  /** The agent that supplies the cluster state. */
-  readonly agent: GatewayAgent;
 }
 
 /** The API that a server offers. */
@@ -55,7 +48,7 @@ export interface ReloadableHttpServer extends HttpServer {
 
 /** @throws {RangeError} if the tokens do not protect this address. */
 export function checkHttpAccess(
-  settings: Pick<HttpServerOptions, "listen" | "token" | "readToken" | "servicesToken">,
+  settings: Pick<ServerOptions, "listen" | "token" | "readToken" | "servicesToken">,
 ): void {
   const { listen, token, readToken = "", servicesToken = "" } = settings;
   if (servicesToken !== "" && token === "") {
@@ -83,15 +76,14 @@ export function checkHttpAccess(
  * @throws {RangeError} as `checkHttpAccess`.
  * @throws the system's error if it cannot listen at the address.
  */
-export async function startHttpServer(options: HttpServerOptions): Promise<ReloadableHttpServer> {
-  const agent = completeAgent(options.agent, "answers");
-  return serveHttp(new HttpApp({ ...options, agent }), options);
+export async function startHttpServer(options: ServerOptions): Promise<ReloadableHttpServer> {
+  return serveHttp(new HttpApp(options), options);
 }
 
 /** As `startHttpServer`, for any API. */
 export async function serveHttp(
   app: ServedApp,
-  options: Pick<HttpServerOptions, keyof Tokens | "listen" | "tls">,
+  options: Pick<ServerOptions, keyof Tokens | "listen" | "tls">,
 ): Promise<ReloadableHttpServer> {
   const { listen, token, servicesToken, tls, isRpcPrivate = false } = options;
   let { readToken = "" } = options;

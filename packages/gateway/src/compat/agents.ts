@@ -1,0 +1,68 @@
+/** The exported agent classes, which add the released constructor and list methods. */
+import { isPending, listForFiles, waitWhilePending } from "../agent/list-state-policy.ts";
+import { LocalAgent as InnerLocalAgent } from "../agent/local-agent.ts";
+import { RemoteAgent as InnerRemoteAgent, type RemoteAgentOptions } from "../agent/remote-agent.ts";
+import { completeParts, type LocalAgentParts } from "./local-parts.ts";
+import {
+  type KeptCatalogue,
+  keptCatalogue,
+  toTrustedList,
+  trustedList,
+  type TrustedList,
+} from "./released-lists.ts";
+
+/** The `GatewayAgent` for an agent in the same process. */
+export class LocalAgent extends InnerLocalAgent {
+  constructor(parts: LocalAgentParts) {
+    super(
+      completeParts(parts, {
+        stats: () => this.stats(),
+        updateTags: (change) => this.updateTags(change),
+      }),
+    );
+  }
+
+  async catalogue(_maxAgeMs?: number): Promise<KeptCatalogue> {
+    return keptCatalogue(await this.serviceList());
+  }
+
+  trusted(maxAgeMs?: number): Promise<TrustedList> {
+    return trustedList(this, maxAgeMs);
+  }
+}
+
+/**
+ * The `GatewayAgent` for an agent at an RPC address.
+ *
+ * While the agent is unreachable, this class serves the last known data and `link` gives the reason.
+ */
+export class RemoteAgent extends InnerRemoteAgent {
+  /**
+   * Connects to an agent. Resolves after the first attempt, whose result is available in `link`.
+   *
+   * @throws {RpcError} `remote` if the agent rejects the token.
+   */
+  static override open(options: RemoteAgentOptions): Promise<RemoteAgent> {
+    // The cast is safe because the inherited method instantiates the class that it is called on.
+    return super.open.call(RemoteAgent, options) as Promise<RemoteAgent>;
+  }
+
+  /** Returns the list from which a new output file would be rendered. @internal */
+  async listForFiles(): Promise<TrustedList | undefined> {
+    let list = await listForFiles(this, 0);
+    // A single lost response delays a service document, so wait as the first template update does.
+    if (list === undefined && (await isPending(this))) {
+      await waitWhilePending(this);
+      list = await listForFiles(this, 0);
+    }
+    return list && toTrustedList(list);
+  }
+
+  async catalogue(maxAgeMs?: number): Promise<KeptCatalogue> {
+    return keptCatalogue(await this.serviceList(maxAgeMs));
+  }
+
+  trusted(maxAgeMs?: number): Promise<TrustedList> {
+    return trustedList(this, maxAgeMs);
+  }
+}

@@ -1,0 +1,54 @@
+/** The exported template classes, which also accept the released agent and member list types. */
+import {
+  TemplateJob as InnerJob,
+  type JobOutcome,
+  type TemplateJobOptions,
+} from "../templates/template-job.ts";
+import {
+  TemplateRunner as InnerRunner,
+  type TemplateRunnerOptions as InnerRunnerOptions,
+} from "../templates/template-runner.ts";
+import type { TemplateSpec } from "../templates/template-spec.ts";
+import { completeAgent, type GatewayAgent } from "./gateway-agent.ts";
+import { catalogueOf, type TemplateInput } from "./member-lists.ts";
+
+/** A template, its output file, and the commands that validate and reload that file. */
+export class TemplateJob extends InnerJob {
+  /**
+   * Reads and parses the template.
+   *
+   * @throws if the template is unreadable or invalid. A syntax error includes its position.
+   */
+  static override open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
+    // The cast is safe because the inherited method instantiates the class that it is called on.
+    return super.open.call(TemplateJob, spec, options) as Promise<TemplateJob>;
+  }
+
+  /** Renders the template. If a member is omitted from the output, the reason is reported once. */
+  override render(members: TemplateInput): string {
+    return super.render({ catalogue: catalogueOf(members) });
+  }
+
+  /**
+   * Replaces the file and runs the command if the output has changed and passes the check. A failed
+   * command is retried even if the output is unchanged.
+   */
+  override async update(members: TemplateInput): Promise<JobOutcome> {
+    return super.update({ catalogue: catalogueOf(members) });
+  }
+}
+
+/** The options of a `TemplateRunner`. */
+export interface TemplateRunnerOptions extends Omit<InnerRunnerOptions, "agent"> {
+  /** The agent that supplies the cluster state. */
+  readonly agent: GatewayAgent;
+  /** The templates to render. */
+  readonly jobs: readonly TemplateJob[];
+}
+
+/** Keeps the rendered files up to date until it is closed. */
+export class TemplateRunner extends InnerRunner {
+  constructor(options: TemplateRunnerOptions) {
+    super({ ...options, agent: completeAgent(options.agent, "files") });
+  }
+}
