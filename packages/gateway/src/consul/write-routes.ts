@@ -1,5 +1,6 @@
 /** The requests that change the services and checks of the answering agent. */
 import type { InstanceEntry } from "@x/agent";
+import { calls } from "@x/agent/rpc-client/internal";
 import type { CheckState } from "@x/serf/services";
 import { rawValue } from "@x/services/internal";
 import { type HttpResponse, isLimited } from "../http/request-response.ts";
@@ -23,35 +24,44 @@ function put(
 
 export const writeRoutes: readonly ConsulRoute[] = [
   // The cast is safe: the agent checks every entry, and reads Consul's form as it does in files.
-  put("/v1/agent/service/register", "services", async ({ localState, body, query, role }) =>
-    localState.calls.register([{ service: withBothWeights(await body()) as InstanceEntry }], {
-      replacesChecks: readSwitch(query, "replace-existing-checks"),
-      isLimited: isLimited(role),
-    }),
+  put(
+    "/v1/agent/service/register",
+    calls.register.needs,
+    async ({ localState, body, query, role }) =>
+      localState.calls.register([{ service: withBothWeights(await body()) as InstanceEntry }], {
+        replacesChecks: readSwitch(query, "replace-existing-checks"),
+        isLimited: isLimited(role),
+      }),
   ),
-  put("/v1/agent/service/deregister/{name}", "services", ({ localState, name, log }) =>
+  put("/v1/agent/service/deregister/{name}", calls.deregister.needs, ({ localState, name, log }) =>
     localState.deregister(name, (text) => log.warn(text)),
   ),
-  put("/v1/agent/check/register", "services", async ({ localState, body }) =>
+  put("/v1/agent/check/register", calls.register.needs, async ({ localState, body }) =>
     localState.calls.register([{ check: await body() }]),
   ),
-  put("/v1/agent/check/deregister/{name}", "services", ({ localState, name, log }) =>
-    localState.deregisterCheck(name, (text) => log.warn(text)),
+  put(
+    "/v1/agent/check/deregister/{name}",
+    calls["deregister-check"].needs,
+    ({ localState, name, log }) => localState.deregisterCheck(name, (text) => log.warn(text)),
   ),
-  put("/v1/agent/service/maintenance/{name}", "services", async ({ localState, name, query }) => {
-    const { isOn, reason } = readMaintenance(query);
-    await (isOn ? localState.drain(name, reason) : localState.endDrain(name));
-  }),
-  put("/v1/agent/maintenance", "services", async ({ localState, query }) => {
+  put(
+    "/v1/agent/service/maintenance/{name}",
+    calls.drain.needs,
+    async ({ localState, name, query }) => {
+      const { isOn, reason } = readMaintenance(query);
+      await (isOn ? localState.drain(name, reason) : localState.endDrain(name));
+    },
+  ),
+  put("/v1/agent/maintenance", calls.drain.needs, async ({ localState, query }) => {
     const { isOn, reason } = readMaintenance(query);
     await (isOn ? localState.calls.drain({ reason }) : localState.calls.endDrain({}));
   }),
   ...Object.entries(REPORTS).map(([word, state]) =>
-    put(`/v1/agent/check/${word}/{name}`, "services", ({ localState, name, query }) =>
+    put(`/v1/agent/check/${word}/{name}`, calls.heartbeat.needs, ({ localState, name, query }) =>
       localState.calls.heartbeat({ check: name, state, output: query.get("note") ?? "" }),
     ),
   ),
-  put("/v1/agent/check/update/{name}", "services", async ({ localState, name, body }) =>
+  put("/v1/agent/check/update/{name}", calls.heartbeat.needs, async ({ localState, name, body }) =>
     localState.calls.heartbeat({ check: name, ...readUpdate(await body()) }),
   ),
 ];

@@ -1,5 +1,6 @@
 /** Routes for draining the agent's own member. */
 import { DurationError, parseDuration } from "@x/agent/formats";
+import { calls } from "@x/agent/rpc-client/internal";
 import { ServiceError } from "@x/agent/services";
 import { isInstanceName } from "@x/services/internal";
 import * as z from "zod";
@@ -39,7 +40,7 @@ const replies = {
 const drainRoute = route({
   method: "put",
   path: "/v1/drain",
-  needs: "services",
+  needs: calls.drain.needs,
   summary: "Drain the local member or one of its services, so that it gets no new traffic",
   query: drainSchema,
   body: drainSchema,
@@ -55,7 +56,7 @@ const drainRoute = route({
 const endDrainRoute = route({
   method: "delete",
   path: "/v1/drain",
-  needs: "services",
+  needs: calls["end-drain"].needs,
   summary: "End a drain",
   query: targetSchema,
   body: targetSchema,
