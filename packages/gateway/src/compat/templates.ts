@@ -3,6 +3,7 @@ import {
   TemplateJob as InnerJob,
   type JobOutcome,
   type TemplateJobOptions,
+  type WriteOptions,
 } from "../templates/template-job.ts";
 import {
   TemplateRunner as InnerRunner,
@@ -22,6 +23,11 @@ export class TemplateJob extends InnerJob {
   static override open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
     // The cast is safe because the inherited method instantiates the class that it is called on.
     return super.open.call(TemplateJob, spec, options) as Promise<TemplateJob>;
+  }
+
+  /** @internal */
+  override async write(list: TemplateInput, options: WriteOptions): Promise<JobOutcome> {
+    return super.write({ catalogue: catalogueOf(list) }, options);
   }
 
   /** Renders the template. If a member is omitted from the output, the reason is reported once. */
