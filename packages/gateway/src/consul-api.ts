@@ -1,4 +1,4 @@
-/** The way into `consul/`. It loads that folder only when its server is started. */
+/** Lazily loads `consul/` when the Consul-compatible server is started. */
 import type { ServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
 
 /**
@@ -14,10 +14,10 @@ export async function startConsulApi(
 }
 
 /**
- * Checks the name of a datacenter, which is also a label in DNS.
+ * Validates a datacenter name, which is also used as a DNS label.
  *
- * @returns it in lower case; `dc1` for an empty text.
- * @throws {RangeError} with the text, if it is invalid.
+ * @returns the name in lower case, or `dc1` for an empty string.
+ * @throws {RangeError} if the name is invalid.
  */
 export function parseDatacenter(text: string): string {
   const name = text.trim().toLowerCase() || "dc1";

@@ -1,8 +1,8 @@
 /**
- * HTTP API, metrics, DNS and templates for any Serf agent, ours or HashiCorp's.
+ * HTTP API, metrics, DNS and templates for any Serf agent, including HashiCorp Serf.
  *
- * Reading order: `agent/cluster-agent.ts` (what an agent can report and do), then `http/`, `dns/`
- * or `templates/`, which use only that.
+ * Start reading at `agent/cluster-agent.ts`. It defines the interface through which `http/`, `dns/`
+ * and `templates/` access the agent.
  *
  * @packageDocumentation
  */

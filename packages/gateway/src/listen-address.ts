@@ -8,7 +8,7 @@ export interface ListenAddress {
   /** IP address or name. Default: `0.0.0.0`. */
   readonly host: string;
   readonly port: number;
-  /** Whether only programs on this machine can reach it. */
+  /** Whether the address is reachable only from this machine. */
   readonly isLoopback: boolean;
 }
 
@@ -16,7 +16,7 @@ export interface ListenAddress {
  * Parses `127.0.0.1:8373`, `[::1]:8373`, `localhost:8373`, `:8373`, or an address without a port.
  *
  * @param usualPort - the default port.
- * @throws {RangeError} with the text, if it is invalid.
+ * @throws {RangeError} if the address is invalid.
  */
 export function parseListenAddress(text: string, usualPort: number): ListenAddress {
   const given = text.trim();

@@ -1,8 +1,8 @@
 /**
- * What HTTP, DNS and templates need from an agent.
+ * The agent interface behind the HTTP, DNS and template features.
  *
- * `remote-agent.ts` implements it over RPC for any agent, HashiCorp's included; `local-agent.ts`
- * for the agent in the same process.
+ * `remote-agent.ts` implements the interface over RPC, including for HashiCorp Serf.
+ * `local-agent.ts` implements it for an agent in the same process.
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
@@ -30,18 +30,18 @@ export type ClusterMember = RpcMember;
 /** The cluster's services and the instances that receive their traffic. */
 export type ClusterCatalogue = CatalogueView<ClusterMember>;
 
-/** What every view gets. Both fields change by themselves. */
+/** A catalogue and its list state. Both fields are updated in place. */
 export interface ServiceList {
   /** Always the same object for one agent. */
   readonly catalogue: ClusterCatalogue;
   readonly state: ListState;
 }
 
-/** A list, and how to wait for a better one. */
+/** A service list that may still be loading. */
 export interface ListReader extends ServiceList {
-  /** A better list is likely within a minute. */
+  /** Whether a more complete list is expected within a minute. */
   readonly isPending: boolean;
-  /** Resolves when only late documents are on their way, or after `limitMs`. */
+  /** Resolves when all service documents have arrived or are overdue, or after `limitMs`. */
   whenFetched(limitMs: number): Promise<void>;
 }
 
@@ -49,13 +49,13 @@ export interface ListReader extends ServiceList {
 export interface ClusterQuery {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
-  /** The names of the members to ask; empty = all. */
+  /** The names of the members to query. An empty array selects all members. */
   readonly nodes: readonly string[];
   /** Tag → RE2 expression. */
   readonly tags: Readonly<Record<string, string>>;
   readonly ack: boolean;
   readonly relayFactor: number;
-  /** 0 = the agent's default. */
+  /** A value of 0 selects the agent's default timeout. */
   readonly timeoutMs: number;
 }
 
@@ -70,15 +70,15 @@ export interface ClusterAnswers extends AsyncIterable<RpcAnswer> {
 
 export type KeyAction = "install" | "use" | "remove";
 
-/** Statistics of the agent, in groups. Every value is text. */
+/** Agent statistics by group. All values are strings. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /**
  * The agent interface that the gateway depends on.
  *
- * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
- * if it cannot be reached or does not answer. Meanwhile
- * members, statistics and coordinates have their last known values.
+ * Methods reject with `RpcError`. The code is `remote` if the agent rejected the request, and any
+ * other code means that the agent is unreachable. While it is unreachable, members, statistics and
+ * coordinates keep their last known values.
  */
 export interface ClusterAgent {
   /** Whether the agent is responding and ready. An unreachable agent is not ready. */
@@ -94,7 +94,7 @@ export interface ClusterAgent {
    * @returns the same array as before if nothing has changed. Do not modify it.
    */
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
-  /** Call it through the functions of `list-state-policy.ts`. */
+  /** Use the functions in `list-state-policy.ts` instead of calling this method directly. */
   serviceList(maxAgeMs?: number): Promise<ListReader>;
   /** The members that the agent knew before it restarted and has not seen since. */
   missingMembers(): Promise<readonly MissingMember[]>;
@@ -109,7 +109,7 @@ export interface ClusterAgent {
     readonly set: Readonly<Record<string, string>>;
     readonly deleted: readonly string[];
   }): Promise<void>;
-  /** Rejects with the `refusal` `no-room` if events come faster than they can be sent. */
+  /** Sends a user event. If the event queue is full, the error's `refusal` is `no-room`. */
   userEvent(
     name: string,
     payload: Uint8Array,
@@ -118,10 +118,10 @@ export interface ClusterAgent {
   query(query: ClusterQuery): Promise<ClusterAnswers>;
   listKeys(): Promise<RpcKeyOutcome>;
   changeKey(action: KeyAction, key: string): Promise<RpcKeyOutcome>;
-  /** The log lines of this level and above, beginning with the last ones. */
+  /** Streams log lines at this level and above, starting with the recent backlog. */
   logs(level: string): Promise<RecordFeed>;
   diagnose(): Promise<Diagnosis>;
-  /** Makes any call of the agent's `calls.ts` that answers with JSON. An agent without it refuses. */
+  /** Makes a JSON call declared in `calls.ts`. Rejects if the agent does not support the call. */
   call<Name extends CallWith<"json">>(
     name: Name,
     fields: CallFields<Name>,
@@ -131,12 +131,12 @@ export interface ClusterAgent {
   close(): Promise<void>;
 }
 
-/** The refusal of an event that the agent need not be asked about. */
+/** Creates the agent's "queue full" error, to reject an event without contacting the agent. */
 export function queueFullError(): RpcError {
   return new RpcError("remote", `${NO_ROOM}: earlier events are still waiting to be sent`);
 }
 
-/** The refusal of HashiCorp's agent, or of an earlier release, for a call that it does not have. */
+/** Creates the error that HashiCorp Serf and older releases return for an unknown call. */
 export function unsupportedCallError(): RpcError {
   return new RpcError("remote", UNSUPPORTED_COMMAND);
 }

@@ -1,4 +1,4 @@
-/** Tells a member whether its drain is shown here, for an agent that cannot say so itself. */
+/** Responds to drain confirmation queries on behalf of an agent that does not support them. */
 import {
   confirmResponse,
   type ConfirmingReader,
@@ -6,7 +6,7 @@ import {
 } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent } from "@x/agent/rpc-client";
 
-/** Does nothing for any other event. An agent that answers this query itself does not pass it on. */
+/** Ignores all other events. Agents that handle this query themselves never forward it. */
 export async function confirmDrain(
   event: RpcEvent,
   connection: ConnectionWatchdog,
@@ -18,7 +18,8 @@ export async function confirmDrain(
   try {
     await connection.call((client) => client.respond(event.id, answer));
   } catch (error) {
-    // Another gateway of this agent was faster, or the token may not answer. The member asks again.
+    // Ignore RPC errors, because the draining member retries. Another gateway may have responded
+    // first, or our token may lack the permission.
     if (!(error instanceof RpcError)) throw error;
   }
 }

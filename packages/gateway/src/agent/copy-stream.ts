@@ -1,8 +1,8 @@
-/** Copies what an agent sends over a connection into a feed. */
+/** Copies an RPC subscription into a record feed. */
 import { RpcError, type Subscription } from "@x/agent/rpc-client";
 import type { RecordBody, RecordFeed } from "../records/record-feed.ts";
 
-/** Resolves when the stream ends or its connection is lost. For dropped items it adds a gap. */
+/** Resolves when the stream ends or disconnects. Dropped items are marked with a gap record. */
 export async function copyStream<Item>(
   stream: Subscription<Item>,
   feed: RecordFeed,
@@ -16,7 +16,7 @@ export async function copyStream<Item>(
       droppedCount = stream.droppedCount;
     }
   } catch (error) {
-    // The connection is lost. Its link opens another one, and adds the gap for the readers.
+    // Ignore a lost connection, because the client reconnects and adds a gap record then.
     if (!(error instanceof RpcError)) throw error;
   }
 }

@@ -3,7 +3,7 @@ import { memberJson, type RpcEvent } from "@x/agent/rpc-client";
 import { payloadFields } from "../records/payload-encoding.ts";
 import type { RecordBody } from "../records/record-feed.ts";
 
-/** The gap for user events that have not reached the agent. @param lost - `null` if their number is not known. */
+/** Creates a gap record for missed user events. `lost` is `null` if their number is unknown. */
 export function lossRecord(lost: number | null): RecordBody {
   return { event: "gap", name: "", fields: { lost, reason: "missed" } };
 }

@@ -1,30 +1,30 @@
 /**
- * What members tell of their instances only when they are asked: outputs of checks, holds and drains.
+ * Caches instance details that are not gossiped: check output, flap damping and drains.
  *
- * Fetching that takes queries, which may reach every member. Clients that only read must not be able
- * to flood the cluster with those, so all who ask at about the same time share them.
+ * Fetching details requires queries that may reach every member. Concurrent requests are coalesced
+ * so that read-only clients cannot flood the cluster.
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { fetchInstanceDetails, type InstanceDetails } from "@x/agent/readers/internal";
 import type { ClusterAgent } from "./cluster-agent.ts";
 import type { ClusterInstance } from "./last-resort-view.ts";
 
-/** How long details are used again while no state changes, in milliseconds. */
+/** How long details are cached, unless an instance changes state. */
 const CACHE_TTL_MS = 1_000;
-/** Each instance may take a query, so the details of many are kept longer, up to five times as long. */
+/** The TTL grows with the number of instances, up to 5 times, as each may need its own query. */
 const CACHE_TTL_PER_INSTANCE_MS = 50;
 
-/** In the order of the instances that were asked for. */
+/** Details in the same order as the requested instances. */
 type Details = Promise<readonly (InstanceDetails | undefined)[]>;
 
-/** By the instances and their states. The first key is the same for every view of an agent. */
+/** Keyed by the event feed, which all wrappers of an agent share, and then by instance states. */
 const cache = new WeakMap<ClusterAgent["events"], Map<string, Details>>();
 
 /**
- * The details of those instances that do not pass or are drained. Their texts come from other members:
- * escape them before you show them.
+ * Fetches details of unhealthy or drained instances. The strings come from other members, so escape
+ * them before display.
  *
- * @returns no entry for an instance that did not answer, and none at all while the agent is away.
+ * @returns only the instances that responded. The map is empty if the agent is unreachable.
  */
 export async function instanceDetails(
   agent: ClusterAgent,

@@ -1,18 +1,18 @@
-/** Turns what the catalogue has decided into what lists for traffic show. */
+/** Applies the catalogue's last resort (fallback) to lists that are used to route traffic. */
 import { type Instance, isDrained } from "@x/serf/services";
 import { wouldBeUsable } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "./cluster-agent.ts";
 
 export type ClusterInstance = Instance<ClusterMember>;
 
-/** An instance of a failed member that gets traffic has the state that it had when the member failed. */
+/** Gives a fallback instance on a failed member its last known health check state. */
 export function asServed(instance: ClusterInstance): ClusterInstance {
   return instance.state === "failed" ? { ...instance, state: instance.check } : instance;
 }
 
 /**
- * For lists of whole members that would be empty otherwise: those that are presumed alive, if nothing
- * of them was drained or critical.
+ * Returns the fallback for an empty member list: members that are presumed alive, are not drained,
+ * and have no drained or critical instance.
  */
 export function lastResortMembers(catalogue: ClusterCatalogue): readonly ClusterMember[] {
   return catalogue

@@ -1,4 +1,4 @@
-/** What the views do in each state of a list. `docs/details/gateway.md` has it as a table. */
+/** Decides what to serve in each list state. See docs/details/gateway.md#list-states. */
 import { setTimeout as delay } from "node:timers/promises";
 import { RpcError } from "@x/agent/rpc-client";
 import type {
@@ -9,42 +9,41 @@ import type {
   ServiceList,
 } from "./cluster-agent.ts";
 
-/** How long a request waits for the documents of an unknown list, in milliseconds. */
+/** How long a request waits for service documents while the list state is `unknown`. */
 const DOCUMENT_TIMEOUT_MS = 500;
-/** How often a list for files is read, in milliseconds. */
+/** How often templates poll the service list. */
 export const POLL_INTERVAL_MS = 250;
 
-/** How new a list must be. */
 export interface FreshnessOptions {
-  /** How old it may be. Default: a few milliseconds. */
+  /** The maximum age of the list. Default: a few milliseconds. */
   readonly maxAgeMs?: number;
-  /** How long to wait for the documents of an unknown one. Default: half a second. */
+  /** How long to wait for service documents while the list state is `unknown`. Default 500. */
   readonly waitMs?: number;
 }
 
 /**
- * The list in any state. Call `requireKnown` before saying that something does not exist.
+ * Returns the list in any state. Call `requireKnown` before reporting that an entry is absent.
  *
  * @throws {RpcError} if the agent has never answered.
  */
 export async function currentList(agent: ClusterAgent): Promise<ServiceList> {
   const list = await listOf(agent, {});
-  // This call has the error of an agent that cannot be reached.
+  // Call `members` only so that it throws if the agent is unreachable.
   if (list.state === "unknown" && list.catalogue.members().length === 0) await agent.members();
   return list;
 }
 
 /**
- * The same for answers that traffic follows. Until the reader is ready, its clients are better off with
- * their old list than with a part of a new one.
+ * Returns a list that is safe for routing traffic.
  *
- * @throws {RpcError} with the reason.
+ * @throws {RpcError} if the list is unknown and the agent is not ready, so that clients keep their
+ * old list instead of switching to a partial list.
  */
 export async function readyList(
   agent: ClusterAgent,
-  wish: FreshnessOptions = {},
+  freshness: FreshnessOptions = {},
 ): Promise<ServiceList> {
-  const list = await listOf(agent, wish);
+  const list = await listOf(agent, freshness);
   if (list.state === "unknown" && !agent.link.isReady) requireKnown(list, agent);
   return list;
 }
@@ -57,7 +56,7 @@ export function requireKnown({ state }: ServiceList, { link }: ClusterAgent): vo
 }
 
 /**
- * The list from which files may be made. An unknown one is good only for files that do not exist.
+ * Returns the list for rendering templates. An `unknown` list must not overwrite existing files.
  *
  * @returns `undefined` while no file may be written.
  */
@@ -73,20 +72,20 @@ export async function listForFiles(
   return (list.state === "remembered" ? isAnswering : isReady) ? list : undefined;
 }
 
-/** Resolves when it is no longer worth waiting for a better list, or `signal` is aborted. */
+/** Polls until `isPending` is false or `signal` is aborted. */
 export async function waitWhilePending(agent: ClusterAgent, signal?: AbortSignal): Promise<void> {
   const pause = (): Promise<boolean> =>
     delay(POLL_INTERVAL_MS, true, { signal }).catch(() => false);
   while ((await pause()) && (await isPending(agent)));
 }
 
-/** Whether it is worth waiting for a better list. */
+/** Checks whether a more complete list is expected soon. */
 export async function isPending(agent: ClusterAgent): Promise<boolean> {
   const { isAnswering, incomplete } = agent.link;
   return isAnswering && incomplete !== undefined && (await agent.serviceList(0)).isPending;
 }
 
-/** The members that the agent itself lists: without the missing ones. */
+/** Returns the agent's current members, excluding members that are only remembered. */
 export function listedMembers(catalogue: ClusterCatalogue): readonly ClusterMember[] {
   const { missing, inherited } = catalogue;
   const members = catalogue.members();

@@ -1,4 +1,4 @@
-/** The agent in this process. Nothing is copied, and all data is current. */
+/** Gives the gateway direct access to an agent in the same process, without RPC. */
 import type { AgentEvent, AgentLog, LogLevel, MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type Backend, linkOf, toRpcMember } from "@x/agent/readers/internal";
@@ -110,7 +110,7 @@ export class LocalAgent implements ClusterAgent {
 
   async leave(): Promise<void> {
     await this.#callBackend((backend) => backend.leave());
-    // Send the answer first, and then stop the program, as after `serf leave`.
+    // Defer the shutdown so that the response is sent first, as with `serf leave`.
     setImmediate(() => this.#parts.backend.shutdown());
   }
 
@@ -122,7 +122,7 @@ export class LocalAgent implements ClusterAgent {
     );
     return {
       asked,
-      // The agent keeps all answers until they are read.
+      // The agent buffers all results until they are read.
       droppedCount: 0,
       [Symbol.asyncIterator]: () => answers[Symbol.asyncIterator](),
       close: () => answers.close(),
@@ -168,7 +168,7 @@ export class LocalAgent implements ClusterAgent {
     };
   }
 
-  /** The messages of the backend's errors are meant for clients. */
+  /** Wraps backend errors in `RpcError`, because their messages are intended for clients. */
   async #callBackend<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
     try {
       return await call(this.#parts.backend);
@@ -181,7 +181,7 @@ export class LocalAgent implements ClusterAgent {
     const { ring } = this.#parts.log;
     const wanted = new Set(LEVELS.slice(LEVELS.findIndex((level) => level === least)));
     const push = (entry: { readonly level: LogLevel; readonly line: string }): void => {
-      // Creating the text of a line takes time, so it is only done for levels that somebody reads.
+      // Check the level first, because reading `entry.line` formats the line.
       if (wanted.has(entry.level)) {
         feed.push(logRecord(entry.line));
       }

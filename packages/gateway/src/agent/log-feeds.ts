@@ -1,12 +1,12 @@
-/** The agent's log: one feed for each level that somebody reads. */
+/** Shares one feed per log level among all clients that stream the agent's log. */
 import { RecordFeed } from "../records/record-feed.ts";
 
-/** How long a log is kept without readers, in milliseconds, so that they can come back. */
+/** How long a feed stays open without readers, so that a reconnecting client can resume. */
 export const IDLE_TIMEOUT_MS = 60_000;
 
-/** Writes the lines of one level into a feed, beginning with the last ones. */
+/** Writes log lines into a feed, starting with the recent backlog. */
 export interface LogSource {
-  /** Why there are no lines; empty if there are. */
+  /** Why the source is disconnected, or an empty string while it is connected. */
   readonly disconnectReason: string;
   close(): Promise<void>;
 }
@@ -17,7 +17,7 @@ interface OpenLog {
   unreadSinceMs: number;
 }
 
-/** Opens a log when somebody asks for it, and closes it when nobody reads it any more. */
+/** Opens log feeds on demand and closes them when idle. */
 export class LogFeeds {
   readonly #open: (level: string, feed: RecordFeed) => Promise<LogSource>;
   readonly #logs = new Map<string, OpenLog>();
@@ -27,7 +27,7 @@ export class LogFeeds {
     this.#open = open;
   }
 
-  /** @returns the lines of this level and above, and the reason if there are none. */
+  /** Returns the feed for this level and above. `fault` is non-empty while it is disconnected. */
   async read(level: string): Promise<{ readonly feed: RecordFeed; readonly fault: string }> {
     const { feed, source } = this.#logs.get(level) ?? this.#start(level);
     return { feed, fault: (await source).disconnectReason };

@@ -2,8 +2,8 @@
 import type { RecordBody } from "../records/record-feed.ts";
 
 /**
- * Adds the time at which the line was written, because the first lines of a reader are old. Agents
- * write the local time without a time zone, so the zone of this machine is assumed.
+ * Takes the record's time from the log line, because a stream starts with a backlog of old lines.
+ * Agents log local time without a zone, so this machine's time zone is assumed.
  */
 export function logRecord(line: string): RecordBody {
   const [, day, clock] = /^(\d{4}\/\d\d\/\d\d) (\d\d:\d\d:\d\d)/.exec(line) ?? [];

@@ -1,7 +1,7 @@
 /**
  * Filters members by RE2 expressions, as `serf members` and queries do.
  *
- * The gateway does this itself, because an agent of the reference closes the connection after an
+ * The gateway filters locally because HashiCorp Serf closes the RPC connection when it receives an
  * invalid expression.
  */
 import { RpcError } from "@x/agent/rpc-client";
@@ -9,28 +9,29 @@ import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
 import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
 
-/** Longest expression, in bytes. An expression must be compiled before it can be refused. */
+/** Bounds the cost of compiling an expression, which is paid even if it is then rejected. */
 export const EXPRESSION_BYTE_LIMIT = 4096;
 
 export interface MemberFilter {
-  /** Empty = any. */
+  /** An empty string matches any name. */
   readonly name?: string;
-  /** Empty = any. */
+  /** An empty string matches any status. */
   readonly status?: string;
   /** A missing tag counts as empty. */
   readonly tags?: TagExpressions;
 }
 
-/** Tag → expression. As a list of pairs, it may name a tag several times. */
+/** Expressions by tag name. The array form allows several expressions for one tag. */
 type TagExpressions = Readonly<Record<string, string>> | readonly (readonly [string, string])[];
 
 /**
- * Selects members whose values match the expressions completely.
+ * Selects members whose values match the anchored expressions.
  *
- * The anchors are added without a group, so `a|b` means `^a` or `b$`, as in the reference. Source:
- * RPC specification §5.1, members-filtered.
+ * As in HashiCorp Serf, anchors are added without a group, so in an alternation `^` applies only to
+ * the first branch and `$` only to the last.
+ * Source: RPC specification §5.1, members-filtered.
  *
- * @throws {RpcError} `remote`, with the error in an expression, or if all together cost too much.
+ * @throws {RpcError} `remote` if an expression is invalid or the CPU budget is exceeded.
  */
 export function filterMembers(
   members: readonly ClusterMember[],
@@ -44,10 +45,9 @@ export function filterMembers(
 }
 
 /**
- * The names of the members that a query asks: those that are alive and match its filters. These
- * expressions may match any part of a tag.
+ * Returns the names of the live members that match a query's unanchored filters.
  *
- * @throws {RpcError} `remote`, with the error in an expression, or if all together cost too much.
+ * @throws {RpcError} `remote` if an expression is invalid or the CPU budget is exceeded.
  */
 export function queryTargets(
   members: readonly ClusterMember[],

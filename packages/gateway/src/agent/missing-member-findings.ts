@@ -1,12 +1,12 @@
-/** What the doctor cannot find, since only a gateway knows it. */
+/** Doctor findings for missing members that only the gateway remembers. */
 import type { Finding } from "@x/agent/doctor";
 import { harmless } from "@x/agent/formats/internal";
 import type { MissingMember } from "./cluster-agent.ts";
 
-/** How many members a sentence names. */
+/** The maximum number of member names in the problem description. */
 const NAMED_LIMIT = 3;
 
-/** @param missing - the members that the gateway misses, and that its restarted agent has forgotten. */
+/** @param missing - members that the gateway remembers but the agent forgot when it restarted. */
 export function missingMemberFindings(missing: readonly MissingMember[]): readonly Finding[] {
   if (missing.length === 0) return [];
   const names = missing.map(({ name }) => harmless(name)).sort();

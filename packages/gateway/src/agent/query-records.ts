@@ -1,19 +1,16 @@
-/**
- * Converts the answers to one query to records. The last record names the members without an
- * answer.
- */
+/** Streams query results as records. The final record lists the members that did not respond. */
 import { type RpcAnswer, RpcError } from "@x/agent/rpc-client";
 import { payloadFields } from "../records/payload-encoding.ts";
 import { type FeedRecord, type RecordSource, toRecord } from "../records/record-feed.ts";
 import type { ClusterAnswers } from "./cluster-agent.ts";
 
-/** All answers so far, by member. */
+/** The acks and responses received so far, by member name. */
 export interface QueryTally {
   readonly acks: ReadonlySet<string>;
   readonly responses: ReadonlyMap<string, ReturnType<typeof payloadFields>>;
 }
 
-/** Takes answers only as fast as they are read. */
+/** Pulls query results only as fast as the client reads them. */
 export class QueryRecords implements RecordSource {
   readonly #answers: ClusterAnswers;
   readonly #iterator: AsyncIterator<RpcAnswer>;

@@ -1,4 +1,4 @@
-/** Where an agent in another process is, and how to connect to it. */
+/** Opens RPC connections to an agent in another process. */
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 
 /** How long an agent may take to accept a connection, in milliseconds. */

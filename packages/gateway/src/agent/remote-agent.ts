@@ -1,8 +1,8 @@
 /**
- * Any agent, ours or HashiCorp's, through its RPC port.
+ * Connects the gateway over RPC to our agent or to HashiCorp Serf.
  *
- * Calls and events share one connection. An agent handles the requests of a connection one after
- * the other, so calls that may take long have a connection of their own.
+ * Quick calls and events share one connection. An agent handles each connection's requests
+ * sequentially, so every slow call gets a dedicated connection.
  */
 import type { MetricsSnapshot } from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
@@ -51,16 +51,12 @@ export interface RemoteAgentOptions extends RemoteAddress {
 }
 
 /**
- * How old a member list may be, in milliseconds. It is shorter than the start of a program that
- * could notice the difference, and long enough to answer a thousand questions with one call.
+ * The maximum age of the cached member list. A burst of requests shares one RPC call, but the cache
+ * expires before a newly started process could observe stale data.
  */
 const DEFAULT_AGE_MS = 5;
 
-/**
- * The `ClusterAgent` for an agent at an RPC address.
- *
- * While no agent answers it keeps its last data, and `link` has the reason.
- */
+/** The `ClusterAgent` for an RPC address. Serves the last known data while disconnected. */
 export class RemoteAgent implements ClusterAgent {
   readonly events: RecordFeed;
   readonly #remote: RemoteAgentOptions;
@@ -70,11 +66,11 @@ export class RemoteAgent implements ClusterAgent {
     () => this.#replicator.reader.catalogue.members().length,
   );
   readonly #logs: LogFeeds;
-  /** The connections of commands and queries. */
+  /** The dedicated connections opened for commands and queries. */
   readonly #otherClients = new Set<RpcClient>();
   readonly #userEvents = new RemoteEventSender(() => this.#dial());
   readonly #missing: StaleIfErrorCache<readonly MissingMember[]> = new StaleIfErrorCache(() => 1);
-  /** What the operator was last told about a fault; empty = all is well. */
+  /** The last error that was logged, or an empty string after recovery. */
   #reportedError = "";
   #wasDisconnected = false;
   #wasSilent = false;
@@ -91,7 +87,8 @@ export class RemoteAgent implements ClusterAgent {
     this.#command((client) => client.updateTags(change));
   readonly services: Required<ServiceCalls> = {
     ...forwardedCalls((call) => this.#command(({ services }) => call(services))),
-    // It comes every few seconds and is answered at once, and the agent logs each new connection.
+    // Use the shared connection, because heartbeats are frequent and quick, and the agent logs
+    // every new connection.
     heartbeat: (report) => this.#read(({ services }) => services.heartbeat(report)),
     list: () => this.#read(({ services }) => services.list()),
   };
@@ -138,12 +135,12 @@ export class RemoteAgent implements ClusterAgent {
   }
 
   async members(maxAgeMs: number = DEFAULT_AGE_MS): Promise<readonly ClusterMember[]> {
-    const follower = this.#replicator;
-    await follower.read(maxAgeMs).catch((error: unknown) => {
+    const replicator = this.#replicator;
+    await replicator.read(maxAgeMs).catch((error: unknown) => {
       if (!(error instanceof RpcError) || error.code === "remote") throw error;
-      if (!follower.hasList) throw this.#unreachable(error.message, error);
+      if (!replicator.hasList) throw this.#unreachable(error.message, error);
     });
-    return listedMembers(follower.reader.catalogue);
+    return listedMembers(replicator.reader.catalogue);
   }
 
   /** @internal */
@@ -179,7 +176,7 @@ export class RemoteAgent implements ClusterAgent {
           filterNodes: nodes,
           filterTags: tags,
         },
-        // Otherwise the answers would end as if all the other members had been silent.
+        // Abort if the agent hangs, so that the timeout is not blamed on the other members.
         { signal: this.#connection?.silence },
       );
       await answers.ready;
@@ -245,12 +242,12 @@ export class RemoteAgent implements ClusterAgent {
     if (this.#wasDisconnected) this.events.pushGap("agent-connection-lost");
     this.#wasDisconnected = false;
     copyStream(events, this.events, (event) => {
-      // Whoever hears of a change finds it in the list.
+      // Invalidate the cache so that a client reacting to this event sees the change.
       if ("members" in event) this.#replicator.expire();
       void confirmDrain(event, connection, this.#replicator.reader);
       return eventRecord(event);
     }).catch((error: unknown) => {
-      // A silent agent and a lost connection show in `link` by themselves.
+      // `link` already reports timeouts and disconnects. Reconnect after any other error.
       if (!(error instanceof RpcError) || error.code === "remote")
         this.#replicator.remote.drop(String(error));
     });
@@ -258,11 +255,11 @@ export class RemoteAgent implements ClusterAgent {
 
   #noteLoss(): void {
     this.#wasDisconnected = true;
-    // They would wait for ever for an agent that is silent.
+    // Close the dedicated connections, which would wait forever for a hung agent.
     if (this.#wasSilent) void this.#closeOtherClients();
   }
 
-  /** Tells the operator of each fault once, and of its end. */
+  /** Logs each new error once, and logs the recovery. */
   #reportStatus(fault: string): void {
     if (fault === this.#reportedError) return;
     this.#reportedError = fault;

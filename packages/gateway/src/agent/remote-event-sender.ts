@@ -1,27 +1,27 @@
 /**
- * Sends user events to an agent in another process, over a connection of their own.
+ * Sends user events over a dedicated RPC connection to avoid head-of-line blocking.
  *
- * An agent without room for an event answers later. On the main connection that would hold up the
- * list of members, and look like an agent that hangs.
+ * An agent delays its response while its event queue is full. On the main connection, that delay
+ * would block member requests and make the agent look unresponsive.
  */
 import type { RpcClient } from "@x/agent/rpc-client";
 import { type ClusterAgent, queueFullError } from "./cluster-agent.ts";
 
-/** Further events are refused while earlier ones have waited this long, in milliseconds. */
+/** New events are rejected once the oldest pending event has waited this long. */
 export const EVENT_WAIT_MS = 500;
 
 export class RemoteEventSender {
   readonly #dial: () => Promise<RpcClient>;
   #client: Promise<RpcClient> | undefined;
-  /** When each unanswered event was given, the oldest first. */
+  /** The submission times of unacknowledged events, oldest first. */
   readonly #waiting = new Set<{ readonly sinceMs: number }>();
 
-  /** @param dial - opens a connection, which its owner closes in the end. */
+  /** @param dial - opens a connection. The caller is responsible for closing it. */
   constructor(dial: () => Promise<RpcClient>) {
     this.#dial = dial;
   }
 
-  /** @param signal - ends the wait. It does not take the event back. */
+  /** @param signal - stops waiting for the agent, but does not cancel the event. */
   async send(
     [name, payload, { coalesce }]: Parameters<ClusterAgent["userEvent"]>,
     signal: AbortSignal | undefined,

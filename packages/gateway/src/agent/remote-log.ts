@@ -6,7 +6,7 @@ import type { LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 
-/** Uses its own connection, because the reference allows one monitor per connection. */
+/** Uses a dedicated connection, because HashiCorp Serf allows one monitor per connection. */
 export async function followRemoteLog(
   remote: RemoteAddress,
   level: string,

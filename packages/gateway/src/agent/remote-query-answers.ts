@@ -1,8 +1,8 @@
-/** The answers to one query of an agent in another process. */
+/** Streams the results of a query that was sent through a remote agent. */
 import type { RpcAnswer, RpcClient, Subscription } from "@x/agent/rpc-client";
 import type { ClusterAnswers } from "./cluster-agent.ts";
 
-/** It owns the connection that the answers use. */
+/** Owns the query's RPC connection and closes it when iteration ends. */
 export class RemoteAnswers implements ClusterAnswers {
   readonly asked: readonly string[];
   readonly #answers: Subscription<RpcAnswer>;

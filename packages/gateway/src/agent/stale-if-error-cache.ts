@@ -1,17 +1,17 @@
-/** Keeps the last answer to each question, for the time when no agent can be reached. */
+/** A stale-if-error cache, which serves the last response while the agent is unreachable. */
 import { RpcError } from "@x/agent/rpc-client";
 
 export class StaleIfErrorCache<Value> {
   readonly #limit: () => number;
-  /** The oldest question comes first. */
+  /** Ordered from least to most recently stored. */
   readonly #entries = new Map<string, Value>();
 
-  /** @param limit - how many answers are kept. */
+  /** @param limit - returns the maximum number of entries. */
   constructor(limit: () => number) {
     this.#limit = limit;
   }
 
-  /** @throws the error of `ask`, unless no agent can be reached and there is an earlier answer. */
+  /** Calls `load`, and falls back to the cached value only if the agent is unreachable. */
   async fetchOrStale(key: string, load: () => Promise<Value>): Promise<Value> {
     let answer: Value;
     try {

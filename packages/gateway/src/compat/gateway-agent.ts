@@ -1,4 +1,4 @@
-/** Makes a `ClusterAgent` of a `GatewayAgent` that a program has written, and that has only released calls. */
+/** Adapts a user-written `GatewayAgent` to the internal `ClusterAgent` interface. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentLink, tagDrains } from "@x/agent/readers/internal";
 import { Catalogue, forwardedCalls, type ServiceCalls, ServiceError } from "@x/services/internal";
@@ -14,15 +14,15 @@ import type { KeptCatalogue, TrustedList } from "./released-lists.ts";
 
 export type { AgentLink };
 
-/** What no release has required, or not all of. */
+/** The `ClusterAgent` properties that are absent, optional or less strict in released versions. */
 type Later = "link" | "services" | "serviceList" | "missingMembers" | "call";
 
 /**
  * The agent interface that the gateway depends on.
  *
- * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
- * if it cannot be reached or does not answer. Meanwhile
- * members, statistics and coordinates have their last known values.
+ * Methods reject with `RpcError`. The code is `remote` if the agent rejected the request, and any
+ * other code means that the agent is unreachable. While it is unreachable, members, statistics and
+ * coordinates keep their last known values.
  */
 export interface GatewayAgent extends Omit<ClusterAgent, Later> {
   /** Whether the agent is responding and ready. An unreachable agent is not ready. */
@@ -41,7 +41,7 @@ export interface GatewayAgent extends Omit<ClusterAgent, Later> {
   missingMembers?(): Promise<readonly MissingMember[]>;
 }
 
-/** For agents without a catalogue of their own. The key is the same for every view of an agent. */
+/** Fallback catalogues, keyed by the event feed because all wrappers of an agent share it. */
 const STAND_INS = new WeakMap<GatewayAgent["events"], StandIn>();
 
 interface StandIn {
@@ -49,7 +49,7 @@ interface StandIn {
   isTrusted: boolean;
 }
 
-/** Our own agents stay as they are. */
+/** Adds the missing methods to an agent. Built-in agents are returned unchanged. */
 export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): ClusterAgent {
   if ("serviceList" in agent) return agent as ClusterAgent;
   const later: Pick<ClusterAgent, Later> = {
@@ -67,7 +67,7 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
         agent,
       ),
   };
-  // A proxy of the agent itself could not replace a property that is frozen.
+  // Proxy a derived object, because a proxy cannot override frozen properties of its target.
   return new Proxy(Object.create(agent) as ClusterAgent, {
     get(_, key) {
       const value: unknown = Reflect.get(Object.hasOwn(later, key) ? later : agent, key);
@@ -76,7 +76,7 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
   });
 }
 
-/** An agent without these calls can still drain, by its tags. */
+/** Returns the agent's service calls, or a fallback that supports only tag-based drains. */
 export function completeServices(
   agent: Pick<GatewayAgent, "services" | "stats" | "updateTags">,
 ): Required<ServiceCalls> {
@@ -123,7 +123,7 @@ async function standIn(agent: GatewayAgent, maxAgeMs: number | undefined): Promi
   return kept;
 }
 
-/** An agent without a catalogue has no memory, so only `isReady` and `doubt` count. */
+/** An agent without a catalogue has no remembered list, so trust depends only on its `link`. */
 async function standInForFiles(
   agent: GatewayAgent,
   maxAgeMs: number | undefined,

@@ -1,12 +1,12 @@
-/** Makes a catalogue of the lists of members that programs may still pass. */
+/** Converts the member lists that released functions accept into catalogues. */
 import { Catalogue } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember, ServiceList } from "../agent/cluster-agent.ts";
 import type { TrustedList } from "./released-lists.ts";
 
-/** What a template is made of. */
+/** The cluster state from which a template is rendered. */
 export type TemplateInput = Pick<ServiceList, "catalogue"> | readonly ClusterMember[] | TrustedList;
 
-/** The catalogue of a list. One that a program has made by itself has only port tags. */
+/** Returns the list's catalogue, or builds a catalogue from the members' port tags. */
 export function catalogueOf(list: TemplateInput): ClusterCatalogue {
   if ("catalogue" in list && list.catalogue !== undefined) return list.catalogue;
   const catalogue = new Catalogue<ClusterMember>();
@@ -14,7 +14,10 @@ export function catalogueOf(list: TemplateInput): ClusterCatalogue {
   return catalogue;
 }
 
-/** A list has a last resort if its reader, whose name it does not tell, suspects all who are left. */
+/**
+ * Loads a member list into a catalogue. If the list has last-resort members, all members are marked
+ * as suspects, which makes the catalogue enable its fallback too.
+ */
 export function takeList(
   catalogue: Catalogue<ClusterMember>,
   list: readonly ClusterMember[] | TrustedList,

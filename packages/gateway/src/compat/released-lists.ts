@@ -1,4 +1,4 @@
-/** The released `KeptCatalogue` and `TrustedList`, made of a list with its state. No view uses them. */
+/** Converts a `ServiceList` to the released `KeptCatalogue` and `TrustedList` types. */
 import { completing, starting } from "@x/agent/readers/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type {
@@ -50,10 +50,10 @@ export interface TrustedList {
   readonly catalogue?: ClusterCatalogue;
 }
 
-/** The list that was last made of each catalogue. */
+/** Caches the most recent `TrustedList` for each catalogue. */
 const LISTS = new WeakMap<ClusterCatalogue, TrustedList & { readonly revision: number }>();
 
-/** The result of `GatewayAgent.catalogue`. It changes by itself. */
+/** Creates the live view that `GatewayAgent.catalogue` returns. */
 export function keptCatalogue(reader: CatalogueReader<ClusterMember>): KeptCatalogue {
   return {
     catalogue: reader.catalogue,

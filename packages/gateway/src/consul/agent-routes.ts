@@ -1,4 +1,4 @@
-/** The reads about the answering agent. They answer in every state of its list. */
+/** Consul's read endpoints for the local agent. They work in every list state. */
 import { joinHostPort } from "@x/agent/formats";
 import { isSameService, worstState } from "@x/services/internal";
 import { type HttpResponse, textResponse } from "../http/request-response.ts";
@@ -11,10 +11,12 @@ import { agentChecks, type HealthCheck, type LocalService } from "./health-check
 import { checkShape, serviceShape } from "./filterable-fields.ts";
 import { readFilter } from "./parameters.ts";
 
-/** Some clients choose their requests by it, and Nomad places no job below this version. */
+/**
+ * The version that we report. Clients use it to detect features, and Nomad needs at least 1.8.0.
+ */
 const CONSUL_VERSION = "1.8.0";
 
-/** The status of `agent/health`, which load balancers read. */
+/** The HTTP status codes of `agent/health`, which load balancers rely on. */
 const HEALTH_STATUSES = { passing: 200, warning: 429, critical: 503, maintenance: 503 } as const;
 
 function get(
@@ -95,15 +97,15 @@ async function localAddress({ localState }: ConsulCall): Promise<string> {
   return joinHostPort(address, port);
 }
 
-/** The worst state of one instance, or of all of a name. The checks of the member count too. */
+/** Responds with the worst state of the matching local instances, including member-level checks. */
 async function localHealth(
   { localState, name, query, accept }: ConsulCall,
   by: "id" | "name",
 ): Promise<HttpResponse> {
   const node = await localState.node();
-  const isMeant = ({ id, service }: LocalService): boolean =>
+  const isMatch = ({ id, service }: LocalService): boolean =>
     by === "id" ? id === name : isSameService(service, name);
-  const items = node.instances.filter(isMeant).map((instance) => {
+  const items = node.instances.filter(isMatch).map((instance) => {
     const checks = agentChecks({ ...node, instances: [instance] });
     return { AggregatedStatus: aggregated(checks), Service: serviceJson(instance), Checks: checks };
   });

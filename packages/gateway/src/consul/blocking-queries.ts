@@ -1,24 +1,22 @@
 /**
- * Lets a request wait until its answer changes.
+ * Consul's blocking queries (long polling).
  *
- * All readers of one question share a watch. The watch makes the answer anew when a reader arrives,
- * when a reader's time is up, and after a change that may concern it. Then each reader whose index
- * is not that of the answer gets it. So an old index and an index from another agent need no rules
- * of their own.
+ * Identical requests share a watch, which recomputes the response when a request arrives or times
+ * out, and after a relevant change. The response goes to every client whose index differs from the
+ * new index, so stale indexes and indexes from other agents need no special handling.
  *
  * Source: https://developer.hashicorp.com/consul/api-docs/features/blocking
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { QueryIndexes } from "./query-indexes.ts";
 
-/** What a request asks for. */
 export interface BlockingQuery<Change> {
-  /** The same for all requests that get the same answer. */
+  /** Requests with the same key share one response. */
   readonly key: string;
-  /** Whether the answer may be another one after this change. */
+  /** Checks whether a change can affect the response. */
   readonly dependsOn: (change: Change) => boolean;
   readonly answer: () => Promise<string>;
-  /** The index also changes with this text, which the answer does not show. */
+  /** Returns extra state that affects the index but is not part of the response body. */
   readonly unshown?: (() => string) | undefined;
 }
 
@@ -27,12 +25,12 @@ export interface IndexedResponse {
   readonly index: number;
 }
 
-/** How a request wants to wait. */
+/** The blocking parameters of a request. */
 export interface Wait {
-  /** The index of the answer that the client has. With 0 it does not wait. */
+  /** The last index that the client saw. With 0, the request does not block. */
   readonly index: number;
   readonly waitMs: number;
-  /** Ends the wait, with a rejection, when the client has gone. */
+  /** Aborted when the client disconnects, which rejects the pending read. */
   readonly gone: AbortSignal;
 }
 
@@ -41,12 +39,12 @@ export class BlockingQueries<Change> {
   readonly #watches = new Map<string, Watch<Change>>();
   readonly #semaphore: Semaphore;
 
-  /** @param takeTurn - resolves when an answer may be made without delaying other work. */
+  /** @param takeTurn - waits for a time slice in which to compute a response. */
   constructor(takeTurn: () => Promise<void>) {
     this.#semaphore = new Semaphore(takeTurn);
   }
 
-  /** @throws the error of the question's `answer`. */
+  /** Resolves when the index changes or the wait times out. Rejects if `answer` fails. */
   async read(question: BlockingQuery<Change>, wait: Wait): Promise<IndexedResponse> {
     const { key } = question;
     const watch = this.#watches.get(key) ?? new Watch(question, this.#indexes, this.#semaphore);
@@ -69,7 +67,7 @@ export class BlockingQueries<Change> {
   }
 }
 
-/** How many answers are made at a time. A long one pauses for other work, and holds megabytes meanwhile. */
+/** Limits concurrent computations, because a large response holds megabytes while it yields. */
 const CONCURRENCY_LIMIT = 4;
 
 class Semaphore {
@@ -81,7 +79,7 @@ class Semaphore {
     this.#takeTurn = takeTurn;
   }
 
-  /** Resolves when an answer may be made. Call `leave` after that. */
+  /** Waits for a permit and a time slice. The caller must call `release` afterwards. */
   async acquire(): Promise<void> {
     if (this.#count < CONCURRENCY_LIMIT) this.#count += 1;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -96,15 +94,15 @@ class Semaphore {
 }
 
 /**
- * An answer that took longer than `COSTLY_MS` is made again only after `REST_FACTOR` times as long.
- * In a large cluster something changes all the time, and the list of all checks has megabytes.
+ * A computation slower than this is followed by a cooldown of `COOLDOWN_FACTOR` times its duration.
+ * Large clusters change constantly, and their list of checks is megabytes long.
  */
 const COSTLY_MS = 10;
 const COOLDOWN_FACTOR = 4;
 const MAX_COOLDOWN_MS = 1_000;
 
 interface Reader {
-  /** The index of the answer that it does not want. */
+  /** The reader waits until the response has a different index. */
   index: number;
   readonly resolve: (answer: IndexedResponse) => void;
   readonly reject: (error: unknown) => void;
@@ -153,7 +151,7 @@ class Watch<Change> {
     }
   }
 
-  /** Makes the answer anew. Calls that come meanwhile share the next time. */
+  /** Recomputes the response. Calls during a computation are coalesced into one rerun. */
   refresh(): void {
     this.#isDue = true;
     if (!this.#isRunning) void this.#run();
@@ -176,7 +174,7 @@ class Watch<Change> {
   }
 
   async #respondToReaders(): Promise<void> {
-    // A reader that arrives later may have changed something first, and must see that.
+    // Read-your-writes: a reader that arrives during this computation waits for the next result.
     const readers = [...this.#readers];
     try {
       const body = await this.question.answer();

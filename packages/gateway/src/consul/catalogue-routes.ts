@@ -1,4 +1,4 @@
-/** The requests that read the cluster. Each of them can wait for a change. */
+/** Consul's catalog and health endpoints, all of which support blocking queries. */
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import type { ClusterInstance } from "../agent/last-resort-view.ts";
@@ -23,10 +23,10 @@ import {
 } from "./filterable-fields.ts";
 import { readSelection } from "./parameters.ts";
 
-/** The part of the catalogue that an answer is made of. */
+/** The part of the catalogue that a response depends on. */
 interface Scope {
   readonly hasChanged: (change: CatalogueChange) => boolean;
-  /** Whether it can have checks of the own member. */
+  /** Whether the response can include health checks of the local member. */
   readonly hasOwnChecks: () => boolean;
 }
 
@@ -39,7 +39,7 @@ const oneService: ScopeOf = (catalogue, name) => ({
     true,
 });
 
-/** The last resort of a node's service also changes with other members. */
+/** Also watches the node's services, because their last-resort status depends on other members. */
 const oneNode: ScopeOf = (catalogue, name) => {
   const isNamed = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
   return {
@@ -57,28 +57,27 @@ const everything: ScopeOf = () => ({
   hasOwnChecks: () => true,
 });
 
-/** What one answer is made of. */
 interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
   readonly reading: CatalogueView;
-  /** What `filter` selects. Use it without waiting in between. */
+  /** Compiles `?filter`. The predicate has a CPU budget, so do not keep it across an `await`. */
   readonly newFilter: () => ItemFilter;
-  /** The JSON of a list with the wanted items of all these, which `near` orders. */
+  /** Serialises the subjects' items as a JSON array, applying `?filter` and `?near`. */
   readonly listText: <Subject extends { readonly member: ClusterMember }>(
     subjects: readonly Subject[],
     itemsOf: (subject: Subject) => readonly object[],
   ) => Promise<string>;
 }
 
-/** How many nodes or instances are written between two turns of other work. */
+/** How many nodes or instances are serialised before yielding to other work. */
 const BATCH_SIZE = 100;
 
 /** How the answers of a route are watched and filtered. */
 interface ReadRules {
   readonly scopeOf: ScopeOf;
   readonly shape: Shape;
-  /** Whether `passing` narrows it. Others ignore that, as in Consul. */
+  /** Whether the route supports `?passing`. Other routes ignore the parameter, as in Consul. */
   readonly takesPassing?: true;
-  /** See `Question`. */
+  /** See `BlockingQuery.unshown`. */
   readonly unshown?: (catalogue: ClusterCatalogue) => string;
 }
 
@@ -99,7 +98,7 @@ function get(
       const selection = { ...given, isPassingOnly: given.isPassingOnly && takesPassing === true };
       const kept = await call.catalogue();
       const { catalogue } = kept;
-      // Tools take what such a list lacks for gone.
+      // Never serve a partial cluster-wide list, because clients treat absent entries as removed.
       if (scopeOf === everything) requireKnown(kept, agent);
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
@@ -138,11 +137,11 @@ const readRoutes: readonly ConsulRoute[] = [
     "read",
     { scopeOf: oneService, shape: entryShape, takesPassing: true },
     ({ reading, listText, name, datacenter }) =>
-      listText(reading.instancesOf(name), (judged) => [
+      listText(reading.instancesOf(name), (health) => [
         {
-          Node: nodeJson(judged.member, datacenter),
-          Service: serviceJson(judged.instance),
-          Checks: entryChecks(judged),
+          Node: nodeJson(health.member, datacenter),
+          Service: serviceJson(health.instance),
+          Checks: entryChecks(health),
         },
       ]),
   ),
@@ -214,14 +213,14 @@ const readRoutes: readonly ConsulRoute[] = [
   ),
 ];
 
-/** A question whose answer never changes. A client that asks with its index waits all the time. */
+/** Creates a query with a fixed response, so blocking requests always wait until they time out. */
 function constantQuery(key: string, body: string): Parameters<ConsulCall["block"]>[0] {
   return { key, dependsOn: () => false, answer: () => Promise.resolve(body) };
 }
 
 /**
- * The key/value store is empty for ever. Fabio and Spring Cloud look for their settings there, and
- * take their defaults without a word.
+ * Emulates an empty key/value store. Fabio and Spring Cloud read their settings from the store, and
+ * silently fall back to their defaults.
  */
 const kvRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
   method: "get",
@@ -243,7 +242,7 @@ export const catalogueRoutes: readonly ConsulRoute[] = [
     method: "get",
     path: "/v1/catalog/datacenters",
     needs: "nothing",
-    // Strangers must not take the places of requests that wait.
+    // Unauthenticated requests never block, so they cannot use up the blocking query limit.
     answer: async ({ block, datacenter, role }) =>
       role === undefined
         ? unindexedResponse([datacenter])

@@ -1,4 +1,4 @@
-/** The part of the catalogue that one request has selected, in the order that it has asked for. */
+/** Filters and sorts the catalogue according to a Consul request's parameters. */
 import type { OwnCheck } from "@x/agent/services";
 import type { CatalogueService, Instance } from "@x/serf/services";
 import { mostTrusted } from "@x/services/internal";
@@ -8,7 +8,7 @@ import { instanceFingerprint, isNode, nodeMeta } from "./consul-json.ts";
 import type { InstanceHealth, NodeHealth } from "./health-checks.ts";
 import type { Selection } from "./parameters.ts";
 
-/** What the own agent knows of checks. */
+/** The health checks that the local agent runs. */
 export interface LocalChecks {
   /** By the id of the instance. */
   readonly ofInstances: ReadonlyMap<string, readonly OwnCheck[]>;
@@ -18,11 +18,11 @@ export interface LocalChecks {
 export interface CatalogueViewParts {
   readonly catalogue: ClusterCatalogue;
   readonly selection: Selection;
-  /** `undefined` if the answer does not show them. */
+  /** `undefined` if the response does not include local checks. */
   readonly ownChecks: LocalChecks | undefined;
 }
 
-/** It is made for one answer. No method waits, so the answer shows the catalogue at one moment. */
+/** The view for one response. All methods are synchronous, so their results are consistent. */
 export class CatalogueView {
   readonly #parts: CatalogueViewParts;
   readonly #serving = new Map<string, ReadonlySet<Instance<ClusterMember>>>();
@@ -31,7 +31,7 @@ export class CatalogueView {
     this.#parts = parts;
   }
 
-  /** Those with the tags of `node-meta`. */
+  /** Returns the nodes that match `?node-meta`. */
   nodes(): readonly NodeHealth[] {
     const members = this.#parts.catalogue.members().filter((member) => this.#isSelected(member));
     return members.map((member) => this.#nodeHealth(member));
@@ -56,8 +56,8 @@ export class CatalogueView {
   }
 
   /**
-   * The instances of a service that `tag`, `node-meta` and `passing` select. As in Consul, `passing`
-   * leaves out those that warn. A last resort warns too, but there is nothing better.
+   * Returns the instances that match `?tag`, `?node-meta` and `?passing`. As in Consul, `?passing`
+   * excludes warnings. Last-resort instances are kept, because no healthier instance exists.
    */
   instancesOf(name: string): readonly InstanceHealth[] {
     const { tags, isPassingOnly } = this.#parts.selection;
@@ -68,14 +68,14 @@ export class CatalogueView {
     const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
       (instance) => this.#isSelected(instance.member) && hasTags(instance),
     );
-    // An instance with another tag cannot take the traffic of a doubtful one.
+    // Rank after filtering, so that an instance is never excluded in favour of a non-matching one.
     const trusted = new Set(mostTrusted(selected));
     return selected
       .map((instance) => ({
         ...this.#instanceHealth(instance),
         isLeftOut: instance.isUsable && !trusted.has(instance),
       }))
-      .filter((judged) => !isPassingOnly || passes(judged));
+      .filter((health) => !isPassingOnly || passes(health));
   }
 
   #nodeHealth(member: ClusterMember): NodeHealth {
@@ -122,16 +122,16 @@ export class CatalogueView {
   }
 }
 
-/** As in Consul, capitals make no difference to the name of a node. */
+/** Finds a node by name, ignoring case as Consul does. */
 export function findMember(catalogue: ClusterCatalogue, name: string): ClusterMember | undefined {
   const lower = name.toLowerCase();
-  const isMeant = (member: ClusterMember): boolean =>
+  const isMatch = (member: ClusterMember): boolean =>
     isNode(member) && member.name.toLowerCase() === lower;
   const exact = catalogue.member(name);
-  return exact && isNode(exact) ? exact : catalogue.members().find(isMeant);
+  return exact && isNode(exact) ? exact : catalogue.members().find(isMatch);
 }
 
-/** A text that changes when any instance comes, goes, or gets other fields. */
+/** Returns a fingerprint that changes when any instance is added, removed or modified. */
 export function registrationsFingerprint(catalogue: ClusterCatalogue): string {
   let sum = 0;
   for (const { instances } of catalogue.services()) {

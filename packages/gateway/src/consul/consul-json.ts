@@ -1,5 +1,5 @@
 /**
- * Members and instances in the forms of Consul's answers.
+ * Converts members and instances to Consul's JSON formats.
  *
  * Source: the answers of Consul 1.7.3. tools/interop/test/consul-differential.long.test.ts compares them.
  */
@@ -9,7 +9,7 @@ import { isDrainTag, isStateTag, readServiceTag, exhaustiveFields } from "@x/ser
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/cluster-agent.ts";
 
-/** The statuses of a member, in the order of their numbers. */
+/** Member statuses, indexed by their numeric code. */
 const STATUS_NUMBERS = ["none", "alive", "leaving", "left", "failed"];
 
 const FINGERPRINTS = new WeakMap<Instance, number>();
@@ -19,20 +19,20 @@ export function isNode({ status }: ClusterMember): boolean {
   return status === "alive" || status === "failed";
 }
 
-/** A UUID made from the name (RFC 9562 §5.8). Traefik tells the health of instances apart by it. */
+/** Derives a UUID from the name (RFC 9562 §5.8). Traefik uses it to match checks to instances. */
 export function nodeId(name: string): string {
   const hex = createHash("sha256").update(name).digest("hex");
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-8$3-a$4-$5");
 }
 
 /**
- * The member's tags, without those that announce services and drains. These become services and
- * checks, and with them a change of one service would wake the readers of all others on the member.
+ * Returns the member's tags, excluding service and drain tags. If those tags were included, a
+ * change to one service would wake the blocking queries for every service on the member.
  */
 export function nodeMeta({ tags }: ClusterMember): Readonly<Record<string, string>> {
   const isOrdinary = ([tag, value]: readonly [string, string]): boolean =>
     !isStateTag(tag) && !isDrainTag(tag) && readServiceTag(tag, value) === undefined;
-  // HashiCorp's agent sends tags in another order each time, and that is no change.
+  // Sort the keys, because HashiCorp Serf's random tag order would look like a change.
   return sortedKeys(Object.fromEntries(Object.entries(tags).filter(isOrdinary)));
 }
 
@@ -67,7 +67,7 @@ export function memberJson(member: ClusterMember): Record<string, unknown> {
   };
 }
 
-/** An instance. An empty address stands for that of the node. */
+/** Formats an instance. An empty address means that the node's address applies. */
 export function serviceJson(instance: InstanceFields): Record<string, unknown> {
   const { weight, warningWeight = weight } = instance;
   return exhaustiveFields({
@@ -94,7 +94,7 @@ function addressesJson(addresses: NonNullable<InstanceFields["taggedAddresses"]>
   );
 }
 
-/** A number that changes with any field of an instance, and with its place. It has at most 14 digits. */
+/** Hashes an instance's fields, member name and host to a number of at most 14 digits. */
 export function instanceFingerprint(instance: Instance): number {
   let mark = FINGERPRINTS.get(instance);
   if (mark === undefined) {
@@ -105,7 +105,7 @@ export function instanceFingerprint(instance: Instance): number {
   return mark;
 }
 
-/** The wanted instances by their ids. */
+/** Formats the matching instances as an object keyed by instance ID. */
 export function servicesJson(
   instances: readonly InstanceFields[],
   isWanted: (item: object) => boolean,

@@ -1,4 +1,4 @@
-/** What the answer to one of Consul's requests is made from. */
+/** The route and request context types of the Consul API. */
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { type HttpResponse, jsonHeaders, type Role } from "../http/request-response.ts";
@@ -7,15 +7,15 @@ import type { RequiredPermission } from "../http/token-auth.ts";
 import type { BlockingQuery } from "./blocking-queries.ts";
 import type { LocalState } from "./local-state.ts";
 
-/** A request that has passed the gate. */
+/** A request that has passed admission control. */
 export interface ConsulCall {
-  /** The agent, as far as this client may see it. */
+  /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
   /** `undefined` if the client has no token, which only an open route allows. */
   readonly role: Role | undefined;
   readonly localState: LocalState;
   readonly datacenter: string;
-  /** The part of the path that the route has in braces. */
+  /** The value of the `{name}` path parameter. */
   readonly name: string;
   readonly query: URLSearchParams;
   /** The header `Accept`. */
@@ -23,26 +23,26 @@ export interface ConsulCall {
   readonly log: ServerLog;
   /** Reads the body as a JSON object. */
   readonly body: () => Promise<object>;
-  /** The catalogue as far as it has got. Its changes reach the questions of `block`. */
+  /** Returns the current service list, and subscribes blocking queries to its changes. */
   readonly catalogue: () => Promise<ServiceList>;
-  /** Resolves when a long answer may go on without delaying other work. */
+  /** Waits for a time slice, so that a large response does not starve other work. */
   readonly takeTurn: () => Promise<void>;
-  /** Answers with an index, at once or after a wait, as `index` and `wait` ask. */
+  /** Runs a blocking query according to the request's `?index` and `?wait`. */
   readonly block: (question: BlockingQuery<CatalogueChange>) => Promise<HttpResponse>;
 }
 
 export interface ConsulRoute {
   readonly method: "get" | "put";
-  /** `nothing` only where Consul needs no token either. The health page of Spring Cloud sends none. */
+  /** Use `nothing` only where Consul needs no token. Spring Cloud's health page relies on this. */
   readonly needs: RequiredPermission;
-  /** With at most one part in braces: `/v1/health/service/{name}`. */
+  /** The path, with at most one parameter, as in `/v1/health/service/{name}`. */
   readonly path: string;
-  /** Whether it applies `filter`. All others refuse one. */
+  /** Whether the route supports `?filter`. Other routes reject the parameter. */
   readonly takesFilter?: true;
   readonly answer: (call: ConsulCall) => Promise<HttpResponse>;
 }
 
-/** A successful answer in JSON, without an index. */
+/** Creates a 200 JSON response without an `X-Consul-Index` header. */
 export function unindexedResponse(value: unknown): HttpResponse {
   return { status: 200, headers: jsonHeaders, body: JSON.stringify(value) };
 }

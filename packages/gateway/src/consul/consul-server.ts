@@ -1,10 +1,11 @@
 /**
- * The part of Consul's HTTP API with which tools find services, translated from the catalogue.
+ * Serves the service discovery subset of Consul's HTTP API from the catalogue.
  *
- * It runs behind the server and the gate of our own API, on a port of its own. Only
- * `../consul-api.ts` imports from this folder.
+ * The API has its own port, but reuses the server and admission control code of our HTTP API. Only
+ * `../consul-api.ts` imports from this directory.
  *
- * Reading order: `catalogue-routes.ts`, `health-checks.ts`, `blocking-queries.ts`, `write-routes.ts`.
+ * Reading order: `catalogue-routes.ts`, `health-checks.ts`, `blocking-queries.ts`,
+ * `write-routes.ts`.
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { ServiceError } from "@x/agent/services";
@@ -40,17 +41,21 @@ import { rejectKvWrite, redactedPath, unknownPath } from "./unsupported-endpoint
 import { writeRoutes } from "./write-routes.ts";
 
 /**
- * Prometheus keeps one request waiting for each service and job. They count as `streams`. The read
- * token must be able to have all of them, and further connections for requests that do not wait.
+ * The limits are high because Prometheus holds one blocking query (a stream) per service and job.
+ * The read token must be able to use every stream and still make non-blocking requests.
  */
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
-/** The full token may have an eighth more requests waiting, so the read token cannot lock it out. */
+/**
+ * Reserves extra blocking queries for the full token, so that read-only clients cannot starve it.
+ */
 const FULL_TOKEN_HEADROOM = 9 / 8;
 
-/** As in a Compose file, and in DNS with Consul's domain. No public site can have such a name. */
+/** Allows the hosts `consul` (Compose) and `*.consul` (DNS), which no public website can use. */
 const CONSUL_NAME = /(?:^|\.)consul$/;
 
-/** The gate's own advice names a header, which users of Consul's tools do not set themselves. */
+/**
+ * Replaces the default 401 message, which mentions a header that Consul users never set by hand.
+ */
 const SEND_TOKEN_HINT =
   "The token is missing or wrong. Set the client's Consul token (X-Consul-Token, CONSUL_HTTP_TOKEN) to " +
   "the agent's http_read_token, or to its services_token if the client registers services";
@@ -87,12 +92,12 @@ class ConsulApp implements ServedApp {
     this.#localState = new LocalState(this.gate.agent);
   }
 
-  /** Consul's clients show the body of an error as it is, so it is plain text. */
+  /** Returns errors as plain text, because Consul clients display the body verbatim. */
   async answer(request: HttpRequest): Promise<HttpResponse> {
     try {
       return await this.#call(request);
     } catch (error) {
-      // Nobody reads the answer, and the end of a wait is no fault.
+      // The client disconnected during a blocking query, which is not an error worth logging.
       if (error === request.client.gone.reason) return { status: 503 };
       const { status, message, headers } =
         error instanceof ServiceError
@@ -141,7 +146,8 @@ class ConsulApp implements ServedApp {
     };
     if (admitted === undefined) return route.answer(call).catch(refuseWithoutDetails);
     if (route.method === "get") return route.answer(call);
-    // The catalogue has only the state of each instance, and does not notice other changes of checks.
+    // Compare the checks before and after a write, because the catalogue tracks only each
+    // instance's overall state.
     const { answer, change } = await this.#localState.watchChecks(
       () => route.answer(call),
       () => this.#blockingQueries.hasReaders,
@@ -151,8 +157,8 @@ class ConsulApp implements ServedApp {
   }
 
   /**
-   * Refuses what no token would allow, so that nobody goes to fetch a greater one. Many programs hide
-   * such an answer, so the operator is told too.
+   * Finds the route before authentication, so that an unsupported request is not mistaken for a
+   * token problem. Rejections are also logged, because many clients hide them.
    */
   #find(method: string, path: string, query: URLSearchParams): RouteMatch<ConsulRoute> {
     try {
@@ -173,7 +179,7 @@ class ConsulApp implements ServedApp {
   }
 
   async #catalogue(agent: ClusterAgent): Promise<ServiceList> {
-    // This waits for the documents of a gateway that starts. After a 503, tools pause for seconds.
+    // At startup, wait for the service documents, because clients back off for seconds after a 503.
     const list = await readyList(
       agent,
       this.#unsubscribe === undefined ? { waitMs: Infinity } : {},
@@ -207,7 +213,7 @@ class ConsulApp implements ServedApp {
   }
 }
 
-/** Go's client fails without the last two. The spelling is Consul's, which some clients expect. */
+/** The Go client requires the leader and contact headers. Some clients need this exact case. */
 function indexHeaders(index: number): Record<string, string> {
   return {
     "X-Consul-Index": String(index),
@@ -216,7 +222,7 @@ function indexHeaders(index: number): Record<string, string> {
   };
 }
 
-/** The token as the gate takes it: in the form of the header, with one character for each byte. */
+/** Converts the Consul token to a Latin-1 `Authorization` header value for admission control. */
 function authorizationOf({ headers }: HttpRequest, query: URLSearchParams): string | undefined {
   const inQuery = Buffer.from(query.get("token") ?? "").toString("latin1");
   const token = inQuery || headerValue(headers, "x-consul-token");
@@ -228,7 +234,7 @@ function asObject(value: unknown): object {
   throw new HttpProblem(400, "The body must be a JSON object");
 }
 
-/** The error of an agent that is away may name its address. */
+/** Hides RPC error messages, which may reveal the agent's address. */
 function refuseWithoutDetails(error: unknown): never {
   throw error instanceof RpcError ? new HttpProblem(503, "The agent is not responding") : error;
 }

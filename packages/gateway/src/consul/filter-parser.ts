@@ -1,5 +1,5 @@
 /**
- * Reads the text of `?filter`: tests of fields, joined by `and`, `or`, `not` and brackets.
+ * A recursive descent parser for Consul's `?filter` expressions.
  *
  * Source: https://developer.hashicorp.com/consul/api-docs/features/filtering
  */
@@ -10,12 +10,14 @@ export const FILTER_LENGTH_LIMIT = 4_096;
 /** How deeply brackets and `not` may be nested. */
 export const FILTER_DEPTH_LIMIT = 32;
 
-/** One test. `"a" in F` is written as `contains`. */
+/** A comparison on one field. `"a" in F` is represented as `contains`. */
 export interface FieldTest {
   readonly kind: "test";
   readonly path: readonly string[];
   readonly operator: "equals" | "contains" | "empty" | "matches";
-  /** For a field within a list this differs from a `not` around the test: one item is enough. */
+  /**
+   * Negates the test per array element, unlike an outer `not`, which negates the overall result.
+   */
   readonly isNegated: boolean;
   readonly value: string;
 }
@@ -133,7 +135,7 @@ class FilterParser {
     }
   }
 
-  /** Skips the spaces before it. */
+  /** Skips whitespace, and then consumes `pattern` if it matches. */
   #take(pattern: RegExp): string | undefined {
     while (/\s/.test(this.#text[this.#offset] ?? "")) this.#offset += 1;
     pattern.lastIndex = this.#offset;

@@ -1,14 +1,13 @@
 /**
- * Selects the items of an answer by `?filter`.
+ * Evaluates Consul's `?filter` expressions.
  *
- * Every field is checked against the shape of the items, also when there is none. So a mistyped filter
- * is refused at once, and not when the first instance comes.
+ * Field names are validated against a schema, so a typo is rejected even if the result is empty.
  */
 import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
 import { type Expression, type FieldTest, parseFilter, rejectFilter } from "./filter-parser.ts";
 
-/** A plain value, a list of items of one shape, or fields by name. The name `*` stands for any. */
+/** The schema of a scalar, array or object. The field name `*` matches any key. */
 export type Shape =
   | "text"
   | "number"
@@ -19,13 +18,13 @@ export type Shape =
 /** @throws {HttpProblem} 400 if its expressions take too long. */
 export type ItemFilter = (item: unknown) => boolean;
 
-/** The filter of a request without one. Its caller need not make the items. */
+/** Matches everything. Callers can compare against this filter to skip building the items. */
 export const everyItem: ItemFilter = () => true;
 
 const FLAGS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
 /**
- * Use it without waiting in between: all its `matches` share one budget of processor time.
+ * Compiles a filter. Its regular expressions share a CPU budget, so do not `await` between calls.
  *
  * @param text - empty = all items.
  * @throws {HttpProblem} 400.
@@ -81,7 +80,7 @@ function fieldFilter(
     );
   }
   const inner = fieldFilter(test, { path: rest, shape: known }, patterns);
-  // A map may lack a key, but a field that an answer leaves out is an empty text.
+  // An omitted string field counts as empty, whereas a missing map key stays undefined.
   const absent = known === "text" && !("*" in fields) ? "" : undefined;
   return (object) => {
     if (object === undefined) return inner(undefined);

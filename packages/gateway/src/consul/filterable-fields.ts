@@ -1,4 +1,4 @@
-/** The fields that `?filter` may name, for each kind of item. A test compares them with the answers. */
+/** The schemas that `?filter` is validated against. A test compares them with real responses. */
 import type { Shape } from "./filter.ts";
 
 const STRINGS = { "*": "text" } as const;
@@ -22,7 +22,7 @@ const INSTANCE = {
 
 export const nodeShape: Shape = { ...PLACE, Meta: STRINGS };
 
-/** `Kind` is empty outside the mesh, and Consul leaves it out of an answer then. */
+/** `Kind` can be filtered, although Consul omits it from responses for non-mesh services. */
 export const serviceShape: Shape = { ...INSTANCE, Service: "text", Kind: "text" };
 
 export const checkShape: Shape = {
@@ -41,7 +41,7 @@ export const checkShape: Shape = {
 /** An item of `health/service`. */
 export const entryShape: Shape = { Node: nodeShape, Service: serviceShape, Checks: [checkShape] };
 
-/** An item of `catalog/service`. The filter of `catalog/services` is about these too. */
+/** An item of `catalog/service`. Filters on `catalog/services` use this schema too. */
 export const catalogServiceShape: Shape = {
   ...PLACE,
   NodeMeta: STRINGS,

@@ -1,8 +1,8 @@
 /**
- * The states of members and instances as Consul's checks.
+ * Represents member and instance states as Consul health checks.
  *
- * Tools give an instance traffic unless one of its checks, or of its node's, is critical. These checks
- * lead them to the catalogue's decision: an instance has a critical one exactly if it gets no traffic.
+ * Consul clients route to an instance unless the instance or its node has a critical check. We
+ * therefore report a critical check exactly when the catalogue excludes the instance from traffic.
  */
 import type { OwnCheck } from "@x/agent/services";
 import {
@@ -33,23 +33,23 @@ export interface HealthCheck {
   readonly Type: string;
   readonly Definition: object;
   /**
-   * Traefik reads the addresses again only if the list of checks is another one. So this changes with
-   * the instance. Unlike Consul's, it does not grow.
+   * A fingerprint of the instance, because Traefik reloads addresses only when the checks change.
+   * Unlike Consul's index, this value is not monotonic.
    */
   readonly ModifyIndex?: number;
 }
 
-/** An instance, with what its checks depend on. */
+/** An instance and the inputs from which its checks are derived. */
 export interface InstanceHealth {
   readonly member: ClusterMember;
   readonly instance: Instance<ClusterMember>;
   /** Set if the instance gets traffic although it is not usable. */
   readonly lastResort: LastResort | undefined;
-  /** It is usable, but doubtful, and others get its traffic. */
+  /** Whether the instance is usable but excluded in favour of more trusted instances. */
   readonly isLeftOut?: boolean;
-  /** Empty unless it is on the own agent. */
+  /** The instance's individual checks, which are known only for local instances. */
   readonly ownChecks: readonly OwnCheck[];
-  /** The checks of its member itself. Only the own agent's are known. */
+  /** Member-level checks, which are known only for the local member. */
   readonly memberChecks?: readonly OwnCheck[];
 }
 
@@ -59,19 +59,19 @@ export interface NodeHealth extends Pick<InstanceHealth, "memberChecks"> {
   readonly instances: readonly InstanceHealth[];
 }
 
-/** A check, apart from what it belongs to. */
+/** A check without its node and service fields. */
 type CheckStatus = Pick<OwnCheck, "id" | "name" | "state"> &
   Partial<Pick<OwnCheck, "notes" | "output">> & { readonly kind?: string };
 
-/** The ids of the checks that stand for drains. That of an instance has its id at the end. */
+/** The IDs of the checks that represent drains. The instance ID is appended to `service`. */
 export const MAINTENANCE_IDS = {
   node: "_node_maintenance",
   service: "_service_maintenance:",
 } as const;
 
-/** The checks of one instance's node, and its own. */
-export function entryChecks(judged: InstanceHealth): readonly HealthCheck[] {
-  return [...nodeChecks(judged, judged.lastResort), ...instanceChecks(judged)];
+/** Returns the node's checks followed by the instance's checks. */
+export function entryChecks(health: InstanceHealth): readonly HealthCheck[] {
+  return [...nodeChecks(health, health.lastResort), ...instanceChecks(health)];
 }
 
 /** The checks of a node, and those of all its instances. */
@@ -80,24 +80,26 @@ export function allChecksOn(node: NodeHealth): readonly HealthCheck[] {
   const isFailing =
     member.status !== "alive" || memberChecks.some(({ state }) => state === "critical");
   const lastResort = isFailing ? instances.find((each) => each.lastResort)?.lastResort : undefined;
-  const checksOf = (judged: InstanceHealth): readonly HealthCheck[] => {
-    if (lastResort === undefined || judged.lastResort !== undefined) return instanceChecks(judged);
-    // The node's check only warns, for the sake of another instance. So this one needs its own.
-    const instance = { ...judged.instance, check: "critical" } as const;
-    return instanceChecks({ ...judged, instance, ownChecks: [] });
+  const checksOf = (health: InstanceHealth): readonly HealthCheck[] => {
+    if (lastResort === undefined || health.lastResort !== undefined) return instanceChecks(health);
+    // The node's check was downgraded to a warning for a last-resort instance, so every other
+    // instance needs a critical check of its own.
+    const instance = { ...health.instance, check: "critical" } as const;
+    return instanceChecks({ ...health, instance, ownChecks: [] });
   };
   return [...nodeChecks(node, lastResort), ...instances.flatMap(checksOf)];
 }
 
 /** The checks of an instance, without those of its node. */
-export function instanceChecks(judged: InstanceHealth): readonly HealthCheck[] {
-  const { instance, lastResort, ownChecks, memberChecks = [], isLeftOut } = judged;
+export function instanceChecks(health: InstanceHealth): readonly HealthCheck[] {
+  const { instance, lastResort, ownChecks, memberChecks = [], isLeftOut } = health;
   const shown = (finding: CheckStatus): HealthCheck => ({
     ...healthCheck(instance.member.name, finding, instance),
     ModifyIndex: instanceFingerprint(instance),
   });
   if (isLeftOut === true) return [shown(excludedInstanceCheck(instance))];
-  // They tell too little if the instance is held, and they may be a moment ahead of the catalogue.
+  // Show the local checks only if they agree with the catalogue. They can disagree during flap
+  // damping, or just before the catalogue is updated.
   const worst =
     ownChecks.length === 0
       ? undefined
@@ -109,7 +111,7 @@ export function instanceChecks(judged: InstanceHealth): readonly HealthCheck[] {
   return [...findings, ...instanceDrain(instance.id, instance.ownDrainReason)].map(shown);
 }
 
-/** The own member, as its agent knows it. */
+/** The local member with its checks and instances. */
 export interface LocalNode {
   readonly member: ClusterMember;
   readonly memberChecks: readonly OwnCheck[];
@@ -134,13 +136,13 @@ export function agentChecks({
   ];
 }
 
-/** An instance of the own member, as its agent knows it. */
+/** A local instance with its checks. */
 export interface LocalService extends InstanceFields {
   readonly checks: readonly CheckStatus[];
   readonly ownDrainReason: string | undefined;
 }
 
-/** The one check that stands for all checks of an instance. Other members know no more. */
+/** Summarises an instance's health as one check, which is all that remote members know. */
 export function summary(instance: Instance): CheckStatus {
   return {
     id: `service:${instance.id}`,

@@ -1,6 +1,6 @@
 /**
- * The instances of the agent's own member, by their ids. Our agent knows them and their checks. Beside
- * HashiCorp's they come from the catalogue, and only a whole service can be drained.
+ * Reads and modifies local instances by ID. HashiCorp Serf cannot list its instances, so with that
+ * agent they come from the catalogue and only whole services can be drained.
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { type ServiceCalls, ServiceError } from "@x/agent/services";
@@ -42,7 +42,7 @@ export class LocalState {
     const listing = await this.#listing();
     const member = await this.member();
     const checked = listing?.instances ?? [];
-    // Our agent does not list what was announced by hand, such as a tag `role`.
+    // Add instances that were announced through tags such as `role`, which the listing omits.
     const announced = listing
       ? instancesOf(member)
       : (await currentList(this.#agent)).catalogue.instancesOn(member.name);
@@ -67,7 +67,7 @@ export class LocalState {
     throw new HttpProblem(404, `Unknown service ID ${JSON.stringify(id)} on this agent`);
   }
 
-  /** The checks, as far as they are known. */
+  /** Returns the local checks. The result is empty if the agent cannot list them. */
   async checks(): Promise<LocalChecks> {
     const { instances = [], memberChecks = [] } = (await this.#listing()) ?? {};
     return {
@@ -77,9 +77,9 @@ export class LocalState {
   }
 
   /**
-   * Makes a change, and says whose checks it has changed. A new output alone is no change.
+   * Runs `write` and reports which services' checks changed, ignoring check output.
    *
-   * @param isWatched - whether anybody wants to know. That may begin during the change.
+   * @param isWatched - whether a blocking query is waiting. This can become true during the write.
    */
   async watchChecks<Answer>(
     write: () => Promise<Answer>,
@@ -96,8 +96,8 @@ export class LocalState {
   }
 
   /**
-   * An unknown id is no error, as in Consul: a critical instance may have removed itself. But the
-   * caller may have sent the name of a service, whose instances then stay.
+   * As in Consul, an unknown ID is not an error, because a critical instance may have been removed
+   * automatically. A warning is logged in case the client sent a service name by mistake.
    */
   async deregister(id: string, warn: (text: string) => void): Promise<void> {
     if (await isFound(this.calls.deregister(id))) return;
@@ -109,7 +109,7 @@ export class LocalState {
     warn(`A client deregistered the unknown service id ${quoted(id)}${advice}`);
   }
 
-  /** As in Consul, removing the check of a drain ends that drain, and an unknown id is no error. */
+  /** As in Consul, removing a maintenance check ends the drain, and an unknown ID is accepted. */
   async deregisterCheck(id: string, warn: (text: string) => void): Promise<void> {
     if (id === MAINTENANCE_IDS.node) return void (await this.calls.endDrain({}));
     const drained = (await this.list()).find((each) => MAINTENANCE_IDS.service + each.id === id);
@@ -125,7 +125,7 @@ export class LocalState {
     else await this.calls.drain({ service: await this.#requireSoleInstance(service), reason });
   }
 
-  /** Also ends the drain of its service, which Consul's clients cannot tell from its own. */
+  /** Also ends a service-level drain, which looks like an instance drain to Consul clients. */
   async endDrain(id: string): Promise<void> {
     const { service } = await this.find(id);
     if (drainTagName(service) in (await this.member()).tags) {
@@ -134,7 +134,7 @@ export class LocalState {
     if ((await this.checks()).ofInstances.has(id)) await this.calls.endDrain({ id });
   }
 
-  /** @returns the name. @throws {HttpProblem} 400 if the member has several instances of it. */
+  /** @throws {HttpProblem} 400 unless the member has exactly one instance of the service. */
   async #requireSoleInstance(service: string): Promise<string> {
     const { length } = (await this.list()).filter((each) => isSameService(each.service, service));
     if (length === 1) return service;
@@ -142,7 +142,7 @@ export class LocalState {
     throw new HttpProblem(400, text);
   }
 
-  /** @returns `undefined` if the agent cannot list them, or is away and never has. */
+  /** @returns `undefined` if listing is unsupported, or the agent is down and nothing is cached. */
   async #listing(): Promise<Listing | undefined> {
     const listing = this.#lastListing.fetchOrStale("", async () => this.calls.list());
     return ignoreErrorCode("unsupported", listing).catch((error: unknown) => {
@@ -152,7 +152,7 @@ export class LocalState {
   }
 }
 
-/** By the id of each instance, and by the empty id for the member, whose checks count for all. */
+/** Serialises each instance's checks for comparison. The empty ID holds the member's checks. */
 function checkTexts(
   listing: Listing | undefined,
 ): ReadonlyMap<string, { service: string; text: string }> {

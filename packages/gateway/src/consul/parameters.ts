@@ -1,13 +1,13 @@
-/** Reads the parameters of Consul's requests. Like Consul, it ignores those that it does not know. */
+/** Parses Consul's query parameters. As in Consul, unknown parameters are ignored. */
 import { DurationError, parseDuration } from "@x/agent/formats";
 import { parseBooleanText } from "@x/agent/formats/internal";
 import { HttpProblem } from "../http/problem-details.ts";
 
-/** How long a request waits without `wait`, and at most, in milliseconds. These are Consul's. */
+/** The default and maximum values of `?wait`, which match Consul's. */
 const DEFAULT_WAIT_MS = 300_000;
 const MAX_WAIT_MS = 600_000;
 
-/** Parameters that would narrow an answer to something that does not exist here. */
+/** Unsupported parameters that would restrict a result, each with the reason to report. */
 const UNSUPPORTED: Readonly<Record<string, string>> = {
   filter: "only lists of nodes, services and checks can be filtered",
   ns: "there are no namespaces",
@@ -16,21 +16,21 @@ const UNSUPPORTED: Readonly<Record<string, string>> = {
   "sameness-group": "there are no sameness groups",
 };
 
-/** What a read is limited to, and how it is ordered. */
+/** The filter and sort parameters of a request. */
 export interface Selection {
-  /** In lower case. An instance must have all of them. */
+  /** Lower-case tags, all of which an instance must have. */
   readonly tags: readonly string[];
   /** A member must have all of these tags. */
   readonly nodeMeta: readonly (readonly [key: string, value: string])[];
   readonly isPassingOnly: boolean;
-  /** Empty = none. */
+  /** The filter expression, or an empty string. */
   readonly filter: string;
-  /** The member whose neighbours come first; `_agent` = the own one, empty = none. */
+  /** If non-empty, sort by round-trip time from this member. `_agent` means the local member. */
   readonly near: string;
 }
 
 /**
- * Refuses what must not be ignored: the client would send traffic to instances that it did not mean.
+ * Rejects unsupported scopes, because ignoring them would route traffic to the wrong instances.
  *
  * @throws {HttpProblem} 400.
  */
@@ -65,7 +65,7 @@ export function readSelection(query: URLSearchParams): Selection {
   };
 }
 
-/** @returns empty without a filter. @throws {HttpProblem} 400 for several, of which one would be ignored. */
+/** Returns the filter or an empty string. @throws {HttpProblem} 400 for multiple filters. */
 export function readFilter(query: URLSearchParams): string {
   const [filter = "", other] = query.getAll("filter").filter((text) => text !== "");
   return other === undefined
@@ -73,7 +73,7 @@ export function readFilter(query: URLSearchParams): string {
     : refuse("filter", other, 'a single filter: combine conditions with "and"');
 }
 
-/** A parameter that needs no value to be on. @throws {HttpProblem} 400. */
+/** Reads a flag that is also true if present without a value. @throws {HttpProblem} 400. */
 export function readSwitch(query: URLSearchParams, name: string): boolean {
   return query.get(name) === "" || readBoolean(query, name) === true;
 }
@@ -85,7 +85,7 @@ export function readBoolean(query: URLSearchParams, name: string): boolean | und
   return parseBooleanText(text) ?? refuse(name, text, "true or false");
 }
 
-/** @returns the index 0 if the request does not want to wait. @throws {HttpProblem} 400. */
+/** Reads `?index` and `?wait`. Index 0 means non-blocking. @throws {HttpProblem} 400. */
 export function readWait(query: URLSearchParams): { index: number; waitMs: number } {
   const index = query.get("index") || "0";
   if (!/^\d{1,20}$/.test(index))

@@ -1,26 +1,22 @@
 /**
- * The numbers in `X-Consul-Index`.
+ * Generates `X-Consul-Index` values.
  *
- * Consul counts the writes to its servers. There is no such count here, so each question gets a new
- * index when its answer differs from the last one. Indexes come from the wall clock, and so they also
- * grow across a restart.
+ * Consul uses a global write counter, which a gossip cluster lacks. Instead, each query gets a new
+ * index when its response changes. Indexes follow the wall clock, so they increase across restarts.
  */
 import { createHash, randomInt } from "node:crypto";
 
-/**
- * How many questions are remembered, at about 200 bytes each. One that was forgotten gets a new
- * index, so its reader wakes once without a change.
- */
+/** The LRU cache size, at about 200 bytes per query. An eviction causes one spurious wake-up. */
 const QUERY_LIMIT = 16_384;
 
 /** This keeps an index at 14 digits. Lua writes longer numbers with an exponent, and rounds them. */
 const INDEXES_PER_MS = 10;
-/** So that two agents rarely choose the same index. It is less than the time of a restart. */
+/** Jitter makes collisions between agents unlikely. It must be shorter than a restart. */
 const JITTER_MS = 100;
 
 export class QueryIndexes {
   readonly #limit: number;
-  /** By the digest of the question. The one that was asked last comes last. */
+  /** Keyed by query digest, and ordered from least to most recently used. */
   readonly #known = new Map<string, { readonly answer: string; readonly index: number }>();
   #latest = 0;
 
@@ -28,7 +24,7 @@ export class QueryIndexes {
     this.#limit = limit;
   }
 
-  /** @returns the same index as last time if the answer is the same, and a higher one otherwise. */
+  /** Returns the previous index if the response is unchanged, and a higher index otherwise. */
   of(questionText: string, answerText: string): number {
     const [question, answer] = [digest(questionText), digest(answerText)];
     const known = this.#known.get(question);

@@ -1,7 +1,7 @@
-/** The requests of Consul that can never work here, and what to do instead. */
+/** Error responses that suggest alternatives to unsupported Consul endpoints. */
 import { HttpProblem } from "../http/problem-details.ts";
 
-/** Our commands, by the paths that Consul's commands of the same names ask for. */
+/** Maps Consul endpoints to the equivalent `serf` commands. */
 const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/^\/v1\/agent\/reload$/, "reload"],
   [/^\/v1\/agent\/join\//, "join"],
@@ -10,7 +10,7 @@ const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/^\/v1\/coordinate\//, "rtt"],
 ];
 
-/** The answer to a path that we do not have. Some clients take 404 for an empty answer, and hide the text. */
+/** Uses status 400, because some clients treat 404 as an empty result and hide the message. */
 export function unknownPath(path: string): HttpProblem {
   const command = COMMANDS.find(([pattern]) => pattern.test(path))?.[1];
   const advice =
@@ -28,7 +28,7 @@ export function rejectKvWrite(method: string, path: string): void {
   throw new HttpProblem(405, text, { headers: { allow: "GET, HEAD" } });
 }
 
-/** A path for the log. Those about ACLs may end with a token. */
+/** Redacts a path for logging, because ACL paths can end with a token. */
 export function redactedPath(path: string): string {
   return path.replace(/^(\/v1\/acl\/[^/]*\/).+/s, "$1…").slice(0, 200);
 }

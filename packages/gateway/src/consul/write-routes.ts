@@ -1,4 +1,4 @@
-/** The requests that change the services and checks of the answering agent. */
+/** Consul's endpoints that modify the local agent's services and checks. */
 import type { InstanceEntry } from "@x/agent";
 import { calls } from "@x/agent/rpc-client/internal";
 import type { CheckState } from "@x/serf/services";
@@ -9,7 +9,7 @@ import type { RequiredPermission } from "../http/token-auth.ts";
 import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { readBoolean, readSwitch } from "./parameters.ts";
 
-/** The words in the paths that report to a check. */
+/** Maps the path segment of each TTL check endpoint to a check state. */
 const REPORTS = { pass: "passing", warn: "warning", fail: "critical" } as const;
 
 function put(

@@ -1,6 +1,6 @@
 /**
- * Finds the addresses behind the host names of instances. They are given under the name that was
- * asked: that name has SRV records too, and may have no CNAME beside them (RFC 1034 §3.6.2).
+ * CNAME flattening: resolves instance host names and returns the addresses under the queried name.
+ * That name also has SRV records, which cannot coexist with a CNAME (RFC 1034 §3.6.2).
  */
 import { dnsLimits } from "./dns-limits.ts";
 import {
@@ -16,7 +16,7 @@ import {
 import type { ExternalResolver } from "./external-resolver.ts";
 import { shuffled } from "./record-selection.ts";
 
-/** Where host names are found. */
+/** The resolvers for host names inside and outside our zone. */
 export interface HostSources {
   /** As `Zone.findHost`. */
   readonly inside: (labels: Labels) => readonly DnsRecord[] | undefined;
@@ -25,7 +25,6 @@ export interface HostSources {
   readonly ownAddress: Uint8Array | undefined;
 }
 
-/** Who asks for what. */
 export interface HostQuery {
   /** A or AAAA. */
   readonly type: number;
@@ -37,7 +36,7 @@ export interface HostQuery {
 const LOCALHOST = /(?:^|\.)localhost\.?$/i;
 
 /**
- * Looks up several names at once, so that one wrong name fails no client.
+ * Resolves several host names concurrently, so that one bad name does not fail the query.
  *
  * @param records - the addresses of instances, and the CNAME records of those that have a host name.
  * @returns addresses of both families.
@@ -49,7 +48,7 @@ export async function hostAddresses(
 ): Promise<readonly DnsRecord[]> {
   const addresses: DnsRecord[] = [];
   const outside: DnsRecord[] = [];
-  // An instance may name another service, or its own.
+  // Track visited aliases, because a host name can point to a service and form a cycle.
   const chosen = new Set<DnsRecord>();
   const take = (found: readonly DnsRecord[]): void => {
     for (const record of found) if (isAddressType(record.type)) addresses.push(record);

@@ -1,31 +1,31 @@
 /** The limits for the clients of one DNS server. */
 export const dnsLimits = {
-  /** TCP connections at the same time. Further ones are closed at once. */
+  /** The maximum number of concurrent TCP connections. Excess connections are closed. */
   connections: 256,
-  /** How long a TCP connection may go without a complete question, in milliseconds. */
+  /** How long a TCP connection may go without a complete query, in milliseconds. */
   idleMs: 10_000,
-  /** How many bytes may wait for a client that does not read them. */
+  /** The maximum number of bytes buffered for a slow TCP client. */
   unreadBytes: 262_144,
-  /** The longest question over TCP, in bytes. A name has at most 255. */
+  /** The maximum size of a TCP query, in bytes. A DNS name needs at most 255 bytes. */
   questionBytes: 4_096,
-  /** The longest answer over UDP for this machine and its networks: the most that HAProxy accepts. */
+  /** The maximum UDP response size for local networks, in bytes. This is HAProxy's limit. */
   nearAnswerBytes: 8_192,
-  /** The longest answer over UDP for all others. It fits into one packet on any IPv6 path. */
+  /** The maximum UDP response size for remote networks, in bytes. It fits the IPv6 minimum MTU. */
   farAnswerBytes: 1_232,
-  /** Answers over UDP in one second for each other network (/24 or /56). */
+  /** UDP responses per second for each remote network (/24 or /56). */
   farAnswers: 100,
-  /** How many further questions of such a network are told to use TCP. The rest get nothing. */
+  /** Queries per second beyond `farAnswers` that are redirected to TCP. The rest are dropped. */
   farReferrals: 50,
-  /** Answers and referrals in one second for all other networks together. */
+  /** Responses and TCP redirects per second across all remote networks. */
   farTotal: 5_000,
-  /** How many host names of a service's instances one question looks up. They are chosen at random. */
+  /** The maximum number of instance host names resolved per query, chosen at random. */
   triedHosts: 8,
   /** How long the lookup of a host name may take, in milliseconds. */
   lookupMs: 1_000,
-  /** Host names that are being looked up, or were in the last second. One member has at most 256. */
+  /** The maximum number of in-flight or cached lookups. One member has at most 256 host names. */
   lookups: 512,
-  /** Questions that wait for a lookup. */
+  /** The maximum number of queries that can wait for a lookup. */
   waitingQuestions: 4_096,
-  /** Addresses of each family that are taken from a lookup. */
+  /** The maximum number of addresses per IP family used from one lookup. */
   hostAddresses: 64,
 } as const;

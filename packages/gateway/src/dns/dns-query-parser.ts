@@ -1,8 +1,8 @@
 /**
- * Reads DNS queries.
+ * Parses DNS queries.
  *
- * It does not use a library, because a label of a question may contain any byte, also a dot, which
- * the libraries treat as a separator.
+ * We avoid DNS libraries because they treat dots as separators, although a label may contain any
+ * byte, including a dot.
  *
  * Source: RFC 1035 §4 (messages), RFC 2782 (SRV), RFC 6891 (EDNS).
  */
@@ -42,23 +42,22 @@ const ANY_CLASS = 255;
 export const NAME_BYTE_LIMIT = 255;
 export const LABEL_BYTE_LIMIT = 63;
 
-/** The question of a client. */
 export interface DnsQuery {
   readonly id: number;
-  /** The operation code and the flag `recursion desired`. The answer repeats them. */
+  /** The opcode and the RD (recursion desired) flag, which the response echoes. */
   readonly flags: number;
   /** The labels as the client spelt them, decoded like the names of members. */
   readonly labels: readonly string[];
   readonly type: number;
   readonly isInternet: boolean;
-  /** The bytes of the question in the packet. */
+  /** The raw question section. */
   readonly bytes: Uint8Array;
-  /** How many bytes the client accepts in an answer over UDP; 0 = it does not use EDNS. */
+  /** The client's maximum UDP response size, or 0 without EDNS. */
   readonly ednsBytes: number;
   readonly ednsVersion: number;
 }
 
-/** A packet that gets an error as its answer. If `code` is `undefined`, it gets no answer. */
+/** An invalid packet. `code` is the response code, or `undefined` to drop the packet. */
 export class DnsFault extends Error {
   override readonly name = "DnsFault";
   readonly code: number | undefined;
@@ -69,13 +68,9 @@ export class DnsFault extends Error {
   }
 }
 
-/**
- * Reads a query.
- *
- * @throws {DnsFault} if the packet is an answer, no query, or malformed.
- */
+/** @throws {DnsFault} if the packet is malformed or is not a standard query. */
 export function parseQuery(packet: Buffer): DnsQuery {
-  // An answer to an answer could cause an endless exchange.
+  // Never reply to a response, because that could cause a packet loop.
   if (packet.length < HEADER_BYTES || (packet.readUInt16BE(2) & 0x8000) !== 0) {
     throw new DnsFault(undefined);
   }
@@ -111,7 +106,7 @@ export function parseQuery(packet: Buffer): DnsQuery {
   };
 }
 
-/** Finds the OPT record, the only one that clients add. Its name is the root. */
+/** Reads the OPT record, assuming that it directly follows the question and has the root name. */
 function readEdns(packet: Buffer, offset: number): Pick<DnsQuery, "ednsBytes" | "ednsVersion"> {
   const isOpt = packet.readUInt16BE(10) > 0 && packet.length >= offset + 11 && packet[offset] === 0;
   if (!isOpt || packet.readUInt16BE(offset + 1) !== recordType.OPT) {

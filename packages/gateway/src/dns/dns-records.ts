@@ -1,6 +1,6 @@
 /**
- * The records of answers, with their data as bytes. Names in them are never compressed, as SRV
- * demands, so a record is the same in every answer and its size is known in advance.
+ * Encodes DNS resource records. Names in record data are never compressed, as SRV requires, so an
+ * encoded record has a fixed size and can be reused across responses.
  *
  * Source: RFC 1035 §3.3, RFC 2782 (SRV), RFC 3596 (AAAA).
  */
@@ -13,18 +13,18 @@ export type Labels = readonly string[];
 export interface DnsRecord {
   readonly type: number;
   readonly data: Uint8Array;
-  /** For SRV: the address of its target, which the client will need next. */
+  /** For SRV records, the target's address for the additional section. */
   readonly targetAddress?: DnsRecord;
-  /** For CNAME: its target, as the instance spells it. */
+  /** For CNAME records, the host name exactly as it was registered. */
   readonly host?: string;
 }
 
 /** Where the target begins in the data of an SRV record: after priority, weight and port. */
 export const SRV_TARGET_OFFSET = 6;
 
-/** The longest string of a TXT record, in bytes. A longer text is several strings. */
+/** The maximum length of one TXT string. Longer values are split into several strings. */
 const STRING_BYTE_LIMIT = 255;
-/** Refresh, retry and expiry of the SOA record, in seconds. They are for servers that copy a zone. */
+/** The SOA refresh, retry and expire times in seconds, which only secondary servers use. */
 const SOA_TIMERS = [3600, 600, 86_400];
 
 /** Whether a DNS name can have these labels. */
@@ -36,12 +36,12 @@ export function fitsName(labels: Labels): boolean {
   );
 }
 
-/** @param labels - they must fit (`fitsName`). */
+/** Encodes a name. The labels must satisfy `fitsName`. */
 export function nameBytes(labels: Labels): Uint8Array {
   return Buffer.concat([...labels.map(encodeName), new Uint8Array()].flatMap(withLength));
 }
 
-/** A or AAAA; none for bytes that are no address. An IPv4-mapped address counts as IPv4. */
+/** Returns an A or AAAA record, or none for an invalid address. IPv4-mapped addresses yield A. */
 export function addressRecords(bytes: Uint8Array): readonly DnsRecord[] {
   if (bytes.length !== 4 && bytes.length !== 16) return [];
   const data = bytes.length === 16 ? canonicalAddress(bytes) : bytes;
@@ -107,7 +107,7 @@ export function soaRecord(
   return { type: recordType.SOA, data: Buffer.concat([...names, numbers]) };
 }
 
-/** An answer must not have a record twice. Source: RFC 2181 §5. */
+/** Removes duplicate records. Source: RFC 2181 §5. */
 export function distinct(records: readonly DnsRecord[]): readonly DnsRecord[] {
   const keyOf = ({ type, data }: DnsRecord): string => String.fromCharCode(type, ...data);
   return [...new Map(records.map((record) => [keyOf(record), record])).values()];

@@ -1,4 +1,4 @@
-/** Turns the bytes of a question into the bytes of its answer. It has no socket. */
+/** Turns a DNS query packet into a response packet, independently of the transport. */
 import { unmappedAddress } from "@x/swim/address/internal";
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { dnsLimits } from "./dns-limits.ts";
@@ -22,22 +22,22 @@ import { shuffled } from "./record-selection.ts";
 import { Zone, type ZoneOptions } from "./zone.ts";
 
 /**
- * How an answer travels: over TCP; over UDP to this machine and its networks (`near`) or to others
- * (`far`); or over UDP without records, which tells the client to use TCP (`referral`).
+ * How a response is sent. `near` is UDP to a local network, and `far` is UDP to a remote network.
+ * `referral` is an empty, truncated UDP response that makes the client retry over TCP.
  */
 export type ResponseTransport = "tcp" | "near" | "far" | "referral";
 
-/** An answer that waits for the addresses of a host name. Other questions must not wait for it. */
+/** A response that is waiting for a host name lookup and must not block other queries. */
 export interface DeferredResponse {
   readonly late: Promise<Buffer>;
 }
 
 export interface ResponderOptions extends ZoneOptions {
-  /** For host names in other domains. Default: they have no address. */
+  /** Resolves host names outside our zone. By default they resolve to no addresses. */
   readonly lookUp?: HostLookup;
 }
 
-/** The longest answer for clients without EDNS, in bytes. Source: RFC 1035 §4.2.1. */
+/** The maximum response size without EDNS. Source: RFC 1035 §4.2.1. */
 const NON_EDNS_BYTE_LIMIT = 512;
 /** Source: RFC 2181 §8. */
 const MAX_TTL_SECONDS = 2 ** 31 - 1;
@@ -66,15 +66,15 @@ export class DnsResponder {
   }
 
   /**
-   * No packet makes it throw.
+   * Builds the response to a packet. Malformed packets never cause an exception.
    *
-   * @param list - `undefined` while there is no list of members.
-   * @param address - that of the client.
-   * @returns `undefined` if the packet gets no answer.
+   * @param list - `undefined` while no service list is available.
+   * @param address - the client's IP address.
+   * @returns `undefined` if the packet should be dropped.
    */
   respond(
     packet: Buffer,
-    way: ResponseTransport,
+    transport: ResponseTransport,
     list: ServiceList | undefined,
     address = "",
   ): Buffer | DeferredResponse | undefined {
@@ -89,7 +89,7 @@ export class DnsResponder {
       question.ednsVersion === 0
         ? this.#zone.answer(question, list)
         : { code: responseCode.badVersion };
-    const limit = byteLimit(way, question);
+    const limit = byteLimit(transport, question);
     const setting = {
       ttlSeconds: this.#ttlSeconds,
       limit,
@@ -98,9 +98,9 @@ export class DnsResponder {
     const { records = [] } = answer;
     if (list === undefined || !records.some(isCname))
       return writeResponse(question, answer, setting);
-    // A name can have only one.
+    // Pick one alias at random, because a name can have only one CNAME record.
     const alias = { ...answer, records: [...shuffled(records.filter(isCname))].slice(0, 1) };
-    if (question.type === recordType.CNAME || way === "referral") {
+    if (question.type === recordType.CNAME || transport === "referral") {
       return writeResponse(question, alias, setting);
     }
     const asked = { type: question.type, isLocal: isLocalClient(address) };
@@ -114,21 +114,21 @@ export class DnsResponder {
       if (addresses.length > 0) {
         return { code: answer.code, authority: this.#zone.authority(list.catalogue) };
       }
-      // The name may be that of a member of which this agent has not heard yet.
+      // Fail if the list is unknown, because the host may be a member not yet discovered.
       return list.state === "unknown" ? { code: responseCode.serverFailure } : alias;
     });
     return { late: late.then((found) => writeResponse(question, found, setting)) };
   }
 
-  /** Stops following the catalogue. */
+  /** Unsubscribes from the catalogue. */
   close(): void {
     this.#zone.close();
   }
 }
 
 /**
- * Most clients ask the agent of their own machine, and all of these have the same address. They count
- * as their member, which is also how other servers see them.
+ * Identifies a client for rendezvous hashing. Loopback clients look the same on every machine, so
+ * they are identified by the local member's address, which other servers would also see.
  */
 function clientOf(address: string, catalogue: ClusterCatalogue | undefined): string {
   const plain = unmappedAddress(address);
@@ -140,9 +140,9 @@ function isLocalClient(address: string): boolean {
   return /^(?:127\.|::1$)/.test(unmappedAddress(address));
 }
 
-function byteLimit(way: ResponseTransport, { ednsBytes }: DnsQuery): number {
-  if (way === "tcp") return MESSAGE_BYTE_LIMIT;
-  if (way === "referral") return 0;
-  const ours = way === "near" ? dnsLimits.nearAnswerBytes : dnsLimits.farAnswerBytes;
+function byteLimit(transport: ResponseTransport, { ednsBytes }: DnsQuery): number {
+  if (transport === "tcp") return MESSAGE_BYTE_LIMIT;
+  if (transport === "referral") return 0;
+  const ours = transport === "near" ? dnsLimits.nearAnswerBytes : dnsLimits.farAnswerBytes;
   return Math.min(Math.max(ednsBytes, NON_EDNS_BYTE_LIMIT), ours);
 }

@@ -1,9 +1,8 @@
 /**
- * Writes answers. Source: RFC 1035 §4.1, RFC 6891 §6.
+ * Encodes and truncates DNS responses. Source: RFC 1035 §4.1, RFC 6891 §6.
  *
- * If the client has no room for all records, it gets other addresses each time, so that all instances
- * get traffic. But its SRV records stay the same: HAProxy uses a truncated answer, and takes down
- * every server that was in the last one and is not in this one.
+ * A truncated response holds a random subset of addresses, to spread load. SRV subsets are stable
+ * per client, because HAProxy uses truncated responses and takes down any server that disappears.
  */
 import { dnsLimits } from "./dns-limits.ts";
 import {
@@ -16,10 +15,9 @@ import {
 import { type DnsRecord, isAddressType, SRV_TARGET_OFFSET } from "./dns-records.ts";
 import { rankedFor, shuffled } from "./record-selection.ts";
 
-/** The content of an answer. */
 export interface DnsResponse {
   readonly code: number;
-  /** In the same order for the same question. */
+  /** The order must be stable for a given query. */
   readonly records?: readonly DnsRecord[];
   /** Whether the client gets the records in random order. */
   readonly isShuffled?: boolean;
@@ -27,7 +25,7 @@ export interface DnsResponse {
   readonly authority?: { readonly name: Uint8Array; readonly record: DnsRecord };
 }
 
-/** The longest message, in bytes. Over TCP its length has two bytes. */
+/** The maximum message size, which follows from the two-byte TCP length prefix. */
 export const MESSAGE_BYTE_LIMIT = 65_535;
 
 const OPT_BYTES = 11;
@@ -37,18 +35,18 @@ const FIELD_BYTES = 10;
 const MAX_POINTER_OFFSET = 0x3fff;
 const FLAGS = { answer: 0x8000, authoritative: 0x0400, truncated: 0x0200 } as const;
 
-/** The name of the question, as a pointer to it. */
+/** A compression pointer to the name in the question section. */
 export const QUESTION_NAME: Uint8Array = pointerTo(HEADER_BYTES);
 
-/** All answers are written here, and then copied. */
+/** A scratch buffer shared by all responses. `finish` copies the result out. */
 const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
 
 /**
- * Writes an answer. If records do not fit, the client is told to ask over TCP. Addresses of SRV
- * targets that do not fit are left out silently.
+ * Encodes a response, and sets the TC (truncated) flag if its records do not fit. Additional
+ * addresses of SRV targets are dropped without setting the flag.
  *
- * @param limit - how many bytes the client accepts. Header, question and OPT are written in any case.
- * @param client - who asks; any text that is the same each time.
+ * @param limit - the maximum size in bytes. The header, question and OPT are always written.
+ * @param client - a stable identifier of the client.
  */
 export function writeResponse(
   question: DnsQuery,
@@ -73,14 +71,14 @@ export function writeResponse(
   }
   const hasAuthority = authority !== undefined && writer.fits(authority.name, authority.record);
   if (hasAuthority) writer.write(authority.name, authority.record);
-  const isCut = fitting.length < records.length || hasAuthority !== (authority !== undefined);
-  const addressCount = isCut ? 0 : writeTargetAddresses(writer, fitting, targets);
+  const isTruncated = fitting.length < records.length || hasAuthority !== (authority !== undefined);
+  const addressCount = isTruncated ? 0 : writeTargetAddresses(writer, fitting, targets);
   if (isEdns) writer.writeOpt(code >> 4);
   const isOurs = code === responseCode.ok || code === responseCode.unknownName;
   const flags =
     FLAGS.answer |
     (isOurs ? FLAGS.authoritative : 0) |
-    (isCut ? FLAGS.truncated : 0) |
+    (isTruncated ? FLAGS.truncated : 0) |
     (code & 0xf);
   return writer.finish([
     question.id,
@@ -92,7 +90,7 @@ export function writeResponse(
   ]);
 }
 
-/** The answer to a packet that could not be read: its id and an error code. */
+/** Encodes a header-only error response to a packet that could not be parsed. */
 export function writeErrorResponse(packet: Buffer, code: number): Buffer {
   const answer = Buffer.alloc(HEADER_BYTES);
   packet.copy(answer, 0, 0, 2);
@@ -138,7 +136,7 @@ class RecordWriter {
     return this.#offset + recordBytes(name, record) <= this.#limit;
   }
 
-  /** The first of these records for which there is room, if their name is a pointer. */
+  /** Returns the longest prefix of `records` that fits, assuming compressed owner names. */
   firstThatFit(records: Iterable<DnsRecord>): readonly DnsRecord[] {
     const fitting: DnsRecord[] = [];
     let end = this.#offset;
@@ -171,7 +169,7 @@ class RecordWriter {
     this.#offset += OPT_BYTES;
   }
 
-  /** @param header - its six numbers. */
+  /** @param header - the six 16-bit header fields. */
   finish(header: readonly number[]): Buffer {
     for (const [index, value] of header.entries()) buffer.writeUInt16BE(value, 2 * index);
     return Buffer.from(buffer.subarray(0, this.#offset));

@@ -18,11 +18,11 @@ import { UdpSockets } from "./udp-sockets.ts";
 
 export { dnsLimits };
 
-/** How old the member list may be, in milliseconds, so that a thousand questions need one call. */
+/** The maximum age of the cached member list, so that a burst of queries shares one RPC call. */
 const MEMBER_AGE_MS = 100;
-/** Clients can cause errors and warnings. There is at most one of each in this time, in milliseconds. */
+/** At most one error and one warning are logged per interval, so clients cannot flood the log. */
 const LOG_INTERVAL_MS = 60_000;
-/** With port 0 the system chooses a free TCP port, which may be taken for UDP. */
+/** Binding to port 0 is retried, because the chosen TCP port may already be in use for UDP. */
 const PORT_ATTEMPTS = 5;
 
 /** The options of `startDnsServer`. */
@@ -55,7 +55,7 @@ export interface DnsServerOptions {
 
 /** A running server. */
 export interface DnsServer {
-  /** Its address for UDP and TCP, such as `127.0.0.1:8653`. */
+  /** The UDP and TCP listen address, such as `127.0.0.1:8653`. */
   readonly address: string;
   /** The domain in its normal form, such as `serf.`. */
   readonly domain: string;
@@ -106,7 +106,7 @@ async function listen(
   }
 }
 
-/** Gives the responder the agent's list, and decides how much each client gets. */
+/** Rate-limits queries and passes them to the responder with the current service list. */
 class QueryHandler {
   readonly networks = new AttachedNetworks();
   readonly #agent: ClusterAgent;
@@ -116,7 +116,7 @@ class QueryHandler {
   readonly #warn: (text: string) => void;
 
   constructor({ agent, listen: { host }, onFault, onWarning, ...zone }: DnsServerOptions) {
-    // A name, or one of the addresses 0.0.0.0 and ::, which stand for all addresses.
+    // The server's IP address is unknown for a host name, a wildcard or a scoped address.
     const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
     this.#agent = agent;
@@ -141,30 +141,30 @@ class QueryHandler {
   ): Promise<Buffer | DeferredResponse | undefined> => this.#respond(packet, "tcp", client);
 
   readonly overUdp = async (packet: Buffer, client: string): Promise<Buffer | undefined> => {
-    const way = this.networks.has(client)
+    const transport = this.networks.has(client)
       ? "near"
       : this.#rateLimiter.admit(client, performance.now());
-    if (way === "referral" || way === undefined) {
+    if (transport === "referral" || transport === undefined) {
       this.#warn(`DNS: rate limiting UDP queries from other networks, for example from ${client}`);
     }
-    const answer = way && (await this.#respond(packet, way, client));
+    const answer = transport && (await this.#respond(packet, transport, client));
     return answer !== undefined && "late" in answer ? answer.late : answer;
   };
 
   async #respond(
     packet: Buffer,
-    way: ResponseTransport,
+    transport: ResponseTransport,
     client: string,
   ): Promise<Buffer | DeferredResponse | undefined> {
     let list: ServiceList | undefined;
     try {
       list = await readyList(this.#agent, { maxAgeMs: MEMBER_AGE_MS });
     } catch (error) {
-      // Without a list the answer is SERVFAIL. The agent's link has told the operator why.
+      // Without a list, the response is SERVFAIL. RPC errors have already been logged.
       if (!(error instanceof RpcError)) this.onError(error);
     }
     try {
-      return this.#responder.respond(packet, way, list, client);
+      return this.#responder.respond(packet, transport, list, client);
     } catch (error) {
       this.onError(error);
       return undefined;
@@ -172,7 +172,7 @@ class QueryHandler {
   }
 }
 
-/** Loaded only now: most clusters have no instance with a host name. */
+/** Loads the resolver lazily, because most clusters have no instance with a host name. */
 const lookUp: HostLookup = async (host, signal) => {
   const { findAddresses } = await import("@x/agent/services/internal");
   return findAddresses(host, signal);

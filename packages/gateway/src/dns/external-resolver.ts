@@ -1,27 +1,27 @@
 /**
- * Finds the addresses of host names that are not in our zone. Any member can choose such names, and
- * their name servers may be silent, so every lookup has a deadline and delays no other one.
+ * Resolves host names outside our zone. Any member can register a name whose name server is
+ * unresponsive, so lookups run independently and have a timeout.
  */
 import { addressBytes } from "@x/swim/wire/internal";
 import { dnsLimits } from "./dns-limits.ts";
 import { recordType } from "./dns-query-parser.ts";
 import { addressRecords, distinct, type DnsRecord } from "./dns-records.ts";
 
-/** The IP addresses of a name. It must end, in any way, when the signal aborts. */
+/** Resolves a name to IP addresses. The promise must settle when the signal aborts. */
 export type HostLookup = (host: string, signal: AbortSignal) => Promise<readonly string[]>;
 
 /**
- * How long a result is used again, in milliseconds. Our answers have no time to live, so every
- * question would otherwise cause a lookup, which reads two files and asks a name server twice.
+ * How long lookups are cached. With a TTL of 0 on our responses, every query would otherwise cause
+ * a lookup, which reads two files and sends two upstream queries.
  */
 const CACHE_TTL_MS = 1_000;
 
-/** How long an answer that has an address waits for further names, in milliseconds. */
+/** How long to wait for slower lookups once a usable address has been found. */
 const STRAGGLER_MS = 50;
 
 export class ExternalResolver {
   readonly #lookUp: HostLookup;
-  /** The lookups that run, and those that have just ended. */
+  /** In-flight and recently completed lookups, by host name. */
   readonly #lookups = new Map<string, Promise<readonly DnsRecord[]>>();
   #waitingCount = 0;
 
@@ -30,10 +30,10 @@ export class ExternalResolver {
   }
 
   /**
-   * Looks up the names of one question together. Never rejects.
+   * Resolves the names concurrently. Never rejects.
    *
-   * @param isEnough - whether there is an answer already, which a silent name must not delay.
-   * @param onFound - gets the A and AAAA records of each; none if its lookup fails, or a limit is reached.
+   * @param isEnough - whether enough addresses have been found to stop waiting for slow lookups.
+   * @param onFound - receives each name's addresses, which are empty after an error or at a limit.
    */
   async findAll<Named extends { readonly host?: string }>(
     names: readonly Named[],
@@ -45,7 +45,7 @@ export class ExternalResolver {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       let openCount = names.length;
-      const look = (): void => {
+      const checkDone = (): void => {
         if (openCount === 0) resolve();
         else if (timer === undefined && isEnough()) timer = setTimeout(resolve, STRAGGLER_MS);
       };
@@ -53,10 +53,10 @@ export class ExternalResolver {
         void this.#find(name.host ?? "").then((records) => {
           onFound(name, records);
           openCount -= 1;
-          look();
+          checkDone();
         });
       }
-      look();
+      checkDone();
     });
     clearTimeout(timer);
     this.#waitingCount -= 1;
@@ -83,7 +83,7 @@ export class ExternalResolver {
         records.filter(({ type }) => type === wanted).slice(0, dnsLimits.hostAddresses),
       );
     } catch {
-      // The client gets the name alone, and its own resolver may know more.
+      // Fall back to the bare CNAME, which the client's resolver may be able to resolve.
       return [];
     }
   }

@@ -1,8 +1,8 @@
 /**
- * Finds members by the names that they have below one branch of the zone, such as `node.serf.`.
+ * Indexes members by their DNS names under one subdomain, such as `node.serf.`.
  *
- * A name is one text with dots, in lower case. So `web.1` and `web\.1` are the same name. The table
- * follows its catalogue member by member, so a change costs the same in a cluster of any size.
+ * Keys are lower-case dotted strings, so `web.1` and `web\.1` are the same name. The index is
+ * updated incrementally, so the cost of a change does not depend on the cluster size.
  */
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { sortMembers } from "../agent/cluster-agent.ts";
@@ -18,10 +18,10 @@ export class MemberNameIndex {
   readonly #catalogue: ClusterCatalogue;
   readonly #namesOf: (member: ClusterMember) => readonly string[];
   readonly #groups = new Map<string, Group>();
-  /** Names that exist because names below them do, with the number of those. Source: RFC 8020. */
+  /** Counts each name's descendants, to recognise empty non-terminals. Source: RFC 8020. */
   readonly #parents = new Map<string, number>([["", Number.POSITIVE_INFINITY]]);
   readonly #namesByMember = new Map<string, ReadonlySet<string>>();
-  /** Stops following the catalogue. */
+  /** Unsubscribes from the catalogue. */
   readonly close: () => void;
 
   constructor(catalogue: ClusterCatalogue, namesOf: (member: ClusterMember) => readonly string[]) {
@@ -34,8 +34,8 @@ export class MemberNameIndex {
   }
 
   /**
-   * The members with a name, sorted; the same array until one of them changes. The empty name is the
-   * branch itself.
+   * Returns the sorted members that have this name. The array is reused until one of those members
+   * changes. The empty name refers to the subdomain itself.
    *
    * @returns `undefined` if the name does not exist.
    */

@@ -1,7 +1,4 @@
-/**
- * The records of members. The names are like those of Consul, so that existing resolver configurations
- * work.
- */
+/** Builds member records. Names follow Consul's, so existing resolver configurations work. */
 import { sortedKeys } from "@x/agent/formats/internal";
 import { isDrained } from "@x/serf/services";
 import { readPort } from "@x/services/internal";
@@ -19,11 +16,11 @@ import {
 import { memberTarget } from "./host-names.ts";
 import { MemberNameIndex } from "./member-name-index.ts";
 
-/** Each table is made when it is first asked for. Methods return `undefined` for an unknown name. */
+/** Indexes are built lazily. Methods return `undefined` for an unknown name. */
 export class MemberRecords {
   readonly #catalogue: ClusterCatalogue;
   readonly #domain: Labels;
-  /** By the members that have a tag. */
+  /** Cached records, keyed by the member array that the tag index returns. */
   readonly #tagRecords = new WeakMap<readonly ClusterMember[], readonly DnsRecord[]>();
   #nodes: MemberNameIndex | undefined;
   #tags: MemberNameIndex | undefined;
@@ -34,7 +31,7 @@ export class MemberRecords {
     this.#domain = domain;
   }
 
-  /** Below `node.serf.` */
+  /** Looks up a name under `node.serf.`. */
   findNode(name: string): readonly DnsRecord[] | undefined {
     this.#nodes ??= new MemberNameIndex(this.#catalogue, (member) => [
       member.name,
@@ -53,7 +50,7 @@ export class MemberRecords {
     );
   }
 
-  /** Below `tag.serf.` */
+  /** Looks up a name under `tag.serf.`. */
   findTag(name: string): readonly DnsRecord[] | undefined {
     this.#tags ??= new MemberNameIndex(this.#catalogue, ({ tags }) =>
       Object.entries(tags).map(([key, value]) => `${value}.${key}`),
@@ -69,7 +66,7 @@ export class MemberRecords {
     return this.#serverRecords(tagged.filter((member) => lastResort.has(member)));
   }
 
-  /** Below `arpa.` */
+  /** Looks up a name under `arpa.`. */
   findReverse(name: string): readonly DnsRecord[] | undefined {
     this.#addresses ??= new MemberNameIndex(this.#catalogue, ({ addressBytes }) =>
       addressRecords(addressBytes).map(({ data }) => reverseName(data)),
@@ -85,7 +82,7 @@ export class MemberRecords {
     for (const table of [this.#nodes, this.#tags, this.#addresses]) table?.close();
   }
 
-  /** Every target of an SRV record must have an address, also that of a last resort. */
+  /** Includes failed members that serve as a last resort, because every SRV target must resolve. */
   #mayGetTraffic(member: ClusterMember): boolean {
     if (member.status !== "failed") return member.status === "alive";
     const catalogue = this.#catalogue;

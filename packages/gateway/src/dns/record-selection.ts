@@ -1,10 +1,10 @@
-/** Decides which records a client gets if not all fit into its answer. */
+/** Selects the subset of records for a truncated response. */
 import type { DnsRecord } from "./dns-records.ts";
 
-/** A rank has 32 bits of hash above the index of its record, and fits into a number. */
+/** A rank packs a 32-bit hash and a 21-bit record index into one safe integer. */
 const INDEX_RANGE = 2 ** 21;
 
-/** The items in random order, each chosen only when it is taken (Fisher and Yates). */
+/** A lazy Fisher-Yates shuffle. */
 export function* shuffled<Item>(given: readonly Item[]): Generator<Item, undefined> {
   const items = [...given];
   for (let last = items.length - 1; last >= 0; last -= 1) {
@@ -15,8 +15,8 @@ export function* shuffled<Item>(given: readonly Item[]): Generator<Item, undefin
 }
 
 /**
- * The records in an order that depends only on the client, so every server gives it the same first
- * ones. A record that comes or goes does not move the others (rendezvous hashing).
+ * Orders records by rendezvous hashing. Every server computes the same order for a client, and
+ * adding or removing a record does not reorder the rest.
  */
 export function* rankedFor(
   client: string,
@@ -30,7 +30,7 @@ export function* rankedFor(
   for (const rank of ranks.sort()) yield records[rank % INDEX_RANGE] as DnsRecord;
 }
 
-/** FNV-1a, with a last step that lets the low bits change the high ones. */
+/** FNV-1a with a final mixing step. */
 function hashOf(bytes: Uint8Array, seed: number): number {
   let hash = seed;
   for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193);

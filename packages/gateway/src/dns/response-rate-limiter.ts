@@ -1,9 +1,8 @@
 /**
- * Limits the answers over UDP to other networks. Anybody can forge the sender of a datagram, and
- * so direct long answers at somebody else.
+ * Response rate limiting (RRL), which mitigates UDP amplification attacks on remote networks.
  *
- * It counts per second instead of using a `TokenBucket` for each network. So it can forget all
- * networks each second: forged senders can neither fill its memory, nor push out a victim's count.
+ * The limiter uses fixed one-second windows instead of a token bucket per network. All state is
+ * cleared each second, so spoofed sources can neither exhaust memory nor evict a victim's counter.
  */
 import { addressBytes, canonicalAddress } from "@x/swim/wire/internal";
 import { dnsLimits } from "./dns-limits.ts";
@@ -11,17 +10,12 @@ import { dnsLimits } from "./dns-limits.ts";
 const PERIOD_MS = 1_000;
 
 export class ResponseRateLimiter {
-  /** The answers and referrals of each network in this period. It has at most `farTotal` entries. */
+  /** Responses per network in the current window. The map has at most `farTotal` entries. */
   readonly #counts = new Map<string, number>();
   #totalCount = 0;
   #startMs = Number.NEGATIVE_INFINITY;
 
-  /**
-   * Counts a question.
-   *
-   * @param nowMs - monotonic milliseconds.
-   * @returns how it is answered; `undefined` = not at all.
-   */
+  /** Counts a query at the monotonic time `nowMs`. Returns `undefined` if it must be dropped. */
   admit(address: string, nowMs: number): "far" | "referral" | undefined {
     if (nowMs - this.#startMs >= PERIOD_MS) {
       this.#startMs = nowMs;
@@ -38,7 +32,7 @@ export class ResponseRateLimiter {
   }
 }
 
-/** The first 24 bits of an IPv4 address, or 56 of an IPv6 address: what one site usually has. */
+/** Returns the /24 (IPv4) or /56 (IPv6) prefix, which is a typical allocation for one site. */
 function networkOf(address: string): string {
   const bytes = canonicalAddress(addressBytes(address));
   return bytes.subarray(0, bytes.length === 4 ? 3 : 7).join();

@@ -1,5 +1,5 @@
 /**
- * The records below `service.serf.`: the instances that the catalogue gives traffic.
+ * Builds the records under `service.serf.` for instances that receive traffic. The name forms are:
  *
  *     NAME     TAG.NAME     _NAME._tcp     _NAME._udp     _NAME._TAG
  */
@@ -26,16 +26,15 @@ const PROTOCOLS = new Set(["tcp", "udp"]);
 
 type ClusterService = CatalogueService<ClusterMember>;
 
-/** The records of one service by tag, and what else they depend on. */
+/** One service's records by tag. They are valid while the local `preferredTag` value is `place`. */
 interface CachedRecords {
   readonly place: string | undefined;
   readonly byTag: Map<string | undefined, readonly DnsRecord[]>;
 }
 
-/** How the branch makes its records. */
 export interface ServiceRecordsOptions {
   readonly domain: Labels;
-  /** The key of a tag: members with the own member's value of it are preferred. Empty = none. */
+  /** Prefer members that share this tag's value with the local member. Empty disables this. */
   readonly preferredTag: string;
 }
 
@@ -43,7 +42,7 @@ export class ServiceRecords {
   readonly #catalogue: ClusterCatalogue;
   readonly #options: ServiceRecordsOptions;
   readonly #cache = new WeakMap<ClusterService, CachedRecords>();
-  /** So a change of one instance of a large service does not encode the names of all again. */
+  /** Cached per instance, so that one change does not re-encode every record of a large service. */
   readonly #instanceRecords = new WeakMap<ClusterInstance, readonly DnsRecord[]>();
 
   constructor(catalogue: ClusterCatalogue, options: ServiceRecordsOptions) {
@@ -51,12 +50,12 @@ export class ServiceRecords {
     this.#options = options;
   }
 
-  /** @param name - in lower case. @returns `undefined` if it does not exist. */
+  /** Looks up a lower-case name. Returns `undefined` if the name does not exist. */
   find(name: string): readonly DnsRecord[] | undefined {
     const [, service, tag = ""] = SRV_NAME.exec(name) ?? [];
     const servers = service && this.#records(service, PROTOCOLS.has(tag) ? undefined : tag);
     if (servers) return servers.filter(({ type }) => type === recordType.SRV);
-    // Tags and services may both have dots, so each dot may stand between the two.
+    // Tags and service names can both contain dots, so try every dot as the separator.
     let records = this.#records(name, undefined);
     for (const { index: dot } of name.matchAll(/\./g)) {
       records ??= this.#records(name.slice(dot + 1), name.slice(0, dot));
@@ -64,7 +63,7 @@ export class ServiceRecords {
     return records ?? (this.#isParent(name) ? [] : undefined);
   }
 
-  /** A resolver may ask label by label, and stops at a name that does not exist. Source: RFC 8020. */
+  /** Detects empty non-terminals, because resolvers stop descending at NXDOMAIN (RFC 8020). */
   #isParent(name: string): boolean {
     if (/^(?:_[^.]*)?$/.test(name)) return true;
     const end = `.${name.replace(/\._(?:tcp|udp)$/, "")}`;
@@ -90,7 +89,7 @@ export class ServiceRecords {
     const hasTag = ({ serviceTags }: ClusterInstance): boolean =>
       tag === undefined || serviceTags.some((each) => each.toLowerCase() === tag);
     if (!service.instances.some(hasTag)) return undefined;
-    // An instance with another tag cannot take the traffic of a doubtful one.
+    // Rank after filtering by tag, so that instances without the tag cannot displace a match.
     const serving = service.lastResort
       ? service.serving.filter(hasTag)
       : mostTrusted(service.instances.filter(hasTag));
@@ -116,11 +115,11 @@ export class ServiceRecords {
         ownAddress: this.#hostOf(instance),
         port: { port: instance.port },
         weight: { weight: instance.weight },
-        // These choose the instances of an answer.
+        // These fields only affect which instances are selected.
         service: {},
         serviceTags: {},
         failOpen: {},
-        // No record has a place for these.
+        // These fields have no DNS representation.
         id: {},
         meta: {},
         taggedAddresses: {},
@@ -136,7 +135,7 @@ export class ServiceRecords {
     return records;
   }
 
-  /** The address of a host name is not known here, and empty. */
+  /** Returns the SRV target and its address. The address is empty if the host is a name. */
   #hostOf({ member, host }: ClusterInstance): { target: Labels; address: Uint8Array } {
     const { domain } = this.#options;
     if (host === member.address) {
@@ -150,7 +149,7 @@ export class ServiceRecords {
   }
 }
 
-/** The instances that are better, if there is one; else all. */
+/** Returns the preferred instances, or all instances if none is preferred. */
 function preferMatching(
   instances: readonly ClusterInstance[],
   isBetter: (instance: ClusterInstance) => boolean,

@@ -1,4 +1,4 @@
-/** Answers the questions of TCP connections. Source: RFC 1035 §4.2.2, RFC 7766. */
+/** Serves DNS over TCP. Source: RFC 1035 §4.2.2, RFC 7766. */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -6,13 +6,13 @@ import { dnsLimits } from "./dns-limits.ts";
 import type { DeferredResponse } from "./dns-responder.ts";
 import { MESSAGE_BYTE_LIMIT } from "./dns-response-writer.ts";
 
-/** Each message comes after its length. */
+/** The size of each message's length prefix. */
 const LENGTH_BYTES = 2;
 
 export interface TcpOptions {
   readonly host: string;
   readonly port: number;
-  /** Must not reject. @returns `undefined` if the message gets no answer. */
+  /** Returns the response, or `undefined` to close the connection. Must not reject. */
   readonly answer: (
     packet: Buffer,
     client: string,
@@ -29,7 +29,7 @@ export interface TcpListener {
 /** @throws the system's error if it cannot listen at the address. */
 export async function listenTcp(options: TcpOptions): Promise<TcpListener> {
   const connections = new Set<Socket>();
-  // A client may end its side after the last question, and still wants the answers.
+  // A client may half-close after its last query and still expect the responses.
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (connection) => {
     connections.add(connection);
     connection.on("error", () => connection.destroy());
@@ -52,11 +52,11 @@ export async function listenTcp(options: TcpOptions): Promise<TcpListener> {
 
 /** Rejects if the connection is lost. */
 async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"]): Promise<void> {
-  // Single bytes do not count, or a slow sender would keep its place for ever.
+  // Only a complete query resets this timer, so a slow sender cannot hold a connection forever.
   const idle = setTimeout(() => connection.destroy(), dnsLimits.idleMs);
   connection.once("close", () => clearTimeout(idle));
   const { remoteAddress: client = "" } = connection;
-  // Answers may come in any order. Source: RFC 7766 §6.2.1.1.
+  // Responses may be sent out of order. Source: RFC 7766 §6.2.1.1.
   const late = new Set<Promise<unknown>>();
   const sendLate = (answer: DeferredResponse): void => {
     const sent: Promise<unknown> = answer.late
@@ -90,7 +90,7 @@ function send(connection: Socket, answer: Buffer): void {
   connection.write(Buffer.concat([Uint8Array.of(answer.length >> 8, answer.length), answer]));
 }
 
-/** Resolves when everything else in this process has had its turn, and there is room for another answer. */
+/** Yields to the event loop, and then waits until the write buffer can take another response. */
 async function waitUntilWritable(connection: Socket): Promise<void> {
   await nextTurn();
   if (connection.writableLength + MESSAGE_BYTE_LIMIT <= dnsLimits.unreadBytes) return;

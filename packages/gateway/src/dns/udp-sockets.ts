@@ -1,9 +1,9 @@
 /**
- * Receives datagrams at one address, or at all addresses of this machine.
+ * Serves DNS over UDP, on one address or on a wildcard address.
  *
- * An answer must leave from the address that was asked (RFC 2181 §4.1), and Node does not tell
- * which that was. So beside the socket for all addresses there is one for each of them, which the
- * system prefers. The socket for all gets only what is sent to an address that has none yet.
+ * A response must come from the queried address (RFC 2181 §4.1), but Node does not expose a
+ * datagram's destination. We therefore bind one socket per local address. The wildcard socket
+ * receives only datagrams for addresses that have no socket yet.
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
@@ -14,7 +14,7 @@ import type { AttachedNetworks } from "@x/swim/internal";
 
 /** How often the addresses of this machine are read, in milliseconds. */
 const SCAN_MS = 5_000;
-/** How many datagrams between two scans may cause a search for the address that they were sent to. */
+/** The maximum number of destination address searches between two scans. */
 const SEARCH_LIMIT = 100;
 /** How many addresses get a socket of their own. */
 export const ADDRESS_LIMIT = 256;
@@ -24,7 +24,7 @@ export interface UdpOptions {
   readonly address: string;
   readonly port: number;
   readonly networks: AttachedNetworks;
-  /** Must not reject. @returns `undefined` if the datagram gets no answer. */
+  /** Returns the response, or `undefined` to drop the query. Must not reject. */
   readonly answer: (packet: Buffer, client: string) => Promise<Buffer | undefined>;
   readonly onError: (error: Error) => void;
 }
@@ -32,7 +32,7 @@ export interface UdpOptions {
 export class UdpSockets {
   readonly #options: UdpOptions;
   readonly #isWildcard: boolean;
-  /** By address, including that of the options. */
+  /** The sockets by bound address, including the configured address. */
   readonly #sockets = new Map<string, Socket>();
   #timer: NodeJS.Timeout | undefined;
   #searchCount = 0;
@@ -78,12 +78,12 @@ export class UdpSockets {
       if (this.#sockets.delete(address)) socket.close();
       throw error;
     }
-    const isForAll = this.#isWildcard && address === this.#options.address;
+    const isWildcardSocket = this.#isWildcard && address === this.#options.address;
     socket.on("error", this.#options.onError);
     socket.on("message", (packet, client) => {
       // Nothing can be sent to port 0.
       if (client.port === 0) return;
-      this.#respond(packet, client, socket, { isForAll }).catch(this.#options.onError);
+      this.#respond(packet, client, socket, { isWildcardSocket }).catch(this.#options.onError);
     });
     return socket;
   }
@@ -92,18 +92,18 @@ export class UdpSockets {
     packet: Buffer,
     client: RemoteInfo,
     receiver: Socket,
-    { isForAll }: { readonly isForAll: boolean },
+    { isWildcardSocket }: { readonly isWildcardSocket: boolean },
   ): Promise<void> {
     const answer = await this.#options.answer(packet, client.address);
     if (answer === undefined) return;
-    const asked = isForAll ? await this.#bindQueriedAddress(client) : undefined;
+    const asked = isWildcardSocket ? await this.#bindQueriedAddress(client) : undefined;
     if (this.#isClosed) return;
     const address = asked === undefined ? client.address : unmappedAddress(client.address);
-    // If the client is gone, there is nothing to report.
+    // Ignore send errors, because the client may no longer be reachable.
     (asked ?? receiver).send(answer, client.port, address, () => {});
   }
 
-  /** Opens a socket for the address that the client has probably asked, if that can be found. */
+  /** Guesses the address that the client queried, and binds a socket to that address. */
   async #bindQueriedAddress({ address, port }: RemoteInfo): Promise<Socket | undefined> {
     this.#searchCount += 1;
     if (this.#searchCount > SEARCH_LIMIT) return undefined;
@@ -116,7 +116,7 @@ export class UdpSockets {
     return only === undefined || others.length > 0 ? undefined : this.#sockets.get(only);
   }
 
-  /** Follows the addresses of this machine. @returns those that are new. */
+  /** Syncs the sockets with the machine's addresses, and returns the newly bound addresses. */
   async #scan(): Promise<readonly string[]> {
     const { address: wildcard, networks } = this.#options;
     const own = networks.readAddresses().filter((each) => wildcard === "::" || !each.includes(":"));
@@ -128,13 +128,13 @@ export class UdpSockets {
     return this.#add(own);
   }
 
-  /** @returns the addresses that have got a socket. */
+  /** @returns the addresses that were newly bound. */
   async #add(addresses: readonly string[]): Promise<readonly string[]> {
     const added: string[] = [];
     for (const address of addresses) {
       if (this.#isClosed || this.#sockets.size > ADDRESS_LIMIT) break;
       if (this.#sockets.has(address)) continue;
-      // A new IPv6 address cannot be used at once. The next scan tries again.
+      // Binding to a newly assigned IPv6 address can fail at first, so the next scan retries.
       await this.#bind(address).then(
         () => added.push(address),
         () => {},
@@ -145,8 +145,8 @@ export class UdpSockets {
 }
 
 /**
- * The loopback addresses to which sockets with this port are connected. On Linux all of 127.0.0.0/8
- * is local, although only 127.0.0.1 is listed; Debian gives 127.0.1.1 to the machine's own name.
+ * Finds the loopback addresses that a local client socket is connected to. Linux treats all of
+ * 127.0.0.0/8 as local but lists only 127.0.0.1, and Debian maps the host name to 127.0.1.1.
  * Source: proc_net(5).
  */
 async function loopbackPeers(clientPort: number, serverPort: number): Promise<readonly string[]> {

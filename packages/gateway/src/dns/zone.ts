@@ -1,4 +1,4 @@
-/** Decides what the answer to a question is: records, none, an unknown name, or a refusal. */
+/** The authoritative zone, which resolves a query to records, NODATA, NXDOMAIN or an error. */
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { type DnsQuery, recordType, responseCode } from "./dns-query-parser.ts";
 import {
@@ -28,14 +28,14 @@ export interface ZoneOptions {
   readonly datacenter?: string | undefined;
 }
 
-/** What the zone has made of one catalogue. */
+/** The record sources built from one catalogue. */
 interface Branches {
   readonly catalogue: ClusterCatalogue;
   readonly members: MemberRecords;
   readonly services: ServiceRecords;
 }
 
-/** The branches after which the name of the datacenter may stand, as in Consul. */
+/** The subdomains that may be followed by a datacenter label, as in Consul. */
 const DATACENTER_BRANCHES = new Set(["service", "node", "addr"]);
 const REFUSAL: DnsResponse = { code: responseCode.refused };
 const REVERSE_DOMAINS: readonly Labels[] = [
@@ -43,13 +43,13 @@ const REVERSE_DOMAINS: readonly Labels[] = [
   ["ip6", "arpa"],
 ];
 
-/** Answers questions about one domain, and about the addresses of its members. */
+/** Handles queries for one domain, and reverse lookups of member addresses. */
 export class Zone {
   readonly #options: ZoneOptions;
   readonly #domain: Labels;
   readonly #domainBytes: Uint8Array;
   #branches: Branches | undefined;
-  /** Its serial number is the time at which a change was first noticed. */
+  /** The cached SOA record. Its serial is the time at which the revision was first observed. */
   #soa: { readonly revision: number; readonly record: DnsRecord } | undefined;
 
   /** @throws {RangeError} if the domain is invalid, or leaves no room for the names of members. */
@@ -78,7 +78,7 @@ export class Zone {
     const found = isOwn
       ? this.#find(labels.slice(0, -this.#domain.length), branches)
       : branches.members.findReverse(joined(labels.slice(0, -1)));
-    // Other servers know the addresses that belong to no member.
+    // We are not authoritative for reverse lookups of non-member addresses.
     if (found === undefined && !isOwn) return REFUSAL;
     if (state === "unknown" && (found ?? []).length === 0)
       return { code: responseCode.serverFailure };
@@ -90,7 +90,7 @@ export class Zone {
     return { code, authority: this.authority(catalogue, isOwn ? undefined : QUESTION_NAME) };
   }
 
-  /** What an answer without records has instead. */
+  /** Builds the authority section of a negative response. */
   authority(
     catalogue: ClusterCatalogue,
     name: Uint8Array = this.#domainBytes,
@@ -104,7 +104,7 @@ export class Zone {
     return this.#find(labels.slice(0, -this.#domain.length), this.#branchesOf(catalogue)) ?? [];
   }
 
-  /** Stops following the catalogue. */
+  /** Unsubscribes from the catalogue. */
   close(): void {
     this.#branches?.members.close();
     this.#branches = undefined;
@@ -128,10 +128,7 @@ export class Zone {
     return this.#soa.record;
   }
 
-  /**
-   * @param labels - those before the domain.
-   * @returns `undefined` if the name does not exist.
-   */
+  /** Looks up labels relative to the domain. Returns `undefined` if the name does not exist. */
   #find(labels: Labels, branches: Branches): readonly DnsRecord[] | undefined {
     const name = joined(labels.slice(0, -1));
     const datacenter = (this.#options.datacenter ?? "dc1").toLowerCase();
@@ -154,11 +151,11 @@ export class Zone {
         return this.#find(labels.slice(0, -1), branches);
       case "dc":
         if (name === "") return [];
-        // Consul's newer form says what the label before it is.
+        // Support Consul's newer form, `DATACENTER.dc.DOMAIN`.
         if (labels.at(-2)?.toLowerCase() !== datacenter) return undefined;
         return this.#find(labels.slice(0, -1), branches);
       default:
-        // The names of RFC 2782 need no label `service`.
+        // RFC 2782 names such as `_web._tcp` may omit the `service` label.
         return [labels[0], labels.at(-1)].every((label) => label?.startsWith("_"))
           ? branches.services.find(joined(labels))
           : undefined;
@@ -167,8 +164,8 @@ export class Zone {
 }
 
 /**
- * Instances with a host name have a CNAME record, which `cname-flattening.ts` turns into addresses. It
- * gets those of both families, since an answer depends on whether there is any.
+ * Selects records by query type. If an address query involves CNAMEs, both IP families are kept,
+ * because the response after CNAME flattening depends on whether any address exists.
  */
 function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
   const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);

@@ -1,7 +1,4 @@
-/**
- * What stands before the routes of a server, whatever API they belong to: who may ask, what each
- * client sees of the agent, and how much of the server it may take.
- */
+/** Admission control for both HTTP APIs: authentication, redaction and resource limits. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import { type HttpClient, isLimited, type Role } from "./request-response.ts";
@@ -14,7 +11,7 @@ import { type Closable, type HeldSource, StreamLimiter } from "./stream-limiter.
 import { type Permissions, permissionsOf, TokenAuth, type Tokens } from "./token-auth.ts";
 import { TimeSlicer } from "./time-slicer.ts";
 
-/** Who may use the API. */
+/** The tokens and host names that the server accepts. */
 export interface AccessRules extends Tokens {
   /** Host names that requests may use, besides `localhost` and IP addresses. */
   readonly names: readonly string[];
@@ -25,18 +22,18 @@ export interface HttpGateOptions extends AccessRules, ServerLogOptions {
   readonly limits?: Partial<HttpLimits> | undefined;
 }
 
-/** What a client gets for its token. */
+/** The access granted to an authenticated client. */
 export interface Admission {
   readonly role: Role;
   readonly rights: Permissions;
-  /** The agent, as far as this client may see it. */
+  /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
 }
 
 export class HttpGate {
   readonly log: ServerLog;
   readonly limits: HttpLimits;
-  /** As the full token sees it. */
+  /** The unredacted agent. */
   readonly agent: ClusterAgent;
   readonly #redactedAgent: ClusterAgent;
   readonly #timeSlicer = new TimeSlicer();
@@ -62,18 +59,17 @@ export class HttpGate {
     return this.#tokens;
   }
 
-  /** Applies other names and tokens to all later requests. */
+  /** Replaces the allowed host names and the tokens for subsequent requests. */
   changeRules(rules: AccessRules): void {
     this.#sites = new OriginPolicy(rules.names);
     this.#tokens = new TokenAuth(rules);
   }
 
   /**
-   * Checks the token of a request.
+   * Authenticates a request by its `Authorization: Bearer TOKEN` header.
    *
-   * @param authorization - the header: `Bearer TOKEN`.
-   * @throws {HttpProblem} 401; for a wrong token only after a delay, so that guessing is slow. 503 if
-   *   the read token has all the connections that it may have.
+   * @throws {HttpProblem} 401, which is delayed for a wrong token to slow down guessing.
+   * @throws {HttpProblem} 503 if the read and services tokens are at their connection limit.
    */
   async admit(client: HttpClient, authorization: string | undefined): Promise<Admission> {
     const role = this.#tokens.roleOf(authorization);
@@ -90,23 +86,23 @@ export class HttpGate {
     return this.admission(role);
   }
 
-  /** What a role gets, without any check. */
+  /** Returns a role's access without authenticating. */
   admission(role: Role): Admission {
     const agent = isLimited(role) ? this.#redactedAgent : this.agent;
     return { role, rights: permissionsOf[role], agent };
   }
 
-  /** As `Turns.take`. */
+  /** See `TimeSlicer.take`. */
   takeTurn(): Promise<void> {
     return this.#timeSlicer.take();
   }
 
-  /** As `Turns.takeAlone`. */
+  /** See `TimeSlicer.takeAlone`. */
   takeTurnAlone(): Promise<void> {
     return this.#timeSlicer.takeAlone();
   }
 
-  /** As `StreamSlots.hold`, for a request that lasts as long as its client waits. */
+  /** Holds a stream slot until it is released or the client disconnects. */
   hold<Source extends Closable>(
     client: HttpClient,
     open: () => Source | Promise<Source>,
@@ -115,7 +111,7 @@ export class HttpGate {
     return this.#streams.hold(open, { gone: client.gone, isReader: isLimited(client.role) });
   }
 
-  /** What a client is told of an error. An unexpected one is logged instead. */
+  /** Converts an error for the client. Unexpected errors are logged and become a generic 500. */
   problemOf(error: unknown): HttpProblem {
     const problem = agentProblem(error);
     if (problem !== undefined) return problem;

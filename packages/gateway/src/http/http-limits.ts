@@ -42,8 +42,8 @@ export const httpLimits = {
 export type HttpLimits = { readonly [Limit in keyof typeof httpLimits]: number };
 
 /**
- * How many of the connections or streams the read token and the token for services may have together.
- * The rest stays free for the full token and for health requests.
+ * Returns the share of a connection or stream limit that the read and services tokens may use
+ * together. The remainder is reserved for the full token and for health checks.
  *
  * @example
  * readersShare(512); // => 448

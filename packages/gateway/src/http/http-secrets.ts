@@ -39,9 +39,9 @@ export interface HttpSecretSources {
 const PEM_LIMIT_BYTES = 1024 * 1024;
 
 /**
- * Reads the files, and checks that the key belongs to the certificate.
+ * Reads the secrets, and checks that the private key matches the certificate.
  *
- * @throws {AggregateError} with one error for each fault. Its message has all of them.
+ * @throws {AggregateError} whose message lists the token and certificate errors.
  */
 export async function readHttpSecrets(sources: HttpSecretSources): Promise<HttpSecrets> {
   const outcomes = await Promise.allSettled([readReadToken(sources), readIdentity(sources)]);
@@ -68,16 +68,16 @@ export function checkCertificateDates({ cert, files }: TlsIdentity): void {
 }
 
 /**
- * Reads the files of a certificate again.
+ * Rereads the certificate and key files.
  *
- * @returns `undefined` if they have nothing new.
- * @throws the fault of what they have now.
+ * @returns `undefined` if they are unchanged.
+ * @throws if their new contents are invalid.
  */
 export async function readRenewal(served: TlsIdentity): Promise<TlsIdentity | undefined> {
   const { files } = served;
   if (files === undefined) return undefined;
   for (const path of [files.httpCertFile, files.httpKeyFile]) {
-    // A pipe gives its content only once.
+    // Skip pipes, which can be read only once.
     if (!(await stat(path)).isFile()) return undefined;
   }
   const found = await readPems(files);
@@ -141,12 +141,12 @@ function checkIdentity({ cert, key, files }: Required<TlsIdentity>): void {
       `http_key_file: the key in ${keyPath} does not match the first certificate in ${certPath}`,
     );
   }
-  // This finds the rest, such as a damaged chain or a key that is too short.
+  // Catch the remaining errors, such as a damaged chain or a key that is too short.
   const { createSecureContext } = process.getBuiltinModule("node:tls");
   parsed(() => createSecureContext({ cert, key }), `http_cert_file: ${certPath} cannot be used`);
 }
 
-/** OpenSSL does not read lines that were indented, as in a copy from YAML. */
+/** Strips indentation, which OpenSSL rejects and which is common in PEM copied from YAML. */
 async function readPem(path: string): Promise<string> {
   const { text } = decodeText(await readInputFile(resolve(path), PEM_LIMIT_BYTES));
   const lines = text.split(/[\r\n]/).map((line) => line.trim());
@@ -160,7 +160,7 @@ function withSettingName<Value>(setting: string, reading: Promise<Value>): Promi
   });
 }
 
-/** Explains an error of OpenSSL, whose own text only follows. */
+/** Runs `parse`, and prefixes any OpenSSL error with a readable explanation. */
 function parsed<Value>(parse: () => Value, fault: string): Value {
   try {
     return parse();

@@ -1,9 +1,8 @@
 /**
- * Keeps foreign web pages out.
+ * Protects against cross-site request forgery (CSRF) and DNS rebinding.
  *
- * Any page can make its visitor's browser send requests to addresses on the visitor's machine, with
- * a host name of its own (DNS rebinding) or with ours. Such a request cannot be told from that of a
- * program, so the check of `Host` applies to all clients.
+ * Any web page can make a browser send requests to local addresses. A DNS rebinding request is
+ * indistinguishable from a non-browser request, so the `Host` check applies to all clients.
  *
  * Source: https://www.w3.org/TR/fetch-metadata/; RFC 6454 for `Origin`.
  */
@@ -12,13 +11,13 @@ import { splitAddress } from "@x/swim/address/internal";
 import { headerValue, type RequestHeaders } from "./request-response.ts";
 import { HttpProblem } from "./problem-details.ts";
 
-/** A host name or IP address, and its port; empty if it has none. */
+/** A host and port. The port is an empty string if it was not specified. */
 interface Site {
   readonly name: string;
   readonly port: string;
 }
 
-/** Checks the headers that say where a request was sent to, and which page has caused it. */
+/** Validates the `Host`, `Origin`, `Referer` and `Sec-Fetch-Site` headers. */
 export class OriginPolicy {
   readonly #names: ReadonlySet<string>;
 
@@ -28,8 +27,10 @@ export class OriginPolicy {
   }
 
   /**
-   * @param further - names that are ours on this port.
-   * @throws {HttpProblem} 403 for a name that is not ours. Load balancers send no `Host` at all.
+   * Validates the host. A missing `Host` header is allowed, because load balancers omit it.
+   *
+   * @param further - matches additional names that this listener allows.
+   * @throws {HttpProblem} 403 if the name is not allowed.
    */
   checkHost(host: string, further?: RegExp): void {
     const { name } = siteOf(host);
@@ -38,10 +39,11 @@ export class OriginPolicy {
     throw new HttpProblem(403, text);
   }
 
-  /** @throws {HttpProblem} 403 if the page of another site has caused the request. */
+  /** @throws {HttpProblem} 403 for a cross-site request. */
   checkOrigin(headers: RequestHeaders): void {
     const relation = headerValue(headers, "sec-fetch-site")?.toLowerCase();
-    // Browsers send `Sec-Fetch-Site` only to HTTPS and loopback, and no `Origin` for an image.
+    // Fall back to `Referer`, because browsers send `Sec-Fetch-Site` only to HTTPS and loopback
+    // URLs, and omit `Origin` for images.
     const referer = relation === undefined ? headerValue(headers, "referer") : undefined;
     const page = headerValue(headers, "origin") ?? referer;
     if (relation !== undefined && relation !== "same-origin" && relation !== "none") {
@@ -60,7 +62,7 @@ export class OriginPolicy {
     return name === "localhost" || this.#names.has(name) || isIP(name) !== 0;
   }
 
-  /** A proxy replaces `Host` by our own address, or drops its port. Then only the name is known. */
+  /** Falls back to the configured names, because a proxy may rewrite `Host` or drop its port. */
   #isAllowedOrigin(page: Site, host: Site): boolean {
     if (page.name === "") return false;
     if (page.name !== host.name) return this.#names.has(page.name);
@@ -78,7 +80,7 @@ export function isNavigation(method: string, headers: RequestHeaders): boolean {
 function siteOf(text: string): Site {
   const [, authority = ""] = /^(?:https?:\/\/)?([^/?#]*)/.exec(text.toLowerCase()) ?? [];
   const { host, port = "" } = splitAddress(authority);
-  // What has no number as its port stays whole, so that it is not taken for an allowed name.
+  // Keep a non-numeric port in the name, so that the name cannot match an allowed host.
   return /^\d*$/.test(port)
     ? { name: host.replace(/\.$/, ""), port }
     : { name: authority, port: "" };

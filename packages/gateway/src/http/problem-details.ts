@@ -39,7 +39,7 @@ export class HttpProblem extends Error {
   }
 }
 
-/** A few words for the status of an error. */
+/** Returns the short title for an HTTP error status. */
 export function statusTitle(status: number): string {
   return TITLES[status] ?? "Error";
 }

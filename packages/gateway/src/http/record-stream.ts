@@ -1,4 +1,4 @@
-/** Sends records as an answer that does not end: server-sent events, or JSON lines. */
+/** Streams records to an HTTP client as server-sent events or JSON lines. */
 import { once } from "node:events";
 import type { Writable } from "node:stream";
 import type { FeedRecord } from "../records/record-feed.ts";
@@ -6,10 +6,10 @@ import type { HeldSource } from "./stream-limiter.ts";
 
 export type StreamFormat = "events" | "lines";
 
-/** The body of an answer that is a stream. */
+/** The body of a streaming response. */
 export interface RecordStream extends HeldSource {
   readonly format: StreamFormat;
-  /** The id that a returning reader has sent. */
+  /** The `Last-Event-ID` of a reconnecting client. */
   readonly lastEventId: number | undefined;
 }
 
@@ -22,7 +22,7 @@ const FORMATS = {
   events: {
     type: "text/event-stream",
     record: ({ id, event, json }: FeedRecord) => `id: ${id}\nevent: ${event}\ndata: ${json}\n\n`,
-    // A browser stores an id without data, and tells its page nothing.
+    // An ID without data updates the browser's resume position but fires no event.
     position: (id: number) => `id: ${id}\n\n`,
     keepAlive: ":\n\n",
   },
@@ -30,29 +30,29 @@ const FORMATS = {
     type: "application/x-ndjson",
     record: ({ json }: FeedRecord) => `${json}\n`,
     position: () => "",
-    // An empty line would stop readers that parse every line. JSON allows blanks before a value.
+    // Use a space, which JSON allows before a value. An empty line would break line-based parsers.
     keepAlive: " ",
   },
 } as const;
 
-/** @param caughtUpId - the id to come back with if no record arrives. */
+/** @param caughtUpId - the ID to resume from if the client receives no records. */
 export function streamHeaders(
   format: StreamFormat,
   caughtUpId: number | undefined,
 ): Readonly<Record<string, string>> {
   return {
     "content-type": FORMATS[format].type,
-    // Some proxies collect a response before they forward it.
+    // Disable response buffering in proxies.
     "x-accel-buffering": "no",
     ...(caughtUpId !== undefined && { "last-event-id": String(caughtUpId) }),
   };
 }
 
 /**
- * Takes records only as fast as the client reads them, until the source ends.
+ * Sends records with backpressure until the source ends.
  *
- * @param keepAliveMs - the longest time without a byte, so that proxies keep the connection open.
- * @throws the reason of `gone` if the client goes while it is behind.
+ * @param keepAliveMs - the keep-alive interval, which stops proxies from closing an idle stream.
+ * @throws if the client disconnects while the output is waiting to drain.
  */
 export async function sendRecords(
   { source, release, format, lastEventId }: RecordStream,
@@ -60,12 +60,12 @@ export async function sendRecords(
   { gone, keepAliveMs }: { readonly gone: AbortSignal; readonly keepAliveMs: number },
 ): Promise<void> {
   const { record, position, keepAlive } = FORMATS[format];
-  let toldId = lastEventId;
-  /** Tells a reader without records, or with a filter, where it is. */
+  let lastSentId = lastEventId;
+  /** Advances the resume position of a client that has received no matching records. */
   const newPosition = (): string => {
     const id = source.caughtUpId;
-    if (id === undefined || id === toldId) return "";
-    toldId = id;
+    if (id === undefined || id === lastSentId) return "";
+    lastSentId = id;
     return position(id);
   };
   const timer = setInterval(() => {
@@ -77,7 +77,7 @@ export async function sendRecords(
       const records = await source.next(keepAliveMs);
       if (records === undefined || gone.aborted) return;
       if (records.length === 0) continue;
-      toldId = records.at(-1)?.id;
+      lastSentId = records.at(-1)?.id;
       timer.refresh();
       if (!output.write(records.map(record).join("")))
         await once(output, "drain", { signal: gone });

@@ -1,8 +1,7 @@
 /**
- * What an agent shows to clients that do not control it.
+ * A redacted view of the agent for the read and services tokens.
  *
- * Commands often have credentials in their arguments. Routes get this view instead of the agent, so
- * that none of them has to think of that.
+ * Configured commands often contain credentials. Redacting them here means that no route has to.
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { Finding } from "@x/agent/doctor";
@@ -16,10 +15,10 @@ import type { ReaderLink, ClusterAgent } from "../agent/cluster-agent.ts";
 import { HttpProblem } from "./problem-details.ts";
 import { permissionsOf } from "./token-auth.ts";
 
-/** The metric of a handler's runs is named after its command. */
+/** Matches the handler command that is embedded in an event handler's metric name. */
 const HANDLER_METRIC = /(?<=^[^.]*\.agent\.invoke\.).*/s;
 
-/** The agent without its commands and its log. All else is the agent's own. */
+/** Wraps an agent to hide configured commands and log excerpts. */
 export function redactedAgent(agent: ClusterAgent): ClusterAgent {
   const hiding: Partial<ClusterAgent> = {
     get link() {
@@ -35,7 +34,7 @@ export function redactedAgent(agent: ClusterAgent): ClusterAgent {
     },
     async call(name, fields) {
       const call = callOf(name);
-      // Whatever right its route asks for.
+      // Defence in depth: check the call's permission regardless of what the route requires.
       if (!permissionsOf.service[call.needs])
         throw new HttpProblem(403, "This token does not have permission for this call");
       const result = await agent.call(name, fields);
@@ -57,10 +56,10 @@ export function redactedAgent(agent: ClusterAgent): ClusterAgent {
 }
 
 /**
- * Why an agent is not ready, for clients without a token: no command, address or path.
+ * Returns the not-ready reason for unauthenticated clients, without commands, addresses or paths.
  *
  * @example
- * publicFault({ isReady: false, isAnswering: true, fault: "it is alone (10.0.0.1 is down)" }); // => "it is alone"
+ * publicNotReadyReason({ isReady: false, isAnswering: true, fault: "it is alone (10.0.0.1 is down)" }); // => "it is alone"
  */
 export function publicNotReadyReason({ fault, isAnswering }: ReaderLink): string {
   return isAnswering ? fault.replace(/ \(.*/s, "") : "the agent is not responding";

@@ -1,11 +1,11 @@
-/** Reads the query and the body of a request. An error names all invalid fields at once. */
+/** Parses and validates a request's query and body, and reports all invalid fields together. */
 import * as z from "zod";
 import { headerValue, type HttpRequest } from "./request-response.ts";
 import { HttpProblem } from "./problem-details.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
-/** How many faults an error names. A body of the greatest size can have 30,000. */
+/** Caps the reported field errors, because a maximum-size body can contain 30,000. */
 const FIELD_ERROR_LIMIT = 100;
 
 const noQuery = z.strictObject({});
@@ -26,7 +26,7 @@ export function readInput(
   search: string,
   bodyText: string | undefined,
 ): { readonly query: unknown; readonly body: unknown } {
-  // Most requests have neither a query nor a body. Skipping both halves the time of an answer.
+  // Fast path: most requests have no query or body, and skipping validation halves their cost.
   if (search === "" && schemas.query === undefined && schemas.body === undefined) {
     return { query: {}, body: undefined };
   }
@@ -44,7 +44,7 @@ export function readInput(
   return { query: query.data, body: body?.data };
 }
 
-/** Repeatable parameters become lists, all others texts. */
+/** Converts repeatable or repeated parameters to arrays, and other parameters to strings. */
 function queryFields(search: URLSearchParams, schema: z.ZodObject): Record<string, unknown> {
   const valuesByName = new Map<string, string[]>();
   for (const [name, value] of search) {
@@ -60,7 +60,7 @@ function queryFields(search: URLSearchParams, schema: z.ZodObject): Record<strin
   return Object.fromEntries(fields);
 }
 
-/** An empty text counts as `{}`. @throws {HttpProblem} 400. */
+/** Parses JSON, treating an empty string as `{}`. @throws {HttpProblem} 400. */
 export function parseJson(text: string): unknown {
   if (text.trim() === "") return {};
   try {
@@ -84,7 +84,7 @@ function fieldErrorsOf(
   });
 }
 
-/** @throws {HttpProblem} 400 if the header is no id. */
+/** @throws {HttpProblem} 400 if the header is not a valid record ID. */
 export function readLastEventId(text: string | undefined): number | undefined {
   if (text === undefined || text === "") return undefined;
   const id = Number(text);

@@ -1,4 +1,4 @@
-/** A request and its answer as plain data, between the server and the application. */
+/** The request and response types that decouple the APIs from Node's HTTP server. */
 import { jsonText } from "@x/agent/formats";
 import { type HttpProblem, statusTitle } from "./problem-details.ts";
 import type { RecordStream } from "./record-stream.ts";
@@ -12,7 +12,7 @@ export interface HttpRequest {
   /** The path and the query, as they were sent. */
   readonly target: string;
   readonly headers: RequestHeaders;
-  /** Reads the body. What is not read is discarded. */
+  /** Streams the body. Any unread remainder is discarded. */
   readonly body: () => AsyncIterable<Uint8Array>;
   readonly client: HttpClient;
   /** When the server's certificate expires, in milliseconds since 1970; absent without HTTPS. */
@@ -25,29 +25,29 @@ export interface HttpClient {
   readonly address: string;
   /** Aborted when the connection is closed. */
   readonly gone: AbortSignal;
-  /** Set when a request on this connection has passed the check of the token. */
+  /** Set once a request on this connection has been authenticated. */
   readonly role: Role | undefined;
-  /** Sets `role`, if there is room for one more connection with it. @returns whether there is. */
+  /** Sets `role`. Returns `false` instead if that role has reached its connection limit. */
   takeRole(role: Role): boolean;
   /**
-   * Closes the connection if the client closes its own side during this request. Such a client may
-   * still wait for an answer, but one that has gone looks the same, and must not keep a stream open.
+   * Treats a half-close during this request as a disconnect. The two cases are indistinguishable,
+   * and a disconnected client must not keep a stream open.
    */
   watchForEnd(): void;
 }
 
 /**
- * `operator` may do everything, `reader` has the read token, `service` has the token for services,
- * and `neighbour` is any account of this machine, where the agent's RPC server is not open to all.
+ * `operator` has full access, `reader` has the read token and `service` has the services token.
+ * `neighbour` is a local user when no token is configured but RPC access is restricted.
  */
 export type Role = "operator" | "reader" | "service" | "neighbour";
 
-/** Whether a role sees none of the agent's commands, and has only a share of the server. */
+/** Checks whether a role gets the redacted agent and a reduced share of connections and streams. */
 export function isLimited(role: Role | undefined): boolean {
   return role === "reader" || role === "service";
 }
 
-/** What the server sends. It adds the headers that all answers have. */
+/** A response, to which the server adds the common headers. */
 export interface HttpResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
@@ -62,17 +62,17 @@ export function headerValue(headers: RequestHeaders, name: string): string | und
 
 export const jsonHeaders: Readonly<Record<string, string>> = { "content-type": "application/json" };
 
-/** An answer in JSON, as the commands write it with `-format=json`. */
+/** Creates a JSON response, formatted like the CLI's `-format=json` output. */
 export function jsonResponse(value: unknown, status = 200): HttpResponse {
   return { status, headers: jsonHeaders, body: `${jsonText(value)}\n` };
 }
 
-/** A successful answer in plain text. */
+/** Creates a 200 plain-text response. */
 export function textResponse(body: string, type = "text/plain; charset=utf-8"): HttpResponse {
   return { status: 200, headers: { "content-type": type }, body };
 }
 
-/** The answer that tells a client of the problem. */
+/** Creates an `application/problem+json` response. */
 export function problemResponse(problem: HttpProblem): HttpResponse & { readonly body: string } {
   const { status, message, fields, headers } = problem;
   const title = statusTitle(status);

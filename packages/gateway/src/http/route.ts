@@ -1,7 +1,4 @@
-/**
- * One definition per request: it routes the request, validates it, and describes it in the OpenAPI
- * document.
- */
+/** Route definitions, which drive routing, validation and the OpenAPI document. */
 import type * as z from "zod";
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import type { RecordSource } from "../records/record-feed.ts";
@@ -11,29 +8,28 @@ import type { RequiredPermission, Permissions } from "./token-auth.ts";
 
 /** The validated input of a handler. */
 export interface Call<Query, Body> {
-  /** The agent, as far as this client may see it. */
+  /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
   /** When the server's certificate expires, in milliseconds since 1970; `undefined` without HTTPS. */
   readonly certificateEndMs: number | undefined;
-  /** The parts of the path that are in braces. */
+  /** The path parameters. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: Query;
   readonly body: Body;
-  /** What this client may do. */
   readonly rights: Permissions;
   /** The `Accept` header; empty if there is none. */
   readonly accept: string;
-  /** The id of the last record that a returning reader has received. */
+  /** The ID of the last record that a reconnecting client received. */
   readonly lastEventId: number | undefined;
-  /** Call it after the last wait, before making an answer that grows with the cluster. */
+  /** Waits for a time slice. Call this immediately before building a large response. */
   readonly takeTurn: () => Promise<void>;
   /**
-   * Answers with a stream. The stream is opened only if the limit allows one more.
+   * Opens a streaming response.
    *
-   * @throws {HttpProblem} 503 if it does not.
+   * @throws {HttpProblem} 503 if the stream limit has been reached.
    */
   readonly stream: (open: () => RecordSource | Promise<RecordSource>) => Promise<HttpResponse>;
-  /** As `stream`, for a handler that reads the records itself, and releases them then. */
+  /** Like `stream`, but the handler consumes the records and must release the source. */
   readonly hold: <Source extends RecordSource>(
     open: () => Promise<Source>,
   ) => Promise<HeldSource<Source>>;

@@ -4,7 +4,7 @@ import type { RequiredPermission } from "./token-auth.ts";
 
 /** The parts of a request's target. */
 export interface RequestTarget {
-  /** The host in a target such as `http://host/path`, which counts instead of the header. */
+  /** The host of an absolute target such as `http://host/path`. It overrides the `Host` header. */
   readonly host: string | undefined;
   /** Still percent-encoded. */
   readonly path: string;
@@ -14,7 +14,7 @@ export interface RequestTarget {
 
 /** Splits a target in the forms of RFC 9112 §3.2. */
 export function parseTarget(target: string): RequestTarget {
-  // Clients such as curl send UTF-8 as it was typed, and each byte arrives as one character.
+  // Percent-encode raw UTF-8, which curl sends unescaped and Node decodes as Latin-1.
   const encoded = target.replaceAll(
     /[\x80-\xff]/g,
     (byte) => `%${byte.charCodeAt(0).toString(16)}`,
@@ -34,17 +34,17 @@ export function decodePath(text: string): string {
   }
 }
 
-/** What the table must know of a route. */
+/** The route fields that are needed for matching. */
 export interface RoutePattern {
   /** In lower case. */
   readonly method: string;
   /** With parameters in braces: `/v1/members/{name}`. */
   readonly path: string;
-  /** A route that needs `nothing` answers health requests. */
+  /** GET routes that need `nothing` also accept OPTIONS, for health checks. */
   readonly needs: RequiredPermission;
 }
 
-/** A route, and the values of the parts of its path that are in braces. */
+/** A matched route and its path parameters. */
 export interface RouteMatch<Route> {
   readonly route: Route;
   readonly params: Readonly<Record<string, string>>;
@@ -53,7 +53,7 @@ export interface RouteMatch<Route> {
 /** The routes by path and method. */
 export class RouteTable<Route extends RoutePattern> {
   readonly #strict: readonly (readonly [RegExp, Route])[];
-  /** Under a sub-path nginx decodes `%2F`, so the name `web/2` arrives with a bare slash. */
+  /** Fallback patterns that allow `/` in parameters, as nginx decodes `%2F` under a sub-path. */
   readonly #withSlashes: readonly (readonly [RegExp, Route])[];
   readonly #notFound: (path: string) => HttpProblem;
 
@@ -86,7 +86,7 @@ export class RouteTable<Route extends RoutePattern> {
   }
 }
 
-/** HAProxy's health requests use OPTIONS unless they are told another method. */
+/** Public routes also accept OPTIONS, which is HAProxy's default health check method. */
 function methodsOf({ method, needs }: RoutePattern): readonly string[] {
   if (method !== "get") return [method.toUpperCase()];
   return needs === "nothing" ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];

@@ -1,4 +1,4 @@
-/** Fields that several requests and answers share. */
+/** Zod schemas that several routes share. */
 import { DurationError, parseDuration, parseTag, TagError } from "@x/agent/formats";
 import * as z from "zod";
 
@@ -28,7 +28,7 @@ export function hasOnePayload({ payload, payloadBase64 }: PayloadFields): boolea
 
 export const ONE_PAYLOAD = "Specify payload or payloadBase64, not both";
 
-/** A text that is converted. The error of the parser is reported with the advice. */
+/** A string schema that applies `parse`, and appends `advice` to any parse error. */
 function parsedString<Value>(
   parse: (text: string) => Value,
   advice: string,

@@ -1,7 +1,7 @@
-/** What the server tells its operator. Clients cause these lines, so their number is limited. */
+/** Rate-limited server logging, so that clients cannot flood the log. */
 import { LineLimit } from "@x/agent/line-limit/internal";
 
-/** Where the lines go. */
+/** The callbacks that receive log messages. */
 export interface ServerLogOptions {
   /** Receives internal errors for logging. */
   readonly onFault: (text: string) => void;
@@ -9,9 +9,9 @@ export interface ServerLogOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
-/** How many faults, and how many warnings, are told in a minute. */
+/** This limit applies separately to errors and to warnings. */
 const LINES_PER_MINUTE = 10;
-/** How many different warnings of a kind are told once. */
+/** The maximum number of distinct messages that `warnOnce` logs per kind. */
 const ONCE_LIMIT = 100;
 
 export class ServerLog {
@@ -32,21 +32,18 @@ export class ServerLog {
     this.#write("warnings", text, this.#options.onWarning ?? this.#options.onFault);
   }
 
-  /**
-   * For what a client does again and again.
-   *
-   * @param kind - in the plural.
-   */
+  /** Logs each distinct warning once. `kind` is a plural noun, such as "rejected requests". */
   warnOnce(kind: string, text: string): void {
-    const told = this.#logged.get(kind) ?? new Set();
-    if (told.size >= ONCE_LIMIT || told.has(text)) return;
-    this.#logged.set(kind, told.add(text));
-    const end = told.size === ONCE_LIMIT ? `. Further ${kind} are not logged` : "";
+    const logged = this.#logged.get(kind) ?? new Set();
+    if (logged.size >= ONCE_LIMIT || logged.has(text)) return;
+    this.#logged.set(kind, logged.add(text));
+    const end = logged.size === ONCE_LIMIT ? `. Further ${kind} are not logged` : "";
     (this.#options.onWarning ?? this.#options.onFault)(`HTTP: ${text}${end}`);
   }
 
   #write(kind: string, text: string, write: (text: string) => void): void {
-    const tellHidden = (count: number): void => write(`HTTP: ${count} more ${kind} were not shown`);
-    if (this.#limit.allows(kind, performance.now(), tellHidden)) write(`HTTP: ${text}`);
+    const logSuppressed = (count: number): void =>
+      write(`HTTP: ${count} more ${kind} were not shown`);
+    if (this.#limit.allows(kind, performance.now(), logSuppressed)) write(`HTTP: ${text}`);
   }
 }

@@ -1,9 +1,8 @@
-/** Counts the open streams and queries. A client that goes gives its slot back. */
+/** Limits concurrent streams and queries. A slot is freed when its client disconnects. */
 import type { RecordSource } from "../records/record-feed.ts";
 import { readersShare } from "./http-limits.ts";
 import { HttpProblem } from "./problem-details.ts";
 
-/** What a slot holds. */
 export interface Closable {
   close(): void;
 }
@@ -20,9 +19,9 @@ export class StreamLimiter {
   }
 
   /**
-   * Opens a source if there is room for it. It is released as soon as the client has gone.
+   * Takes a slot and opens a source. Both are released when the client disconnects.
    *
-   * @throws {HttpProblem} 503 if there is no room.
+   * @throws {HttpProblem} 503 if no slot is free.
    */
   async hold<Source extends Closable>(
     open: () => Source | Promise<Source>,

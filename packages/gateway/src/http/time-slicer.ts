@@ -1,21 +1,18 @@
 /**
- * Shares the process between HTTP clients and everything else.
+ * Cooperative time slicing for HTTP requests.
  *
- * Node handles all connections that have data before it looks at its other sockets and timers. So
- * hundreds of costly requests that arrive together would keep an agent from answering pings.
+ * Node handles every readable connection before it polls again or runs timers. Without yielding, a
+ * burst of expensive requests would stop the agent from responding to pings.
  */
 
-/** How long requests may follow each other without a pause for other work, in milliseconds. */
+/** How long requests may run back to back before yielding to the event loop. */
 const TIME_SLICE_MS = 10;
 
 export class TimeSlicer {
   /** When the first request in this round of the event loop began. */
   #sliceStartMs: number | undefined;
 
-  /**
-   * Resolves when a request may be handled: at once, unless others have used up this round. Those
-   * who wait keep their order.
-   */
+  /** Resolves immediately if the current slice has time left, and otherwise waits in FIFO order. */
   async take(): Promise<void> {
     for (;;) {
       this.#sliceStartMs ??= this.#begin();
@@ -25,8 +22,8 @@ export class TimeSlicer {
   }
 
   /**
-   * As `take`, for a request that has waited for something together with others. It goes on alone
-   * until its next wait, so its answer is counted as unread before the next one is made.
+   * Like `take`, but always yields first. Requests that woke up together then resume one at a time,
+   * so each response is charged to the memory budget before the next response is built.
    */
   async takeAlone(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));

@@ -1,10 +1,10 @@
-/** Decides from its token what a client may do. */
+/** Bearer token authentication and role-based permissions. */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { Permission } from "@x/agent/rpc-client/internal";
 import type { Role } from "./request-response.ts";
 import { HttpProblem } from "./problem-details.ts";
 
-/** The tokens that clients send in `Authorization: Bearer …`. Without any, none is needed. */
+/** The accepted bearer tokens. If none is set, authentication is disabled. */
 export interface Tokens {
   /** The token for full access. An empty string means no token. */
   readonly token: string;
@@ -26,10 +26,10 @@ export interface Tokens {
   readonly isRpcPrivate?: boolean | undefined;
 }
 
-/** What a client may do. */
+/** The permissions of a role. */
 export type Permissions = Readonly<Record<Permission, boolean>>;
 
-/** What a route needs of its client. `nothing` is for answers that tell nothing about the cluster. */
+/** The permission that a route requires. Use `nothing` only if it reveals no cluster data. */
 export type RequiredPermission = Permission | "nothing";
 
 export const permissionsOf: Readonly<Record<Role, Permissions>> = {
@@ -48,7 +48,7 @@ const LIMIT_TEXTS: Readonly<Record<Role, string>> = {
   reader: "This token is read-only, and has no access to keys or the log",
 };
 
-/** How to get a token that allows everything. */
+/** Advice on configuring a full-access token. */
 export const SET_TOKEN_HINT = "Set rpc_auth_file (-rpc-auth-file) on the agent";
 
 const SEND_TOKEN_HINT = "Send the agent's RPC token (rpc_auth) as 'Authorization: Bearer TOKEN'.";
@@ -71,7 +71,7 @@ export class TokenAuth {
     if (this.#digests.length === 0) this.anonymousRole = isRpcPrivate ? "neighbour" : "operator";
   }
 
-  /** @param authorization - the header. */
+  /** Maps an `Authorization` header to a role. */
   roleOf(authorization: string | undefined): Role | "no-token" | "wrong-token" {
     if (this.anonymousRole !== undefined) return this.anonymousRole;
     const scheme = "bearer ";
@@ -85,7 +85,7 @@ export class TokenAuth {
     return matches[0]?.[0] ?? "wrong-token";
   }
 
-  /** The answer to a client without a valid token. */
+  /** Creates the 401 error for a missing or invalid token. */
   refusal(reason: "no-token" | "wrong-token"): HttpProblem {
     const what = reason === "no-token" ? "No token was sent" : "The token is invalid";
     const advice = this.#hasFullToken
@@ -96,7 +96,7 @@ export class TokenAuth {
     });
   }
 
-  /** @throws {HttpProblem} 403 if the role does not have this right. */
+  /** @throws {HttpProblem} 403 if the role lacks the permission. */
   checkPermission(role: Role, right: RequiredPermission): void {
     if (right === "nothing" || permissionsOf[role][right]) return;
     const advice = this.#hasFullToken ? SEND_TOKEN_HINT : `${SET_TOKEN_HINT}, and send that token.`;

@@ -58,7 +58,7 @@ const HELP: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** Metrics whose names end in a subject, by their beginning. */
+/** Help strings by prefix, for metrics whose names end in a variable part. */
 const HELP_BEFORE_SUBJECT = [
   ["agent_invoke_", "Run time in milliseconds of the event handler"],
   ["memberlist_node_instances_", "Members in the last push/pull whose state was"],
@@ -67,10 +67,10 @@ const HELP_BEFORE_SUBJECT = [
   ["serf_queries_", "Queries seen with the name"],
 ] as const;
 
-/** The help of a metric that nobody has described, such as one of a host program. */
+/** The fallback help string, used for example for metrics added by an embedding application. */
 export const UNKNOWN_METRIC_HELP = "A metric of the agent";
 
-/** @param name - a name for Prometheus, which needs no escapes. */
+/** @param name - a sanitised Prometheus name, which is safe to include without escaping. */
 export function metricHelp(name: string): string {
   const known = HELP.get(name);
   if (known !== undefined) return known;

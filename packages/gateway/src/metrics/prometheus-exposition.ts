@@ -1,6 +1,6 @@
 /**
- * Writes the agent's metrics, under the reference's names, and the numbers of members and
- * instances, for Prometheus.
+ * Formats metrics in the Prometheus text format. Agent metrics keep HashiCorp Serf's names, and
+ * member and instance counts are added.
  *
  * Source: https://prometheus.io/docs/instrumenting/exposition_formats/
  */
@@ -27,7 +27,7 @@ export interface MetricsParts {
 
 const STATUSES = ["alive", "leaving", "left", "failed"];
 
-/** Which value of the group `serf` has which metric. */
+/** Maps keys of the `serf` statistics group to metrics. */
 const STAT_METRICS: readonly (readonly [key: string, name: string, help: string])[] = [
   [
     "health_score",
@@ -41,8 +41,8 @@ const STAT_METRICS: readonly (readonly [key: string, name: string, help: string]
 const QUEUES = ["intent", "event", "query"];
 
 /**
- * Counters that are 0 until something happens. Prometheus computes rates from differences. If a
- * counter first appeared with its first failure, Prometheus would miss that failure.
+ * These counters are exported as 0 from startup. Prometheus computes rates from differences, so it
+ * would miss the first increment of a counter that appeared only then.
  */
 const START_COUNTERS = [
   "serf_member_join",
@@ -57,7 +57,7 @@ const START_COUNTERS = [
   "reports_partition_healed",
 ];
 
-/** Creates the answer of `GET /metrics`. */
+/** Builds the response body of `GET /metrics`. */
 export function formatMetrics(parts: MetricsParts): string {
   const page = new MetricsPage();
   const { link, catalogue, stats, snapshot } = parts;
@@ -97,7 +97,7 @@ export function formatMetrics(parts: MetricsParts): string {
   return page.text;
 }
 
-/** Every state has a sample, also with 0: an alert cannot compare what is absent. */
+/** Exports every status even if its count is 0, because alerts cannot compare an absent series. */
 function addMembers(page: MetricsPage, members: readonly RpcMember[]): void {
   const counts = STATUSES.map((status): Sample => {
     const count = members.filter((member) => member.status === status).length;
@@ -107,7 +107,7 @@ function addMembers(page: MetricsPage, members: readonly RpcMember[]): void {
 }
 
 function addServices(page: MetricsPage, catalogue: ClusterCatalogue): void {
-  // A label must be UTF-8, and Prometheus refuses a page on which two such names became equal.
+  // Skip names with invalid Unicode. They could collide once encoded, which would fail the scrape.
   const services = catalogue.services().filter(({ name }) => !/\p{Surrogate}/u.test(name));
   const samples = <Value extends string>(
     label: string,
@@ -146,17 +146,17 @@ function addServices(page: MetricsPage, catalogue: ClusterCatalogue): void {
   );
 }
 
-/** A tag `role` may be any text. */
+/** Escapes a label value. Service names taken from the `role` tag can be any string. */
 function labelValue(text: string): string {
   return text.replaceAll(/["\\]/g, "\\$&").replaceAll("\n", "\\n");
 }
 
-/** The end of the metric's name, and the value. */
+/** The suffix or label set that follows the metric name, and the value. */
 type Sample = readonly [suffix: string, value: number];
 
 /**
- * Other members choose the names of events, which become parts of metric names. If two names become
- * equal, their values are added, because Prometheus refuses a page that has a name twice.
+ * Merges metrics whose sanitised names collide, because Prometheus rejects duplicates. Collisions
+ * are possible because metric names include event names chosen by other members.
  */
 function addSnapshot(page: MetricsPage, { gauges, counters, samples }: MetricsSnapshot): void {
   for (const [name, values] of byName(gauges)) {

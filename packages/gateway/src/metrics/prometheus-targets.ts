@@ -19,9 +19,9 @@ export interface TargetGroup {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Which targets are wanted. */
+/** The criteria for selecting targets. */
 export interface TargetChoice {
-  /** `undefined` = all alive members. */
+  /** The service to list, or `undefined` to list all live members. */
   readonly service: string | undefined;
   /** Tag → RE2 expression. */
   readonly tags: Readonly<Record<string, string>>;
@@ -31,11 +31,7 @@ export interface TargetChoice {
   readonly portTag: string;
 }
 
-/**
- * The targets that have a port.
- *
- * @throws {RpcError} `remote`, with the error in an expression.
- */
+/** Lists the targets that have a port. @throws {RpcError} `remote` for an invalid expression. */
 export function prometheusTargets(
   catalogue: ClusterCatalogue,
   choice: TargetChoice,
@@ -64,7 +60,7 @@ export function prometheusTargets(
       const lastResort = serving.has(instance) ? service?.lastResort : undefined;
       const labels = {
         __meta_serf_service: service?.name ?? name,
-        // To an agent that is cut off, the last announcements have the true states.
+        // A partitioned agent reports the last announced state instead of `failed`.
         ...instanceLabels(catalogue.isAlone ? asServed(instance) : instance),
         ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
       };
@@ -72,7 +68,7 @@ export function prometheusTargets(
     });
 }
 
-/** The tags have a comma at both ends too, so that an expression can look for `,TAG,`, as with Consul. */
+/** As with Consul, the tag list starts and ends with a comma, so a regex can match `,TAG,`. */
 function instanceLabels(instance: ClusterInstance): Readonly<Record<string, string>> {
   const { state, id, weight, serviceTags, meta } = instance;
   return {
@@ -95,7 +91,7 @@ function instanceLabels(instance: ClusterInstance): Readonly<Record<string, stri
   };
 }
 
-/** With a tag for the port, members without this tag are left out, unless `port` says more. */
+/** If `portTag` is set, a member without that tag uses `port`, or is omitted if `port` is unset. */
 function portOf(
   { tags }: ClusterMember,
   { port, portTag }: TargetChoice,

@@ -1,7 +1,7 @@
 /**
  * Opens the parts of a full node in order, joins, and closes them in the opposite order.
  *
- * `startNode` and the agent program both run this. The program prints its banner between `open` and `join`.
+ * `startNode` and `serf agent` share this code. The CLI prints its banner between `open` and `join`.
  *
  * Source: agent specification §2 (order), §3 (start output).
  */
@@ -19,27 +19,27 @@ import type { NodeEnd, RunningNode } from "./running-node.ts";
 import { addSyslog, openGateway, openMetrics, openNetwork } from "./start-parts.ts";
 import { readAuthKey, readServicesToken } from "./tokens.ts";
 
-/** The program around a node. */
+/** The application that embeds a node. */
 export interface NodeHost {
-  /** The host closes it. */
+  /** The host is responsible for closing the log. */
   readonly log: AgentLog;
-  /** Gets the lines that an operator sees during the start. */
+  /** Receives startup progress messages. */
   readonly say?: (text: string) => void;
   /** Called when the settings are read, before the first port or file is opened. */
   readonly onAgentStart?: () => void;
-  /** The host then closes the node. Default: the node closes itself. */
+  /** Called when the host should close the node. Default: the node closes itself. */
   readonly onEnd?: (end: NodeEnd) => void;
   /** Default: a client that asks for a reload gets an error. */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
 }
 
-/** The parts that a start has opened. */
+/** The components of a running node. */
 export interface NodeParts {
   readonly agent: Agent;
   readonly log: AgentLog;
   readonly metrics: Metrics;
   readonly gateway: RunningGateway | undefined;
-  /** The tokens that the RPC server has got. */
+  /** The RPC token that the RPC server was started with. */
   readonly authKey: string;
   readonly servicesToken: string;
 }
@@ -62,7 +62,7 @@ export class FullNode implements RunningNode {
     void parts.agent.serf.closed.then(() => this.#end("member-closed"));
   }
 
-  /** @throws {AgentError} with the text for the operator. Nothing but the log stays open then. */
+  /** @throws {AgentError} with a user-facing message, after closing everything except the log. */
   static async open(config: CompleteAgentConfig, host: NodeHost): Promise<FullNode> {
     const { log, onReloadRequest, say } = host;
     await addSyslog(config, log);
@@ -75,7 +75,7 @@ export class FullNode implements RunningNode {
       const servicesToken = readServicesToken(config);
       host.onAgentStart?.();
       say?.("Starting Serf agent...");
-      // A client may ask before the gateway is open.
+      // Remember a shutdown request that arrives before the gateway has started.
       let onShutdownRequest = (): void => undefined;
       const isShutdownRequested = new Promise<void>((resolve) => (onShutdownRequest = resolve));
       const requests = { onShutdownRequest, ...(onReloadRequest && { onReloadRequest }) };

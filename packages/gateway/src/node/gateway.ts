@@ -1,8 +1,7 @@
 /**
- * The gateway inside the agent: HTTP, metrics and DNS for programs that do not use RPC.
+ * Runs the HTTP, Consul and DNS servers inside the agent process.
  *
- * A node loads this only when an address is configured, so that an agent without a gateway
- * starts sooner.
+ * To speed up startup, this module is loaded only if a gateway address is configured.
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
 import { checkHttpAccess } from "../http/server/http-server.ts";
@@ -22,12 +21,12 @@ import {
   startHttpServer,
 } from "../index.ts";
 
-// The commands that run a gateway for an agent load everything from this bundle.
+// This file is the bundle entry point, so it also exports what the CLI's gateway commands need.
 export * from "../index.ts";
 
 const DEFAULT_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
 
-/** A setting with an address of the gateway. */
+/** The name of a setting that holds a gateway listen address. */
 export type GatewayField = keyof typeof DEFAULT_PORTS;
 
 /** The parts of a running agent that the gateway uses. */
@@ -36,9 +35,9 @@ export interface GatewayParts {
   readonly config: CompleteAgentConfig;
   readonly log: AgentLog;
   readonly metrics: Metrics;
-  /** The RPC token, which HTTP clients must send too; empty = none. */
+  /** The RPC token, which HTTP clients must also send. Empty if no token is set. */
   readonly authKey: string;
-  /** The token for services; empty = none. */
+  /** The services token, or an empty string if none is set. */
   readonly servicesToken: string;
 }
 
@@ -46,27 +45,27 @@ export interface GatewayParts {
 export interface RunningGateway {
   /** The address of the HTTP API; absent if it is off. */
   readonly httpUrl?: string;
-  /** The address for tools that read Consul; absent if it is off. */
+  /** The address of the Consul API; absent if it is off. */
   readonly consulUrl?: string;
   /** The address of the DNS server; absent if it is off. */
   readonly dnsAddress?: string;
   /**
-   * Applies the names, the read token and the certificate of the HTTP servers, and reads their files.
+   * Reloads the allowed host names, the read token and the certificate of the HTTP servers.
    *
-   * @throws the fault, with the text for the operator. Then nothing has changed.
+   * @throws if a setting is invalid. The old settings then remain in effect.
    */
   reload(config: CompleteAgentConfig): Promise<void>;
   close(): Promise<void>;
 }
 
-/** @throws {RangeError} if the setting is no address. */
+/** @throws {RangeError} if the setting is not a valid address. */
 export function gatewayAddress(config: CompleteAgentConfig, field: GatewayField): ListenAddress {
   return parseListenAddress(config[field], DEFAULT_PORTS[field]);
 }
 
 /**
- * Checks of the gateway's settings, each by itself so that one fault hides no other. They start
- * nothing, and throw the fault with the text for the operator.
+ * Validators for the gateway settings, kept separate so that all errors can be reported together.
+ * Each validator throws a user-facing error and starts no server.
  */
 export const gatewayChecks: Readonly<
   Record<
@@ -87,8 +86,8 @@ export const gatewayChecks: Readonly<
 
 async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Promise<void> {
   const listen = gatewayAddress(config, field);
-  // The path of a file that is not read stands for the token in it. `httpFiles` reports a fault of
-  // the read token's file, and only the start reads that of the RPC token.
+  // Use a token file's path as a placeholder when the token is unavailable. `httpFiles` reports an
+  // unreadable read token file, and the RPC token file is read only at startup.
   const { readToken } = await readHttpSecrets({
     ...config,
     httpCertFile: "",
@@ -100,10 +99,10 @@ async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Pr
 }
 
 /**
- * Starts the configured parts of the gateway.
+ * Starts the configured gateway servers.
  *
- * @throws {RangeError} for an invalid address, or one that others can reach without a token.
- * @throws an error that names the file or address which cannot be used.
+ * @throws {RangeError} for an invalid address, or a non-loopback HTTP address without a token.
+ * @throws if a file cannot be read or an address cannot be bound.
  */
 export async function startGateway(parts: GatewayParts): Promise<RunningGateway> {
   const { config, log, authKey, servicesToken } = parts;

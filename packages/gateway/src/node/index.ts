@@ -1,5 +1,5 @@
 /**
- * A full node inside your program: all that `serf agent` runs, with one call.
+ * Embeds a full node, equivalent to `serf agent`, in your application.
  *
  * Read `start-node.ts`, then `full-node.ts` (the parts and their order).
  *

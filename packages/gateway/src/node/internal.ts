@@ -1,5 +1,5 @@
 /**
- * The steps of a full node, for the agent program. Not for other programs: it may change in any release.
+ * Node startup steps for `serf agent`. This internal API may change in any release.
  *
  * @packageDocumentation
  */

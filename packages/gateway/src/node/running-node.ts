@@ -1,19 +1,19 @@
-/** What `startNode` returns. */
+/** The public interface of a node started by `startNode`. */
 import type { Agent } from "@x/agent";
 import type { LocalSerf } from "@x/serf/node";
 
 /** Why a node stops by itself. */
 export type NodeEnd =
-  /** An RPC client's `leave` is complete and was answered. */
+  /** An RPC client requested `leave`, and the request has completed. */
   | "shutdown-requested"
-  /** Its member has shut down, for example after a lost name conflict: see `serf.closeReason`. */
+  /** The member shut down, for example after losing a name conflict. See `serf.closeReason`. */
   | "member-closed"
   /** The node still has no peers after `retryMaxAttempts` join attempts. */
   | "retry-exhausted";
 
 /** A running full node. */
 export interface RunningNode extends AsyncDisposable {
-  /** For services, readiness and the configuration. */
+  /** The agent, which provides services, readiness and the configuration. */
   readonly agent: Agent;
   /** The underlying member, as returned by `startSerf`. */
   readonly serf: LocalSerf;
@@ -27,11 +27,11 @@ export interface RunningNode extends AsyncDisposable {
    * has the actual bound port.
    */
   readonly rpcAddress: string | undefined;
-  /** Such as `http://127.0.0.1:8373/`. */
+  /** The base URL of the HTTP API, such as `http://127.0.0.1:8373/`. */
   readonly httpUrl: string | undefined;
   readonly consulUrl: string | undefined;
   readonly dnsAddress: string | undefined;
-  /** Resolves when the node has stopped, with the reason; `requested` after `close`. It never rejects. */
+  /** Resolves with the reason for stopping, which is `requested` after `close`. Never rejects. */
   readonly closed: Promise<NodeEnd | "requested">;
   /** Leaves the cluster gracefully. The node's servers keep responding until `close`. */
   leave(): Promise<void>;

@@ -9,7 +9,9 @@ import type { RunningNode } from "./running-node.ts";
 export interface StartNodeOptions {
   /** The settings of an agent. Fields that are missing get their defaults. */
   readonly config?: Partial<AgentConfig>;
-  /** A logger such as `console`, or an `AgentLog`, which the caller closes. Default: standard error. */
+  /**
+   * A logger such as `console`, or an `AgentLog`, which the caller closes. Default: standard error.
+   */
   readonly log?: AgentLog | Logger;
 }
 
@@ -19,8 +21,8 @@ const KINDS = { config: argumentKinds.record, log: logKind };
  * Starts an agent with all its configured servers, joins the `startJoin` seeds, and then tries the
  * `retryJoin` seeds in the background. It handles no signals, and never ends the process.
  *
- * @throws {AgentError} with the text for the operator. Nothing stays open then.
- * @throws {TypeError} naming an option or a field of the wrong type, or a key that stands beside `config`.
+ * @throws {AgentError} with a user-facing message, after releasing all resources.
+ * @throws {TypeError} if an option has the wrong type, or a setting is placed outside `config`.
  *
  * @example
  * await using node = await startNode({ config: { httpAddress: "127.0.0.1:8373", retryJoin: ["10.0.0.1"] } });
@@ -37,7 +39,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     node = await FullNode.open(config, { log });
     await node.join();
   } catch (error) {
-    // The error of the start says more than one of this stop.
+    // Ignore cleanup errors so that they do not mask the startup error.
     await node?.close().catch(() => undefined);
     closeLog();
     throw error;

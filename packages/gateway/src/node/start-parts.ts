@@ -1,5 +1,5 @@
 /**
- * The parts that a start needs before the agent exists: log, metrics, addresses.
+ * The startup steps that set up syslog, metrics, addresses and the gateway.
  *
  * Source: agent specification §2 (texts).
  */
@@ -20,7 +20,7 @@ import {
 
 import type * as Gateway from "./gateway.ts";
 
-/** A setting cannot be used. The message is the whole line for the operator. */
+/** An unusable setting. The message is shown to the operator verbatim. */
 export class SettingError extends AgentError {
   constructor(message: string, field: keyof AgentConfig | undefined) {
     super("setup-failed", message, { field });
@@ -41,7 +41,7 @@ export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Pro
 export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics {
   const onFault = (text: string): void => log.log("WARN", "agent", text);
   const hasDaemon = config.statsiteAddress !== "" || config.statsdAddress !== "";
-  // Only daemons need the host name, and reading it takes Bun half a millisecond of a start.
+  // Only statsd and statsite need the host name, and reading it costs 0.5 ms at startup in Bun.
   const metrics = new Metrics(() => Date.now(), hasDaemon ? hostname() : "");
   for (const [name, field, open] of [
     ["statsite", "statsiteAddress", openStatsite],
@@ -69,7 +69,7 @@ export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNet
   }
 }
 
-/** Loads the gateway's code, which a program has in a bundle of its own. */
+/** Lazily loads the gateway, which is a separate bundle in the binary. */
 export function loadGateway(): Promise<typeof Gateway> {
   return import("./gateway.ts");
 }

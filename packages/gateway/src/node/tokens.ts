@@ -1,4 +1,4 @@
-/** The tokens that an agent reads once, at its start. */
+/** Reads and validates the RPC and services tokens, which are fixed at startup. */
 import type { CompleteAgentConfig } from "@x/agent";
 import { errnoText, readTextFile } from "@x/serf/node/internal";
 import type { DecodedText } from "@x/swim/internal";
@@ -9,7 +9,7 @@ export function readAuthKey(config: CompleteAgentConfig): string {
   return config.rpcAuth || readTokenFile(config, "rpcAuthFile");
 }
 
-/** @throws {SettingError} as `readAuthKey`, or if the token would limit nobody. */
+/** @throws {SettingError} if the token is unreadable, invalid or would not restrict access. */
 export function readServicesToken(config: CompleteAgentConfig): string {
   const token = config.servicesToken || readTokenFile(config, "servicesTokenFile");
   const fault = token === "" ? undefined : servicesTokenError(token, config);
@@ -18,7 +18,7 @@ export function readServicesToken(config: CompleteAgentConfig): string {
   throw new SettingError(`The services token ${fault}`, field);
 }
 
-/** The keys of those files that no longer have the token that the agent asks for. */
+/** Returns the names of the settings whose token files differ from the tokens in use. */
 export function changedTokenFiles(
   config: CompleteAgentConfig,
   used: { readonly authKey: string; readonly servicesToken: string },
@@ -36,13 +36,13 @@ export function changedTokenFiles(
 type TokenFile = "rpcAuthFile" | "servicesTokenFile";
 
 function servicesTokenError(token: string, config: CompleteAgentConfig): string | undefined {
-  // A fault of the RPC token's file is reported by itself.
+  // An unreadable RPC token file is reported separately.
   const authKey = config.rpcAuth || tokenOrError(config, "rpcAuthFile");
   if (authKey === "") {
     return "requires an RPC token, without which every client has full access: set rpc_auth_file";
   }
   if (authKey === token) return "must differ from the RPC token, which grants full access";
-  // A header of HTTP cannot carry such a token.
+  // The token must be valid in an HTTP header.
   const isOneLine = token === token.trim() && !/\p{Cc}/u.test(token);
   return isOneLine ? undefined : "must be one line, without leading or trailing whitespace";
 }

@@ -1,8 +1,8 @@
 /**
- * Stores the newest records of a stream once for all readers.
+ * A bounded replay buffer that all readers of a stream share.
  *
- * A reader has only a position in the feed, so a reader that never reads needs no memory. If
- * records are dropped before it has read them, it gets a `gap` record with their number instead.
+ * Each reader holds only a cursor, so slow readers use no extra memory. A reader that falls behind
+ * gets a `gap` record with the number of records that it missed.
  */
 import { unicodeJson } from "@x/agent/formats/internal";
 import { BoundedQueue } from "@x/swim/queue/internal";
@@ -36,17 +36,14 @@ export interface FeedRecord {
 
 /** The source of a stream's records. */
 export interface RecordSource {
-  /**
-   * The id with which a reader that has had everything so far can come back; absent or `undefined`
-   * while records wait for it, or if it cannot come back.
-   */
+  /** The ID to resume from. It is `undefined` if records are pending or resuming is unsupported. */
   readonly caughtUpId?: number | undefined;
-  /** @returns an empty list if nothing new came in this time; `undefined` at the end. */
+  /** Returns the next batch, an empty array on timeout, or `undefined` at the end of the stream. */
   next(waitMs: number): Promise<readonly FeedRecord[] | undefined>;
   close(): void;
 }
 
-/** Whether a reader wants a record. It gets gaps in any case. */
+/** Selects records for a reader. Gap records bypass the filter. */
 export type RecordFilter = (record: Pick<FeedRecord, "event" | "name">) => boolean;
 
 /** Why records are missing. */
@@ -57,7 +54,7 @@ export function gapRecord(id: number, lost: number | null, reason: GapReason): F
   return toRecord(id, { event: "gap", name: "", fields: { lost, reason } });
 }
 
-/** Gives a record its final form. */
+/** Serialises a record with the given ID. */
 export function toRecord(id: number, { event, name, fields }: RecordBody): FeedRecord {
   return { id, event, name, json: unicodeJson({ id, event, ...fields }) };
 }
@@ -102,7 +99,7 @@ export class RecordFeed {
     for (const dropped of this.#records.displace(record, record.json.length)) {
       for (const reader of this.#readers) reader.noteDropped(dropped);
     }
-    // After many records at once, each reader is woken only once.
+    // Defer the wake-up, so that a burst of records wakes each reader only once.
     if (this.#isWaking) return;
     this.#isWaking = true;
     setImmediate(() => {
@@ -111,7 +108,7 @@ export class RecordFeed {
     });
   }
 
-  /** Tells all readers that records are missing, including those that come back later. */
+  /** Appends a gap record, which readers that resume later also receive. */
   pushGap(reason: GapReason): void {
     this.push({ event: "gap", name: "", fields: { lost: null, reason } });
   }
@@ -224,7 +221,7 @@ export class FeedReader implements RecordSource {
     this.#gap = { lost, reason: this.#gap?.reason ?? "slow-reader" };
   }
 
-  /** Called by the feed: older records are not available. */
+  /** Moves the cursor, and optionally queues a gap record. */
   skipTo(id: number, gap: Gap | undefined): void {
     this.#nextId = id;
     this.#gap = gap;
@@ -244,8 +241,7 @@ export class FeedReader implements RecordSource {
     const batch: FeedRecord[] = [];
     let textLength = 0;
     if (this.#gap !== undefined) {
-      // The gap has the id of the last missing record. If the reader comes back with this id, it
-      // continues after the gap.
+      // Give the gap the ID of the last missed record, so that resuming continues after the gap.
       batch.push(gapRecord(this.#nextId - 1, this.#gap.lost, this.#gap.reason));
       this.#gap = undefined;
     }

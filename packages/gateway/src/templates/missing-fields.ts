@@ -1,32 +1,32 @@
 /**
- * Notices when a template reads a field that does not exist, such as `status` of an instance. Liquid
- * writes nothing for it. Only a rendering shows what a name stands for, after `assign` and filters.
+ * Detects reads of unknown fields, which Liquid silently renders as empty. Detection happens at
+ * render time, because `assign` and filters hide a variable's type from static analysis.
  */
 
-/** Liquid answers these for every value. */
+/** Fields that Liquid provides on every value. */
 const BUILT_IN = /^(?:size|first|last|-?\d+)$/;
-/** Members can choose a field, as in `m[m.tags.field]`. */
+/** Bounds the findings, because members can control field names, as in `m[m.tags.field]`. */
 const FIELD_LIMIT = 16;
 
-/** A field that a template has read in vain. */
+/** A nonexistent field that a template tried to read. */
 export interface MissingField {
-  /** Such as `a member`. */
+  /** A description of the object that was accessed, such as `a member`. */
   readonly owner: string;
   readonly field: string;
-  /** The fields that it has; none for a list. */
+  /** The object's actual fields. Empty for an array. */
   readonly known: readonly string[];
 }
 
-/** Collects them for one template. */
+/** Collects the missing fields of one template. */
 export class MissingFields {
   readonly #found = new Map<string, MissingField>();
 
-  /** Each once, in the order in which they were first read. */
+  /** The distinct missing fields, in order of first access. */
   get found(): readonly MissingField[] {
     return [...this.#found.values()];
   }
 
-  /** @returns what the template gets in place of the value. */
+  /** Wraps a value in a proxy that records reads of missing fields. */
   watch<Value extends object>(owner: string, value: Value): Value {
     const note = (field: string | symbol): void => {
       if (typeof field !== "string" || field in value || BUILT_IN.test(field)) return;
@@ -34,7 +34,7 @@ export class MissingFields {
       const known = Array.isArray(value) ? [] : Object.keys(value);
       this.#found.set(`${owner} ${field}`, { owner, field, known });
     };
-    // Before Liquid reads a field, it asks in one of these two ways whether there is one.
+    // Liquid's existence check triggers one of these two traps before it reads a field.
     return new Proxy(value, {
       has(target, field) {
         note(field);

@@ -1,4 +1,4 @@
-/** The members and instances that one rendering shows: those of a catalogue, or a variation of them. */
+/** Builds the input of a render from the catalogue, and derives variants for trial renders. */
 import type { LastResort } from "@x/serf/services";
 import { isDrainTag } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
@@ -9,16 +9,16 @@ import type { TaintOwner } from "./tainted-string.ts";
 export interface RenderMember {
   readonly member: ClusterMember;
   readonly instances: readonly ClusterInstance[];
-  /** Those that get traffic, and why if they are not usable. */
+  /** The instances that receive traffic, each with its last-resort reason if it is a fallback. */
   readonly serving: readonly (readonly [ClusterInstance, LastResort | undefined])[];
-  /** Whether it has failed, and may be shown as alive where a file would list nobody. */
+  /** Whether this failed member may be shown as alive if the output would list no members. */
   readonly isLastResort: boolean;
 }
 
 export interface RenderInput {
   /** Sorted by name. */
   readonly members: readonly RenderMember[];
-  /** The name of the own member. */
+  /** The name of the local member. */
   readonly self: string;
 }
 
@@ -39,7 +39,7 @@ export function renderInputOf(catalogue: ClusterCatalogue): RenderInput {
   return { members, self: catalogue.self };
 }
 
-/** Without the members whose names are not kept. */
+/** Filters the members by name. */
 export function only(renderInput: RenderInput, isKept: (name: string) => boolean): RenderInput {
   return {
     ...renderInput,
@@ -47,7 +47,7 @@ export function only(renderInput: RenderInput, isKept: (name: string) => boolean
   };
 }
 
-/** Without these members and instances. */
+/** Removes the given members and instances. */
 export function without(renderInput: RenderInput, owners: readonly TaintOwner[]): RenderInput {
   const keyOf = (member: string, instance?: string): string => JSON.stringify([member, instance]);
   const keys = new Set(owners.map(({ member, instance }) => keyOf(member, instance)));
@@ -57,13 +57,13 @@ export function without(renderInput: RenderInput, owners: readonly TaintOwner[])
   );
 }
 
-/** The member with those instances whose ids are kept. */
+/** Filters a member's instances by ID. */
 export function withInstances(shown: RenderMember, isKept: (id: string) => boolean): RenderMember {
   const instances = shown.instances.filter(({ id }) => isKept(id));
   return { ...shown, instances, serving: shown.serving.filter(([{ id }]) => isKept(id)) };
 }
 
-/** With some members replaced. */
+/** Applies `vary` to every member. */
 export function withMembersReplaced(
   renderInput: RenderInput,
   vary: (shown: RenderMember) => RenderMember,
@@ -71,13 +71,13 @@ export function withMembersReplaced(
   return { ...renderInput, members: renderInput.members.map(vary) };
 }
 
-/** The member in `members` as if it had left. `services` stays as it is. */
+/** Marks a member as left in the `members` variable, without affecting `services`. */
 export function asLeft(shown: RenderMember): RenderMember {
   const instances = shown.instances.map((each) => ({ ...each, state: "left" as const }));
   return { ...shown, member: { ...shown.member, status: "left" }, instances };
 }
 
-/** The member in `members` as it was before it failed, if it is a last resort. */
+/** Restores a last-resort member to its state before the failure. */
 export function asAlive(shown: RenderMember): RenderMember {
   if (!shown.isLastResort) return shown;
   const member = { ...shown.member, status: "alive" };

@@ -6,15 +6,15 @@ import { Context, type Liquid } from "liquidjs";
 
 /** The limits of a template. */
 export const templateLimits = {
-  /** The size of its file, in bytes. */
+  /** The maximum size of the template file, in bytes. */
   sourceBytes: 16_777_216,
-  /** The length of its result, in characters. */
+  /** The maximum length of the output, in characters. */
   resultLength: 16_777_216,
-  /** The items or characters of one list or text that it makes on the way. */
+  /** The maximum length of one intermediate array or string. */
   valueLength: 2_000_000,
-  /** The items and characters of all of them together, also of those that it has dropped again. */
+  /** The maximum total length of all intermediate values, including discarded values. */
   totalLength: 64_000_000,
-  /** The time of one rendering, in milliseconds. */
+  /** The timeout of one render, in milliseconds. */
   renderMs: 5_000,
 } as const;
 
@@ -33,7 +33,8 @@ export function limitedContext(engine: Liquid, scope: object, withinMs: number):
   const check = (): void => {
     if (performance.now() > endMs) throw new RangeError("the template exceeded its render timeout");
   };
-  // The engine's own limiter has only a total, and its class is not exported. It calls just these.
+  // Liquid's limiter class is not exported and enforces only a total, so we supply the two methods
+  // that the engine calls.
   const limiters = { memoryLimit: { use }, renderLimit: { check } } as unknown as Limiters;
   return new Context(scope, engine.options, { sync: true }, { ...limiters, liquid: engine });
 }

@@ -2,21 +2,20 @@
 import { Socket } from "node:net";
 import { runShell, startShell } from "@x/agent/shell/internal";
 
-/** The longest time of a command, in milliseconds. */
 export const COMMAND_TIMEOUT_MS = 30_000;
 /** How long a command has between SIGTERM and SIGKILL, in milliseconds. */
 const GRACE_MS = 2_000;
 /** How many characters of the output are kept. */
 const OUTPUT_LIMIT = 4_000;
-/** In UTF-8 each of them has three bytes at most. */
+/** Each UTF-16 code unit needs at most three bytes in UTF-8. */
 const OUTPUT_LIMIT_BYTES = 3 * OUTPUT_LIMIT;
-/** How long after the end of a command its output becomes later output, in milliseconds. */
+/** Output that arrives more than this long after the command exits goes to `onLaterOutput`. */
 const LAST_OUTPUT_MS = 100;
 
 export interface CommandOptions {
-  /** Ends the command and everything that it has started. */
+  /** Kills the command and its child processes. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with what a server prints that the command has left running. */
+  /** Receives the output of background processes that outlive the command. */
   readonly onLaterOutput: (text: string) => void;
 }
 
@@ -55,8 +54,8 @@ export async function runCommand(
 }
 
 /**
- * A server dies of SIGPIPE if nobody reads its output, and it may outlive this process. So a process
- * of its own reads the output: it passes it on while we are there, and drops it afterwards.
+ * Drains a background server's output through a relay process, so that the server does not die of
+ * SIGPIPE after we exit. The relay forwards the output while we run, and then discards it.
  */
 function keepReading(output: Socket, onOutput: (text: string) => void): void {
   const follow = (stream: Socket): void => {

@@ -1,7 +1,4 @@
-/**
- * The filters of templates. Texts of members stay marked through all of them, except those that
- * quote (`tainted-string.ts`).
- */
+/** Propagates taint through Liquid filters. Only quoting filters clear it (`tainted-string.ts`). */
 import { joinHostPort } from "@x/agent/formats";
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import type { FilterImplOptions, Liquid } from "liquidjs";
@@ -16,9 +13,9 @@ import { MemberServices } from "./template-variables.ts";
 
 /** Filters whose result is always a single word or a quoted text. */
 const QUOTING_FILTERS = new Set(["json", "jsonify", "inspect", "shell", "word"]);
-/** They quote only for HTML and XML: line breaks, blanks and braces stay, and `&#39;` adds a `;`. */
+/** These filters are safe only in HTML and XML: they keep whitespace and braces, and add `;`. */
 const MARKUP_FILTERS = new Set(["escape", "escape_once", "xml_escape"]);
-/** Filters that can make any character from a harmless word, and the position of that word. */
+/** Filters that can turn safe input into any character, with the index of that input argument. */
 const DECODING_FILTERS = new Map([
   ["url_decode", 0],
   ["base64_decode", 0],
@@ -26,7 +23,7 @@ const DECODING_FILTERS = new Map([
 ]);
 
 export interface FilterSetting {
-  /** The text of the template. What it decodes from its own words is not marked. */
+  /** The template source. Strings decoded from its literals are not tainted. */
   readonly source: string;
   /** Whether the result is HTML or XML. */
   readonly isMarkup: boolean;
@@ -34,7 +31,7 @@ export interface FilterSetting {
 
 type Handler = (this: unknown, ...values: unknown[]) => unknown;
 
-/** Adds our filters to an engine, and guards all. */
+/** Registers our filters, and wraps every filter with taint propagation. */
 export function registerTaintFilters(engine: Liquid, setting: FilterSetting): void {
   engine.registerFilter("shell", shellQuoted);
   engine.registerFilter("word", uniqueWord);
@@ -46,10 +43,7 @@ export function registerTaintFilters(engine: Liquid, setting: FilterSetting): vo
   }
 }
 
-/**
- * Quotes a text as one word for a POSIX shell. A zero byte would end the text there, even in
- * quotes.
- */
+/** Quotes a POSIX shell argument. NUL bytes are removed, because they would truncate it. */
 function shellQuoted(value: unknown): string {
   return `'${String(value ?? "")
     .replaceAll("\0", "")
@@ -57,10 +51,10 @@ function shellQuoted(value: unknown): string {
 }
 
 /**
- * Makes a word of letters, digits, `.`, `-` and `_`. Every other byte becomes `__` and two
- * hexadecimal digits. So does a `.` or `-` at the start, and a `_` that another one would follow,
- * so that no two texts give the same word. An id in JSON may be a text that no bytes spell, such as
- * half a surrogate pair. That becomes `__u` and its UTF-16 in hexadecimal.
+ * Encodes a string without collisions as letters, digits, `.`, `-` and `_`. Any other byte is
+ * escaped as `__` plus two hex digits. A leading `.` or `-` is also escaped, as is a `_` that would
+ * precede another `_`. A string that has no byte encoding, such as a lone surrogate from JSON,
+ * becomes `__u` plus its UTF-16 in hex.
  *
  * @example
  * uniqueWord("web/2"); // => "web__2f2"
@@ -74,7 +68,7 @@ export function uniqueWord(value: unknown): string {
   return bytes.replaceAll(/^[.-]|[^\w.-]|_(?=[^a-zA-Z\d.-])/g, escaped) || "__";
 }
 
-/** The filter gets plain texts. Its result is marked again if it may be more than a word. */
+/** Wraps a filter so that it receives plain strings, and re-taints its result if it is unsafe. */
 function propagateTaint(
   name: string,
   implementation: FilterImplOptions,
@@ -115,7 +109,7 @@ function taintResult(result: unknown, origins: Origins): unknown {
   return Array.isArray(result) ? result.map((item) => taintResult(item, origins)) : result;
 }
 
-/** If two members have chosen the same text, it is kept once, with both as its origin. */
+/** Implements `uniq`, merging the origins of equal tainted strings. */
 function uniqueTexts(list: unknown): unknown {
   if (!Array.isArray(list)) return list;
   const found = new Map<unknown, unknown>();

@@ -1,44 +1,40 @@
 /**
- * Marks texts that members have chosen and that could break the syntax of a configuration file.
+ * Taint tracking, which prevents members from injecting syntax into rendered files.
  *
- * Any member can choose its name and tags freely. A template may compare, split and quote such a
- * text. If it would be written to the file without quoting, its instance or member is left out.
+ * Member names and tags are untrusted. A template may compare, split and quote a tainted string. If
+ * the string would reach the output unquoted, its instance or member is omitted.
  */
 
 /** A member, or one of its instances. */
 export interface TaintOwner {
   readonly member: string;
-  /** The id; absent for the member itself. */
+  /** The instance ID, which is absent if the member itself is the owner. */
   readonly instance?: string;
 }
 
-/** Whose a text is, and what it is for. */
+/** The owner and field that a tainted string came from. */
 export interface TaintOrigin extends TaintOwner {
   /** `name` or `tag KEY`. */
   readonly place: string;
   readonly text: string;
 }
 
-/** Where a text comes from. `undefined` stands for a filter that has decoded some member's text. */
+/** The sources of a tainted string. `undefined` marks decoded output whose owner is unknown. */
 export type Origins = readonly (TaintOrigin | undefined)[];
 
 /**
- * Characters that do not occur in a single word of a usual configuration file: white space, control
- * characters, marks for the writing direction, quotes, brackets and signs with a meaning. Joiners
- * inside a word count as letters.
+ * Characters that can break out of a token in a typical configuration file: whitespace, control and
+ * bidirectional characters, quotes, brackets and metacharacters. Zero-width joiners are allowed.
  */
 const UNSAFE_CHARACTER =
   /(?![\u200c\u200d])[\s\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Z}"'`{}()[\]<>;,#$&|\\*?!]/u;
 
-/** Whether a text may be more than a single word. */
+/** Checks whether a string needs quoting. */
 export function hasUnsafeCharacter(text: string): boolean {
   return UNSAFE_CHARACTER.test(text);
 }
 
-/**
- * A marked text. It behaves like its text, and remembers its origin. It has no property of its own,
- * because a template could read that.
- */
+/** A string wrapper that records its origins. Fields are private so templates cannot read them. */
 export class TaintedString {
   readonly #text: string;
   readonly #origins: Origins;
@@ -68,7 +64,7 @@ export class TaintedString {
     return this.#text;
   }
 
-  /** In Liquid, a loop over a text runs once. */
+  /** Matches Liquid, where a loop over a string runs once. */
   *[Symbol.iterator](): Iterator<TaintedString, undefined> {
     yield this;
   }
@@ -99,17 +95,17 @@ export class TaintedString {
   }
 }
 
-/** Returns the text of a marked text, and any other value unchanged. */
+/** Unwraps a tainted string. Other values are returned unchanged. */
 export function untaint(value: unknown): unknown {
   return value instanceof TaintedString ? value.valueOf() : value;
 }
 
-/** Marks a text if it may be more than a word. */
+/** Taints a string if it needs quoting. */
 export function taintIfUnsafe(text: string, origins: Origins): string | TaintedString {
   return hasUnsafeCharacter(text) ? new TaintedString(text, origins) : text;
 }
 
-/** The origins of all marked texts in a value, including nested lists. */
+/** Collects the origins of all tainted strings in a value, including in nested arrays. */
 export function originsIn(value: unknown): Origins {
   if (value instanceof TaintedString) return value.origins;
   return Array.isArray(value) ? value.flatMap(originsIn) : [];

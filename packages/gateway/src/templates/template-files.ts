@@ -1,4 +1,4 @@
-/** The files of one template: its source, its result, and those that lie beside the result. */
+/** File access for templates: the source, candidate outputs and the pending-command marker. */
 import { randomUUID } from "node:crypto";
 import type { Stats } from "node:fs";
 import { rm, stat, writeFile } from "node:fs/promises";
@@ -10,7 +10,6 @@ import { decodeText } from "@x/swim/internal";
 import { templateLimits } from "./render-limits.ts";
 import type { TemplateSpec } from "./template-spec.ts";
 
-/** System errors that mean: no new file in this folder. */
 const UNWRITABLE_DIRECTORY_CODES = new Set(["EACCES", "EPERM", "EROFS"]);
 
 /** @throws an error that names the file and the reason. */
@@ -38,8 +37,8 @@ export function statsOf(path: string): Promise<Stats | undefined> {
 }
 
 /**
- * Gives `use` a new file with this text, and removes it afterwards. It lies beside the target, so
- * that relative includes work in a check; if that folder is read-only, in the temporary one.
+ * Calls `use` with a temporary file that contains `text`. The file is created next to the target so
+ * that relative includes work, or in the temporary directory if that location is read-only.
  */
 export async function withCandidateFile<Result>(
   { target, text }: { readonly target: string; readonly text: string },
@@ -62,8 +61,8 @@ export async function withCandidateFile<Result>(
 }
 
 /**
- * An empty file that exists while the command of a target has failed. Without it, the next process
- * would find the target unchanged, and never run the command.
+ * Returns the path of the marker file that records a failed command. Without the marker, a
+ * restarted process would find the target unchanged and never retry the command.
  */
 export function pendingCommandMarker(target: string): string {
   return join(dirname(target), `.${basename(target)}.command-due`);

@@ -1,10 +1,9 @@
 /**
- * Reports to a `ttl` check whether the files follow the cluster, so that every view and alert shows it
- * when they do not. If the process dies, the reports end, and the check fails by its time.
+ * Sends template update results as heartbeats to a TTL check, so that stale files trigger alerts.
+ * If this process dies, the TTL expires and the check fails.
  */
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 
-/** How often the same state is reported again, in milliseconds. */
 const HEARTBEAT_INTERVAL_MS = 5_000;
 
 export class TemplateHeartbeat {
@@ -12,13 +11,13 @@ export class TemplateHeartbeat {
   readonly #id: string;
   readonly #report: (text: string) => void;
   #timer: NodeJS.Timeout | undefined;
-  /** Reports are sent one after the other, so that an older one never comes last. */
+  /** Serialises heartbeats, so that an old state never overwrites a newer state. */
   #sending: Promise<boolean> = Promise.resolve(true);
   #error = "";
   #reportedRejection = "";
   #isClosed = false;
 
-  /** @param id - of an instance on the agent's own member. */
+  /** @param id - the ID of a local instance. */
   constructor(agent: ClusterAgent, id: string, report: (text: string) => void) {
     this.#agent = agent;
     this.#id = id;
@@ -26,10 +25,10 @@ export class TemplateHeartbeat {
   }
 
   /**
-   * Reports now, and again until the next call.
+   * Sends a heartbeat now, and repeats it periodically until the next call.
    *
-   * @param fault - why a file or a command has failed; empty if none has.
-   * @returns whether the agent has taken the report.
+   * @param fault - the update error, or an empty string on success.
+   * @returns whether the agent accepted the heartbeat.
    */
   send(fault: string): Promise<boolean> {
     this.#error = fault;

@@ -15,7 +15,7 @@ import { type MemberFailure, Template } from "./template.ts";
 const NEW_FILE_MODE = 0o644;
 /** The name of an HTML or XML file, or of a template for one. */
 const MARKUP_NAME = /\.(?:x?html?|xml|svg)(?:\.liquid)?$/i;
-/** Each takes two more renderings. */
+/** Limits the drained members checked per update, because each check needs two extra renders. */
 const EXAMINED_DRAIN_LIMIT = 2;
 
 /** The options of a `TemplateJob`. */
@@ -38,9 +38,9 @@ export type JobOutcome = "unchanged" | "changed" | "failed";
 
 /** @internal */
 export interface WriteOptions {
-  /** Why a file that exists must stay as it is. */
+  /** If set, an existing file is not overwritten and this reason is reported. */
   readonly doubt?: string | undefined;
-  /** Ends a running check. */
+  /** Kills the validation command. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -54,7 +54,7 @@ export class TemplateJob {
   #template: Template;
   #reported = new Set<string>();
   readonly #reportedLintWarnings = new Set<string>();
-  /** What was last written to a target that cannot be read again, such as the null device. */
+  /** The last output, retained only for targets that cannot be read back, such as `/dev/null`. */
   #written: Buffer | undefined;
   #isCommandDue = false;
   #writeError = "";
@@ -82,7 +82,7 @@ export class TemplateJob {
     return job;
   }
 
-  /** Why the last update has failed; empty if it has not. @internal */
+  /** The error from the last update, or an empty string on success. @internal */
   get fault(): string {
     return this.#writeError || this.#commandError;
   }
@@ -105,7 +105,7 @@ export class TemplateJob {
     this.#reportLintWarnings();
   }
 
-  /** Renders the template. Each reason for which a member is left out is reported once. */
+  /** Renders the template. If a member is omitted from the output, the reason is reported once. */
   render({ catalogue }: Pick<ServiceList, "catalogue">): string {
     const { text, refused, failures } = this.#template.render(catalogue);
     const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
@@ -118,10 +118,7 @@ export class TemplateJob {
     return text;
   }
 
-  /**
-   * If the text has changed and passes the check, replaces the file and runs the command. A command
-   * that failed the last time runs in any case.
-   */
+  /** Writes the file if needed, and runs the command after a change or an earlier failure. */
   async update(list: Pick<ServiceList, "catalogue">): Promise<JobOutcome> {
     const outcome = await this.write(list, {});
     return (await TemplateJob.runDueCommands([this], undefined)) ? outcome : "failed";
@@ -136,7 +133,7 @@ export class TemplateJob {
     this.#writeError = "";
     try {
       const text = this.render(list);
-      // Bytes are compared, because a text that is no valid Unicode is changed when it is written.
+      // Compare bytes, because encoding alters strings that contain lone surrogates.
       const bytes = Buffer.from(text);
       const stats = await statsOf(target);
       const old = stats?.isFile() === false ? this.#written : stats && (await readFile(target));
@@ -156,8 +153,8 @@ export class TemplateJob {
   }
 
   /**
-   * Runs the commands of the files that have changed since their command last succeeded: one after
-   * the other, and each only once if several files have the same.
+   * Sequentially runs the command of each file that has changed since its command last succeeded. A
+   * command shared by several files runs only once.
    *
    * @returns whether all succeeded.
    * @internal
@@ -183,7 +180,7 @@ export class TemplateJob {
     this.#isCommandDue = fault !== undefined;
     const marked =
       fault === undefined ? rm(mark, { force: true }) : writeFile(mark, "", { flag: "wx" });
-    // The mark may be there already. In a read-only folder, only this process remembers.
+    // Ignore errors: the marker may already exist, or the directory may be read-only.
     await marked.catch(() => {});
     this.#commandError =
       fault === undefined ? "" : `${target} was written, but its command failed: ${fault}`;
@@ -205,7 +202,7 @@ export class TemplateJob {
     return runCommand(command, { signal, onLaterOutput: this.#report });
   }
 
-  /** A template over `members` goes on sending traffic to a drained member, unless it takes care. */
+  /** Warns if the output still lists a drained member, which a loop over `members` can cause. */
   #reportIgnoredDrain(catalogue: ClusterCatalogue, text: string): void {
     if (this.#hasReportedDrain) return;
     const drained = catalogue

@@ -1,6 +1,6 @@
 /**
- * Finds mistakes in a template that are no errors for Liquid. It writes nothing for an unknown name
- * and skips a loop over it, so such a template would replace a good file by a useless one.
+ * Lints templates for mistakes that Liquid accepts. Liquid renders unknown variables as empty, so a
+ * typo could silently replace a working file with a useless file.
  */
 import { goQuote } from "@x/agent/formats/internal";
 import { didYouMean } from "@x/swim/words/internal";
@@ -8,21 +8,21 @@ import type { MissingField } from "./missing-fields.ts";
 import { FIELDS } from "./template-variables.ts";
 
 const VARIABLES: readonly string[] = ["members", "services", "self"];
-/** Liquid does not read what is in these blocks. */
+/** Matches `raw` and `comment` blocks, whose contents Liquid does not parse. */
 const UNPARSED_BLOCK = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}/g;
-/** `{{ .Name }}`, `{{ $x := … }}`, a comment, `{{ range … }}`, or a call such as `{{ key "a" }}`. */
+/** Matches Go template actions such as `{{ .Name }}`, `{{ range … }}` or `{{ key "a" }}`. */
 const GO_ACTION =
   /\{\{-?\s*(?:[.$][a-z]|\.\s*-?\}\}|\/\*|(?:range|with|if)\s+\w|(?!not\s)[a-z]\w*\s+["`$.(])/i;
 
 /** The names that a template reads. */
 export interface TemplateNames {
-  /** Those that it does not assign itself. */
+  /** The variables that the template reads but does not assign. */
   readonly globals: readonly string[];
-  /** The first two parts of every name, such as `m` and `tags`. */
+  /** The first two segments of each variable path, such as `m` and `tags`. */
   readonly fields: readonly (readonly [variable: string, field: string])[];
 }
 
-/** @throws {RangeError} if the text is empty, or in the language of consul-template and confd. */
+/** @throws {RangeError} if the template is empty or uses Go syntax (consul-template, confd). */
 export function checkLanguage(source: string, name: string): void {
   if (source.trim() === "") throw new RangeError(`the template ${name} is empty`);
   const read = source.replaceAll(UNPARSED_BLOCK, (block) => block.replaceAll(/[^\n]/g, ""));
@@ -42,9 +42,9 @@ export function checkNames({ globals }: TemplateNames, name: string): void {
 }
 
 /**
- * Names that are probably mistakes, as texts for the operator.
+ * Returns warnings about unknown variables and fields.
  *
- * @param missing - what renderings have shown. The text alone shows only misspelt fields.
+ * @param missing - fields found at render time. Static analysis finds only misspellings.
  */
 export function lintNames(
   { globals, fields }: TemplateNames,

@@ -1,8 +1,8 @@
 /**
- * Updates the files of templates when members change.
+ * Re-renders templates when the cluster changes, with debouncing and retries.
  *
- * It reads the list again and again, and does not wait for events: an agent holds those back for up
- * to three seconds, and has none for becoming ready.
+ * The runner polls the list, because agents delay events by up to three seconds and emit no event
+ * when they become ready.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterMember, ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
@@ -21,19 +21,19 @@ export interface ChangeWait {
   /** Update after this time without a further change, in milliseconds. */
   readonly minMs: number;
   /**
-   * Update at most this long after the first change, in milliseconds, unless more members of the
-   * same failure are expected.
+   * The maximum delay after the first change, in milliseconds. After a member fails, the update may
+   * wait longer if other members are also unresponsive.
    */
   readonly maxMs: number;
 }
 
-/** A long list is read less often: it may be this old for each member, in milliseconds. */
+/** The allowed cache age grows by this much per member, so large lists are fetched less often. */
 const AGE_PER_MEMBER_MS = 5;
-/** The pause after an update that failed, in milliseconds. Each following one is twice as long. */
+/** The initial delay of the exponential backoff after a failed update. */
 const FIRST_RETRY_MS = 1_000;
-/** Files are checked again after this time in any case, in milliseconds. */
+/** Files are rechecked at this interval even if the cluster has not changed. */
 const RECHECK_MS = 60_000;
-/** How long to wait, after a failure, for silent members to fail too, in milliseconds. */
+/** After a member fails, the maximum wait for other unresponsive members to be declared failed. */
 const SILENCE_MS = 60_000;
 
 /** The options of a `TemplateRunner`. */
@@ -55,7 +55,6 @@ export interface TemplateRunnerOptions {
   readonly heartbeatId?: string | undefined;
 }
 
-/** A list at one moment. */
 interface ListSnapshot extends ServiceList {
   readonly members: readonly ClusterMember[];
   readonly revision: number;
@@ -67,7 +66,7 @@ export class TemplateRunner {
   readonly #agent: ClusterAgent;
   readonly #closing = new AbortController();
   readonly #heartbeat: TemplateHeartbeat | undefined;
-  /** That of the last update; `undefined` if there was no list. */
+  /** The list used by the last update, or `undefined` if no list was available. */
   #last: ListSnapshot | undefined;
   /** How many updates in a row have failed. */
   #failureCount = 0;
@@ -95,24 +94,24 @@ export class TemplateRunner {
   async updateAll(): Promise<boolean> {
     const { jobs } = this.#options;
     const { signal } = this.#closing;
-    let look = await this.#poll(0);
-    let isWell = await this.#write(look);
-    const isHeldUp = look === undefined || (!isWell && look.state === "unknown");
-    // The first update may be the only one. Later ones come by themselves when the list changes.
+    let snapshot = await this.#poll(0);
+    let hasSucceeded = await this.#write(snapshot);
+    const isHeldUp = snapshot === undefined || (!hasSucceeded && snapshot.state === "unknown");
+    // Only the first update waits for a pending list, because a one-shot run gets no retry.
     if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
       await waitWhilePending(this.#agent, signal);
-      look = await this.#poll(0);
-      isWell = await this.#write(look);
+      snapshot = await this.#poll(0);
+      hasSucceeded = await this.#write(snapshot);
     }
-    isWell = (await TemplateJob.runDueCommands(jobs, signal)) && isWell;
-    this.#last = look;
-    this.#failureCount = isWell ? 0 : this.#failureCount + 1;
+    hasSucceeded = (await TemplateJob.runDueCommands(jobs, signal)) && hasSucceeded;
+    this.#last = snapshot;
+    this.#failureCount = hasSucceeded ? 0 : this.#failureCount + 1;
     this.#updatedMs = performance.now();
     if (signal.aborted) return false;
     const faults = jobs.map(({ fault }) => fault).filter((fault) => fault !== "");
     const isReported = (await this.#heartbeat?.send(faults.join("; "))) ?? true;
-    return isWell && isReported && look !== undefined;
+    return hasSucceeded && isReported && snapshot !== undefined;
   }
 
   /**
@@ -149,9 +148,9 @@ export class TemplateRunner {
       this.#options.report?.(`Retrying in ${pauseMs / 1_000} s`);
     }
     while (await this.#pause(POLL_INTERVAL_MS)) {
-      const look = await this.#poll(AGE_PER_MEMBER_MS * (this.#last?.members.length ?? 0));
-      if (look !== undefined && !isSame(look, this.#last)) {
-        await this.#debounce(look);
+      const snapshot = await this.#poll(AGE_PER_MEMBER_MS * (this.#last?.members.length ?? 0));
+      if (snapshot !== undefined && !isSame(snapshot, this.#last)) {
+        await this.#debounce(snapshot);
         break;
       }
       if (this.#isReloadWanted || performance.now() - this.#updatedMs >= pauseMs) break;
@@ -174,28 +173,29 @@ export class TemplateRunner {
       if (!isSame(now, last)) changedMs = nowMs;
       last = now;
       if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
-      // Members that do not answer now will fail next. Wait for them, so that one reload is enough.
+      // Unresponsive members are likely to fail next, so batch those failures into one reload.
       const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#last);
       if (!mayFollow || (await findUnresponsiveMembers(this.#agent)).length === 0) return;
     }
   }
 
-  /** @returns whether no file has failed. */
-  async #write(look: ListSnapshot | undefined): Promise<boolean> {
+  /** @returns whether all attempted writes succeeded. */
+  async #write(snapshot: ListSnapshot | undefined): Promise<boolean> {
     const { signal } = this.#closing;
     const { incomplete, doubt = "the service list is unknown" } = this.#agent.link;
-    const obstacle = look?.state === "unknown" ? (incomplete ?? doubt) : undefined;
-    let isWell = true;
+    const obstacle = snapshot?.state === "unknown" ? (incomplete ?? doubt) : undefined;
+    let hasSucceeded = true;
     for (const job of this.#options.jobs) {
-      if (look === undefined || signal.aborted) break;
-      isWell = (await job.write(look, { doubt: obstacle, signal })) !== "failed" && isWell;
+      if (snapshot === undefined || signal.aborted) break;
+      hasSucceeded =
+        (await job.write(snapshot, { doubt: obstacle, signal })) !== "failed" && hasSucceeded;
     }
-    return isWell;
+    return hasSucceeded;
   }
 
   async #poll(maxAgeMs: number): Promise<ListSnapshot | undefined> {
     const list = await listForFiles(this.#agent, maxAgeMs);
-    // An ordinary restart of the agent must cost no reload.
+    // Skip this transient state so that a normal agent restart does not trigger a reload.
     if (list === undefined || (list.state === "remembered" && list.isPending)) return undefined;
     const { catalogue, state } = list;
     return { catalogue, state, members: catalogue.members(), revision: catalogue.revision };

@@ -4,7 +4,7 @@
 export interface TemplateSpec {
   readonly source: string;
   readonly target: string;
-  /** Runs after a change; empty = no command. */
+  /** The command to run after a change, or an empty string for no command. */
   readonly command: string;
 }
 
@@ -18,7 +18,7 @@ export function parseTemplateSpec(text: string): TemplateSpec {
   return parseSpecOn(process.platform, text);
 }
 
-/** Only on Windows is `C:/` a drive. Elsewhere it is the file `C`, and a path that follows it. */
+/** `C:/` is a drive only on Windows. Elsewhere it is parsed as the file `C` followed by a path. */
 export function parseSpecOn(platform: NodeJS.Platform, text: string): TemplateSpec {
   const drive =
     String.raw`(?:\\\\[?.]\\)?[a-zA-Z]:` + (platform === "win32" ? String.raw`[\\/]` : "\\\\");

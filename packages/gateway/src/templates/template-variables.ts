@@ -1,4 +1,4 @@
-/** What a template can read: `members`, `services` and `self`. Texts that members have chosen are marked. */
+/** Builds the template variables `members`, `services` and `self`, and taints untrusted strings. */
 import { sortedKeys } from "@x/agent/formats/internal";
 import { memberJson, type MemberJson } from "@x/agent/rpc-client";
 import { instanceAddress, type LastResort } from "@x/serf/services";
@@ -16,10 +16,10 @@ import type { RenderInput, RenderMember } from "./render-input.ts";
 
 type Text = string | TaintedString;
 
-/** Values by name. A loop over it gives pairs, with the names marked. */
+/** A map whose iterator yields key-value pairs, with unsafe keys tainted. */
 type Table<Value> = Readonly<Record<string, Value>> & Iterable<readonly [Text, Value]>;
 
-/** A member in a template: the fields of `/v1/members`, and two more. */
+/** A member in a template. It has the fields of `/v1/members`, plus `ip` and `services`. */
 export interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
   readonly name: Text;
   readonly tags: Table<Text>;
@@ -29,10 +29,10 @@ export interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
 
 /** An instance of a service in a template. */
 export interface TemplateInstance {
-  /** In `services` the name of the member; in a member's `services` that of the service. */
+  /** The member name in the global `services`, or the service name in a member's `services`. */
   readonly name: Text;
   readonly id: Text;
-  /** Its own IP address or host name, or else its member's address. */
+  /** The instance's IP address or host name, which defaults to the member's address. */
   readonly ip: string;
   /** The same as `ip` if that is a host name; otherwise `null`. */
   readonly host_name: string | null;
@@ -41,7 +41,7 @@ export interface TemplateInstance {
   /** `ip:port`, IPv6 in brackets; without a port only the address. */
   readonly address: string;
   readonly state: string;
-  /** Why it is in `services` although it is not usable; otherwise `null`. */
+  /** The fallback reason if the instance is listed despite being unusable, otherwise `null`. */
   readonly last_resort: LastResort | null;
   readonly weight: number;
   readonly service_tags: readonly Text[];
@@ -50,7 +50,7 @@ export interface TemplateInstance {
   readonly tags: Table<Text>;
 }
 
-/** What a template can read of a member or an instance. */
+/** The member and instance fields that templates can read. */
 export const FIELDS: readonly string[] = Object.keys({
   name: true,
   ip: true,
@@ -70,7 +70,7 @@ export const FIELDS: readonly string[] = Object.keys({
   meta: true,
 } satisfies Record<keyof (TemplateMember & TemplateInstance), true>);
 
-/** The services of one member, in every state: a list for loops and filters, and each by its name. */
+/** A member's instances in any state. Templates can iterate them or index them by service name. */
 export class MemberServices implements Iterable<TemplateInstance> {
   readonly #instances: readonly TemplateInstance[];
 
@@ -78,7 +78,7 @@ export class MemberServices implements Iterable<TemplateInstance> {
     this.#instances = instances;
     for (const value of instances) {
       const name = String(value.name);
-      // A name stands for the first of its instances.
+      // Indexing by service name returns the service's first instance.
       if (Object.hasOwn(this, name.toLowerCase())) continue;
       Object.defineProperty(this, name.toLowerCase(), { value, enumerable: true });
       if (!(name in this)) Object.defineProperty(this, name, { value });
@@ -95,10 +95,10 @@ export class MemberServices implements Iterable<TemplateInstance> {
 }
 
 /**
- * The variables of a template.
+ * Builds the variables of a template.
  *
- * @param spellings - the names of services that the template uses. They may have capitals, and they
- *   are an empty list if there is no such service.
+ * @param spellings - service names as written in the template. They match case-insensitively, and
+ * unknown names resolve to an empty array.
  */
 export function templateScope(
   { members: shown, self }: RenderInput,
@@ -196,7 +196,7 @@ function templateInstance(
       service: {},
       id: { id: taint(owner, id, "id") },
       ownAddress: { ip: host, host_name: isName ? host : null },
-      // A template may add a port of its own, so IPv6 has its brackets in any case.
+      // Always bracket IPv6 addresses, because the template may append a port.
       port: {
         port: port ?? null,
         address: instanceAddress({ host, port: port ?? 0 }).replace(/:0$/, ""),

@@ -1,10 +1,9 @@
 /**
- * Renders Liquid templates with the members of a cluster. Liquid templates cannot run code or read
- * files.
+ * Renders sandboxed Liquid templates, which cannot run code or read files.
  *
- * No member can break the file or stop its updates. It is left out if its text would reach the file
- * unquoted (`tainted-string.ts`), or if the template fails for it alone. If the cause is one of its
- * instances, only that is left out.
+ * No member can corrupt the output or block updates. A member is omitted if it causes a render
+ * error, or if one of its tainted strings would be written unquoted (`tainted-string.ts`). If a
+ * single instance is responsible, only that instance is omitted.
  */
 import { isDrained } from "@x/serf/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
@@ -28,10 +27,10 @@ import {
 } from "./render-input.ts";
 import { templateScope } from "./template-variables.ts";
 
-/** The search for members that make a template fail may take as long as this many renderings. */
+/** The time budget for finding the members that cause an error, in multiples of `renderMs`. */
 const SEARCH_RENDERINGS = 3;
 
-/** The template writes a text that it has decoded, and whose member is therefore unknown. */
+/** Thrown when the output contains an unsafe decoded string, whose owner is unknown. */
 class DecodedTextError extends RangeError {
   constructor() {
     super("a decoded string is unsafe without quoting: quote it (| word, | shell, | json)");
@@ -39,9 +38,9 @@ class DecodedTextError extends RangeError {
 }
 
 export interface TemplateOptions {
-  /** Whether the result is HTML or XML, for which `escape` quotes a text. Default: no. */
+  /** Whether the output is HTML or XML, where `escape` counts as quoting. Default `false`. */
   readonly isMarkup?: boolean;
-  /** The time of one rendering, in milliseconds. Default: `templateLimits.renderMs`. */
+  /** The timeout of one render, in milliseconds. Default: `templateLimits.renderMs`. */
   readonly renderMs?: number;
 }
 
@@ -52,10 +51,10 @@ export interface MemberFailure extends TaintOwner {
 
 type AttributedError = TaintOwner & { readonly error: Error };
 
-/** The text for the file, and why members were left out. */
+/** The rendered output, and the reasons why any members were omitted. */
 export interface RenderedTemplate {
   readonly text: string;
-  /** These texts would have reached the file without quoting. */
+  /** The tainted strings that would have been written unquoted. */
   readonly refused: readonly TaintOrigin[];
   readonly failures: readonly MemberFailure[];
 }
@@ -67,7 +66,7 @@ export class Template {
   readonly #names: TemplateNames;
   readonly #renderMs: number;
   readonly #missing = new MissingFields();
-  /** The marked texts that reached the output of the current rendering. */
+  /** The tainted strings that reached the output of the current render. */
   #taintedOutput: TaintOrigin[] = [];
 
   /**
@@ -98,12 +97,12 @@ export class Template {
     checkNames(this.#names, name);
   }
 
-  /** Names in the template that are probably mistakes. A rendering may find further ones. */
+  /** Returns warnings about unknown names. Rendering can add more warnings. */
   lintWarnings(): readonly string[] {
     return lintNames(this.#names, this.#missing.found);
   }
 
-  /** @throws the template's error, unless it is enough to leave out some members. */
+  /** @throws if the template still fails after the members that cause errors are omitted. */
   render(catalogue: ClusterCatalogue): RenderedTemplate {
     return this.#render(renderInputOf(catalogue));
   }
@@ -139,7 +138,7 @@ export class Template {
       const errors = this.#findErrors(renderInput);
       if (errors.length === 0) throw error;
       const rest = this.#renderGuarded(without(renderInput, errors));
-      // If it reaches a limit for every member that it lists, the mistake may be in the template.
+      // If every listed member had to be omitted, blame the template instead of the members.
       const isByText = errors.every((each) => isDecodedText(each.error));
       if (!isByText && rest.text === nobody.text) throw error;
       const failures = errors.map(({ error: { message }, ...owner }) => ({ ...owner, message }));
@@ -147,7 +146,7 @@ export class Template {
     }
   }
 
-  /** Renders each member alone, and the instances of one that fails. @returns nothing if that takes too long. */
+  /** Isolates errors by rendering each member, then each instance, alone. Empty on timeout. */
   #findErrors({ members, self }: RenderInput): readonly AttributedError[] {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
     const errorOf = (shown: RenderMember): Error | undefined => {
@@ -166,7 +165,7 @@ export class Template {
       if (error !== undefined) failing.push([shown, error]);
     }
     for (const [shown, error] of failing) {
-      // The whole member goes if there is no time to find out more.
+      // Once the time budget is spent, omit the whole member instead of testing its instances.
       const errorWith = (isKept: (id: string) => boolean): Error | undefined =>
         performance.now() > endMs ? error : errorOf(withInstances(shown, isKept));
       const member = shown.member.name;
@@ -180,7 +179,7 @@ export class Template {
     return errors;
   }
 
-  /** Renders the template, without the members and instances whose texts would reach the file unquoted. */
+  /** Re-renders without the owners of tainted output until the output is clean. */
   #renderGuarded(renderInput: RenderInput): Omit<RenderedTemplate, "failures"> {
     const refused: TaintOrigin[] = [];
     for (let left = renderInput; ;) {
@@ -192,8 +191,8 @@ export class Template {
   }
 
   /**
-   * Only the template knows which of `members` it lists. It lists no alive one, and shows no status,
-   * if its text is the same after all have left. Only then does it get the last resort.
+   * Shows last-resort members as alive only if the output would otherwise list no live member. We
+   * detect that case by comparing the output with a trial render in which every member has left.
    */
   #renderList(renderInput: RenderInput): string {
     if (!renderInput.members.some(({ isLastResort }) => isLastResort))
@@ -217,7 +216,7 @@ export class Template {
     throw new RangeError(`the output exceeds ${templateLimits.resultLength} characters`);
   }
 
-  /** Lists are returned unchanged. The engine writes their items one after the other. */
+  /** Records any taint in an output value. Arrays pass through for Liquid to concatenate. */
   #checkOutput(value: unknown): string {
     for (const origin of originsIn(value)) {
       if (origin === undefined) throw new DecodedTextError();
@@ -227,7 +226,7 @@ export class Template {
   }
 }
 
-/** The engine wraps the errors of a rendering. */
+/** Checks `originalError`, because Liquid wraps render errors. */
 function isDecodedText(error: Error): boolean {
   return "originalError" in error && error.originalError instanceof DecodedTextError;
 }

@@ -1,4 +1,4 @@
-/** What is known of an agent, for the routes that must answer while it is away. */
+/** Collects the agent's state for routes that must work while the agent is unreachable. */
 import { RpcError } from "@x/agent/rpc-client";
 import type {
   ReaderLink,
@@ -20,7 +20,7 @@ export async function agentState(agent: ClusterAgent): Promise<AgentState> {
     withFallback(agent.stats(), {}),
     withFallback(agent.missingMembers(), []),
   ]);
-  // Read last, since these calls may have found that the agent hangs.
+  // Read `link` last, because the calls above may have detected a hung agent.
   const { isReady, fault, isAnswering, doubt = "", incomplete = "" } = agent.link;
   return {
     link: { isAnswering, isReady, fault, doubt: isReady ? doubt : "", incomplete },

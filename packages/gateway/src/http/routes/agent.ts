@@ -67,7 +67,7 @@ const joinRoute = route({
   },
 });
 
-/** The reference writes a list of several lines even for a single failure. */
+/** Flattens HashiCorp Serf's multi-line error list, which it uses even for a single failure. */
 function joinErrorMessage(error: unknown): string {
   if (!(error instanceof RpcError) || error.code !== "remote") throw error;
   return error.message

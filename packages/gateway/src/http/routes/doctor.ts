@@ -32,12 +32,12 @@ const diagnosisSchema = z.object({
   unchecked: z.array(z.string()).describe("The checks that could not be run"),
 });
 
-/** How long a diagnosis is used again after its examination has ended, in milliseconds. */
+/** How long a completed diagnosis is cached. */
 const CACHE_TTL_MS = 5_000;
 
 const cache = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
 
-/** An examination sends queries to every member, so clients share it. One that fails is not kept. */
+/** Shares one diagnosis among clients, because it queries every member. Errors are not cached. */
 function cachedDiagnosis(agent: ClusterAgent): Promise<Diagnosis> {
   const known = cache.get(agent);
   if (known !== undefined) return known;

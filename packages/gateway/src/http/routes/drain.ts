@@ -48,7 +48,7 @@ const drainRoute = route({
   async answer({ agent, query, body }) {
     const { for: duration, ...drain } = oneOf(query, body);
     const forMs = duration === undefined ? undefined : drainDurationMs(duration);
-    await agent.services.drain({ ...drain, forMs, account: "HTTP API" }).catch(refuse);
+    await agent.services.drain({ ...drain, forMs, account: "HTTP API" }).catch(throwAsProblem);
     return { status: 204 };
   },
 });
@@ -62,7 +62,7 @@ const endDrainRoute = route({
   body: targetSchema,
   replies,
   async answer({ agent, query, body }) {
-    await agent.services.endDrain(oneOf(query, body)).catch(refuse);
+    await agent.services.endDrain(oneOf(query, body)).catch(throwAsProblem);
     return { status: 204 };
   },
 });
@@ -87,8 +87,8 @@ function drainDurationMs(text: string): number {
   );
 }
 
-/** @throws {HttpProblem} 404 for what the member does not have, and 400 for other mistakes. */
-function refuse(error: unknown): never {
+/** @throws {HttpProblem} 404 for an unknown service or instance, and 400 for other errors. */
+function throwAsProblem(error: unknown): never {
   if (!(error instanceof ServiceError)) throw error;
   throw new HttpProblem(error.code === "not-found" ? 404 : 400, error.message);
 }

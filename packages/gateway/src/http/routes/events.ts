@@ -12,14 +12,15 @@ import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { hasOnePayload, ONE_PAYLOAD, payloadBytes, payloadShape } from "../schemas.ts";
 
-/** How many events a filter may name. Each record is compared with all of them, for each reader. */
+/**
+ * Limits the entries in a filter, because every record is matched against each entry per client.
+ */
 const FILTER_ITEM_LIMIT = 256;
 
 /**
- * Parses a filter of event handlers, such as `member-join,user:deploy`. An empty one means all
- * events.
+ * Parses an event filter such as `member-join,user:deploy`. An empty filter matches all events.
  *
- * @throws {HttpProblem} 400 with the unknown event, or if there are too many.
+ * @throws {HttpProblem} 400 for an unknown event type or too many entries.
  */
 export function eventFilter(text: string): RecordFilter {
   const items = text.split(",").map((item) => item.trim());

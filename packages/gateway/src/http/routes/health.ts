@@ -1,4 +1,4 @@
-/** Routes that say whether the gateway works, and what its list is worth. */
+/** Routes for liveness, readiness and status. */
 import * as z from "zod";
 import { LocalAgent } from "../../agent/local-agent.ts";
 import { jsonResponse, textResponse } from "../request-response.ts";

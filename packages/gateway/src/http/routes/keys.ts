@@ -24,8 +24,8 @@ const REPLIES = {
 } as const;
 
 /**
- * HashiCorp's agent only counts the members that did not answer. So this asks which members are
- * silent now: they are probably the same.
+ * Adds a message for each unresponsive member. HashiCorp Serf reports only how many members did not
+ * respond, so we ping the cluster to find their likely names.
  */
 async function namedMessages(
   agent: ClusterAgent,

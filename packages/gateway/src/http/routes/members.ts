@@ -66,9 +66,7 @@ const memberRoute = route({
 
 const memberJsonCache = new WeakMap<ClusterMember, string>();
 
-/**
- * The text of a member is stored with the object, which never changes: a new state is a new object.
- */
+/** Caches the JSON by object identity, which is safe because member objects are immutable. */
 function cachedMemberJson(member: ClusterMember): string {
   const known = memberJsonCache.get(member);
   if (known !== undefined) return known;
@@ -79,7 +77,7 @@ function cachedMemberJson(member: ClusterMember): string {
 
 const byName = new WeakMap<readonly ClusterMember[], ReadonlyMap<string, ClusterMember>>();
 
-/** The index is stored with the list, which is the same object until something changes. */
+/** Finds a member through an index that is cached for as long as the array is unchanged. */
 function memberNamed(members: readonly ClusterMember[], name: string): ClusterMember | undefined {
   let index = byName.get(members);
   if (index === undefined) {
@@ -143,7 +141,7 @@ const coordinatesRoute = route({
   },
 });
 
-/** Over RPC this takes a call for each member, so clients that ask meanwhile share the answer. */
+/** Coalesces concurrent requests, because a remote agent needs one RPC call per member. */
 const collecting = new WeakMap<ClusterAgent, Promise<HttpResponse>>();
 
 async function allCoordinates(agent: ClusterAgent): Promise<readonly unknown[]> {

@@ -68,7 +68,7 @@ const metricsRoute = route({
   },
 });
 
-/** The one metric that is the server's own, and not its agent's. */
+/** Formats the certificate expiry gauge, which comes from the listener instead of the agent. */
 function certificateGauge(endMs: number | undefined): string {
   if (endMs === undefined) return "";
   const name = "serf_http_certificate_remaining_seconds";

@@ -34,9 +34,7 @@ const querySchema = z
   })
   .refine(hasOnePayload, ONE_PAYLOAD);
 
-/**
- * If a member has answered several times, the last answer counts, as in `serf query -format=json`.
- */
+/** If a member responded several times, its last response wins, as in `serf query -format=json`. */
 function tallyJson({ acks, responses }: QueryTally): unknown {
   const textsOf = new Map<string, string>();
   const bytesOf = new Map<string, string>();
@@ -60,7 +58,7 @@ async function collect({ source, release }: HeldSource<QueryRecords>): Promise<H
   }
 }
 
-/** The client gets one object only if it accepts nothing else. */
+/** Checks whether the client accepts plain JSON but neither streaming format. */
 function wantsOneObject(accept: string): boolean {
   return /\bapplication\/json\b/i.test(accept) && !/event-stream|ndjson/i.test(accept);
 }

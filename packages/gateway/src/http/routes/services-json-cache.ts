@@ -1,25 +1,22 @@
 /**
- * The answer of `GET /v1/services`, which has megabytes in a large cluster.
+ * Serialises the response of `GET /v1/services`, which is megabytes long in a large cluster.
  *
- * The text of a service is kept until the service changes, and is made in small pieces, between which
- * the process answers DNS questions and pings.
+ * Each service's JSON is cached until the service changes. Serialisation yields between chunks, so
+ * that DNS queries and pings are not delayed.
  */
 import { jsonText } from "@x/agent/formats";
 import { type CatalogueService, serviceJson } from "@x/serf/services";
 import { instanceJson } from "@x/services/internal";
 import { TimeSlicer } from "../time-slicer.ts";
 
-/** So many instances take about a millisecond. */
+/** Instances per chunk. One chunk takes about a millisecond to serialise. */
 const CHUNK_LENGTH = 50;
 
 const serviceCache = new WeakMap<CatalogueService, Promise<Buffer>>();
 const responseCache = new WeakMap<readonly CatalogueService[], Promise<Buffer>>();
 const timeSlicer = new TimeSlicer();
 
-/**
- * The bytes of `jsonText({ services })` with a line feed, for the JSON of these services. They are
- * the same object for the same list, so slow clients share them.
- */
+/** Returns the response body. An unchanged list yields the same buffer, which clients share. */
 export function serialiseServices(services: readonly CatalogueService[]): Promise<Buffer> {
   const text = responseCache.get(services) ?? joinedText(services);
   responseCache.set(services, text);
@@ -51,7 +48,7 @@ async function serialiseService(service: CatalogueService): Promise<Buffer> {
   return Buffer.concat(withItems(head, pieces, "    "));
 }
 
-/** The text of an object whose last field is an empty list, with these items in that list. */
+/** Serialises an object whose last field is an empty array, and splices `items` into that array. */
 function withItems(object: object, items: readonly Buffer[], indent: string): readonly Buffer[] {
   const text = jsonText(object);
   if (items.length === 0) return [indented(text, indent)];

@@ -109,7 +109,7 @@ const serviceRoute = route({
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
     await takeTurn();
     if (!query.usable) return jsonResponse(serviceJson(service, details));
-    // To an agent that is cut off, the instances that were usable still count as usable.
+    // A partitioned agent keeps treating previously usable instances as usable.
     const { lastResort, serving, instances: all } = service;
     const areUsable = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
     const instances = areUsable ? serving.map(asServed) : [];

@@ -1,5 +1,2 @@
-/**
- * The files of the dashboard, by name. This file is empty: when the program is bundled,
- * `tools/run/bundle.mjs` replaces it by one with the built dashboard.
- */
+/** The dashboard files by name. `tools/run/bundle.mjs` replaces this placeholder at build time. */
 export const bundledUi: Readonly<Record<string, string>> = {};

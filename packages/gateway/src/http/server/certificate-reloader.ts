@@ -1,16 +1,16 @@
 /**
- * The certificate that a server shows, which follows its files.
+ * Reloads the TLS certificate when its files change.
  *
- * The files are read again and again, and not watched: certbot and Kubernetes renew them by changing
- * a link on their path, which a watch of the file does not notice.
+ * The files are polled, because certbot and Kubernetes renew certificates by swapping a symlink,
+ * which a file watcher does not detect.
  */
 import { certificateDates, certificateFault } from "@x/agent/formats/internal";
 import { readRenewal, type TlsIdentity } from "../http-secrets.ts";
 
 export interface CertificateReloaderOptions {
-  /** The time between two looks at the files, in milliseconds. */
+  /** The polling interval. */
   readonly intervalMs: number;
-  /** Gives the server another certificate. */
+  /** Installs a new certificate in the server. */
   readonly onChange: (identity: TlsIdentity) => void;
   readonly warn: (text: string) => void;
 }
@@ -22,10 +22,10 @@ export class CertificateReloader {
   /** `undefined` after `close`. */
   #timer: NodeJS.Timeout | undefined;
   #hasWarnedOfDates = false;
-  /** What was wrong with the files at the last look, and at how many in a row. */
+  /** The error from the last poll, and how many consecutive polls have produced it. */
   #fileError = { text: "", count: 0 };
 
-  /** One that is not valid now is served too, with a warning: the agent has more to do than HTTP. */
+  /** Invalid certificate dates cause only a warning, so that the rest of the agent still runs. */
   constructor(identity: TlsIdentity, options: CertificateReloaderOptions) {
     this.#options = options;
     this.#identity = identity;
@@ -34,7 +34,7 @@ export class CertificateReloader {
     this.#timer = setTimeout(() => void this.#poll(), options.intervalMs).unref();
   }
 
-  /** When it expires, in milliseconds since 1970. */
+  /** The certificate's expiry time, in milliseconds since the Unix epoch. */
   get endMs(): number {
     return this.#endMs;
   }
@@ -55,7 +55,7 @@ export class CertificateReloader {
     const served = this.#identity;
     try {
       const renewed = await readRenewal(served);
-      // A reload may have named other files meanwhile.
+      // Discard the result if a configuration reload replaced the certificate during the read.
       if (renewed !== undefined && served === this.#identity) this.replace(renewed);
       this.#fileError = { text: "", count: 0 };
     } catch (error) {
@@ -65,7 +65,7 @@ export class CertificateReloader {
     this.#timer?.refresh();
   }
 
-  /** The first look may have come between the writes of the two files, so the second one warns. */
+  /** Warns only on the second failure, as one poll can fall between the writes of the two files. */
   #noteFileError(text: string): void {
     const count = text === this.#fileError.text ? this.#fileError.count + 1 : 1;
     this.#fileError = { text, count };

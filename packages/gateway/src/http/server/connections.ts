@@ -1,8 +1,8 @@
 /**
- * The open connections of a server, with their limits.
+ * Tracks a server's connections and enforces their limits.
  *
- * Node's own limit refuses the newest connection, so strangers who send nothing could lock out
- * everybody else. Here the oldest stranger gives way, and the read token cannot have them all.
+ * Node's built-in limit rejects new connections, so idle attackers could lock everyone out. We
+ * evict the oldest unauthenticated connection instead, and reserve capacity for the full token.
  */
 import type { Socket } from "node:net";
 import { type HttpClient, isLimited, type Role } from "../request-response.ts";
@@ -14,17 +14,17 @@ type ConnectionLimits = Pick<
   "connections" | "pipelinedRequests" | "pipelinedBytes" | "unreadBytes"
 >;
 
-/** What the connections of one server have in common. */
+/** State shared by all connections of a server. */
 interface Shared {
   readonly hasRoomForReader: () => boolean;
-  readonly unsentOf: (role: Role | undefined) => ResponseMemoryBudget;
+  readonly budgetOf: (role: Role | undefined) => ResponseMemoryBudget;
 }
 
 /** One connection. It handles its requests one after the other. */
 export class Connection implements HttpClient {
   readonly address: string;
   readonly gone: AbortSignal;
-  /** Whether part of an answer is written, so that nothing else may be. */
+  /** Whether a response is in progress, in which case no other data may be written. */
   isAnswering = false;
   readonly #socket: Socket;
   readonly #limits: ConnectionLimits;
@@ -32,7 +32,7 @@ export class Connection implements HttpClient {
   #role: Role | undefined;
   #hasEnded = false;
   #isEndWatched = false;
-  /** Each with the number of bytes that had arrived with it. The first one is running. */
+  /** The request queue, with the socket's byte count at each arrival. The head is running. */
   readonly #requests: { readonly handle: () => Promise<void>; readonly bytesRead: number }[] = [];
 
   constructor(socket: Socket, limits: ConnectionLimits, shared: Shared) {
@@ -60,14 +60,14 @@ export class Connection implements HttpClient {
     if (this.#hasEnded) this.destroy();
   }
 
-  /** The client has closed its side. */
+  /** Records that the client has half-closed the connection. */
   noteEnd(): void {
     this.#hasEnded = true;
     if (this.#isEndWatched) this.destroy();
   }
 
   /**
-   * Handles a request after the earlier ones, unless the client has gone by then.
+   * Queues a request. Queued requests are dropped if the client disconnects.
    *
    * @param handle - never rejects.
    * @returns whether there was room for the request.
@@ -81,12 +81,12 @@ export class Connection implements HttpClient {
     return true;
   }
 
-  /** Counts a long body until it is released. The connection is closed if the body has to give way. */
+  /** Charges a large body to the memory budget. Evicting the body closes the connection. */
   retainBody(body: Uint8Array): RetainedBody {
-    return this.#shared.unsentOf(this.#role).retain(body, () => this.destroy());
+    return this.#shared.budgetOf(this.#role).retain(body, () => this.destroy());
   }
 
-  /** Closes the connection after this time. @returns a function that keeps it open after all. */
+  /** Closes the connection after a delay. Returns a function that cancels the timer. */
   destroyAfter(delayMs: number): () => void {
     const timer = setTimeout(() => this.destroy(), delayMs).unref();
     return () => clearTimeout(timer);
@@ -109,20 +109,16 @@ export class Connection implements HttpClient {
 /** All connections, the oldest first. */
 export class Connections implements Iterable<Connection> {
   readonly #limits: ConnectionLimits;
-  /** By the addresses of both ends: a TLS socket has them in common with the socket below it. */
+  /** Keyed by endpoints, so that a TLS socket and its underlying TCP socket share an entry. */
   readonly #open = new Map<string, Connection>();
-  /** Each role has its own, so that the read token cannot push out the answers of the full token. */
-  readonly #unsent = new Map<Role | undefined, ResponseMemoryBudget>();
+  /** One budget per role, so that read-only clients cannot evict the full token's responses. */
+  readonly #budgets = new Map<Role | undefined, ResponseMemoryBudget>();
 
   constructor(limits: ConnectionLimits) {
     this.#limits = limits;
   }
 
-  /**
-   * The connection of a socket. A new one is added if there is room, and closed otherwise.
-   *
-   * @returns `undefined` if it is closed.
-   */
+  /** Finds or adds a socket's connection. Returns `undefined` if it is closed or rejected. */
   of(socket: Socket): Connection | undefined {
     if (socket.destroyed) return undefined;
     const ends = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
@@ -135,7 +131,7 @@ export class Connections implements Iterable<Connection> {
     }
     const connection = new Connection(socket, this.#limits, {
       hasRoomForReader: () => this.#hasRoomForReader(),
-      unsentOf: (role) => this.#unsentOf(role),
+      budgetOf: (role) => this.#budgetOf(role),
     });
     this.#open.set(ends, connection);
     socket.once("close", () => {
@@ -154,10 +150,10 @@ export class Connections implements Iterable<Connection> {
     return [...this].filter(({ role }) => isLimited(role)).length < limit;
   }
 
-  #unsentOf(role: Role | undefined): ResponseMemoryBudget {
-    const unsent = this.#unsent.get(role) ?? new ResponseMemoryBudget(this.#limits.unreadBytes);
-    this.#unsent.set(role, unsent);
-    return unsent;
+  #budgetOf(role: Role | undefined): ResponseMemoryBudget {
+    const budget = this.#budgets.get(role) ?? new ResponseMemoryBudget(this.#limits.unreadBytes);
+    this.#budgets.set(role, budget);
+    return budget;
   }
 
   #makeRoom(): boolean {

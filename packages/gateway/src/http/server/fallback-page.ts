@@ -1,7 +1,4 @@
-/**
- * The page at `/ui/` if the dashboard is not installed. It lists the members, and says how to get
- * the dashboard.
- */
+/** The page at `/ui/` when the dashboard is not bundled. It lists members and API endpoints. */
 import { joinHostPort } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { createHash } from "node:crypto";
@@ -44,7 +41,7 @@ function row({ name, address, port, status, tags }: ClusterMember): string {
   return `<tr>${[name, joinHostPort(address, port), status, list.join(", ")].map(cell).join("")}</tr>`;
 }
 
-/** @param fault - why the agent is not ready; empty if it is. */
+/** @param fault - why the agent is not ready, or an empty string if it is ready. */
 export function fallbackPage(
   members: readonly ClusterMember[],
   fault: string,

@@ -1,8 +1,7 @@
 /**
- * The HTTP API as a function from request to answer.
+ * The HTTP API as a function from request to response.
  *
- * Every request passes the same checks: the host and the page that it comes from, the token and its
- * rights, the size limits, the schema.
+ * Requests are checked for host, origin, token, permission, size and schema, in that order.
  */
 import { jsonText } from "@x/agent/formats";
 import type { RecordSource } from "../../records/record-feed.ts";
@@ -55,25 +54,24 @@ export const apiRoutes: readonly Route[] = [
   ...healthRoutes,
 ];
 
-/** The paths that lead to the dashboard. A link to them may be followed from anywhere. */
+/** The dashboard entry paths, to which cross-site navigation is allowed. */
 const DASHBOARD_PATHS: ReadonlySet<string> = new Set(["/", "/ui", "/ui/", "/ui/index.html"]);
 
-/** The load balancers of AWS and Google ask for `/`, and count a redirect as a failure. */
+/** AWS and Google load balancers probe `/`, and treat a redirect as a failure. */
 const CLOUD_HEALTH_CHECK = /^(?:ELB-HealthChecker|GoogleHC)\//;
 
-/** Answers the requests of one server. */
 export class HttpApp {
   readonly gate: HttpGate;
   readonly #routes = new RouteTable(apiRoutes);
   readonly #uiFiles = bundledUiFiles();
-  /** Created at the first request, so that it does not delay the start. */
+  /** The OpenAPI document, built lazily to keep startup fast. */
   #document: { readonly needsToken: boolean; readonly body: Uint8Array } | undefined;
 
   constructor(options: HttpGateOptions) {
     this.gate = new HttpGate(options);
   }
 
-  /** Never rejects: errors become answers. */
+  /** Handles a request. Errors are returned as HTTP responses, so this never rejects. */
   async answer(request: HttpRequest): Promise<HttpResponse> {
     try {
       const { method, headers } = request;
@@ -82,7 +80,7 @@ export class HttpApp {
       sites.checkHost(target.host ?? headerValue(headers, "host") ?? "");
       const isLink = DASHBOARD_PATHS.has(target.path) && isNavigation(method, headers);
       if (!isLink) sites.checkOrigin(headers);
-      // Without a token, whoever can connect is no stranger.
+      // If no token is configured, every connection counts as authenticated.
       if (tokens.anonymousRole !== undefined) request.client.takeRole(tokens.anonymousRole);
       const isPage = /^(?:\*|\/|\/openapi\.json|\/ui(?:\/.*)?)$/.test(target.path);
       return await (isPage ? this.#page(request, target.path) : this.#call(request, target));
@@ -104,7 +102,7 @@ export class HttpApp {
     if (!isOpen) await gate.takeTurn();
     const lastEventId = readLastEventId(headerValue(headers, "last-event-id"));
     return route.answer({
-      // Load balancers add parameters of their own to health requests, to get past caches.
+      // Ignore the query of health checks, to which load balancers add cache-busting parameters.
       ...readInput(route, isOpen ? "" : search, bodyText),
       agent,
       certificateEndMs,
@@ -135,7 +133,7 @@ export class HttpApp {
     return { status: 200, headers: streamHeaders(format, held.source.caughtUpId), body };
   }
 
-  /** Everything that is no route. Links are relative, since a proxy may add to the path. */
+  /** Serves the non-API paths. Links are relative, because a proxy may add a path prefix. */
   async #page(request: HttpRequest, path: string): Promise<HttpResponse> {
     const { method, headers } = request;
     const isRoot = path === "/" || path === "*";

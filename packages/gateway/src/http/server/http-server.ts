@@ -16,7 +16,7 @@ import { LINGER_MS, rawProblem, sendResponse } from "./send-response.ts";
 import { CertificateReloader } from "./certificate-reloader.ts";
 import { SET_TOKEN_HINT, type Tokens } from "../token-auth.ts";
 
-/** The options of a server for any API. */
+/** The options shared by the HTTP API and the Consul API servers. */
 export interface ServerOptions extends HttpGateOptions, HttpSecrets {
   readonly listen: ListenAddress;
 }
@@ -24,13 +24,13 @@ export interface ServerOptions extends HttpGateOptions, HttpSecrets {
 /** The API that a server offers. */
 export interface ServedApp {
   readonly gate: HttpGate;
-  /** Never rejects: errors become answers. */
+  /** Handles a request. Errors are returned as HTTP responses, so this never rejects. */
   answer(request: HttpRequest): Promise<HttpResponse>;
 }
 
 /** A running server. */
 export interface HttpServer {
-  /** Its address, such as `http://127.0.0.1:8373/`. */
+  /** The base URL, such as `http://127.0.0.1:8373/`. */
   readonly url: string;
   close(): Promise<void>;
 }
@@ -40,8 +40,8 @@ export interface ReloadableHttpServer extends HttpServer {
   /**
    * Applies new settings. Connections stay open unless their read token is no longer valid.
    *
-   * @throws {RangeError} as `checkHttpAccess` and `checkCertificateDates`, or if HTTPS would be
-   *   turned on or off. Then nothing has changed.
+   * @throws {RangeError} if the tokens or certificate dates are invalid, or if HTTPS would be
+   * turned on or off. The old settings then remain in effect.
    */
   reload(settings: HttpSecrets & Pick<AccessRules, "names">): void;
 }
@@ -80,7 +80,7 @@ export async function startHttpServer(options: ServerOptions): Promise<Reloadabl
   return serveHttp(new HttpApp(options), options);
 }
 
-/** As `startHttpServer`, for any API. */
+/** Starts a server for `app`. Throws the same errors as `startHttpServer`. */
 export async function serveHttp(
   app: ServedApp,
   options: Pick<ServerOptions, keyof Tokens | "listen" | "tls">,
@@ -147,21 +147,21 @@ function createNodeServer(limits: HttpLimits): Server {
     keepAliveTimeout: limits.idleMs,
     requireHostHeader: false,
   });
-  // Otherwise Node hangs up on a client that closes its side after the request, as `nc -N` does,
-  // unless the answer is ready at once. It has no option for this.
+  // Support clients that half-close after sending the request, such as `nc -N`. By default Node
+  // disconnects them unless the response is ready immediately, and it has no public option.
   return Object.assign(server, { httpAllowHalfOpen: true });
 }
 
 /**
- * A server that passes its connections on to `server`. That of `node:https` cannot take a new
- * certificate in Bun, which runs the program as one file.
+ * Creates a TLS terminator in front of `server`. We avoid `node:https` because it cannot replace
+ * its certificate under Bun, which runs the standalone binary.
  */
 function createTlsServer(
   server: Server,
   { cert, key }: TlsIdentity,
   limits: HttpLimits,
 ): TlsServer {
-  // Loaded only if it is used, since it takes memory.
+  // Load `node:tls` lazily to save memory.
   const tlsServer = process.getBuiltinModule("node:tls").createServer({
     cert,
     key,
@@ -174,13 +174,13 @@ function createTlsServer(
     server.emit("connection", socket);
   });
   tlsServer.on("tlsClientError", (_, socket) => socket.destroy());
-  // An HTTP server checks its time limits only between these two.
+  // Forward these events, because the HTTP server enforces timeouts only while it is listening.
   tlsServer.once("listening", () => server.emit("listening"));
   tlsServer.once("close", () => server.close());
   return tlsServer;
 }
 
-/** Further headers of a request are ignored. Thousands of short ones would take 100 kB. */
+/** Headers beyond this limit are ignored. Thousands of short headers would use 100 kB. */
 const HEADER_COUNT_LIMIT = 200;
 
 function serve(
@@ -197,7 +197,7 @@ function serve(
       const body = (): AsyncIterable<Uint8Array> => request.iterator({ destroyOnReturn: false });
       try {
         const certificateEndMs = certificate?.endMs;
-        // A variable here would keep a long answer until the client has read it.
+        // Avoid a local variable, which would retain a large response until it is fully sent.
         await app
           .answer({ method, target, headers, body, client, certificateEndMs })
           .then((answer) => sendResponse(answer, response, client, limits));
@@ -214,7 +214,7 @@ function serve(
     socket.once("end", () => connection?.noteEnd());
   });
   server.on("request", onRequest);
-  // Node would answer these itself, past all limits.
+  // By default Node responds to unknown `Expect` headers itself, bypassing our limits.
   server.on("checkExpectation", onRequest);
   server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) => {
     const connection = connections.of(socket);
@@ -224,16 +224,16 @@ function serve(
       return;
     }
     socket.end(rawProblem(problem));
-    // A request that was too slow must not be completed and carried out after all.
+    // Close immediately after a timeout, so that the request cannot still complete and run.
     connection.destroyAfter(problem.status === 408 ? 0 : LINGER_MS);
   });
 }
 
 /**
- * Closes a connection in the middle of its input.
+ * Closes a connection and discards its buffered input.
  *
- * Node parses the rest of what it has read even so, and 64 kB of requests become megabytes of
- * objects. It has no public way to stop that, but its parser ends if this callback returns -1.
+ * Node keeps parsing buffered data after a close, and 64 kB of pipelined requests become megabytes
+ * of objects. No public API stops the parser, but returning -1 from `onIncoming` does.
  */
 function abandon(socket: Socket): void {
   const { parser } = socket as { parser?: { onIncoming: () => number } | null };
@@ -241,7 +241,7 @@ function abandon(socket: Socket): void {
   socket.destroy();
 }
 
-/** Describes why a connection had no valid request. @returns `undefined` if the connection failed. */
+/** Maps a parser error or timeout to an HTTP error. Returns `undefined` for socket errors. */
 function connectionProblem(
   { code = "" }: NodeJS.ErrnoException,
   limits: HttpLimits,
@@ -258,7 +258,7 @@ function connectionProblem(
   return code.startsWith("HPE_") ? new HttpProblem(400, "Malformed HTTP request") : undefined;
 }
 
-/** How long running answers may take after `close`, in milliseconds. */
+/** The grace period for in-flight responses after `close`. */
 const CLOSE_GRACE_MS = 500;
 
 function closeListener(listener: Listener, connections: Connections): Promise<void> {

@@ -35,7 +35,7 @@ export function openApiDocument(
       description:
         "The HTTP API of a Serf agent: membership, services, events, queries, keys and metrics.",
     },
-    // Relative to this document, so that it also holds behind a proxy.
+    // A relative URL also works behind a proxy.
     servers: [{ url: "." }],
     paths,
     components: {

@@ -1,19 +1,18 @@
 /**
- * Limits the memory of long answers that clients have not read yet.
+ * Bounds the memory held by large responses to slow clients.
  *
- * Clients that get the same text share one copy, so any number of them may be slow. When different
- * texts take too much, the one that has not been read for longest gives way. A new answer never
- * waits for room: clients that read nothing could then stall all others.
+ * Identical bodies share one copy. When the budget is exceeded, the least recently read body is
+ * evicted. New responses never wait for memory, because stalled clients could then block everyone.
  */
 
-/** So many bodies may wait whatever their size, so that a few huge ones do not push each other out. */
+/** This many bodies are allowed regardless of size, so that huge bodies do not evict each other. */
 const MIN_RETAINED_BODIES = 4;
 
-/** One client's claim on a body. */
+/** One client's reference to a shared body. */
 export interface RetainedBody {
   /** The copy to send. */
   readonly body: Uint8Array;
-  /** The client has taken a further piece. */
+  /** Records that the client has read another chunk. */
   readonly noteRead: () => void;
   readonly release: () => void;
 }
@@ -25,7 +24,7 @@ interface Entry {
 
 export class ResponseMemoryBudget {
   readonly #bytesLimit: number;
-  /** The one that was read last comes last. */
+  /** Ordered from least to most recently read. */
   readonly #lru = new Set<Entry>();
   #byteCount = 0;
 
@@ -33,7 +32,7 @@ export class ResponseMemoryBudget {
     this.#bytesLimit = bytesLimit;
   }
 
-  /** @param close - closes the client's connection, if its body has to give way. */
+  /** @param close - closes the client's connection if the body is evicted. */
   retain(body: Uint8Array, close: () => void): RetainedBody {
     const entry = this.#find(body) ?? this.#add(body);
     entry.closers.add(close);

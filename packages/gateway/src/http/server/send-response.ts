@@ -1,4 +1,4 @@
-/** Writes an answer to its connection. */
+/** Writes HTTP responses with backpressure and timeouts. */
 import type { ServerResponse } from "node:http";
 import type { Connection } from "./connections.ts";
 import { type HttpResponse, problemResponse } from "../request-response.ts";
@@ -7,7 +7,7 @@ import { type HttpProblem, statusTitle } from "../problem-details.ts";
 import { sendRecords } from "../record-stream.ts";
 import type { RetainedBody } from "./response-memory-budget.ts";
 
-/** Members choose much of what is in an answer, and some answers have keys. */
+/** Security headers. Responses contain untrusted member data, and sometimes encryption keys. */
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
   "cache-control": "no-store",
   "x-content-type-options": "nosniff",
@@ -15,18 +15,18 @@ const COMMON_HEADERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * How long a client may go on sending after it was refused, in milliseconds. Closing at once would
- * reset the connection, and the client might never read why.
+ * Lingering close: how long a rejected client may keep sending. Closing immediately would reset the
+ * connection before the client could read the error.
  */
 export const LINGER_MS = 500;
 
-/** A longer body is written in pieces of this length, since a socket copies what it is given. */
+/** Large bodies are written in chunks of this size, because the socket copies each write. */
 const CHUNK_LENGTH = 16_384;
 
 /**
- * Resolves when the answer has left this process, or the client has gone.
+ * Resolves when the response has been flushed or the client has disconnected.
  *
- * It is no `async` function, which would keep its own copy of a body that clients share.
+ * This function is not `async`, because it would then retain a private copy of a shared body.
  */
 export function sendResponse(
   { status, headers, body = "" }: HttpResponse,
@@ -51,7 +51,7 @@ export function sendResponse(
   return end();
 }
 
-/** A client that has not read all of it after `limitMs` is closed. */
+/** Disconnects a client that has not read the whole body within `limitMs`. */
 async function sendChunks(
   { body, noteRead, release }: RetainedBody,
   response: ServerResponse,
@@ -71,7 +71,7 @@ async function sendChunks(
   }
 }
 
-/** A client that does not read the rest of its answer is closed after `limitMs`. */
+/** Ends the response, and disconnects the client unless it is flushed within `limitMs`. */
 async function finish(
   response: ServerResponse,
   connection: Connection,
@@ -89,7 +89,7 @@ async function finish(
   if (!request.complete) request.once("end", connection.destroyAfter(LINGER_MS));
 }
 
-/** Also resolves when the client has gone. */
+/** Waits for the event, or for the client to disconnect. */
 function until(
   event: "drain" | "finish",
   response: ServerResponse,

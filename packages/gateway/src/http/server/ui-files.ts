@@ -32,8 +32,8 @@ export const uiPolicy: string = [
 ].join("; ");
 
 /**
- * The answers for the dashboard in a bundled program, by path below `/ui/`. Only these files can be
- * requested. They are bytes, so that clients who do not read share one copy.
+ * Builds the responses for the bundled dashboard, keyed by path under `/ui/`. No other files are
+ * served. The bodies are buffers, so that slow clients share one copy.
  *
  * @returns `undefined` if there is no dashboard.
  */
