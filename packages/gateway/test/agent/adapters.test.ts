@@ -49,7 +49,7 @@ afterAll(async () => {
   await agent.close();
 });
 
-/** The next record as its reader gets it. */
+/** Reads and parses the next record. */
 async function next(reader: FeedReader): Promise<unknown> {
   const [record] = (await reader.next(30_000)) ?? [];
   return JSON.parse(record?.json ?? "null");
@@ -62,7 +62,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     return found;
   };
 
-  it("makes a call of the agent's table, and passes its refusal on", async () => {
+  it("forwards a generic call and its error", async () => {
     expect(await adapter().call("config", null)).toMatchObject({ node_name: "own" });
     await expect(adapter().call("reload", null)).rejects.toMatchObject({
       code: "remote",
@@ -70,7 +70,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     });
   });
 
-  it("tells of members, figures and coordinates", async () => {
+  it("reports members, statistics and coordinates", async () => {
     const [member] = await adapter().members();
 
     expect(adapter().link).toEqual({ isReady: true, isAnswering: true, fault: "" });
@@ -81,7 +81,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     expect(await adapter().coordinate("nobody")).toBeUndefined();
   });
 
-  it("tells of events and log lines", async () => {
+  it("streams events and log lines", async () => {
     const events = adapter().events.read((record) => record.name === name, "new");
     const lines = (await adapter().logs("INFO")).read(() => true, "kept");
 
@@ -96,7 +96,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     lines.close();
   });
 
-  it("asks the cluster", async () => {
+  it("sends a query to the cluster", async () => {
     const query = { nodes: [], tags: { role: "we" }, ack: true, relayFactor: 0, timeoutMs: 30_000 };
     const answers = await adapter().query({ ...query, name: "load", payload: undefined });
 
@@ -109,7 +109,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     expect([answers.asked, kinds]).toEqual([["own"], ["ack", "response"]]);
   });
 
-  it("changes tags and keys, and passes on what is refused", async () => {
+  it("changes tags and keys, and forwards errors", async () => {
     await adapter().updateTags({ set: { by: name }, deleted: [] });
     expect((await adapter().members())[0]?.tags).toEqual({ role: "web", by: name });
 
@@ -122,7 +122,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
   });
 });
 
-it("is not opened with another token", async () => {
+it("fails to open with a wrong token", async () => {
   const address = `127.0.0.1:${agent.rpcPort}`;
 
   await expect(RemoteAgent.open({ address, authKey: "wrong" })).rejects.toMatchObject({
@@ -130,7 +130,7 @@ it("is not opened with another token", async () => {
   });
 });
 
-it("counts and logs the events that a slow reader of this process misses", async () => {
+it("counts and logs events dropped for a slow in-process reader", async () => {
   const scripted = Object.assign(new ScriptedBackend(), { catalogue: agent.backend.catalogue });
   const backend = scripted as unknown as Agent["backend"];
   const { serf, rpcAddress } = agent;
@@ -155,7 +155,7 @@ it("counts and logs the events that a slow reader of this process misses", async
   await local.close();
 });
 
-it("refuses an event for which the agent in this process has no room", async () => {
+it("rejects an event when the local agent's queue is full", async () => {
   const full = Object.assign(new ScriptedBackend(), {
     hasRoomForEvent: false,
     catalogue: agent.backend.catalogue,
@@ -171,7 +171,7 @@ it("refuses an event for which the agent in this process has no room", async () 
   await local.close();
 });
 
-it("has a list for a backend of an earlier release, which has no catalogue", async () => {
+it("builds a service list for an older backend without a catalogue", async () => {
   const lacks = { catalogue: undefined, operator: undefined, services: undefined };
   const old = new ScriptedBackend();
   Object.assign(old, lacks, { readiness: () => undefined });
@@ -188,7 +188,7 @@ it("has a list for a backend of an earlier release, which has no catalogue", asy
   expect(old.subscriberCount).toBe(0);
 });
 
-it("has the doctor of the agent in this process, also without an RPC port", async () => {
+it("runs the doctor on a local agent without an RPC port", async () => {
   const { backend, serf } = agent;
   const local = new LocalAgent({ ...parts, agent: { backend, serf, rpcAddress: undefined } });
 
@@ -196,7 +196,7 @@ it("has the doctor of the agent in this process, also without an RPC port", asyn
   await local.close();
 });
 
-it("keeps its last data and says so when the connection is lost", async () => {
+it("serves stale data and reports the error after a disconnect", async () => {
   const remote = adapters.get("over RPC");
   const [figures, coordinate] = [await remote?.stats(), await remote?.coordinate("own")];
   await adapters.get("of this process")?.leave();

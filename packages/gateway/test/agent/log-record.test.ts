@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { logRecord } from "../../src/agent/log-record.ts";
 
 describe("logRecord", () => {
-  it("tells when the line was written", () => {
+  it("takes the timestamp from the log line", () => {
     const line = "2026/12/18 15:32:12 [INFO] serf: EventMemberFailed: b 127.0.0.1";
 
     expect(logRecord(line).fields).toEqual({

@@ -1,4 +1,4 @@
-/** `RemoteAgent` beside real agents on a bad day. */
+/** Tests `RemoteAgent` against agents that hang, restart or are not ready. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { startRpcServer } from "@x/agent";
@@ -36,7 +36,7 @@ async function scripted(): Promise<{ backend: ScriptedBackend; port: number }> {
   return { backend, port: server.address.port };
 }
 
-/** Passes connections on to a port. While it is paused it accepts them, as the system does for a paused process. */
+/** A TCP proxy that simulates a suspended process: it still accepts connections while paused. */
 async function pausable(port: number): Promise<{ port: number; pause(): void; resume(): void }> {
   const sockets: Socket[] = [];
   let isPaused = false;
@@ -63,7 +63,7 @@ async function pausable(port: number): Promise<{ port: number; pause(): void; re
 }
 
 describe("RemoteAgent", () => {
-  it("answers with what it knew while the agent hangs, and notices its return", async () => {
+  it("serves stale data while the agent hangs, and detects its recovery", async () => {
     const { backend, port } = await scripted();
     const relay = await pausable(port);
     const told: string[] = [];
@@ -97,7 +97,7 @@ describe("RemoteAgent", () => {
     expect((await remote.trusted()).members.map(({ name }) => name)).toEqual(["a", "c"]);
   });
 
-  it("has no list until our agent has met the member that it was told to join", async () => {
+  it("has no list until the agent has joined its seed", async () => {
     const seedPort = await freePort();
     const { agent } = await agents.start("own", { retryJoin: [`127.0.0.1:${seedPort}`] });
     await agent.startRpc("");
@@ -111,7 +111,7 @@ describe("RemoteAgent", () => {
     expect((await remote.trusted()).members).toHaveLength(2);
   });
 
-  it("misses a member that its restarted agent has forgotten, and so does its doctor", async () => {
+  it("reports a member that the restarted agent forgot as missing, including in the doctor", async () => {
     const rpcAddress = `127.0.0.1:${await freePort()}`;
     const web = await agents.start("web");
     const first = await agents.start("own", { rpcAddress, startJoin: [web.address] });
@@ -133,7 +133,7 @@ describe("RemoteAgent", () => {
     await expect.poll(() => remote.missingMembers(), patience).toEqual([]);
   });
 
-  it("gives the same list if the agent gives the same members in another order", async () => {
+  it("returns the same list if only the order of the members changes", async () => {
     const { backend, port } = await scripted();
     const remote = await open(port);
     const before = await remote.members(0);
@@ -145,7 +145,7 @@ describe("RemoteAgent", () => {
 });
 
 describe("filterMembers", () => {
-  it("refuses expressions that cost too much together", () => {
+  it("rejects expressions whose combined cost is too high", () => {
     const tags = Array.from(
       { length: 200 },
       (_, index) => [`t${index}`, "(?i)[B-\\x{1E943}]".repeat(20)] as const,

@@ -2,7 +2,7 @@ import type { RpcClient, RpcError } from "@x/agent/rpc-client";
 import { expect, it } from "vitest";
 import { RemoteEventSender } from "../../src/agent/remote-event-sender.ts";
 
-it("refuses events while the agent leaves earlier ones waiting, and takes them again afterwards", async () => {
+it("rejects new events while earlier events are stalled, and then recovers", async () => {
   let makeRoom = (): void => {};
   const room = new Promise<void>((resolve) => (makeRoom = resolve));
   const client = { userEvent: () => room, closed: new Promise(() => {}) } as unknown as RpcClient;

@@ -5,7 +5,7 @@ import { StaleIfErrorCache } from "../../src/agent/stale-if-error-cache.ts";
 const away = (): Promise<string> => Promise.reject(new RpcError("dial-failed", "gone"));
 const refused = (): Promise<string> => Promise.reject(new RpcError("remote", "no"));
 
-it("answers with what was said last while nobody can be asked", async () => {
+it("serves the last response while the agent is unreachable", async () => {
   const answers = new StaleIfErrorCache<string>(() => 2);
   for (const name of ["a", "b", "c", "b"]) await answers.fetchOrStale(name, async () => `${name}!`);
 

@@ -11,7 +11,7 @@ import { ScriptedAgent } from "../support/scripted-agent.ts";
 const LATER = new Set<string | symbol>(["services", "serviceList", "missingMembers", "call"]);
 const NOT_READY = { isReady: false, isAnswering: true, fault: "it has met nobody" };
 
-/** An agent with one instance of `web`, and with only the methods that the first release asked for. */
+/** Creates an agent with one `web` instance and only the methods of the first release. */
 function oldAgent(more: Partial<GatewayAgent> = {}): {
   agent: GatewayAgent;
   script: ScriptedAgent;
@@ -45,7 +45,7 @@ async function serve(agent: GatewayAgent, start: typeof startConsulApi = startHt
 }
 
 describe("an agent with only the methods of the first release", () => {
-  it("has the services of its port tags, and keeps them while it is not ready", async () => {
+  it("derives services from port tags, and keeps them while it is not ready", async () => {
     const { agent, script } = oldAgent();
     const { json } = await serve(agent);
     expect(await json("services/web?usable=true")).toMatchObject({ usable: 1 });
@@ -60,14 +60,14 @@ describe("an agent with only the methods of the first release", () => {
     });
   });
 
-  it("has no list before it was ready", async () => {
+  it("has no list until it first becomes ready", async () => {
     const { agent, script } = oldAgent();
     script.link = NOT_READY;
 
     expect((await (await serve(agent)).ask("services/web?usable=true")).status).toBe(503);
   });
 
-  it("drains by its tags, and refuses the other calls", async () => {
+  it("drains through tags, and rejects other service calls", async () => {
     const { agent, script } = oldAgent();
     const complete = completeAgent(agent, "answers");
 
@@ -80,7 +80,7 @@ describe("an agent with only the methods of the first release", () => {
     });
   });
 
-  it("gives files no list while it is not ready, and an unknown one while it is in doubt", async () => {
+  it("gives templates no list until ready, and an unknown list while link.doubt is set", async () => {
     const { agent, script } = oldAgent();
     const stateWith = async (link: ScriptedAgent["link"]) => {
       script.link = link;
@@ -96,7 +96,7 @@ describe("an agent with only the methods of the first release", () => {
 });
 
 describe("an agent with a catalogue of its own", () => {
-  it("is answered from that, while it trusts it", async () => {
+  it("serves that catalogue while it is trusted", async () => {
     const kept = { catalogue: new Catalogue<ClusterMember>(), isTrusted: true };
     enter(kept.catalogue, member("b"), [{ service: "db", port: 5432 }]);
     const { agent, script } = oldAgent({ catalogue: () => Promise.resolve(kept) });

@@ -5,8 +5,8 @@ import { describe, expect, it } from "vitest";
 import { QueryIndexes } from "../../src/consul/query-indexes.ts";
 import { BlockingQueries, type IndexedResponse } from "../../src/consul/blocking-queries.ts";
 
-describe("AnswerIndexes", () => {
-  it("stays while the answer does, and grows with each change of it", () => {
+describe("QueryIndexes", () => {
+  it("increases the index only when the response changes", () => {
     const indexes = new QueryIndexes();
     const first = indexes.of("web", "a");
     indexes.of("db", "x");
@@ -19,7 +19,7 @@ describe("AnswerIndexes", () => {
     expect(String(third)).toMatch(/^[1-9]\d{0,13}$/);
   });
 
-  it("forgets the question that was asked longest ago, and gives it a higher index", () => {
+  it("evicts the least recently used query, which then gets a higher index", () => {
     const indexes = new QueryIndexes(2);
     const [a, b] = [indexes.of("a", ""), indexes.of("b", "")];
 
@@ -31,7 +31,7 @@ describe("AnswerIndexes", () => {
   });
 });
 
-/** Values by name. A change is the name of one, and an answer takes a turn of the event loop. */
+/** A key-value store whose changes are key names. Each read takes one event loop iteration. */
 class Store {
   readonly values = new Map<string, string>();
   readonly reads = new BlockingQueries<string>(() => Promise.resolve());
@@ -60,8 +60,8 @@ class Store {
   }
 }
 
-describe("BlockingReads", () => {
-  it("answers at once for an index from elsewhere, lower or higher", async () => {
+describe("BlockingQueries", () => {
+  it("responds immediately to an unknown index, whether lower or higher", async () => {
     const store = new Store();
     const answer = await store.read("web");
 
@@ -69,7 +69,7 @@ describe("BlockingReads", () => {
     expect(await store.read("web", answer.index + 1)).toEqual(answer);
   });
 
-  it("makes only a few answers at a time, and all in the end", async () => {
+  it("limits concurrent computations, and eventually completes them all", async () => {
     const store = new Store();
     const next = nextTurn();
     const answers = Array.from({ length: 100 }, (_, index) => store.read(`web-${index}`));
@@ -80,14 +80,14 @@ describe("BlockingReads", () => {
     expect(await Promise.all(answers)).toHaveLength(100);
   });
 
-  it("gives the same answer and index when the time is up", async () => {
+  it("returns the same response and index on timeout", async () => {
     const store = new Store();
     const answer = await store.read("web");
 
     expect(await store.read("web", answer.index, 5)).toEqual(answer);
   });
 
-  it("makes one answer for all readers of a question", async () => {
+  it("computes one response for all readers of a query", async () => {
     const store = new Store();
     const { index } = await store.read("web");
     const readers = Array.from({ length: 1_000 }, () => store.read("web", index));
@@ -100,7 +100,7 @@ describe("BlockingReads", () => {
     expect(store.answerCount).toBe(1);
   });
 
-  it("passes an error on to those who wait, and stops working for a client that has gone", async () => {
+  it("propagates errors to waiting readers, and stops computing after a disconnect", async () => {
     const store = new Store();
     const [web, db] = [await store.read("web"), await store.read("db")];
     const [failing, leaving] = [store.read("web", web.index), store.read("db", db.index)];
@@ -116,7 +116,7 @@ describe("BlockingReads", () => {
     expect(store.answerCount).toBe(0);
   });
 
-  it("brings every reader to the last value, and wakes none without a change", async () => {
+  it("delivers the final value to every reader without spurious wake-ups", async () => {
     const name = fc.constantFrom("web", "db");
     const step = fc.oneof(
       fc.record({ set: name, value: fc.constantFrom("", "a", "b") }),

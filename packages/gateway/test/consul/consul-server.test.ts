@@ -13,7 +13,7 @@ interface Reply {
   readonly text: string;
 }
 
-/** A server in front of a catalogue that the test changes. The test fails if it reports a fault. */
+/** Starts a server over a mutable catalogue. Any internal server error fails the test. */
 async function serve(more: Partial<ConsulApiOptions> = {}) {
   const agent = new ScriptedAgent();
   const [faults, warnings]: [string[], string[]] = [[], []];
@@ -49,8 +49,8 @@ async function serve(more: Partial<ConsulApiOptions> = {}) {
   return { agent, catalogue: agent.known, ask, json, warnings };
 }
 
-describe("the reads of Consul's API", () => {
-  it("have the members that have not left, each with an id of its own and its ordinary tags", async () => {
+describe("the Consul read endpoints", () => {
+  it("list members that have not left, with unique IDs and their ordinary tags", async () => {
     const { catalogue, json } = await serve();
     const tags = { rack: "r1", "service.web": "80:passing", "serf.drain": "disk" };
     const members = ["failed", "alive", "left"].map((status) => member(status, tags, { status }));
@@ -70,7 +70,7 @@ describe("the reads of Consul's API", () => {
     expect(await json("catalog/node/left")).toBeNull();
   });
 
-  it("keep any name, id and tag as text", async () => {
+  it("preserve arbitrary names, IDs and tags", async () => {
     const { catalogue, json } = await serve();
     for (const text of [...hostileTexts, "__proto__", "a/b?c"]) {
       const id = text.slice(0, 32).replaceAll("\n", "");
@@ -83,7 +83,7 @@ describe("the reads of Consul's API", () => {
     }
   });
 
-  it("put the nearest first, and those without a coordinate last", async () => {
+  it("sort members by distance, with members that lack a coordinate last", async () => {
     const { agent, catalogue, json } = await serve();
     agent.list = ["c", "b", "own"].map((name) => member(name));
     catalogue.update({ self: "own", members: [...agent.list, member("a")] }, 0);
@@ -108,7 +108,7 @@ describe("the reads of Consul's API", () => {
     expect(await json("health/service/web")).toHaveLength(1_000);
   });
 
-  it("are 503 while the list is unknown", async () => {
+  it("return 503 while the list is unknown", async () => {
     const { agent, ask } = await serve();
     agent.state = "unknown";
     agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
@@ -120,8 +120,8 @@ describe("the reads of Consul's API", () => {
   });
 });
 
-describe("a request with an index", () => {
-  it("waits beyond the limit for idle connections, and only for its own answer", async () => {
+describe("a blocking query", () => {
+  it("outlasts the idle timeout, and ignores unrelated changes", async () => {
     const { catalogue, ask } = await serve({ limits: { idleMs: 20, requestMs: 50 } });
     const offer = (web: "passing" | "critical", db: "passing" | "critical"): void =>
       enter(catalogue, member("a"), [
@@ -140,7 +140,7 @@ describe("a request with an index", () => {
     expect((await waiting).index).toBeGreaterThan(first.index);
   });
 
-  it("wakes the reader of a node when another member ends its last resort", async () => {
+  it("on a node wakes when another member makes the last resort unnecessary", async () => {
     const { catalogue, ask } = await serve();
     enter(catalogue, member("a"), [{ service: "web", state: "held" }]);
     const { index, text } = await ask("health/node/a");
@@ -153,7 +153,7 @@ describe("a request with an index", () => {
     expect((await waiting).text).toContain('"critical"');
   });
 
-  it("is refused above the limit, until a client has gone", async () => {
+  it("is rejected at the limit until a client disconnects", async () => {
     const { ask } = await serve({ limits: { streams: 1 } });
     const path = `kv/key?index=${(await ask("kv/key")).index}`;
     const status = async (): Promise<number> => (await ask(`${path}&wait=1ms`)).status;
@@ -167,7 +167,7 @@ describe("a request with an index", () => {
     await expect.poll(status, soon).toBe(404);
   });
 
-  it("leave the full token room to wait, however many wait with the read token", async () => {
+  it("with the full token is accepted when the read token is at its limit", async () => {
     const { ask } = await serve({ token: "all", readToken: "read", limits: { streams: 8 } });
     const path = `kv/key?index=${(await ask("kv/key?token=read")).index}`;
 
@@ -189,7 +189,7 @@ describe("Consul's API", () => {
     "catalog/node/HOST-a?filter=Port==81",
     "catalog/node/HOST-a?filter=Port==81+and+Kind==``",
     "health/service/web?filter=Service.Port==81+and+Service.Kind!=`connect-proxy`",
-  ])("selects in %s", async (path) => {
+  ])("filters the results of %s", async (path) => {
     const { catalogue, ask } = await serve();
     enter(catalogue, member("host-A"), [
       { service: "web", id: "blue", port: 80, serviceTags: ["blue"] },
@@ -250,17 +250,20 @@ describe("Consul's API", () => {
     ["PUT", "kv/lock?acquire=1", "no key/value store"],
     ["PUT", "agent/maintenance?enable=true&dc=dc2", "the only one is"],
     ["GET", "acl/info/s3cret", "ACLs"],
-  ])("refuses %s %s whatever the token is, and logs that once", async (method, path, words) => {
-    const { ask, warnings } = await serve({ token: "all", readToken: "read" });
+  ])(
+    "rejects %s %s regardless of the token, and logs the rejection once",
+    async (method, path, words) => {
+      const { ask, warnings } = await serve({ token: "all", readToken: "read" });
 
-    for (const token of ["", "read", "all"]) {
-      const { text } = await ask(path, { method, headers: { "x-consul-token": token } });
-      expect(text).toContain(words);
-    }
+      for (const token of ["", "read", "all"]) {
+        const { text } = await ask(path, { method, headers: { "x-consul-token": token } });
+        expect(text).toContain(words);
+      }
 
-    expect(warnings).toEqual([expect.stringContaining(words)]);
-    expect(warnings.join()).not.toContain("s3cret");
-  });
+      expect(warnings).toEqual([expect.stringContaining(words)]);
+      expect(warnings.join()).not.toContain("s3cret");
+    },
+  );
 
   it("logs each key that is read from the empty store once, up to a limit", async () => {
     const { ask, warnings } = await serve();
@@ -274,7 +277,7 @@ describe("Consul's API", () => {
     expect(warnings.at(-1)).toContain("Further keys are not logged");
   });
 
-  it("answers three requests without a valid token, and lets none of them wait", async () => {
+  it("serves three endpoints without a valid token, and never blocks on them", async () => {
     const { agent, ask } = await serve({ token: "all", limits: { wrongTokenMs: 0 } });
     agent.list = [member("own")];
     const { index } = await ask("catalog/datacenters?token=all");
@@ -299,13 +302,13 @@ describe("Consul's API", () => {
     ["Consul.service.consul.:8500", 200],
     ["consul.example.com", 403],
     ["myconsul", 403],
-  ])("answers as %s with %i", async (host, status) => {
+  ])("responds to the host %s with %i", async (host, status) => {
     const { ask } = await serve();
 
     expect(await ask("catalog/nodes", { headers: { host } })).toMatchObject({ status });
   });
 
-  it("refuses foreign pages and host names, and takes a token in any of its places", async () => {
+  it("rejects foreign origins and hosts, and accepts a token in every supported location", async () => {
     const { ask } = await serve({ token: "all", readToken: "réad", names: ["consul.example"] });
     const status = async (path: string, headers: Record<string, string>): Promise<number> =>
       (await ask(`catalog/nodes${path}`, { headers })).status;
@@ -323,7 +326,7 @@ describe("Consul's API", () => {
   });
 });
 
-it("takes the name of a datacenter as people type it", () => {
+it("normalises and validates the datacenter name", () => {
   expect([" EU-west_1 ", ""].map(parseDatacenter)).toEqual(["eu-west_1", "dc1"]);
   expect(() => parseDatacenter("eu.west")).toThrow('"eu.west" is not a valid datacenter name');
 });

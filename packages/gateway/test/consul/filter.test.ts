@@ -59,11 +59,11 @@ describe("a filter", () => {
     ["Service.ID matches `(?=a)`", "RE2"],
     [`${"(".repeat(FILTER_DEPTH_LIMIT + 1)}x`, "levels"],
     ["x".repeat(FILTER_LENGTH_LIMIT + 1), "characters"],
-  ])("is refused before there is an item (%#)", (filter, why) => {
+  ])("is validated even without any items (%#)", (filter, why) => {
     expect(() => itemFilter(filter, entryShape)).toThrow(why);
   });
 
-  it("is applied or refused, whatever its text", () => {
+  it("is either applied or cleanly rejected for arbitrary input", () => {
     const word = fc.constantFrom(
       ...'Service . Tags Meta ID Checks [ ] "a" ` ( ) == != not in is empty matches contains and or 1'.split(
         " ",
@@ -87,7 +87,7 @@ describe("a filter", () => {
     [nodeShape, entry.Node],
     [serviceShape, { ...entry.Service, Kind: "" }],
     [catalogServiceShape, catalogServiceJson({ ...fields, member: node }, "dc1")],
-  ])("can name every field of an answer, and no other (%#)", (shape, item) => {
+  ])("supports exactly the fields of the response (%#)", (shape, item) => {
     expect(Object.keys(shape).toSorted()).toEqual(Object.keys(item).toSorted());
   });
 });

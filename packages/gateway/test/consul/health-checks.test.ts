@@ -12,7 +12,7 @@ const instance = fc.record({
   service: fc.constantFrom("web", "db"),
   failOpen: fc.boolean(),
   state: fc.constantFrom("passing", "warning", "held", "critical", "standby", "drained"),
-  /** What the own agent says of its checks. That need not agree with the catalogue. */
+  /** The check states that the local agent reports, which may disagree with the catalogue. */
   checks: fc.array(checkState, { maxLength: 2 }),
 });
 const cluster = fc.array(
@@ -68,7 +68,7 @@ function isCritical({ Status }: HealthCheck): boolean {
 }
 
 describe("the checks of an instance", () => {
-  it("include a critical one exactly if it gets no traffic, in every list", () => {
+  it("include a critical check exactly when the instance gets no traffic", () => {
     const lastResorts = new Set<unknown>();
     const property = fc.property(cluster, (members) => {
       const catalogue = catalogueOf(members);
@@ -93,7 +93,7 @@ describe("the checks of an instance", () => {
     expect(lastResorts).toEqual(new Set([undefined, "held", "failed-member", "fail-open"]));
   });
 
-  it("all pass for ?passing, unless they say that it is a last resort", () => {
+  it("all pass under ?passing, unless the instance is a last resort", () => {
     const property = fc.property(cluster, (members) => {
       const catalogue = catalogueOf(members);
       for (const { name, serving, lastResort } of catalogue.services()) {

@@ -12,7 +12,7 @@ const responder = new DnsResponder({
   ttlSeconds: 0,
 });
 
-/** @param name - a text is split at its dots. */
+/** @param name - a dotted string or an array of raw labels. */
 function question(name: string | readonly Buffer[], type: string, ednsBytes = 0): Buffer {
   const labels = typeof name === "string" ? name.split(".").map((each) => Buffer.from(each)) : name;
   const opt = { type: "OPT", name: ".", udpPayloadSize: ednsBytes } as unknown as Answer;
@@ -75,7 +75,7 @@ describe("names with dots", () => {
     ["1.10.in-addr.arpa", "REFUSED"],
     ["01.0.0.10.in-addr.arpa", "REFUSED"],
     ["ip6.arpa", "REFUSED"],
-  ])("make the names above them exist, and no others: %s is %s", (name, code) => {
+  ])("create empty non-terminals only for their ancestors: %s is %s", (name, code) => {
     expect(ask(list, name)).toBe(code);
   });
 
@@ -92,13 +92,13 @@ describe("names with dots", () => {
   );
 });
 
-describe("a question with any bytes", () => {
+describe("a query name with arbitrary bytes", () => {
   it.each([
     ["İstanbul", Buffer.from("İstanbul")],
     ["a\udcff\udcfe", Buffer.of(0x41, 0xff, 0xfe)],
     ["wéb", Buffer.from("WÉB")],
     ["web.1", Buffer.from("web.1")],
-  ])("is repeated as it came, and finds %j", (name, label) => {
+  ])("is echoed unchanged, and resolves %j", (name, label) => {
     const labels = [label, Buffer.from("node"), Buffer.from("SERF")];
     const packet = question(labels, "A");
 
@@ -144,7 +144,7 @@ describe("services", () => {
     ["x.dc.tag.serf", "A", ["10.0.0.1", "10.0.0.3"]],
     ["d.node.serf", "A", ["10.0.0.4"]],
     ["serf", "AXFR", "REFUSED"],
-  ])("answer %s %s with what is usable", (name, type, data) => {
+  ])("resolve %s %s to the usable instances", (name, type, data) => {
     expect(ask(list, name, type)).toEqual(data);
   });
 
@@ -159,7 +159,7 @@ describe("services", () => {
     expect(suspecting("a", "b")).toEqual(["a.node.serf:81", "b.node.serf:82"]);
   });
 
-  it("keep what was usable if all others have failed and the answer would be empty", () => {
+  it("fall back to previously usable instances if all peers have failed", () => {
     const failed = members.map((each) => ({
       ...each,
       status: each.name === "b" ? "left" : "failed",
@@ -180,7 +180,7 @@ describe("services", () => {
     ]);
   });
 
-  it("fail, with the question, while there is no list", () => {
+  it("return SERVFAIL with the question section while there is no list", () => {
     expect(decode(respond(undefined, question("web.service.serf", "A")))).toMatchObject({
       rcode: "SERVFAIL",
       questions: [{ name: "web.service.serf" }],
@@ -241,7 +241,7 @@ describe("instances", () => {
     expect(ask(catalogue, name, type)).toEqual(data);
   });
 
-  it("have their weight in SRV, and their address beside it", () => {
+  it("have SRV weights, and addresses in the additional section", () => {
     const reply = decode(respond(catalogue, question("_web._v1.service.serf", "SRV")));
 
     expect(reply).toMatchObject({
@@ -250,7 +250,7 @@ describe("instances", () => {
     });
   });
 
-  it("are those of the own zone while one of them is usable", () => {
+  it("in the local zone are preferred while any of them is usable", () => {
     const zone = { domain: "serf", serverAddress: new Uint8Array(), ttlSeconds: 0 };
     const preferring = new DnsResponder({ ...zone, preferredTag: "zone" });
     const zones = portTagCatalogue([member("far", { zone: "b", role: "web" }, at(2))]);
@@ -271,7 +271,7 @@ describe("instances", () => {
   });
 });
 
-it("follows members that come, change and are forgotten", () => {
+it("tracks members as they are added, changed and removed", () => {
   const catalogue = portTagCatalogue<ClusterMember>([]);
   const names = ["a.example.node.serf", "example.node.serf", "x.dc.tag.serf", "y.dc.tag.serf"];
   const answers = (...members: ClusterMember[]) => {
@@ -292,7 +292,7 @@ it("follows members that come, change and are forgotten", () => {
   ]);
 });
 
-describe("an answer with many members", () => {
+describe("a response with many members", () => {
   const many = (count: number, domain: string): ClusterCatalogue =>
     portTagCatalogue(
       Array.from({ length: count }, (_, index) =>
@@ -308,7 +308,7 @@ describe("an answer with many members", () => {
   it.each([
     ["near", 8_192],
     ["far", 1_232],
-  ] as const)("holds the same ones each time it is truncated for a %s client", (way, limit) => {
+  ] as const)("keeps the same records each time it is truncated for a %s client", (way, limit) => {
     const list = many(150, ".eu-west-1.compute.internal");
 
     const answers = Array.from({ length: 5 }, () => respond(list, packet, way));
@@ -331,7 +331,7 @@ describe("an answer with many members", () => {
     expect(first).toEqual(second);
   });
 
-  it("is complete over TCP, also beyond the reach of pointers", () => {
+  it("is complete over TCP, even beyond the range of compression pointers", () => {
     const { answers = [], additionals = [] } = decode(
       respond(many(400, ".eu-west-1.compute.internal"), packet),
     );
@@ -342,7 +342,7 @@ describe("an answer with many members", () => {
     expect(addresses.get("web-399.eu-west-1.compute.internal.node.serf")).toBe("10.0.1.143");
   });
 
-  it("is no longer than its question as a referral to TCP", () => {
+  it("is no larger than the query when it redirects the client to TCP", () => {
     const answer = respond(many(3, ""), packet, "referral");
 
     expect([answer.length, decode(answer).flag_tc]).toEqual([packet.length, true]);

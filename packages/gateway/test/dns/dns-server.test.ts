@@ -14,11 +14,11 @@ import { parseListenAddress } from "../../src/listen-address.ts";
 import { hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
-/** The library's types know nothing of the code. */
+/** Adds `rcode`, which the library's types omit. */
 type Reply = DecodedPacket & { readonly rcode: string };
 const read = (packet: Buffer): Reply => decode(packet) as Reply;
 
-/** Speaks DNS by a library of other people, who have no part in the server's own codec. */
+/** A client built on a third-party library, so that it shares no code with the server's codec. */
 class Client {
   readonly #port: number;
 
@@ -42,7 +42,7 @@ class Client {
     return read(await this.send(question(name, type, more)));
   }
 
-  /** Two questions in one connection, cut in the middle. */
+  /** Sends two queries on one connection, split across writes. */
   askTwiceOverTcp(packet: Buffer): Promise<readonly DecodedPacket[]> {
     return new Promise((resolve, reject) => {
       const length = Buffer.alloc(2);
@@ -136,7 +136,7 @@ describe("the DNS server", () => {
     expect(answer).toMatchObject({ id: 7, rcode: "NOERROR", flag_aa: true, flag_rd: true });
     expect(dataOf(answer.answers)).toEqual(data);
     expect(answer.answers?.every((record) => "ttl" in record && record.ttl === 7)).toBe(true);
-    // An empty answer says who says so.
+    // A negative response carries the SOA record.
     expect(answer.authorities?.map((record) => record.type)).toEqual(
       data.length === 0 ? ["SOA"] : [],
     );
@@ -158,7 +158,7 @@ describe("the DNS server", () => {
     },
   );
 
-  it("answers in another order each time", async () => {
+  it("shuffles the records of each response", async () => {
     const first = new Set<unknown>();
     for (let round = 0; round < 40; round += 1) {
       const { answers } = await client.ask("_web._tcp.service.serf", "SRV");
@@ -175,18 +175,18 @@ describe("the DNS server", () => {
     ["9.9.9.9.in-addr.arpa", "REFUSED"],
     ["example.com", "REFUSED"],
     ["serf.example.com", "REFUSED"],
-  ])("knows no %s: %s", async (name, rcode) => {
+  ])("responds to the unknown name %s with %s", async (name, rcode) => {
     const answer = await client.ask(name, "A");
 
     expect(answer).toMatchObject({ rcode, answers: [] });
     expect(answer.authorities).toHaveLength(rcode === "REFUSED" ? 0 : 1);
   });
 
-  it("keeps hostile texts as text", async () => {
+  it("preserves hostile strings verbatim", async () => {
     for (const text of hostileTexts) {
       const labels = [text.slice(0, 14), "node", "serf"].map((label) => Buffer.from(label));
       const name = labels.flatMap((label) => [Buffer.of(label.length), label]);
-      // The library cannot write such names: the root's place is taken by ours.
+      // The library cannot encode these names, so splice them into a query for the root.
       const packet = question("", "TXT", edns(1232));
       const head = packet.subarray(0, 12);
 
@@ -198,7 +198,7 @@ describe("the DNS server", () => {
     }
   });
 
-  it("cuts what is too long for UDP and says so; TCP and EDNS get more", async () => {
+  it("truncates large UDP responses, and returns more records over TCP or EDNS", async () => {
     const { list } = agent;
     agent.list = Array.from({ length: 100 }, (_, index) =>
       member(`m${index}`, { role: "many" }, { address: [10, 1, 0, index] }),
@@ -222,7 +222,7 @@ describe("the DNS server", () => {
     ]);
   });
 
-  it("answers what it cannot read by saying so, and never answers an answer", async () => {
+  it("returns an error for malformed queries, and never replies to a response", async () => {
     const good = question("web-1.node.serf", "A");
     const code = async (packet: Buffer): Promise<string> => read(await client.send(packet)).rcode;
 
@@ -235,12 +235,12 @@ describe("the DNS server", () => {
     const answer = Buffer.from(good);
     answer.writeUInt16BE(0x8000, 2);
     answer.writeUInt16BE(1, 0);
-    // Had it answered the first, that answer would come first.
+    // A reply to the first packet would arrive before the reply to the valid query.
     const [, reply] = [await sendOnly(answer), await client.send(good)];
     expect(decode(reply).id).toBe(7);
   });
 
-  it("fails openly while nobody knows the members", async () => {
+  it("returns an error while the member list is unknown", async () => {
     const { state, link } = agent;
     Object.assign(agent, {
       state: "unknown",
@@ -253,7 +253,7 @@ describe("the DNS server", () => {
     expect(rcode).toBe("SERVFAIL");
   });
 
-  it("answers a client that has ended its side, and closes on a question that is too long", async () => {
+  it("responds to a half-closed client, and disconnects on an oversized query", async () => {
     const exchange = async (bytes: Buffer): Promise<Buffer> => {
       const socket = connect(Number(server.address.split(":").at(-1)), "127.0.0.1").end(bytes);
       return Buffer.concat(await socket.toArray());
@@ -280,7 +280,7 @@ describe("the DNS server", () => {
     expect(dataOf(answers)).toEqual(["10.0.0.1"]);
   });
 
-  it("refuses a domain and a time to live that cannot be", async () => {
+  it("rejects an invalid domain or TTL", async () => {
     const options = { agent, listen: parseListenAddress("127.0.0.1:0", 1), onFault: () => {} };
 
     await expect(startDnsServer({ ...options, domain: "a..b", ttlSeconds: 0 })).rejects.toThrow(

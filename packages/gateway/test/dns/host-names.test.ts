@@ -71,7 +71,7 @@ async function answerTo(
   return decode("late" in answer ? await answer.late : answer);
 }
 
-/** The data of the records, which must all have the name that was asked. */
+/** Returns the record data, and asserts that every record has the queried name. */
 async function ask(...asked: Parameters<typeof answerTo>): Promise<readonly string[]> {
   const found = lines(await answerTo(...asked));
   return found.map((line) => line.replace(`${asked[0]}.service.serf `, "")).toSorted();
@@ -93,7 +93,7 @@ describe("an instance whose address is a host name", () => {
     ["both", "A", ["10.9.0.2", "10.9.0.7"]],
     ["both", "AAAA", ["fd00::2"]],
     ["local", "A", ["127.0.0.1"]],
-  ])("has its addresses under the name that was asked: %s %s", async (service, type, expected) => {
+  ])("is flattened to addresses under the queried name: %s %s", async (service, type, expected) => {
     expect(await ask(service, type)).toEqual(expected);
   });
 
@@ -119,7 +119,7 @@ describe("an instance whose address is a host name", () => {
     expect((await answerTo(service, type)).answers).toMatchObject([{ type: "CNAME", data }]);
   });
 
-  it("is on the resolving machine if the name resolves to loopback, whoever registered it", async () => {
+  it("gets the resolving member's address if the name resolves to loopback", async () => {
     expect(await ask("own")).toEqual(["10.0.0.3"]);
   });
 
@@ -133,14 +133,14 @@ describe("an instance whose address is a host name", () => {
     expect(await ask("alone", "A", { from, client: "::ffff:127.0.0.1" })).toEqual(["127.0.0.1"]);
   });
 
-  it("is not said to have no address while the list is not complete", async () => {
+  it("yields SERVFAIL if it does not resolve while the list is unknown", async () => {
     expect(await answerTo("unknown", "A", { state: "unknown" })).toMatchObject({
       rcode: "SERVFAIL",
     });
     expect(await ask("inside", "A", { state: "unknown" })).toEqual(["10.0.0.1"]);
   });
 
-  it("delays no other question on its connection, and is answered though its name server is silent", async () => {
+  it("gets a response despite an unresponsive name server, without blocking other queries", async () => {
     const listener = await listenTcp({
       host: "127.0.0.1",
       port: 0,
@@ -187,7 +187,7 @@ describe("the lookups of host names", () => {
     return { names: { find }, asked, answer };
   }
 
-  it("are shared by the questions for one name, of which only so many wait", async () => {
+  it("are shared per name, with a limit on waiting queries", async () => {
     const { names, asked, answer } = held();
     const waiting = Array.from({ length: dnsLimits.waitingQuestions }, () => names.find("db"));
 
@@ -199,7 +199,7 @@ describe("the lookups of host names", () => {
     expect(asked).toEqual(["db"]);
   });
 
-  it("are limited, and make room again when they have ended", async () => {
+  it("are limited in number, and free their slots after completing", async () => {
     const { names, asked, answer } = held();
     for (let index = 0; index < dnsLimits.lookups; index += 1) void names.find(`db-${index}`);
 

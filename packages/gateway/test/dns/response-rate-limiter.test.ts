@@ -4,7 +4,7 @@ import { ResponseRateLimiter } from "../../src/dns/response-rate-limiter.ts";
 
 const { farAnswers, farReferrals, farTotal } = dnsLimits;
 
-describe("FarRate", () => {
+describe("ResponseRateLimiter", () => {
   it.each([
     ["192.0.2.1", "::ffff:192.0.2.200", "192.0.3.1"],
     ["2001:db8::1", "2001:db8:0:ff::2", "2001:db8:0:100::1"],

@@ -31,24 +31,24 @@ function ask(
   return answers.map((record) => JSON.stringify("data" in record && record.data)).toSorted();
 }
 
-describe("a truncated answer about 2,000 instances", () => {
-  it("has other addresses each time", () => {
+describe("a truncated response for 2,000 instances", () => {
+  it("has different addresses each time", () => {
     const seen = new Set(Array.from({ length: 200 }, () => ask("A", "10.1.0.2")).flat());
 
     expect(seen.size).toBeGreaterThan(1_800);
   });
 
-  it("has the same SRV records for one client, and others for other clients", () => {
+  it("has SRV records that are stable per client but differ between clients", () => {
     const seen = new Set(
       Array.from({ length: 200 }, (_, last) => ask("SRV", `10.1.0.${last}`)).flat(),
     );
 
     expect(ask("SRV", "10.1.0.2")).toEqual(ask("SRV", "::ffff:10.1.0.2"));
-    // 200 random choices of 6 have about 900 different ones.
+    // 200 random samples of 6 records cover about 900 distinct records.
     expect(seen.size).toBeGreaterThan(800);
   });
 
-  it("keeps a client's SRV records while other instances go", () => {
+  it("keeps a client's SRV records when other instances are removed", () => {
     const before = ask("SRV", "10.1.0.2");
     const rest = members.filter(
       ({ name }, index) => index % 2 === 0 || before.join().includes(name),
@@ -57,13 +57,13 @@ describe("a truncated answer about 2,000 instances", () => {
     expect(ask("SRV", "10.1.0.2", { list: cutOffCatalogue(rest) })).toEqual(before);
   });
 
-  it("is for a client on the agent's machine what other servers give that machine", () => {
+  it("treats a loopback client as the local member's address", () => {
     expect(ask("SRV", "127.0.0.1")).toEqual(
       ask("SRV", "10.1.0.1", { list: cutOffCatalogue(members) }),
     );
   });
 
-  it("ends over TCP where the manual says", () => {
+  it("holds the documented number of records over TCP", () => {
     expect(ask("SRV", "10.1.0.2", { way: "tcp" })).toHaveLength(935);
   });
 });

@@ -50,13 +50,13 @@ describe("the host of a request", () => {
     expect(await statusOf("/v1/members", { host })).toBe(status);
   });
 
-  it("is that of the target, if the target has one", async () => {
+  it("is taken from an absolute request target", async () => {
     expect(await statusOf("http://other.example/v1/members", {})).toBe(403);
     expect(await statusOf("http://localhost/v1/members", { host: "other.example" })).toBe(200);
   });
 });
 
-describe("a request that a page causes", () => {
+describe("a browser request", () => {
   const site = "sec-fetch-site";
 
   it.each<RequestHeaders>([
@@ -69,7 +69,7 @@ describe("a request that a page causes", () => {
     { origin: "https://ops.example.com:8443", host: "ops.example.com" },
     { referer: "http://ops.example.com/serf/ui/" },
     { origin: "http://localhost:8080", [site]: "same-origin" },
-  ])("is answered for the gateway's own: %j", async (headers) => {
+  ])("is allowed from the gateway's origin: %j", async (headers) => {
     expect(await statusOf("/v1/members", headers)).toBe(200);
   });
 
@@ -85,14 +85,14 @@ describe("a request that a page causes", () => {
     { [site]: "same-site", "sec-fetch-dest": "script" },
     { [site]: "cross-site", "sec-fetch-dest": "document" },
     { referer: "https://other.example/" },
-  ])("is refused for a foreign one: %j", async (headers) => {
+  ])("is rejected from a foreign origin: %j", async (headers) => {
     const answer = await createApi().ask("GET", "/v1/doctor", undefined, headers);
 
     expect([answer.status, agent.calls]).toEqual([403, []]);
     expect([...answer.headers.keys()].join()).not.toContain("access-control");
   });
 
-  it("may follow a link to the dashboard from anywhere, but not load it into a page", async () => {
+  it("may navigate to the dashboard from any site, but may not embed it", async () => {
     const link = { [site]: "cross-site", "sec-fetch-dest": "document" };
 
     expect(await statusOf("/", link)).toBe(302);
@@ -103,14 +103,14 @@ describe("a request that a page causes", () => {
 });
 
 describe("behind a proxy with a sub-path", () => {
-  it.each(["/", "/ui"])("%s leads to the dashboard below it", async (path) => {
+  it.each(["/", "/ui"])("%s redirects to the dashboard under the sub-path", async (path) => {
     const { headers } = await createApi().ask("GET", path);
 
     const target = new URL(headers.get("location") ?? "", `http://ops.example.com/serf${path}`);
     expect(target.href).toBe("http://ops.example.com/serf/ui/");
   });
 
-  it("no link leaves it", async () => {
+  it("links are relative", async () => {
     expect((await createApi().ask("GET", "/ui/")).text).not.toContain('href="/');
   });
 });
@@ -120,7 +120,7 @@ describe("tokens", () => {
     authorization: `Bearer ${Buffer.from(token).toString("latin1")}`,
   });
 
-  /** The routes that answer with this status. Most bodies are invalid, which is found later. */
+  /** Lists the routes that return this status. Bodies are validated only after the token. */
   async function routesWith(
     status: number,
     api: OpenApiCheckedClient,
@@ -154,7 +154,7 @@ describe("tokens", () => {
     expect(warnings).toEqual([]);
   });
 
-  it("that are wrong are answered late, and logged without flooding the log", async () => {
+  it("that are wrong get a delayed response and a rate-limited log message", async () => {
     const api = createApi({ token: "right", limits: { wrongTokenMs: 40 } });
     const startMs = performance.now();
 
@@ -167,7 +167,7 @@ describe("tokens", () => {
     expect(warnings).toEqual(Array(10).fill("HTTP: Rejected an invalid token from 192.0.2.7"));
   });
 
-  it("that only read get neither keys nor the log, and change nothing", async () => {
+  it("that are read-only cannot access keys or the log, or make changes", async () => {
     const api = createApi({ token: "all", readToken: "read" });
 
     expect(await routesWith(403, api, bearer("read"))).toEqual([
@@ -195,7 +195,7 @@ describe("tokens", () => {
     expect(await routesWith(403, api, bearer("all"))).toEqual([]);
   });
 
-  it("that only read do not get the log through the doctor", async () => {
+  it("that are read-only cannot see log excerpts in doctor findings", async () => {
     const api = createApi({ token: "all", readToken: "read" });
     const finding = { kind: "slow", member: "a", problem: "", fix: "" } as const;
     const findings = [{ ...finding, evidence: "[ERR] private", quotesLog: true } as const];
@@ -205,7 +205,7 @@ describe("tokens", () => {
     expect((await api.ask("GET", "/v1/doctor", "", bearer("read"))).text).not.toContain("private");
   });
 
-  it("are needed also if there is only one that reads", async () => {
+  it("are required even if only a read token is configured", async () => {
     const api = createApi({ readToken: "read" });
 
     expect(await routesWith(401, api, {})).toHaveLength(apiRoutes.length - 2);

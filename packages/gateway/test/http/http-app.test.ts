@@ -34,7 +34,7 @@ async function json(path: string): Promise<unknown> {
 }
 
 describe("the OpenAPI document", () => {
-  it("is valid, and names every request", async () => {
+  it("is valid and lists every route", async () => {
     const document = await api.document();
     const validator = new Validator();
 
@@ -84,7 +84,7 @@ describe("reading", () => {
     expect(members.map(({ name }) => name)).toEqual(names);
   });
 
-  it("says null when nobody matches, as the command does", async () => {
+  it("returns null when no member matches, as the CLI does", async () => {
     expect(await json("/v1/members?name=nobody")).toEqual({ members: null });
   });
 
@@ -108,7 +108,7 @@ describe("reading", () => {
     expect(agent.calls).toEqual([["forceLeave", "web/2", { prune: false }]]);
   });
 
-  it("estimates round-trip times, and names whom it knows no coordinate of", async () => {
+  it("estimates round-trip times, and reports which member lacks a coordinate", async () => {
     expect(await json("/v1/rtt?from=a&to=b")).toEqual({ seconds: 0.001 });
     expect(await json("/v1/rtt?from=b")).toEqual({ seconds: 0.001 });
     const { status, text } = await api.ask("GET", "/v1/rtt?from=a&to=x");
@@ -142,7 +142,7 @@ describe("reading", () => {
     ]);
   });
 
-  it("keeps answering while the agent is away, and says so", async () => {
+  it("keeps responding while the agent is unreachable, and reports the outage", async () => {
     agent.link = { isReady: false, isAnswering: false, fault: "connection refused" };
 
     expect((await api.ask("GET", "/healthz")).status).toBe(200);
@@ -154,7 +154,7 @@ describe("reading", () => {
   });
 });
 
-describe("changing", () => {
+describe("write requests", () => {
   it.each([
     ["POST", "/v1/leave", undefined, 204, ["leave"]],
     ["POST", "/v1/members/b/force-leave", undefined, 204, ["forceLeave", "b", { prune: false }]],
@@ -193,12 +193,12 @@ describe("changing", () => {
       200,
       ["changeKey", "use", "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s="],
     ],
-  ])("does %s %s %j", async (method, path, body, status, call) => {
+  ])("forwards %s %s %j to the agent", async (method, path, body, status, call) => {
     expect((await api.ask(method, path, body)).status).toBe(status);
     expect(agent.calls).toEqual([call]);
   });
 
-  it("joins each address by itself, and names the reasons of those that failed", async () => {
+  it("joins each address separately, and reports the reason for each failure", async () => {
     const some = await api.ask("POST", "/v1/join", {
       addresses: ["good:1", "bad:2"],
       replay: true,
@@ -213,7 +213,7 @@ describe("changing", () => {
     expect([none.status, none.text.includes("bad:2: no")]).toEqual([502, true]);
   });
 
-  it("names the members that did not take a key", async () => {
+  it("lists the members on which a key operation failed", async () => {
     const outcome = { messages: { b: "disk full" }, keys: {}, memberCount: 2, responseCount: 2 };
     agent.keyOutcome = { ...outcome, errorCount: 1, error: "1/2 nodes reported failure" };
     const some = await api.ask("POST", "/v1/keys/install", { key: "AAAA" });
@@ -227,7 +227,7 @@ describe("changing", () => {
     expect([none.status, none.text.includes("disk full")]).toEqual([502, true]);
   });
 
-  it("names the members that have not answered, which HashiCorp's agent only counts", async () => {
+  it("lists the unresponsive members, which HashiCorp Serf only counts", async () => {
     agent.list = [member("a"), member("b")];
     agent.answers = [{ kind: "ack", from: "a" }];
     agent.keyOutcome = {
@@ -242,7 +242,7 @@ describe("changing", () => {
     ]);
   });
 
-  it("tells a sender of events to slow down", async () => {
+  it("applies backpressure when the event queue is full", async () => {
     agent.failure = new RpcError("remote", "no room for the event: 64 wait already");
 
     const { status, headers } = await api.ask("POST", "/v1/events", { name: "e" });
@@ -250,7 +250,7 @@ describe("changing", () => {
     expect([status, headers.get("retry-after")]).toEqual([429, "1"]);
   });
 
-  it("says what the agent refuses, and that it cannot be reached", async () => {
+  it("reports rejections by the agent and connection errors", async () => {
     agent.failure = new RpcError("remote", "user event exceeds 512 bytes");
     const refused = await api.ask("POST", "/v1/events", { name: "e" });
     expect([refused.status, refused.text.includes("exceeds 512 bytes")]).toEqual([400, true]);
@@ -260,8 +260,8 @@ describe("changing", () => {
   });
 });
 
-describe("the examination of the cluster", () => {
-  it("tells what serf doctor finds, and asks the members once for all who want to know", async () => {
+describe("the doctor route", () => {
+  it("returns the findings, and shares one diagnosis among clients", async () => {
     const finding = {
       kind: "slow",
       member: "<b>",
@@ -281,7 +281,7 @@ describe("the examination of the cluster", () => {
   });
 });
 
-describe("filters of events", () => {
+describe("event filters", () => {
   it.each(["", " ", "*"])("%j lets everything through, as for event handlers", (text) => {
     const records = [
       { id: 1, event: "user", name: "deploy", json: "{}" },
@@ -291,7 +291,7 @@ describe("filters of events", () => {
     expect(records.filter(eventFilter(text))).toEqual(records);
   });
 
-  it("may have blanks around their items, and many blanks cost no time", () => {
+  it("allow whitespace around entries, and parse long runs of it quickly", () => {
     const before = process.cpuUsage();
 
     const filter = eventFilter(` member-join , user:a${" ".repeat(200_000)}b `);
@@ -300,7 +300,7 @@ describe("filters of events", () => {
     expect(process.cpuUsage(before).user).toBeLessThan(1_000_000);
   });
 
-  it("let suspicions and partitions through to those who name them", () => {
+  it("match suspicion and partition events when they are listed explicitly", () => {
     const record = { event: "member-suspected", name: "" };
 
     const passes = ["*", "member-failed", "*,member-suspected"].map((text) =>
@@ -310,8 +310,8 @@ describe("filters of events", () => {
   });
 });
 
-describe("faulty requests", () => {
-  it("name every fault at once", async () => {
+describe("failed requests", () => {
+  it("report all invalid fields together", async () => {
     const { status, text } = await api.ask("POST", "/v1/events?x=1", { name: 5, colour: "red" });
 
     const { errors } = JSON.parse(text) as { errors: { field: string }[] };
@@ -340,7 +340,7 @@ describe("faulty requests", () => {
     ["GET", "/v1/members/a/force-leave", undefined, 405, "supports POST"],
     ["GET", "/v1/nothing", undefined, 404, "/openapi.json"],
     ["DELETE", "/v1/members", undefined, 405, "supports GET"],
-  ])("%s %s says what to do", async (method, path, body, status, words) => {
+  ])("%s %s returns an actionable error", async (method, path, body, status, words) => {
     const answer = await api.ask(method, path, body);
 
     expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
@@ -348,7 +348,7 @@ describe("faulty requests", () => {
     expect(faults).toEqual([]);
   });
 
-  it("cannot flood the log, even if each finds a fault of the gateway", async () => {
+  it("cannot flood the log with internal errors", async () => {
     agent.stats = () => Promise.reject(new Error("broken"));
 
     for (let count = 0; count < 30; count += 1) await api.ask("GET", "/v1/agent");
@@ -356,7 +356,7 @@ describe("faulty requests", () => {
     expect(faults).toHaveLength(10);
   });
 
-  it("tell the operator of a fault of the gateway, and the client nothing of it", async () => {
+  it("log an internal error without revealing it to the client", async () => {
     agent.stats = () => Promise.reject(new Error("secret"));
 
     const { status, text } = await api.ask("GET", "/v1/agent");
@@ -370,7 +370,7 @@ describe("faulty requests", () => {
 });
 
 describe("members", () => {
-  it("have texts that stay text", async () => {
+  it("cannot inject markup through names or tags", async () => {
     agent.list = hostileTexts.map((text) => member(text, { x: text }));
 
     const page = (await api.ask("GET", "/ui/")).text;

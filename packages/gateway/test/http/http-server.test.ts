@@ -25,14 +25,14 @@ describe("the HTTP server", () => {
     await expect(startHttpServer({ ...options, listen, token, readToken })).rejects.toThrow(text);
   });
 
-  it("warns at its start if it is open to accounts that the RPC server is not", async () => {
+  it("warns at startup if it is less restricted than the RPC server", async () => {
     expect((await serve({ isRpcPrivate: true })).warnings).toEqual([
       expect.stringMatching(/Keyring requests are rejected\. Set rpc_auth_file/),
     ]);
     expect((await serve({ isRpcPrivate: true, token: "secret" })).warnings).toEqual([]);
   });
 
-  it("leaves the globals of its program alone", async () => {
+  it("does not modify global variables", async () => {
     const before = [globalThis.Request, globalThis.Response];
 
     await serve();
@@ -71,13 +71,13 @@ describe("the HTTP server", () => {
     ["POST /healthz", "GET, HEAD, OPTIONS"],
     ["PUT /v1/events", "GET, HEAD, POST"],
     ["POST /ui/", "GET, HEAD"],
-  ])("refuses %s, and names %s", async (request, methods) => {
+  ])("rejects %s, and lists the allowed methods %s", async (request, methods) => {
     const client = (await serve()).talk(`${request} HTTP/1.1\r\n\r\n`);
 
     expect(await client.firstText).toContain(`\r\nallow: ${methods}\r\n`);
   });
 
-  it("answers a client that has closed its side, also if the agent takes its time", async () => {
+  it("responds to a half-closed client even if the agent is slow", async () => {
     const { agent, talk } = await serve();
     agent.stats = () => delay(20, { agent: { name: "late" } });
     const client = talk("GET /v1/agent HTTP/1.1\r\n\r\n".repeat(2), { allowHalfOpen: true });
@@ -88,7 +88,7 @@ describe("the HTTP server", () => {
     expect(client.text().match(/"late"/g)).toHaveLength(2);
   });
 
-  it("refuses headers beyond the limit, and what is no HTTP, in its usual form", async () => {
+  it("rejects oversized headers and malformed HTTP with problem details", async () => {
     const { talk } = await serve({ limits: { headerBytes: 2_000 } });
 
     const large = talk(`GET /healthz HTTP/1.1\r\nX: ${"x".repeat(2_100)}\r\n\r\n`);
@@ -98,7 +98,7 @@ describe("the HTTP server", () => {
     await expect.poll(strange.text, soon).toMatch(/^HTTP\/1\.1 400 [\s\S]*problem\+json/);
   });
 
-  it("refuses a body beyond the limit before it has ended, and closes if it does not end", async () => {
+  it("rejects an oversized body early, and disconnects if the body never ends", async () => {
     const { talk } = await serve({ limits: { bodyBytes: 10 } });
 
     const client = talk(
@@ -111,7 +111,7 @@ describe("the HTTP server", () => {
 });
 
 describe("connections", () => {
-  it("beyond the limit are closed, if all others have shown the token", async () => {
+  it("beyond the limit are closed if all existing connections are authenticated", async () => {
     const { talk } = await serve({ token: "secret", limits: { connections: 2 } });
     const kept = [talk(MEMBERS), talk(MEMBERS)];
     for (const { text } of kept) await expect.poll(text, soon).toContain("200 OK");
@@ -122,7 +122,7 @@ describe("connections", () => {
     expect([third.text(), ...kept.map(({ isClosed }) => isClosed())]).toEqual(["", false, false]);
   });
 
-  it("of strangers give way to a new one, the oldest first", async () => {
+  it("that are unauthenticated are evicted at the limit, oldest first", async () => {
     const { talk } = await serve({ token: "secret", limits: { connections: 3 } });
     const [known, older] = [talk(MEMBERS), talk(HEALTH)];
     for (const { text } of [known, older]) await expect.poll(text, soon).toContain("200 OK");
@@ -134,14 +134,14 @@ describe("connections", () => {
     expect([known.isClosed(), silent.isClosed()]).toEqual([false, false]);
   });
 
-  it("are closed if they have no request for too long", async () => {
+  it("are closed after the idle timeout", async () => {
     const idle = (await serve({ limits: { idleMs: 50 } })).talk(HEALTH);
 
     await expect.poll(idle.isClosed, soon).toBe(true);
     expect(idle.text()).toContain("ok\n");
   });
 
-  it("are closed if no whole request comes in time, even if the client keeps its end open", async () => {
+  it("are closed after the request timeout, even if the client keeps its end open", async () => {
     const { talk } = await serve({ limits: { requestMs: 100, connections: 1 } });
     const slow = talk(`${HEALTH}GET /healthz HTTP/1.1\r\n`, { allowHalfOpen: true });
     await expect.poll(slow.text, soon).toMatch(/HTTP\/1\.1 408 [\s\S]*within 0\.1 s/);
@@ -149,7 +149,7 @@ describe("connections", () => {
     await expect.poll(() => talk(MEMBERS).firstText, soon).toContain("200 OK");
   });
 
-  it("are closed if their answer is not read", async () => {
+  it("are closed if the client does not read the response", async () => {
     const { agent, talk } = await serve({ limits: { idleMs: 50, connections: 1 } });
     const wasAsked = new Promise<void>((resolve) => {
       agent.stats = () => {
@@ -175,7 +175,7 @@ describe("connections", () => {
     expect(few.isClosed()).toBe(false);
   });
 
-  it("with thousands of pipelined requests are closed before these are parsed", async () => {
+  it("with thousands of pipelined requests are closed before the requests are parsed", async () => {
     const { talk } = await serve();
     let parsedCount = 0;
     const count = (): void => void (parsedCount += 1);
@@ -198,7 +198,7 @@ describe("connections", () => {
     await expect.poll(client.isClosed, soon).toBe(true);
   });
 
-  it("with costly requests leave time for other work between them", async () => {
+  it("yield to other work between expensive requests", async () => {
     const { agent, talk } = await serve();
     const clients = Array.from({ length: 6 }, () => talk(HEALTH));
     for (const { text } of clients) await expect.poll(text, soon).toContain("ok\n");
@@ -230,7 +230,7 @@ describe("parseListenAddress", () => {
     expect(parseListenAddress(text, 8373)).toEqual({ text, host, port, isLoopback });
   });
 
-  it.each(["", "1.2.3.4:5:6", "host:port", "127.0.0.1:70000", "a b:1"])("refuses %j", (text) => {
+  it.each(["", "1.2.3.4:5:6", "host:port", "127.0.0.1:70000", "a b:1"])("rejects %j", (text) => {
     expect(() => parseListenAddress(text, 8373)).toThrow(/HOST:PORT/);
   });
 });

@@ -16,7 +16,7 @@ function statuses(texts: readonly string[]): readonly string[] {
 }
 
 describe("the read token", () => {
-  it("leaves connections for the full token and for health requests", async () => {
+  it("cannot use the connections reserved for the full token and health checks", async () => {
     const { talk } = await serve({ ...TOKENS, limits: { connections: 16 } });
     const texts: string[] = [];
     for (let count = 0; count < 20; count += 1) {
@@ -31,7 +31,7 @@ describe("the read token", () => {
     expect(texts.at(-1)).toContain("shared limit of 14 connections");
   });
 
-  it("leaves streams for the full token, and gets back those that it closes", async () => {
+  it("cannot use the reserved streams, and can reuse the slots that it frees", async () => {
     const { talk } = await serve({ ...TOKENS, limits: { streams: 8 } });
     const follow = (token: string) => talk(request("GET /v1/events", token));
     const readers = Array.from({ length: 8 }, () => follow("read"));
@@ -44,7 +44,7 @@ describe("the read token", () => {
     await expect.poll(() => follow("read").firstText, soon).toContain("200 OK");
   });
 
-  it("makes one examination in five seconds, however often it asks the doctor", async () => {
+  it("triggers at most one diagnosis every five seconds", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout"] });
     onTestFinished(() => void vi.useRealTimers());
     const agent = new ScriptedAgent();
@@ -61,9 +61,9 @@ describe("the read token", () => {
   });
 });
 
-describe("a route that makes a call of the agent for the read token", () => {
+describe("an agent call made with the read token", () => {
   it.each(["config", "reload"] as const)(
-    "is refused %s, which needs a greater right",
+    "is rejected for %s, which needs a higher permission",
     async (name) => {
       const agent = new ScriptedAgent();
 
@@ -72,7 +72,7 @@ describe("a route that makes a call of the agent for the read token", () => {
     },
   );
 
-  it("gets the result without the agent's commands", async () => {
+  it("returns a result with the configured commands redacted", async () => {
     const agent = new ScriptedAgent();
     agent.callResult = { self: "a", knowledge: { reason: "nobody at exec:seeds -p secret" } };
 
@@ -86,12 +86,15 @@ describe("a client without a token", () => {
   it.each([
     [true, "it has met nobody (file:/etc/seeds leads to no address)", "it has met nobody"],
     [false, "dial unix /run/serf/serf.sock: no such file", "the agent is not responding"],
-  ])("learns what is the matter, but no place", async (isAnswering, fault, detail) => {
-    const { agent, talk } = await serve(TOKENS);
-    agent.link = { isReady: false, isAnswering, fault };
+  ])(
+    "sees why the agent is not ready, without paths or addresses",
+    async (isAnswering, fault, detail) => {
+      const { agent, talk } = await serve(TOKENS);
+      agent.link = { isReady: false, isAnswering, fault };
 
-    const client = talk("GET /readyz HTTP/1.1\r\n\r\n");
+      const client = talk("GET /readyz HTTP/1.1\r\n\r\n");
 
-    await expect.poll(client.text, soon).toContain(`"Not ready: ${detail}"`);
-  });
+      await expect.poll(client.text, soon).toContain(`"Not ready: ${detail}"`);
+    },
+  );
 });

@@ -3,7 +3,7 @@ import { ResponseMemoryBudget } from "../../src/http/server/response-memory-budg
 import { member } from "../support/members.ts";
 import { serve, soon } from "../support/http-harness.ts";
 
-describe("answers that are not read yet", () => {
+describe("unread responses", () => {
   function bodies(bytesLimit: number) {
     const unsent = new ResponseMemoryBudget(bytesLimit);
     const closed: string[] = [];
@@ -20,7 +20,7 @@ describe("answers that are not read yet", () => {
     expect(closed).toEqual([]);
   });
 
-  it("give way at the limit, first the one that has not been read for longest", () => {
+  it("are evicted at the limit, least recently read first", () => {
     const { keep, closed } = bodies(500);
     const [first] = ["a", "b", "b", "c", "d", "e"].map(keep);
     first?.noteRead();
@@ -31,7 +31,7 @@ describe("answers that are not read yet", () => {
     expect(closed).toEqual(["b", "b"]);
   });
 
-  it("may be four of any size", () => {
+  it("may exceed the budget while there are at most four", () => {
     const { keep, closed } = bodies(1);
 
     for (const letter of "abcde") keep(letter);
@@ -39,13 +39,13 @@ describe("answers that are not read yet", () => {
     expect(closed).toEqual(["a"]);
   });
 
-  it("of the read token push out its own, and not those of the full token", async () => {
+  it("for the read token never evict responses for the full token", async () => {
     const { agent, talk } = await serve({
       token: "all",
       readToken: "read",
       limits: { unreadBytes: 1 },
     });
-    // More than the buffers of the system take.
+    // Larger than the kernel's socket buffers.
     const motto = "x".repeat(12_000_000);
     const begin = async (token: string, name: string) => {
       agent.list = [member(name, { motto })];
@@ -64,7 +64,7 @@ describe("answers that are not read yet", () => {
     expect(areWhole).toEqual([true, false, true, true, true, true]);
   });
 
-  it("arrive whole, though they are sent in pieces", async () => {
+  it("arrive intact when sent in chunks", async () => {
     const { agent, server } = await serve();
     const tags = { motto: "🦀".repeat(50_000) };
     agent.list = [member("a", tags)];

@@ -40,7 +40,7 @@ function ask(port: number, trusted: typeof old, path: string, token = ""): RawCl
   return rawClient(socket, `GET ${path} HTTP/1.1\r\nAuthorization: Bearer ${token}\r\n\r\n`);
 }
 
-/** Whether a client that trusts only this certificate gets an answer. */
+/** Checks whether a client that trusts only this certificate gets a response. */
 async function shows(port: number, trusted: typeof old): Promise<boolean> {
   const client = ask(port, trusted, "/healthz");
   const text = await client.firstText;
@@ -48,7 +48,7 @@ async function shows(port: number, trusted: typeof old): Promise<boolean> {
   return text.includes("200 OK");
 }
 
-describe("the files of the HTTP server", () => {
+describe("the HTTP secret files", () => {
   it.each<[string, (text: string) => string | Buffer]>([
     ["with a BOM and CRLF", (text) => `\ufeff${text.replaceAll("\n", "\r\n")}`],
     ["as UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
@@ -85,13 +85,13 @@ describe("the files of the HTTP server", () => {
     ["http_cert_file: ENOENT", { ...old, httpCertFile: join(folder, "none") }],
     ["contains no token", { httpReadTokenFile: file("empty", " \n") }],
     ["must be one line", { httpReadTokenFile: file("two", "# for Prometheus\nsecret\n") }],
-  ])("are refused with a message that says %j", async (words, sources) => {
+  ])("are rejected with a message that contains %j", async (words, sources) => {
     await expect(read(sources)).rejects.toThrow(words);
   });
 });
 
 describe("HTTPS", () => {
-  it("answers a client that has closed its side", async () => {
+  it("responds to a half-closed client", async () => {
     const { agent, port } = await serve(await read(old));
     agent.stats = () => delay(20, { agent: { name: "late" } });
     const client = ask(port, old, "/v1/agent");
@@ -115,7 +115,7 @@ describe("HTTPS", () => {
 describe("a certificate", () => {
   const limits = { renewalMs: 5 };
 
-  /** Files behind a link to a folder, as Kubernetes mounts a secret. */
+  /** Puts the files behind a directory symlink, as Kubernetes does when it mounts a secret. */
   function mount(first: typeof old): typeof old & { renew: (next: typeof old) => void } {
     const link = join(mkdtempSync(join(folder, "mount-")), "..data");
     let count = 0;
@@ -145,7 +145,7 @@ describe("a certificate", () => {
   it.each([
     ["expired on", expired],
     ["does not match", { ...renewed, httpKeyFile: old.httpKeyFile }],
-  ])("stays in use if that in its files %s", async (fault, next) => {
+  ])("stays in use if its replacement %s", async (fault, next) => {
     const files = mount(old);
     const { port, warnings } = await serve({ ...(await read(files)), limits });
 
@@ -158,7 +158,7 @@ describe("a certificate", () => {
     expect(warnings).toHaveLength(1);
   });
 
-  it("has the time that is left in a metric", async () => {
+  it("exposes its remaining lifetime as a metric", async () => {
     const client = ask((await serve(await read(old))).port, old, "/metrics");
     const seconds = (): number =>
       Number(/^serf_http_certificate_remaining_seconds (.*)$/m.exec(client.text())?.[1]);
@@ -178,7 +178,7 @@ describe("a reload", () => {
     expect(await shows(port, old)).toBe(true);
   });
 
-  it("replaces the certificate, and lets streams go on", async () => {
+  it("replaces the certificate without interrupting streams", async () => {
     const { agent, server, port, talk } = await serve(await read(old));
     const stream = ask(port, old, "/v1/events");
     expect(await stream.firstText).toContain("200 OK");

@@ -54,7 +54,7 @@ describe("services", () => {
     expect(agent.calls).toEqual([]);
   });
 
-  it("show what a check says that does not pass, with the same queries for all who ask", async () => {
+  it("include the output of failing checks, and share the queries among clients", async () => {
     const payload = Buffer.from("critical: HTTP 500 <b>");
     agent.answers = [{ kind: "response", from: LONG_NAME, payload }];
     const outputs = async (name: string): Promise<unknown[]> => {
@@ -75,7 +75,7 @@ describe("services", () => {
     ]);
   });
 
-  it("give only the usable instances on request, and say which name is unknown", async () => {
+  it("can be filtered to usable instances, and report an unknown service name", async () => {
     expect(await json("/v1/services/web?usable=true")).toMatchObject({
       usable: 1,
       total: 4,
@@ -100,7 +100,7 @@ describe("services", () => {
   });
 });
 
-describe("a drain through an agent that knows only tags", () => {
+describe("a drain on an agent that supports only tags", () => {
   beforeEach(() => {
     const tags = { "service.web": "80:passing", "serf.drain": "a", "serf.drain.web": "b" };
     agent.stats = () => Promise.resolve({ tags });
@@ -135,7 +135,7 @@ describe("a drain through an agent that knows only tags", () => {
     ["?id=web", {}],
     ["?for=2h", {}],
     ["?for=soon", {}],
-  ])("is refused for /v1/drain%s %j", async (query, body) => {
+  ])("is rejected for /v1/drain%s %j", async (query, body) => {
     expect((await api.ask("PUT", `/v1/drain${query}`, body)).status).toBe(400);
     expect(agent.calls).toEqual([]);
   });
@@ -153,7 +153,7 @@ describe("while the list is not complete", () => {
     "/v1/prometheus-targets",
     "/v1/prometheus-targets?service=web",
     "/v1/services/web?usable=true",
-  ])("%s says why it has no answer", async (path) => {
+  ])("%s reports why it is unavailable", async (path) => {
     becomeUnready();
 
     const { status, text } = await api.ask("GET", path);
@@ -161,7 +161,7 @@ describe("while the list is not complete", () => {
     expect([status, text]).toEqual([503, expect.stringContaining("it has met no other member")]);
   });
 
-  it("traffic goes where it went before", async () => {
+  it("the previous targets are still served", async () => {
     const before = await targets("?service=web");
 
     agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
@@ -171,7 +171,7 @@ describe("while the list is not complete", () => {
     expect(await json("/v1/services/web?usable=true")).toMatchObject({ usable: 1 });
   });
 
-  it("an agent that has only waited long enough says so", async () => {
+  it("an agent reports that it is ready only because of the timeout", async () => {
     agent.link = {
       isReady: true,
       isAnswering: true,
@@ -183,7 +183,7 @@ describe("while the list is not complete", () => {
     expect((await api.ask("GET", "/metrics")).text).toContain("\nserf_agent_in_doubt 1\n");
   });
 
-  it("the status has the reason, and the members that are missing", async () => {
+  it("the status includes the reason and the missing members", async () => {
     becomeUnready();
     agent.missing = [{ name: LONG_NAME, address: "10.0.1.185:7946" }];
 

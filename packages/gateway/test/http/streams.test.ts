@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { ScriptedAgent } from "../support/scripted-agent.ts";
 import { serve, soon } from "../support/http-harness.ts";
 
-/** HTTP/1.0, as nginx asks, so that the body is not cut into chunks. */
+/** Builds an HTTP/1.0 request, as nginx does, so that the response is not chunked. */
 function get(path: string, ...headers: readonly string[]): string {
   return `${[`GET ${path} HTTP/1.0`, ...headers].join("\r\n")}\r\n\r\n`;
 }
@@ -18,7 +18,7 @@ function push(agent: ScriptedAgent, name: string): void {
   agent.events.push({ event: "user", name, fields: { name } });
 }
 
-/** Lets queries go on until they are closed. @returns how many are open. */
+/** Keeps queries open until they are closed. Returns a function that counts the open queries. */
 function endlessQueries(agent: ScriptedAgent): () => number {
   let openCount = 0;
   agent.query = () => {
@@ -41,7 +41,7 @@ function endlessQueries(agent: ScriptedAgent): () => number {
 }
 
 describe("a stream", () => {
-  it("tells its position before the first record, so that a reader who is cut off misses nothing", async () => {
+  it("sends its position before the first record, so a reconnecting client misses nothing", async () => {
     const { agent, talk } = await serve();
     const first = talk(get("/v1/events"));
     await expect.poll(() => bodyOf(first.text()), soon).toBe("id: 999\n\n");
@@ -55,7 +55,7 @@ describe("a stream", () => {
       .toMatch(/^id: 1000\nevent: user\ndata: \{"id":1000,.*"name":"meanwhile"\}\n\n$/);
   });
 
-  it("with a filter moves its position past the records that it leaves out", async () => {
+  it("advances its position past filtered records", async () => {
     const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
     const reader = talk(get("/v1/events?filter=user:deploy"));
     await expect.poll(reader.text, soon).toContain("id: 999\n\n:\n\n");
@@ -66,7 +66,7 @@ describe("a stream", () => {
     expect(reader.text().match(/^(?:id|data):.*/gm)).toEqual(["id: 999", "id: 1000"]);
   });
 
-  it("of JSON lines is kept alive without a line that is no record", async () => {
+  it("of JSON lines sends keep-alives without adding empty lines", async () => {
     const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
     const reader = talk(get("/v1/events", "Accept: application/x-ndjson"));
     await expect.poll(reader.text, soon).toMatch(/\r\n\r\n {2,}$/);
@@ -87,8 +87,8 @@ describe("a stream", () => {
   });
 });
 
-describe("the slot of a stream", () => {
-  it("is refused beyond the limit, and free again when its reader has gone", async () => {
+describe("a stream slot", () => {
+  it("is denied at the limit, and freed when its client disconnects", async () => {
     const { agent, talk } = await serve({ limits: { streams: 1 } });
     const first = talk(get("/v1/events"));
     await expect.poll(first.text, soon).toContain("text/event-stream");
@@ -100,12 +100,12 @@ describe("the slot of a stream", () => {
 
     first.socket.destroy();
     await expect.poll(() => agent.events.readerCount, soon).toBe(0);
-    // Who asks for the head alone gets no stream.
+    // A HEAD request does not occupy a slot.
     expect(await talk("HEAD /v1/events HTTP/1.1\r\n\r\n").firstText).toContain("200 OK");
     expect(await talk(get("/v1/events")).firstText).toContain("200 OK");
   });
 
-  it("is not taken by requests that wait behind a stream", async () => {
+  it("is not taken by requests pipelined behind a stream", async () => {
     const { agent, talk } = await serve();
     const client = talk("GET /v1/events HTTP/1.1\r\n\r\n".repeat(20));
     await client.firstText;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { TokenAuth } from "../../src/http/token-auth.ts";
 
-it("names the token for services where a refused client needs no more than that", () => {
+it("suggests the services token when it would be enough for a rejected request", () => {
   const rules = new TokenAuth({ token: "all", readToken: "read" });
 
   expect(() => rules.checkPermission("reader", "services")).toThrow("services_token");

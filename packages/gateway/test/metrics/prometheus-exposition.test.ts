@@ -22,7 +22,7 @@ function linesOf({
     .split("\n");
 }
 
-describe("the page of metrics", () => {
+describe("the metrics page", () => {
   it("counts held instances and standbys apart, and shows the last resort", () => {
     const members = ["held", "standby", "standby"].map((state, index) =>
       member(`m${index}`, { "service.db": "80:critical", "serf.withheld": `db:${state}` }),
@@ -53,7 +53,7 @@ describe("the page of metrics", () => {
     ]);
   });
 
-  it("keeps its form whatever members call their roles and events", () => {
+  it("stays well-formed with arbitrary role and event names", () => {
     const texts = [...hostileTexts, '"} 1\nx{a="\\', "\udcff", "\udcfe"];
     const metrics = new Metrics(() => 0, "");
     for (const text of texts) metrics.count(["serf", "events", text]);
@@ -67,7 +67,7 @@ describe("the page of metrics", () => {
     expect(new Set(lines.map((line) => Buffer.from(line).toString())).size).toBe(lines.length);
   });
 
-  it("explains every metric of the cores, and has those for alerts from the start", () => {
+  it("has help for every core metric, and exports alert counters from startup", () => {
     const metrics = new Metrics(() => 0, "");
     const fresh = linesOf({ snapshot: metrics.snapshot(), missingCount: 2 });
     for (const { parts } of Object.values(quantityMetrics)) metrics.count(parts);
@@ -79,7 +79,7 @@ describe("the page of metrics", () => {
     expect(fresh).toContain("serf_members_missing 2");
   });
 
-  it("invents no members for an agent that was never reached", () => {
+  it("omits member metrics if the agent was never reached", () => {
     const link = {
       isAnswering: false,
       isReady: false,

@@ -1,4 +1,4 @@
-/** A program announces its own instances on a full node, beside those of the node's agent. */
+/** Tests instances that an embedding application announces alongside the agent's instances. */
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ function start(nodeName: string, config: Partial<AgentConfig> = {}) {
   return startNode({ config: { ...usual, logLevel: "err", profile: "local", ...config } });
 }
 
-/** The instances that a node would give traffic, each with its tags. */
+/** Reads the instances to which a node would route traffic, with their tags. */
 function served({ httpUrl }: RunningNode) {
   const read = async () => {
     const services = await Promise.all(
@@ -76,7 +76,7 @@ it.each(["127.0.0.1", loopback.host])(
   },
 );
 
-it("a client lists and drains a program's instance, and changes nothing else of it", async () => {
+it("a client can list and drain an application's instance, but cannot otherwise modify it", async () => {
   await using node = await start(SHOP, { snapshotPath: join(await folder(), "snapshot") });
   await announceService(node.serf, WEB);
   await using client = await connectRpc({ address: node.rpcAddress ?? "" });
@@ -99,7 +99,7 @@ it("a client lists and drains a program's instance, and changes nothing else of 
   expect((await client.services.list()).instances).toMatchObject([{ id: "web", state: "warning" }]);
 });
 
-it("no file keeps a program's instance, or the drain of its stop", async () => {
+it("an application's instance and its shutdown drain are not persisted", async () => {
   const path = await folder();
   const config = { snapshotPath: join(path, "snapshot"), tagsFile: join(path, "tags.json") };
   await using first = await start(SHOP, config);
@@ -120,7 +120,7 @@ it("no file keeps a program's instance, or the drain of its stop", async () => {
   await served(second).toBe("cache db-1:primary");
 });
 
-it("the stop of a program leaves an operator's drain as it is", async () => {
+it("an application's shutdown preserves an operator's drain", async () => {
   const config = { snapshotPath: join(await folder(), "snapshot") };
   await using first = await start(SHOP, config);
   const stop = await announceService(first, WEB);
@@ -133,7 +133,7 @@ it("the stop of a program leaves an operator's drain as it is", async () => {
   expect(second.serf.localMember.tags).toEqual({ "serf.drain": "disk" });
 });
 
-it("a program's instance takes the place of the agent's with its id, and says so", async () => {
+it("an application's instance replaces an agent instance with the same ID, with a warning", async () => {
   const said = warnings();
   await using node = await start(SHOP, { services: [{ name: "web", port: 80, tags: ["old"] }] });
   await node.agent.services.register([DATABASE]);
@@ -146,7 +146,7 @@ it("a program's instance takes the place of the agent's with its id, and says so
   expect(() => setServiceState(node, "cache", "critical")).toThrow(/has not announced an instance/);
 });
 
-it("a program may still take a simple instance over by deleting its tag", async () => {
+it("an application can still take over a simple instance by deleting its tag", async () => {
   await using node = await start(SHOP);
   await announceService(node.serf, { name: "web", port: 8080 });
   await node.agent.services.register([{ name: "cache", port: 6379 }]);
@@ -169,7 +169,7 @@ it.each([followServices, followAny])("followServices takes a node", async (follo
   await expect(follow({} as never)).rejects.toThrow(/must be a member from startSerf or a node/);
 });
 
-it("announceService says what it wants in place of a member", async () => {
+it("announceService explains the expected argument if it is not given a member", async () => {
   const starting = start(SHOP);
 
   await expect(announceService(starting as never, WEB)).rejects.toThrow(

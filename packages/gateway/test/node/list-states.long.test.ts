@@ -1,4 +1,4 @@
-/** Walks through the table "The states of a list" of the manual, with a real node in each state. */
+/** Verifies the manual's table of list states against a real node in each state. */
 import { Resolver } from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -39,7 +39,7 @@ function start(nodeName: string, config: Partial<AgentConfig>): Promise<Node> {
   return startNode({ config: { nodeName, bind: ANY, ...servers, ...config }, log });
 }
 
-/** A balancer whose list has the service `web`, and is in this state. */
+/** Starts a node whose list contains the service `web` and has the given state. */
 async function balancerIn(column: string, folder: string): Promise<Node> {
   const tags = { "service.web": "8080:passing" };
   if (column.startsWith("unknown")) {
@@ -58,7 +58,7 @@ async function balancerIn(column: string, folder: string): Promise<Node> {
   const first = await start("lb", config);
   await expect.poll(() => statusOf(first), { timeout: 30_000 }).toBe("complete");
   if (column === "complete") {
-    // Its own instance stays usable when the other member has gone.
+    // A local instance stays usable after the other member is gone.
     await first.serf.setTags(tags);
     return first;
   }
@@ -73,7 +73,7 @@ async function statusOf({ httpUrl }: Node): Promise<string> {
   return status.list.state;
 }
 
-/** The different results of some requests. */
+/** Fetches the URLs and returns the distinct results. */
 async function ask(...urls: string[]): Promise<string> {
   const codes = await Promise.all(urls.map(async (url) => (await fetch(url)).status));
   const results = codes.map((code) => (code === 200 || code === 404 ? "answers" : `${code}`));
@@ -93,7 +93,7 @@ function resolve({ dnsAddress = "" }: Node, name: string): Promise<string> {
     .then((result) => (result === expected ? "answers" : result.slice(1)));
 }
 
-/** What `serf render -once` does to a file that exists, and to one that does not. */
+/** Reports how `serf render -once` treats an existing file and a new file. */
 async function render({ rpcAddress = "" }: Node, folder: string): Promise<readonly string[]> {
   const [source, old, fresh] = [join(folder, "in"), join(folder, "old"), join(folder, "fresh")];
   await writeFile(source, "{% for s in services.web %}{{ s.address }}{% endfor %}");
@@ -115,41 +115,45 @@ it("the table has every state", () => {
   expect(columns).toEqual(["complete", "remembered", "unknown", "unknown and ready"]);
 });
 
-it.each(columns)("the views do what it says for: %s", { timeout: 120_000 }, async (column) => {
-  const folder = await mkdtemp(join(tmpdir(), "list-states-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await using node = await balancerIn(column, folder);
-  await using client = await connectRpc({ address: node.rpcAddress ?? "" });
-  await using followed = await followServices(client);
-  const [http, consul] = [`${node.httpUrl}v1`, `${node.consulUrl}v1`];
-  const ofService = (name: string): string[] => [
-    `${http}/services/${name}?usable=true`,
-    `${http}/prometheus-targets?service=${name}`,
-    `${consul}/health/service/${name}?passing`,
-    `${consul}/catalog/service/${name}`,
-  ];
-  const metrics = await (await fetch(`${node.httpUrl}metrics`)).text();
+it.each(columns)(
+  "every API behaves as the table says for: %s",
+  { timeout: 120_000 },
+  async (column) => {
+    const folder = await mkdtemp(join(tmpdir(), "list-states-"));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    await using node = await balancerIn(column, folder);
+    await using client = await connectRpc({ address: node.rpcAddress ?? "" });
+    await using followed = await followServices(client);
+    const [http, consul] = [`${node.httpUrl}v1`, `${node.consulUrl}v1`];
+    const ofService = (name: string): string[] => [
+      `${http}/services/${name}?usable=true`,
+      `${http}/prometheus-targets?service=${name}`,
+      `${consul}/health/service/${name}?passing`,
+      `${consul}/catalog/service/${name}`,
+    ];
+    const metrics = await (await fetch(`${node.httpUrl}metrics`)).text();
 
-  const seen = [
-    await resolve(node, "web.service.serf"),
-    await resolve(node, "other.service.serf"),
-    await ask(...ofService("web")),
-    await ask(...ofService("other"), `${http}/services/other`),
-    await ask(`${consul}/catalog/services`, `${consul}/catalog/nodes`),
-    await ask(
-      `${http}/members`,
-      `${http}/services`,
-      `${http}/services/web`,
-      `${consul}/agent/self`,
-    ),
-    ...(await render(node, folder)),
-    `${(await fetch(`${node.httpUrl}readyz`)).status}`,
-    /^serf_catalogue_complete (.*)/m.exec(metrics)?.[1],
-    [...new Set([await statusOf(node), followed.state])].join(),
-  ];
+    const seen = [
+      await resolve(node, "web.service.serf"),
+      await resolve(node, "other.service.serf"),
+      await ask(...ofService("web")),
+      await ask(...ofService("other"), `${http}/services/other`),
+      await ask(`${consul}/catalog/services`, `${consul}/catalog/nodes`),
+      await ask(
+        `${http}/members`,
+        `${http}/services`,
+        `${http}/services/web`,
+        `${consul}/agent/self`,
+      ),
+      ...(await render(node, folder)),
+      `${(await fetch(`${node.httpUrl}readyz`)).status}`,
+      /^serf_catalogue_complete (.*)/m.exec(metrics)?.[1],
+      [...new Set([await statusOf(node), followed.state])].join(),
+    ];
 
-  const at = 1 + columns.indexOf(column);
-  expect(seen.map((result, row) => `${rows[row]?.[0]}: ${result}`)).toEqual(
-    rows.map((row) => `${row[0]}: ${row[at]?.replace(" until ready", "")}`),
-  );
-});
+    const at = 1 + columns.indexOf(column);
+    expect(seen.map((result, row) => `${rows[row]?.[0]}: ${result}`)).toEqual(
+      rows.map((row) => `${row[0]}: ${row[at]?.replace(" until ready", "")}`),
+    );
+  },
+);

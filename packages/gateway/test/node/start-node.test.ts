@@ -121,7 +121,7 @@ describe("startNode", () => {
   });
 });
 
-describe("startNode ignores no option", () => {
+describe("startNode option validation", () => {
   const config = { nodeName: WEB, bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0", logLevel: "err" };
 
   it.each([
@@ -151,7 +151,7 @@ describe("startNode ignores no option", () => {
     [{ logger: console }, {}, /logger is not an option .* did you mean log\?/],
     [{}, { join: ["127.0.0.1:1"] }, /join is not an option .* startJoin\?/],
     [{}, { http_addr: "127.0.0.1:0" }, /http_addr is not an option .* httpAddress\?/],
-  ])("a setting in another place gets one warning: %#", async (beside, inside, text) => {
+  ])("warns once about a misplaced setting: %#", async (beside, inside, text) => {
     const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
     onTestFinished(() => warn.mockRestore());
 
@@ -160,7 +160,7 @@ describe("startNode ignores no option", () => {
     expect(warn.mock.calls.map(([said]) => said)).toEqual([expect.stringMatching(text)]);
   });
 
-  it("names the mistake of a call", async () => {
+  it("explains an invalid call", async () => {
     await using node = await startNode({ config });
     const { services } = node.agent;
     const web = { name: "web", port: 80 };
@@ -183,7 +183,7 @@ describe("startNode ignores no option", () => {
     );
   });
 
-  it("a reload applies the log level and the read token, and names what needs a restart", async () => {
+  it("a reload applies the log level and read token, and lists settings that need a restart", async () => {
     const tokens = { rpcAuth: "secret", httpReadToken: "old" };
     const now = (): Date => new Date(0);
     const log = new AgentLog({ level: "ERR", format: "text", writeTerminal() {}, now });

@@ -7,7 +7,7 @@ function push(feed: RecordFeed, ...names: readonly string[]): void {
   for (const name of names) feed.push({ event: "user", name, fields: { name } });
 }
 
-/** What there is to read now: names, and gaps with what is known of them. */
+/** Reads all available records, as names or gap details. */
 async function read(reader: FeedReader): Promise<readonly unknown[]> {
   const seen: unknown[] = [];
   for (;;) {
@@ -21,7 +21,7 @@ async function read(reader: FeedReader): Promise<readonly unknown[]> {
 }
 
 describe("RecordFeed", () => {
-  it("gives every reader the records it wants, from when it began", async () => {
+  it("delivers matching records to each reader from the time it subscribed", async () => {
     const feed = new RecordFeed(1);
     push(feed, "early");
     const [everything, some] = [
@@ -49,7 +49,7 @@ describe("RecordFeed", () => {
     expect(feed.readerCount).toBe(0);
   });
 
-  it("tells a slow reader how many records it wanted are gone, and not how many others", async () => {
+  it("counts only matching records in a slow reader's gap", async () => {
     const feed = new RecordFeed(1, { records: 2 });
     const everything = feed.read(all, "new");
     const some = feed.read(({ name }) => name === "b", "new");
@@ -60,7 +60,7 @@ describe("RecordFeed", () => {
     expect(await read(some)).toEqual([[3, 2, "slow-reader"]]);
   });
 
-  it("gives a reader who comes back what it missed", async () => {
+  it("replays missed records to a resuming reader", async () => {
     const feed = new RecordFeed(100);
     push(feed, "a", "b", "c");
 
@@ -70,7 +70,7 @@ describe("RecordFeed", () => {
     expect(await read(feed.read(all, "kept"))).toEqual(["a", "b", "c"]);
   });
 
-  it("tells a reader who comes back too late, or from an earlier process, of the gap", async () => {
+  it("reports a gap to a reader that resumes too late or after a restart", async () => {
     const feed = new RecordFeed(100, { records: 2 });
     push(feed, "a", "b", "c", "d");
 
@@ -80,7 +80,7 @@ describe("RecordFeed", () => {
     expect(await read(feed.read(all, 900))).toEqual([[101, null, "gateway-restarted"], "c", "d"]);
   });
 
-  it("tells everybody when nobody knows what is missing, whatever they want", async () => {
+  it("delivers a gap of unknown size to every reader, regardless of filters", async () => {
     const feed = new RecordFeed(1, { records: 2 });
     const reader = feed.read(() => false, "new");
 
@@ -92,7 +92,7 @@ describe("RecordFeed", () => {
     expect(await read(reader)).toEqual([[2, null, "slow-reader"]]);
   });
 
-  it("keeps no more text than it may, but always the newest record", async () => {
+  it("enforces the size limit, but always keeps the newest record", async () => {
     const feed = new RecordFeed(1, { textLength: 500 });
 
     push(feed, ...Array.from({ length: 100 }, (_, index) => `event-${index}`));

@@ -12,12 +12,12 @@ import { ScriptedAgent } from "./scripted-agent.ts";
 /** For `expect.poll`. */
 export const soon = { timeout: 30_000, interval: 5 };
 
-/** A connection, and everything that came over it. */
+/** A raw connection and the data received on it. */
 export interface RawClient {
   readonly socket: Socket;
   readonly text: () => string;
   readonly isClosed: () => boolean;
-  /** The first bytes that came; empty if the connection was closed before. */
+  /** The first chunk received, or an empty string if the connection closed first. */
   readonly firstText: Promise<string>;
 }
 
@@ -31,7 +31,7 @@ export interface ServedAgent {
   readonly talk: (request: string, options?: { readonly allowHalfOpen: boolean }) => RawClient;
 }
 
-/** Starts a server for one test, which fails if the server reports a fault. */
+/** Starts a server for one test. Any internal server error fails the test. */
 export async function serve(more: Partial<ServerOptions> = {}): Promise<ServedAgent> {
   const agent = new ScriptedAgent();
   agent.list = [member("a")];

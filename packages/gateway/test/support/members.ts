@@ -38,7 +38,7 @@ export function member(
   };
 }
 
-/** What strangers call themselves. */
+/** Strings that a malicious member could use as a name or tag. */
 export const hostileTexts: readonly string[] = [
   "<img src=x onerror=alert(1)>",
   "x; } server evil",
@@ -48,7 +48,7 @@ export const hostileTexts: readonly string[] = [
   'a"b\\c\n# HELP x',
 ];
 
-/** The catalogue of the member `own`, which is cut off if all others have failed. */
+/** Builds the catalogue of the member `own`, which is partitioned if all its peers have failed. */
 export function cutOffCatalogue(members: readonly ClusterMember[]): ClusterCatalogue {
   const catalogue = new Catalogue<ClusterMember>();
   catalogue.update({ self: "own", members }, 0);
@@ -58,7 +58,7 @@ export function cutOffCatalogue(members: readonly ClusterMember[]): ClusterCatal
 /** An instance in a test: it passes unless `state` says otherwise. */
 export type Offer = InstanceFieldsInput & Partial<Pick<AnnouncedInstance, "state">>;
 
-/** Enters a member with these instances, and its document. The own member is called `own`. */
+/** Adds a member and its service document to the catalogue. The local member is named `own`. */
 export function enter(
   catalogue: Catalogue<ClusterMember>,
   given: ClusterMember,

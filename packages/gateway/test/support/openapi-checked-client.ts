@@ -20,7 +20,7 @@ interface Document {
   readonly components: { readonly schemas: Readonly<Record<string, object>> };
 }
 
-/** An answer with its body as text. */
+/** A response with its body as a string. */
 export interface TextResponse {
   readonly status: number;
   readonly text: string;
@@ -28,10 +28,10 @@ export interface TextResponse {
 }
 
 const ajv = new Ajv2020({ strict: false });
-/** The same for every app: making and compiling it takes longest. */
+/** Shared by all apps, because building and compiling the document is slow. */
 let document: Document | undefined;
 
-/** Asks an app, and holds every answer against the app's own OpenAPI document. */
+/** A client that validates every response against the app's OpenAPI document. */
 export class OpenApiCheckedClient {
   readonly #app: HttpApp;
 
@@ -39,7 +39,7 @@ export class OpenApiCheckedClient {
     this.#app = app;
   }
 
-  /** @param body - a text is sent as it is, anything else as JSON. */
+  /** @param body - a string is sent verbatim, and any other value as JSON. */
   async ask(
     method: string,
     path: string,
@@ -56,7 +56,7 @@ export class OpenApiCheckedClient {
     return document;
   }
 
-  /** A stream is closed unread. */
+  /** Sends a request. Streaming responses are closed without being read. */
   async #answer(
     method: string,
     target: string,

@@ -17,17 +17,17 @@ import type {
 } from "../../src/agent/cluster-agent.ts";
 import { RecordFeed } from "../../src/records/record-feed.ts";
 
-/** An agent that says what a test wants, and remembers what it was told to do. */
+/** A fake agent that returns scripted results and records its calls. */
 export class ScriptedAgent implements ClusterAgent {
   link: ReaderLink = { isReady: true, isAnswering: true, fault: "" };
   readonly events: RecordFeed = new RecordFeed(1_000);
   readonly logFeed: RecordFeed = new RecordFeed(1);
-  /** What the views look up. Setting `list` changes it. */
+  /** The catalogue that the APIs read. Setting `list` updates it. */
   readonly known = new Catalogue<ClusterMember>();
   state: ListState = "complete";
   missing: readonly MissingMember[] = [];
   #list: readonly ClusterMember[] = [];
-  /** As those of `RemoteAgent` beside HashiCorp's agent. */
+  /** Behaves like a `RemoteAgent` that is connected to HashiCorp Serf. */
   readonly services: ClusterAgent["services"] = {
     ...forwardedCalls(() => Promise.reject(new ServiceError("unsupported", "it knows only tags"))),
     ...tagDrains({
@@ -46,9 +46,9 @@ export class ScriptedAgent implements ClusterAgent {
   snapshot: MetricsSnapshot | undefined;
   diagnosis: Diagnosis = { findings: [], memberCount: 0 };
   callResult: object = {};
-  /** Method and arguments of everything that changes something. */
+  /** The method name and arguments of every mutating call. */
   readonly calls: unknown[] = [];
-  /** What the next such call fails with. */
+  /** The error with which the next mutating call fails. */
   failure: RpcError | undefined;
 
   get list(): readonly ClusterMember[] {

@@ -20,7 +20,7 @@ function pair(good: string, bad: string): readonly ClusterMember[] {
   return [member("bad", { x: bad }), member("good", { x: good })];
 }
 
-describe("the guard of a template", () => {
+describe("template taint tracking", () => {
   it.each([
     ["{{ m.tags.x | url_decode }}", "o%6b", encodeURIComponent(EVIL)],
     ["{{ m.tags.x | base64_decode | downcase }}", btoa("OK"), btoa(EVIL)],
@@ -29,7 +29,7 @@ describe("the guard of a template", () => {
     ["{{ m.tags.x | escape }}", "ok", EVIL],
     ["{{ m.tags.x | xml_escape }}", "ok", "a backup"],
     ["{% cycle m.tags.x %}", "ok", EVIL],
-  ])("leaves out the member that would get past it through %s", (body, good, bad) => {
+  ])("omits a member that attempts injection through %s", (body, good, bad) => {
     const { text, refused, failures } = each(`${body}[{{ m.name }}]`, pair(good, bad));
 
     expect(text.replaceAll('"', "")).toMatch(/^(ok\[good\])$/);
@@ -43,7 +43,7 @@ describe("the guard of a template", () => {
     },
   );
 
-  it("lets no text through any filter that does not quote", () => {
+  it("propagates taint through every non-quoting filter", () => {
     const quoting = ["json", "jsonify", "inspect"];
     const filters = Object.keys(new Liquid().filters).filter((name) => !quoting.includes(name));
     const members = [member(EVIL, { x: EVIL, [EVIL]: "1", role: EVIL })];
@@ -70,7 +70,7 @@ describe("the guard of a template", () => {
     expect(leaks).toEqual([]);
   });
 
-  it("leaves out the member with an unquoted decoded text, also if it is the only one", () => {
+  it("omits a member with an unquoted decoded string, even if it is the only member", () => {
     const only = [member("bad", { x: "b%0a" })];
 
     expect(each("{{ m.tags.x | url_decode }}", only)).toMatchObject({
@@ -79,7 +79,7 @@ describe("the guard of a template", () => {
     });
   });
 
-  it("keeps a decoded text that is quoted, and what the template itself decodes", () => {
+  it("allows decoded strings that are quoted or come from template literals", () => {
     expect(each("{{ m.tags.x | url_decode | json }}", pair("a", "b%0a")).text).toBe('"b\\n""a"');
     expect(each("{{ '%09' | url_decode }}{{ 0 | date: '%S %S' }}", [member("a")]).text).toBe(
       "\t00 00",
@@ -117,7 +117,7 @@ describe("the limits of a template", () => {
     ]);
   });
 
-  it("end a rendering that takes too long", () => {
+  it("abort a render that takes too long", () => {
     const nested = "{% for i in (1..m.tags.x) %}{% for j in (1..20) %}a{% endfor %}{% endfor %}";
 
     expect(() => each(nested, [member("a", { x: "1000000" })], { renderMs: 20 })).toThrow(
@@ -125,7 +125,7 @@ describe("the limits of a template", () => {
     );
   });
 
-  it("refuse a result that is too long", () => {
+  it("reject oversized output", () => {
     const body = `{% for i in (1..m.tags.x) %}${"a".repeat(100_000)}{% endfor %}`;
 
     expect(each(body, pair("1", "200")).failures).toEqual([
@@ -133,7 +133,7 @@ describe("the limits of a template", () => {
     ]);
   });
 
-  it("give no empty list if the template fails for every member that it lists", () => {
+  it("fail the render instead of omitting every listed member", () => {
     const body = "{% if m.tags.x %}{% for i in (1..9000000) %}a{% endfor %}{% endif %}";
 
     expect(() => each(body, [...pair("1", "1"), member("other")])).toThrow(
@@ -142,7 +142,7 @@ describe("the limits of a template", () => {
   });
 });
 
-describe("the filter word", () => {
+describe("the word filter", () => {
   it.each([
     ["ip-10-0-1-185.eu-west-1.compute.internal", "ip-10-0-1-185.eu-west-1.compute.internal"],
     ["Web_01", "Web_01"],
@@ -152,11 +152,11 @@ describe("the filter word", () => {
     ["c2:", "c2__3a"],
     ["-rpc-addr", "__2drpc-addr"],
     ["web__2f2", "web__5f_2f2"],
-  ])("makes %s into %s", (text, word) => {
+  ])("encodes %s as %s", (text, word) => {
     expect(uniqueWord(text)).toBe(word);
   });
 
-  it("gives a safe word from which the text can be read again", () => {
+  it("produces a safe and reversible encoding", () => {
     const texts = fc.string({ unit: fc.constantFrom(..."__2f5/-.\né"), minLength: 1 });
 
     fc.assert(

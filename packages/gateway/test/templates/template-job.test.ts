@@ -35,7 +35,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     ]);
   });
 
-  it("show what they print, also when they leave a server running", async () => {
+  it("have their output logged, even if they leave a server running", async () => {
     expect(await update("out", { command: "sleep 2 & echo reloaded" })).toEqual({
       outcome: "changed",
       reports: ["out was written", "reloaded"],
@@ -68,7 +68,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     await expect.poll(() => reports.join("\n"), { timeout: 30_000 }).toMatch(/a log line\nalive$/);
   });
 
-  it("run in the next process if they have failed, although the file is the same", async () => {
+  it("are retried after a restart if they failed, even if the file is unchanged", async () => {
     const command = `test -e ${join(folder, "up")} && echo loaded`;
     await update("again", { command });
     writeFileSync(join(folder, "up"), "");
@@ -81,7 +81,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     expect(readdirSync(folder).filter((name) => name.includes("again"))).toEqual(["again"]);
   });
 
-  it("do not run again for a name that is no valid Unicode", async () => {
+  it("do not run again for an unchanged name with invalid Unicode", async () => {
     writeFileSync(join(folder, "quoted"), "{{ members[0].name | shell }}");
     const options = { source: "quoted", members: [member("a\udcff")] };
     await update("bytes", options);
@@ -89,7 +89,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     expect((await update("bytes", options)).outcome).toBe("unchanged");
   });
 
-  it("print no control character of a member", async () => {
+  it("never log control characters from member data", async () => {
     writeFileSync(join(folder, "tags"), "{% for t in members[0].tags %}{{ t[1] }}{% endfor %}");
     const members = [member("a\u009b", { "k\u001b[2J\n": "\u001b]0;x\u0007\u202e" })];
 

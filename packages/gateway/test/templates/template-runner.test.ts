@@ -29,7 +29,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** @param commands - by the name of the file. */
+/** @param commands - the command for each output file name. */
 async function start(commands: Readonly<Record<string, string>>): Promise<void> {
   const report = (text: string): void => void reports.push(text.replaceAll(`${folder}/`, ""));
   const jobs = await Promise.all(
@@ -56,7 +56,7 @@ describe("TemplateRunner", () => {
     const following = runner.follow();
 
     fail("b");
-    // It asks who else is silent: `c` is, and so it goes on asking.
+    // The runner keeps pinging the cluster because `c` is unresponsive.
     await expect.poll(() => agent.calls.length, patience).toBeGreaterThan(2);
     expect(file()).toBe("a b c ");
     fail("c");
@@ -67,7 +67,7 @@ describe("TemplateRunner", () => {
     expect(reports).toHaveLength(2);
   });
 
-  it("leaves files as they are while no agent answers", async () => {
+  it("leaves files unchanged while the agent is unreachable", async () => {
     agent.link = { isReady: false, isAnswering: false, fault: "connection refused" };
     agent.list = [];
 
@@ -75,7 +75,7 @@ describe("TemplateRunner", () => {
     expect(file()).toBe("a b c ");
   });
 
-  it("writes as soon as the agent is ready, which no event says", async () => {
+  it("writes as soon as the agent becomes ready, without needing an event", async () => {
     agent.link = { isReady: false, isAnswering: true, fault: "it has met nobody" };
     await runner.updateAll();
     const following = runner.follow();
@@ -88,7 +88,7 @@ describe("TemplateRunner", () => {
     await following;
   });
 
-  it("creates a file, but replaces none, while the agent is in doubt", async () => {
+  it("creates new files but replaces none while the list is unknown", async () => {
     agent.link = { isReady: true, isAnswering: true, fault: "", doubt: "10.0.0.9 does not answer" };
     agent.state = "unknown";
     agent.list = [member("a")];
@@ -99,7 +99,7 @@ describe("TemplateRunner", () => {
     expect(reports).toContain("out was not updated: 10.0.0.9 does not answer");
   });
 
-  it("reads the template again when told to, and keeps the old one after an error", async () => {
+  it("reloads the template on request, and keeps the old template after an error", async () => {
     const following = runner.follow();
 
     writeFileSync(join(folder, "in"), "{% if %}");
@@ -136,7 +136,7 @@ describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner"
     expect(reports).toContain("Retrying in 1 s");
   });
 
-  it("end with the runner", async () => {
+  it("are killed when the runner closes", async () => {
     await start({
       one: `cd ${folder}; trap 'echo >ended; exit' TERM; sleep 60 & echo >started; wait`,
     });

@@ -45,7 +45,7 @@ describe("services in a template", () => {
     });
   });
 
-  it("tell a host name from an address, which has its usual spelling", () => {
+  it("distinguish host names from IP addresses, and normalise the addresses", () => {
     const catalogue = new Catalogue<ClusterMember>();
     const offers = ["db.example.com", "1:2:3:4:5:6:7::"].map((ownAddress, index) => {
       return { service: "web", id: `web-${index}`, port: 80, ownAddress };
@@ -58,7 +58,7 @@ describe("services in a template", () => {
     );
   });
 
-  it("have different words for different ids, also for those that are no valid Unicode", () => {
+  it("encode distinct IDs as distinct words, even with invalid Unicode", () => {
     const ids = ["\ud800", "\ud801", "\ufffd", "é", "\udcc3\udca9", "__u00d8"];
 
     expect(new Set(ids.map(uniqueWord)).size).toBe(ids.length);
@@ -108,7 +108,7 @@ describe("services in a template", () => {
     ["{{ members.a.ip }}", 'the list of members has no field "a"'],
     ["{% for s in services %}{{ s.name }}{% endfor %}", 'and its instances has no field "name"'],
     ["{% for s in services.web %}{{ s.adress }}{% endfor %}", 'Did you mean "address"?'],
-  ])("do not have what %s reads, which is said once", (source, doubt) => {
+  ])("warn once about the unknown field in %s", (source, doubt) => {
     const template = new Template(source, "t");
 
     template.render(list);
@@ -116,7 +116,7 @@ describe("services in a template", () => {
     expect(template.lintWarnings()).toEqual([expect.stringContaining(doubt)]);
   });
 
-  it("keep a member with an odd name if the template makes a word of it", () => {
+  it("keep a member with an unsafe name if the template uses the word filter", () => {
     const odd = portTagCatalogue(["a b", "web/2"].map((name) => member(name, { role: "web" })));
 
     expect(render(NAMES, odd)).toBe("web/2 ");
@@ -180,7 +180,7 @@ it.each([
   expect(new Template(source, "t").ignoresDrain(catalogue, "a", text)).toBe(isIgnored);
 });
 
-describe("a template beside an agent that is cut off", () => {
+describe("a template on a partitioned agent", () => {
   const failed = { status: "failed" };
   const others = [
     member("critical", { role: "web", "service.web": "80:critical" }, failed),
@@ -191,13 +191,13 @@ describe("a template beside an agent that is cut off", () => {
   const alive =
     '{{ members.size }}: {% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}{{ m.name }} {% endif %}{% endfor %}';
 
-  it("lists those that were usable instead of nobody", () => {
+  it("falls back to the previously usable instances", () => {
     const list = cutOffCatalogue([...others, member("own")]);
 
     expect([render(NAMES, list), render(alive, list)]).toEqual(["good ", "5: good "]);
   });
 
-  it("lists no failed member while its own is usable", () => {
+  it("lists no failed member while a local instance is usable", () => {
     const list = cutOffCatalogue([...others, member("own", { role: "web" })]);
 
     expect([render(NAMES, list), render(alive, list)]).toEqual(["own ", "5: own "]);

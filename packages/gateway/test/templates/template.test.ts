@@ -14,7 +14,7 @@ function render(source: string, list = members): string {
 }
 
 describe("Template", () => {
-  it("has members as the API shows them, and their addresses", () => {
+  it("exposes members with their API fields and addresses", () => {
     const source =
       '{% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}server {{ m.name }} {{ m.ip }}:8080\n{% endif %}{% endfor %}';
 
@@ -46,14 +46,14 @@ describe("Template", () => {
     });
   });
 
-  it("names the file and the line of a mistake", () => {
+  it("reports the file and line of a syntax error", () => {
     expect(() => new Template("a\n{{ x | nosuch }}", "lb.liquid")).toThrow(
       /nosuch.*lb\.liquid.*line:2/,
     );
     expect(() => new Template("{% for m in members %}", "lb.liquid")).toThrow(/not closed/);
   });
 
-  it("knows the words that are probably mistakes", () => {
+  it("warns about likely typos", () => {
     const source = `{% assign web = members | where: "status", "alive" %}{% for m in memebrs %}
       {{ m.nmae }} {{ m.tags.nam }} {{ m["addr"] }} {{ forloop.last }} {{ web.size }}{% endfor %}`;
 
@@ -73,11 +73,11 @@ describe("Template", () => {
     ['port {{ key "web/port" }}', "this is Go template syntax"],
     ["{{- range $i, $s := nodes -}}{{ $s.Node }}{{ end }}", "this is Go template syntax"],
     ["{% for m in memebrs %}{{ m.name }}{% endfor %}", 't: unknown variable "memebrs"'],
-  ])("refuses %j, which would make a useless file", (source, message) => {
+  ])("rejects %j, which would produce a useless file", (source, message) => {
     expect(() => new Template(source, "t")).toThrow(message);
   });
 
-  it("writes a Go template that is quoted, as in alert rules", () => {
+  it("allows Go template syntax in raw blocks, as used in alert rules", () => {
     expect(render("{% raw %}{{ $labels.job }} {{ .Value }}{% endraw %} {{ members.size }}")).toBe(
       "{{ $labels.job }} {{ .Value }} 3",
     );
@@ -87,7 +87,7 @@ describe("Template", () => {
     expect(() => render('{% include "/etc/passwd" %}')).toThrow(/tag "include" not found/);
   });
 
-  it.each(hostileTexts)("leaves out a member whose name could end a word: %j", (name) => {
+  it.each(hostileTexts)("omits a member whose name needs quoting: %j", (name) => {
     const template = new Template("{% for m in members %}[{{ m.name }}]{% endfor %}", "t");
     const isWord = name.startsWith("🦀") || name.startsWith("..");
 
@@ -113,7 +113,7 @@ describe("Template", () => {
       "{% for m in members %}{% for t in m.tags %}{{ t[1] }} {% endfor %}{% endfor %}",
       "80 web db ",
     ],
-  ])("follows a text on its way through %s", (source, text) => {
+  ])("tracks taint through %s", (source, text) => {
     const { text: rendered, refused } = new Template(source, "t").render(portTagCatalogue(members));
 
     expect(rendered).toBe(text);
@@ -131,7 +131,7 @@ describe("Template", () => {
     ['{% if members[0].tags.motto contains "lo w" %}yes{% endif %}', "yes"],
     ['{% case members[0].tags.motto %}{% when "hello world" %}yes{% endcase %}', "yes"],
     ["{{ members | where: 'tags.motto', 'hello world' | map: 'name' }}", "a"],
-  ])("keeps the member when the template makes one word of it: %s", (source, text) => {
+  ])("keeps the member if the template makes its value safe: %s", (source, text) => {
     expect(new Template(source, "t").render(portTagCatalogue(members))).toEqual({
       text,
       refused: [],
@@ -139,13 +139,13 @@ describe("Template", () => {
     });
   });
 
-  it("quotes for a shell whatever a text holds", () => {
+  it("shell-quotes arbitrary strings", () => {
     const text = render("{{ members[0].name | shell }}", [member("it's $HOME\0 `x`\n")]);
 
     expect(text).toBe("'it'\\''s $HOME `x`\n'");
   });
 
-  it("takes two equal texts for one", () => {
+  it("deduplicates equal tainted strings", () => {
     const twins = [member("a", { m: "x y" }), member("b", { m: "x y" })];
 
     expect(render("{{ members | map: 'tags' | map: 'm' | uniq | size }}", twins)).toBe("1");
