@@ -34,7 +34,7 @@ export class LocalAgent extends InnerLocalAgent {
 /**
  * The `GatewayAgent` for an agent at an RPC address.
  *
- * While the agent is unreachable, this class serves the last known data and `link` gives the reason.
+ * While the agent is unreachable, the last known data is served and `link` gives the reason.
  */
 export class RemoteAgent extends InnerRemoteAgent {
   /**

@@ -9,7 +9,7 @@ import { createHash, randomInt } from "node:crypto";
 /** The LRU cache size, at about 200 bytes per query. An eviction causes one spurious wake-up. */
 const QUERY_LIMIT = 16_384;
 
-/** This keeps an index at 14 digits. Lua writes longer numbers with an exponent, and rounds them. */
+/** Keeps indexes within 14 digits, because Lua rounds longer numbers when it formats them. */
 const INDEXES_PER_MS = 10;
 /** Jitter makes collisions between agents unlikely. It must be shorter than a restart. */
 const JITTER_MS = 100;

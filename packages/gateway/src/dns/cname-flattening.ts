@@ -38,7 +38,7 @@ const LOCALHOST = /(?:^|\.)localhost\.?$/i;
 /**
  * Resolves several host names concurrently, so that one bad name does not fail the query.
  *
- * @param records - the addresses of instances, and the CNAME records of those that have a host name.
+ * @param records - the address and CNAME records of the instances.
  * @returns addresses of both families.
  */
 export async function hostAddresses(
@@ -63,7 +63,7 @@ export async function hostAddresses(
   };
   take(records);
   const isEnough = (): boolean => addresses.some((each) => each.type === type);
-  // A name that resolves to loopback means this machine, whichever member registered it: Debian maps
+  // A name resolving to loopback means this machine, whichever member registered it: Debian maps
   // a machine's own name to 127.0.1.1. Remote clients cannot use a loopback address.
   const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
     (record) => isLocal || !isLoopback(record),

@@ -10,7 +10,7 @@ import type { RequiredPermission, Permissions } from "./token-auth.ts";
 export interface Call<Query, Body> {
   /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
-  /** When the server's certificate expires, in milliseconds since 1970; `undefined` without HTTPS. */
+  /** The certificate's expiry time in Unix milliseconds; `undefined` without HTTPS. */
   readonly certificateEndMs: number | undefined;
   /** The path parameters. */
   readonly params: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 /**
  * Opens the parts of a full node in order, joins, and closes them in the opposite order.
  *
- * `startNode` and `serf agent` share this code. The CLI prints its banner between `open` and `join`.
+ * `startNode` and `serf agent` both use this. The CLI prints its banner between `open` and `join`.
  *
  * Source: agent specification §2 (order), §3 (start output).
  */

@@ -1,4 +1,4 @@
-/** Writes X.509 certificates (RFC 5280) for tests. Uses only `node:crypto`, so `openssl` need not be installed. */
+/** Writes X.509 certificates (RFC 5280) for tests, without depending on `openssl`. */
 import { generateKeyPairSync, randomBytes, sign, X509Certificate } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
