@@ -1,10 +1,15 @@
 import { RpcError } from "@x/agent/rpc-client";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { QueryRecords } from "../src/agent/query-records.ts";
 import { readLastEventId } from "../src/http/request-input.ts";
 import { checkHttpAccess } from "../src/http/server/http-server.ts";
 import { parseFilter } from "../src/consul/filter-parser.ts";
 import { parseListenAddress } from "../src/listen-address.ts";
+import { findUnresponsiveMembers } from "../src/agent/unresponsive-members.ts";
+import { StreamLimiter } from "../src/http/stream-limiter.ts";
+import { startConsulApi } from "../src/consul-api.ts";
+import { TemplateHeartbeat } from "../src/templates/template-heartbeat.ts";
+import { ScriptedAgent } from "./support/scripted-agent.ts";
 
 it("ends a query stream with a summary and the error when the connection is lost", async () => {
   const records = new QueryRecords({
@@ -44,4 +49,61 @@ it("rejects a Last-Event-ID that is not a number", () => {
 
 it("rejects a Consul filter with an unclosed bracket", () => {
   expect(() => parseFilter('Meta["zone" == a')).toThrow("expected ]");
+});
+
+it("frees a stream slot if opening fails or the client has already disconnected", async () => {
+  const limiter = new StreamLimiter(1);
+  const client = { gone: AbortSignal.abort(), isReader: true };
+  let closedCount = 0;
+  const open = () => ({ close: () => void (closedCount += 1) });
+
+  await expect(limiter.hold(() => Promise.reject(new Error("broken")), client)).rejects.toThrow(
+    "broken",
+  );
+  await limiter.hold(open, client);
+  await limiter.hold(open, client);
+
+  expect(closedCount).toBe(2);
+});
+
+it("reports no unresponsive members if the agent cannot send the ping", async () => {
+  const agent = new ScriptedAgent();
+  agent.query = () => Promise.reject(new RpcError("dial-failed", "connection refused"));
+
+  expect(await findUnresponsiveMembers(agent)).toEqual([]);
+});
+
+it("logs a repeatedly rejected template heartbeat once", async () => {
+  const reports: string[] = [];
+  const heartbeat = new TemplateHeartbeat(new ScriptedAgent(), "render", (text) =>
+    reports.push(text),
+  );
+  onTestFinished(() => heartbeat.close());
+
+  expect([await heartbeat.send(""), await heartbeat.send("")]).toEqual([false, false]);
+  expect(reports).toEqual([expect.stringContaining('TTL check of "render"')]);
+});
+
+it.each([
+  ["service/register", "must be a JSON object", "[]"],
+  ["service/register", "UTF-8", Uint8Array.of(0xff)],
+  ["maintenance", "Missing value for ?enable", ""],
+  ["maintenance?enable=maybe", "true or false", ""],
+  ["check/update/web", "Status must be", '{"Status":"fine"}'],
+])("rejects an invalid Consul write to %s with %j", async (path, message, body) => {
+  const listen = parseListenAddress("127.0.0.1:0", 8500);
+  const server = await startConsulApi({
+    agent: new ScriptedAgent(),
+    listen,
+    token: "",
+    names: [],
+    datacenter: "dc1",
+    onFault() {},
+  });
+  onTestFinished(() => server.close());
+
+  const response = await fetch(`${server.url}v1/agent/${path}`, { method: "PUT", body });
+
+  expect(response.status).toBe(400);
+  expect(await response.text()).toContain(message);
 });
