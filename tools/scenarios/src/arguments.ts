@@ -1,11 +1,11 @@
-/** Reads the command lines of all commands except scenarios. */
+/** Argument parsing for the `pnpm sim` subcommands. Scenario flags are in `scenario-flags.ts`. */
 import { parseArgs } from "node:util";
 import { UsageError } from "./scenario.ts";
 
 /**
  * @param numbers - the names of flags with a number.
  * @param switches - the names of flags without a value.
- * @throws {UsageError} if a value is no number. Unknown flags are errors of `parseArgs`.
+ * @throws {UsageError} if a value is not a non-negative number. `parseArgs` rejects unknown flags.
  */
 export function readArguments(
   args: readonly string[],

@@ -1,4 +1,4 @@
-/** Adapts checkers for SWIM or Serf to clusters of either kind, and has one checker for both. */
+/** Adapters that let SWIM and Serf invariant checkers run on either kind of cluster. */
 import { Serf } from "@x/serf";
 import type { Checker } from "@x/simulator";
 import type { Swim } from "@x/swim";
@@ -21,7 +21,7 @@ export function ofSwim(checker: Checker<Swim>): Checker<Core> {
   };
 }
 
-/** Checks that no member considers itself dead, or left unless it leaves. */
+/** Checks that every member sees itself as `alive`, or as `left` during a graceful leave. */
 export function believesInItself(): Checker<Core> {
   return {
     name: "believes in itself",

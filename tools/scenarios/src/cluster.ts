@@ -1,5 +1,5 @@
 /**
- * A simulated cluster of real cores: only SWIM, or Serf on top of it.
+ * A simulated cluster whose members run the production SWIM or Serf state machines (cores).
  *
  * It also works in a browser. Read next: `membership-views.ts`, `scenario.ts`.
  */
@@ -37,28 +37,28 @@ export interface ClusterSetup {
   readonly layer: Layer;
   readonly swim?: SwimKnobs;
   readonly serf?: SerfKnobs;
-  /** SWIM options of single members, in addition to `swim`. */
+  /** Returns per-member overrides for the `swim` options. */
   readonly swimOf?: (name: string) => SwimKnobs;
   readonly network?: NetworkOptions;
-  /** Whether members share their records of others, so that ten thousand fit into memory; default true. */
+  /** Share one member record pool, so that 10,000 members fit in memory. Default true. */
   readonly sharesRecords?: boolean;
-  /** About how many members there will be, to reserve memory for them at once; 0 = unknown. */
+  /** The expected cluster size, used to preallocate memory. Default 0 (unknown). */
   readonly expectedMembers?: number;
-  /** Needed if a keyring has a key. */
+  /** The cipher, which is required if encryption is enabled. */
   readonly aead?: Aead;
   readonly checkers?: readonly Checker<Core>[];
-  /** How many events are kept, to show them with an error; default 256. */
+  /** The number of timeline entries to retain for error messages. Default 256. */
   readonly keepEvents?: number;
   readonly digest?: boolean;
-  /** Whether Serf members keep a snapshot of whom they know; default true. */
+  /** Whether Serf members write snapshots. Default true. */
   readonly keepsSnapshots?: boolean;
   readonly onEvent?: (name: string, event: CoreEvent, nowMs: number) => void;
   readonly onReport?: (name: string, report: CoreReport, nowMs: number) => void;
   readonly replayHint?: () => string;
 }
 
-/** How long a restarted member may search for its old cluster before it joins again. */
-const REJOIN_PATIENCE_MS = 15_000;
+/** The time a restarted member gets to rejoin from its snapshot before falling back to a seed. */
+const REJOIN_TIMEOUT_MS = 15_000;
 
 /** The SWIM core of a member of either layer. */
 export function swimOf(core: Core): Swim {
@@ -70,7 +70,7 @@ export class Cluster {
   readonly views = new MembershipViews();
   readonly #setup: ClusterSetup;
   readonly #records: MemberRecordPool;
-  readonly #lives = new Map<string, number>();
+  readonly #startCounts = new Map<string, number>();
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #snapshots = new Map<string, MemorySnapshot>();
   #nextAddress = 0;
@@ -89,7 +89,7 @@ export class Cluster {
       ...(setup.network && { network: setup.network }),
       ...(setup.checkers && { checkers: setup.checkers }),
       onReport: (name, report, nowMs) => {
-        if (report.kind === "shut-down") this.#endLoser(name);
+        if (report.kind === "shut-down") this.#stopConflictLoser(name);
         setup.onReport?.(name, report, nowMs);
       },
       ...(setup.replayHint && { replayHint: setup.replayHint }),
@@ -100,7 +100,7 @@ export class Cluster {
     return this.simulation.nowMs;
   }
 
-  /** Adds a running member, which knows no others. */
+  /** Adds a running member that has not joined the cluster yet. */
   add(name: string): void {
     this.#addAt(name, this.#newEndpoint());
   }
@@ -112,7 +112,7 @@ export class Cluster {
   /**
    * Adds members that know each other already, as if they had joined long ago. `formAtOnce` calls it.
    *
-   * @param describe - what a member that is alone says about itself.
+   * @param describe - builds the alive message for a newly started member.
    */
   addAcquainted(names: readonly string[], describe: (core: Core) => AliveMessage): void {
     for (const name of names) {
@@ -122,14 +122,14 @@ export class Cluster {
     const knownMembers = names.map((name) => describe(this.#start(name)));
     for (const name of names) {
       const core = this.#start(name, knownMembers);
-      // An event and a report for each member: millions, which the simulation need not record.
+      // Discard the initial join events and reports. A large cluster would record millions.
       core.takeDirectives();
       for (const other of names) this.views.set(name, other, "alive");
       this.simulation.addMember(name, core, { endpoint: this.endpoint(name) });
     }
   }
 
-  /** Starts members one after the other, from this number on. All join through `m0`. */
+  /** Starts the members numbered `first` to `end - 1` at a fixed rate. All join through `m0`. */
   start(first: number, end: number, joinsPerSecond: number): void {
     if (first >= end) return;
     this.add(`m${first}`);
@@ -148,7 +148,7 @@ export class Cluster {
     return this.simulation.core(name);
   }
 
-  /** Joins. If there is no answer, tries again after a second, up to `attempts` times. */
+  /** Joins through `via`, retrying a second after each failure, for up to `attempts` attempts. */
   join(name: string, via: string, attempts: number = 30): void {
     const target = { endpoint: this.endpoint(via), text: via };
     if (!this.simulation.isRunning(name)) return;
@@ -185,8 +185,8 @@ export class Cluster {
   }
 
   /**
-   * Starts a new process of a crashed member. With a snapshot, even an incomplete one, Serf finds its
-   * cluster by itself. Without a snapshot, or if it is still alone after a while, it joins through `via`.
+   * Restarts a crashed member. If it has a snapshot, even a torn one, Serf rejoins automatically.
+   * If it has no snapshot or the rejoin times out, the member joins through `via`.
    */
   restart(
     name: string,
@@ -198,18 +198,18 @@ export class Cluster {
     this.views.begin(name);
     const recovers = this.#snapshots.has(name);
     this.simulation.restart(name, this.#start(name));
-    const life = this.#lives.get(name);
+    const life = this.#startCounts.get(name);
     const joinIfAlone = (): void => {
-      const isSame = this.#lives.get(name) === life && this.simulation.isRunning(name);
+      const isSame = this.#startCounts.get(name) === life && this.simulation.isRunning(name);
       if (isSame && swimOf(this.core(name)).memberCount === 1) this.join(name, options.via);
     };
-    if (recovers) this.simulation.after(REJOIN_PATIENCE_MS, joinIfAlone);
+    if (recovers) this.simulation.after(REJOIN_TIMEOUT_MS, joinIfAlone);
     else this.join(name, options.via);
   }
 
   /**
-   * A member leaves and comes back at another address. It must leave first. Otherwise its name would be
-   * taken for the others, and it would lose the vote about it.
+   * Moves a member to a new address. The member leaves first, because it would otherwise conflict
+   * with its own old record and lose the name conflict vote.
    */
   move(name: string, via: string): void {
     this.leave(name, () => {
@@ -231,7 +231,7 @@ export class Cluster {
     this.join(to, via);
   }
 
-  /** A member leaves. Its process ends when all others had time to receive the news. */
+  /** Leaves gracefully, and stops the process once the leave has had time to propagate. */
   leave(name: string, ended: () => void = () => {}): void {
     if (!this.simulation.isRunning(name)) return;
     this.views.setUp(name, false);
@@ -246,14 +246,14 @@ export class Cluster {
     });
   }
 
-  /** Removes a member that does not run any more, with its disk. */
+  /** Removes a stopped member and its snapshot. */
   forget(name: string): void {
     this.simulation.removeMember(name);
     this.views.setUp(name, false);
-    for (const known of [this.#lives, this.#endpoints, this.#snapshots]) known.delete(name);
+    for (const known of [this.#startCounts, this.#endpoints, this.#snapshots]) known.delete(name);
   }
 
-  /** Sets new tags. With only SWIM, their JSON is the metadata. */
+  /** Sets a member's tags. A SWIM-only member stores them as JSON in its metadata. */
   setTags(name: string, tags: Readonly<Record<string, string>>): void {
     if (!this.simulation.isRunning(name)) return;
     this.simulation.call(name, (core, nowMs) => {
@@ -263,7 +263,7 @@ export class Cluster {
     });
   }
 
-  /** The names of all members that one member considers live; for tests of the views. */
+  /** Returns the sorted names in a member's own list of live members. */
   believedBy(name: string): readonly string[] {
     return swimOf(this.core(name))
       .members()
@@ -271,8 +271,8 @@ export class Cluster {
       .toSorted();
   }
 
-  /** Ends the process of a member that lost a vote about its name, as the agent does. */
-  #endLoser(name: string): void {
+  /** Stops a member that lost a name conflict vote, as a real agent would. */
+  #stopConflictLoser(name: string): void {
     this.views.setUp(name, false);
     const core = this.core(name);
     this.simulation.after(0, () => {
@@ -288,8 +288,8 @@ export class Cluster {
   }
 
   #start(name: string, knownMembers: readonly AliveMessage[] = []): Core {
-    const life = (this.#lives.get(name) ?? 0) + 1;
-    this.#lives.set(name, life);
+    const life = (this.#startCounts.get(name) ?? 0) + 1;
+    this.#startCounts.set(name, life);
     const { layer, serf, swim, swimOf: own } = this.#setup;
     const chance = this.simulation.randomFor(`${name} life ${life}`);
     const knobs = { ...swim, ...own?.(name), advertiseEndpoint: this.endpoint(name) };
@@ -353,7 +353,7 @@ export class Cluster {
   }
 }
 
-/** A short text for the timeline: the kind of event, and the member. */
+/** Formats an event as a short timeline entry. */
 export function describeEvent(event: CoreEvent): string {
   if ("member" in event) return `${event.kind} ${event.member.name} ${event.member.incarnation}`;
   if ("members" in event) return `${event.kind} ${event.members.map(({ name }) => name).join()}`;

@@ -1,4 +1,4 @@
-/** Lets members know each other at once, without a mass join. */
+/** Builds an already converged cluster, which avoids the cost of simulating a mass join. */
 import {
   encodeStream,
   defaultWireLimits,
@@ -12,24 +12,24 @@ import { Cluster, type ClusterSetup, type Core, swimOf } from "./cluster.ts";
 
 type Encryption = Pick<PacketSettings, "aead" | "keyring">;
 
-/** Each member announces itself at its start, which is no news to the others. That is over after this time. */
+/** The time allowed for the alive broadcasts that members send at startup to die down. */
 const ANNOUNCING_MS = 2_000;
 const NO_BYTES = new Uint8Array(0);
-/** The simulated network has no connection with this number. */
+/** A stream ID that cannot collide with a connection on the simulated network. */
 const STREAM_ID = Number.MAX_SAFE_INTEGER;
 
-/** A cluster of `m0`, `m1`, … whose members have joined long ago: no news is left, and no catching up. */
+/** Creates an idle, converged cluster of members `m0`, `m1`, … with no pending broadcasts. */
 export function formAtOnce(memberCount: number, setup: ClusterSetup): Cluster {
   const cluster = new Cluster({ expectedMembers: memberCount, ...setup });
   const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
   cluster.addAcquainted(names, claimOf);
-  if (setup.layer === "serf") meetFirstMember(cluster, setup);
+  if (setup.layer === "serf") syncWithSeed(cluster, setup);
   cluster.simulation.runFor(ANNOUNCING_MS);
   return cluster;
 }
 
-/** Each takes Serf's state as the seed's answer to a join has it, so that all have one cluster's id. */
-function meetFirstMember(cluster: Cluster, { aead }: ClusterSetup): void {
+/** Gives every member the Serf state from `m0`'s join response, so all share one cluster ID. */
+function syncWithSeed(cluster: Cluster, { aead }: ClusterSetup): void {
   const { keyring } = swimOf(cluster.core("m0"));
   const encryption = keyring && aead ? { keyring, aead } : {};
   const userState = stateForNewcomer(cluster, encryption);
@@ -41,8 +41,8 @@ function meetFirstMember(cluster: Cluster, { aead }: ClusterSetup): void {
 }
 
 /**
- * Sends the records of others to a member, like one of them that exchanges state and then disconnects. The
- * member knows them after the simulation has run on, and passes them on as news.
+ * Injects a push/pull that lists `others` as alive into the member `name`. Once the simulation
+ * advances, the member merges these records and gossips them.
  */
 export function introduce(
   cluster: Cluster,
@@ -67,7 +67,7 @@ function stateForNewcomer(cluster: Cluster, encryption: Encryption): Uint8Array 
   const answer = new StreamReader(settingsWith(encryption), "dialler");
   cluster.simulation.call("m0", (core, nowMs) => {
     receive(cluster, core, "m0", encoded(join, encryption), nowMs);
-    // A large answer is written by a timer.
+    // Fire the timers, because the core defers writing a large response.
     core.handleTimeout(nowMs);
     for (const directive of core.takeDirectives()) {
       if (directive.kind === "write-stream") answer.push(directive.bytes);

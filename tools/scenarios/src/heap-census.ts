@@ -1,35 +1,33 @@
 /**
- * Counts the elements of all maps, sets, arrays and queues that can be reached from an object, for each
- * class and field.
+ * Finds memory leaks by measuring every map, set and array that is reachable from an object.
  *
- * Tests use it to find collections that grow. It uses the inspector of V8, which also sees `#private`
- * fields. So no collection is missed, but it is slow.
+ * The traversal uses the V8 inspector, which is slow but can see `#private` fields.
  */
 import { Session, type Runtime } from "node:inspector";
 
-/** For each `Class.field`: how many elements all such fields have together. */
+/** The number of elements in each `Class.field`, summed over all instances of the class. */
 export type Census = ReadonlyMap<string, number>;
 
 /** How many elements of one collection are searched for more collections. */
 const SEARCHED_ELEMENTS = 64;
 const GROUP = "census";
 const COLLECTIONS = ["array", "arraybuffer", "map", "set", "typedarray"];
-/** The global variable through which the inspector finds the root, and what it has seen. */
+/** The name of the global variable that exposes the root and the visited set to the inspector. */
 const SHARED = "serfCensus";
 
 type Thing = Runtime.RemoteObject;
 
-/** The answer of the inspector. Node's types do not have private properties. */
+/** An inspector response, including the `privateProperties` field that Node's types omit. */
 interface Properties extends Runtime.GetPropertiesReturnType {
   readonly privateProperties?: readonly { readonly name: string; readonly value?: Thing }[];
 }
 
-/** @param root - where to begin. Variables that functions have captured are not found. */
+/** Measures the collections reachable from `root`. Variables captured by closures are missed. */
 export function census(root: object): Census {
   const session = new Session();
   const counts = new Map<string, number>();
 
-  /** Calls the inspector. In the same thread it answers at once. */
+  /** Calls the inspector, which responds synchronously on the same thread. */
   const ask = <Answer>(method: string, parameters: object): Answer => {
     let answer: Answer | undefined;
     session.post(method, parameters, (error, result) => {
@@ -41,7 +39,7 @@ export function census(root: object): Census {
   };
   const propertiesOf = ({ objectId = "" }: Thing): Properties =>
     ask("Runtime.getProperties", { objectId, ownProperties: true });
-  // The inspector gives the same object a new id each time, so the object itself is remembered.
+  // Track visited objects by identity, because the inspector assigns a new ID on every lookup.
   const isNew = ({ objectId }: Thing): boolean =>
     ask<Runtime.CallFunctionOnReturnType>("Runtime.callFunctionOn", {
       objectId,
@@ -61,13 +59,13 @@ export function census(root: object): Census {
       .flatMap((entries) => objectsIn(propertiesOf(entries).result.slice(0, SEARCHED_ELEMENTS)))
       .flatMap((entry) => objectsIn(propertiesOf(entry).result));
   };
-  /** The objects in the fields of an object. Those that are collections are counted. */
-  const fieldsOf = (thing: Thing): readonly Thing[] => {
-    const { privateProperties = [], result } = propertiesOf(thing);
+  /** Records the sizes of an object's collection fields, and returns its child objects. */
+  const fieldsOf = (remote: Thing): readonly Thing[] => {
+    const { privateProperties = [], result } = propertiesOf(remote);
     const fields = [...result, ...privateProperties];
     for (const { name, value } of fields) {
       if (!COLLECTIONS.includes(value?.subtype ?? "")) continue;
-      const field = `${thing.className ?? "?"}.${name}`;
+      const field = `${remote.className ?? "?"}.${name}`;
       // The description is `Map(3)`, `Array(2)` or `ArrayBuffer(16)`.
       const size = Number(/\((\d+)\)$/.exec(value?.description ?? "")?.[1] ?? 0);
       counts.set(field, (counts.get(field) ?? 0) + size);
@@ -84,11 +82,11 @@ export function census(root: object): Census {
       objectGroup: GROUP,
     });
     const waiting: Thing[] = [result];
-    for (let thing = waiting.pop(); thing !== undefined; thing = waiting.pop()) {
-      if (!isNew(thing)) continue;
-      if (["typedarray", "arraybuffer"].includes(thing.subtype ?? "")) continue;
-      const isCollection = COLLECTIONS.includes(thing.subtype ?? "");
-      waiting.push(...(isCollection ? elementsOf(thing) : fieldsOf(thing)));
+    for (let remote = waiting.pop(); remote !== undefined; remote = waiting.pop()) {
+      if (!isNew(remote)) continue;
+      if (["typedarray", "arraybuffer"].includes(remote.subtype ?? "")) continue;
+      const isCollection = COLLECTIONS.includes(remote.subtype ?? "");
+      waiting.push(...(isCollection ? elementsOf(remote) : fieldsOf(remote)));
     }
     return counts;
   } finally {

@@ -1,10 +1,8 @@
 /**
- * The snapshot of a Serf member on a simulated disk, which may fail. It has the real format, but is in
- * memory.
+ * An in-memory Serf snapshot in the real file format, with disk fault injection.
  *
- * It works like `snapshot-file.ts` of Serf, but writes at once. A file that has grown too much is
- * compacted. After a failed write, nothing is appended until the whole file is written again, which is
- * tried every 30 s.
+ * It mirrors `snapshot-file.ts`, including compaction, but writes synchronously. After a failed
+ * write, appends stop until the whole file has been rewritten. The rewrite is retried every 30 s.
  */
 import type { RecoveredState, SnapshotRecorder } from "../../../packages/serf/src/serf-context.ts";
 import { SnapshotLog } from "../../../packages/serf/src/snapshot/snapshot-log.ts";
@@ -19,9 +17,9 @@ import {
  */
 export type DiskError = "full" | "unwritable" | "rename";
 
-/** How often a damaged file is written again. */
+/** The delay before retrying a failed compaction. */
 const RETRY_MS = 30_000;
-/** How many bytes of an incomplete write are missing. */
+/** The number of bytes lost in a torn write. */
 const TORN_BYTES = 7;
 
 export class MemorySnapshot {
@@ -29,10 +27,10 @@ export class MemorySnapshot {
   error: DiskError | undefined;
   /** How many writes failed. */
   failureCount = 0;
-  /** How often the whole file was written again. */
+  /** The number of successful compactions. */
   compactionCount = 0;
   readonly #nowMs: () => number;
-  #pieces: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   #byteCount = 0;
 
   constructor(nowMs: () => number) {
@@ -43,12 +41,12 @@ export class MemorySnapshot {
     return this.#byteCount;
   }
 
-  /** Reads the snapshot, for a new process. */
+  /** Replays the snapshot to recover the state of a restarting member. */
   recover(): RecoveredState {
     return replaySnapshot(this.#join(), { rejoinAfterLeave: false }).state.copy();
   }
 
-  /** Opens the snapshot, for one process. */
+  /** Opens the snapshot for writing. Call it once each time the member starts. */
   open(): SnapshotRecorder {
     const bytes = this.#join();
     const { completeBytes, state } = replaySnapshot(bytes, { rejoinAfterLeave: false });
@@ -63,7 +61,7 @@ export class MemorySnapshot {
       record(nowMs);
       if (!log.mustCompact && !this.#append(log.takePending())) log.markLost();
       if (nowMs < noCompactionBeforeMs || !log.wantsCompaction(this.#byteCount)) return;
-      const isWritten = this.#writeAnew(log.beginCompaction());
+      const isWritten = this.#rewrite(log.beginCompaction());
       log.endCompaction(isWritten ? "done" : "failed", nowMs);
       if (!isWritten) noCompactionBeforeMs = nowMs + RETRY_MS;
     };
@@ -97,12 +95,12 @@ export class MemorySnapshot {
     if (!writesAllBytes) this.failureCount += 1;
     const half = this.error === "full" ? bytes.length >> 1 : 0;
     const written = writesAllBytes ? bytes : bytes.subarray(0, half);
-    this.#pieces.push(written);
+    this.#chunks.push(written);
     this.#byteCount += written.length;
     return writesAllBytes;
   }
 
-  #writeAnew(content: Uint8Array): boolean {
+  #rewrite(content: Uint8Array): boolean {
     if (this.error !== undefined) {
       this.failureCount += 1;
       return false;
@@ -113,18 +111,18 @@ export class MemorySnapshot {
   }
 
   #replace(bytes: Uint8Array): void {
-    this.#pieces = [bytes];
+    this.#chunks = [bytes];
     this.#byteCount = bytes.length;
   }
 
   #join(): Uint8Array {
     const bytes = new Uint8Array(this.#byteCount);
     let at = 0;
-    for (const piece of this.#pieces) {
-      bytes.set(piece, at);
-      at += piece.length;
+    for (const chunk of this.#chunks) {
+      bytes.set(chunk, at);
+      at += chunk.length;
     }
-    this.#pieces = [bytes];
+    this.#chunks = [bytes];
     return bytes;
   }
 }

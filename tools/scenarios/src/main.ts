@@ -1,7 +1,7 @@
 /**
  * `pnpm sim`: simulates clusters.
  *
- * Exit codes: 0 as expected, 1 not as expected, 2 the command or the scenario is wrong.
+ * Exits with 0 on success, 1 if an expectation failed, and 2 for an invalid command or scenario.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

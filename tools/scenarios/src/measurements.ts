@@ -1,6 +1,4 @@
-/**
- * Collects the results of a run while it runs.
- */
+/** Collects convergence, traffic and failure detection metrics during a scenario. */
 import { Serf } from "@x/serf";
 import { SeededRandom } from "@x/simulator";
 import { estimatedRttSeconds } from "@x/vivaldi";
@@ -11,7 +9,7 @@ export interface Sample {
   readonly atMs: number;
   readonly upCount: number;
   readonly agreeingCount: number;
-  /** Per member and second since the last sample. */
+  /** The mean send rate per member since the previous sample. */
   readonly datagramsPerSecond: number;
   readonly bytesPerSecond: number;
   readonly falseDeaths: number;
@@ -19,15 +17,15 @@ export interface Sample {
   readonly rttError: number | undefined;
 }
 
-/** How one piece of news spread. */
+/** Tracks the propagation of one update through the cluster. */
 export interface Spread {
   readonly kind: "crash" | "event" | "tags" | "join";
   readonly about: string;
   readonly atMs: number;
-  /** How many members should receive it. Members that crash before that are not counted. */
+  /** The number of expected recipients, excluding members that stopped before receiving it. */
   audience: number;
   readonly heardBy: Set<string>;
-  /** After how many ms each member received it, in increasing order. */
+  /** The propagation delay to each recipient, in ascending order. */
   readonly delaysMs: number[];
 }
 
@@ -38,12 +36,12 @@ export interface StoryLine {
   readonly text: string;
 }
 
-const STORY_LIMIT = 2_000;
+const MAX_LOG_LINES = 2_000;
 const RTT_PAIRS = 400;
 
 export interface MeasurementOptions {
   readonly watch: string;
-  /** The real mean round trip between two members, by their index; to calculate the error of estimates. */
+  /** Returns the true mean RTT between two member indexes, for scoring the Vivaldi estimates. */
   readonly rttMs: (source: number, target: number) => number;
 }
 
@@ -55,7 +53,7 @@ export class Measurements {
   readonly samples: Sample[] = [];
   readonly spreads: Spread[] = [];
   readonly story: StoryLine[] = [];
-  /** Members that have a fault now. If they are declared dead, that is not counted as a mistake. */
+  /** The members affected by each recent fault. Their deaths do not count as false positives. */
   readonly troubles = new Set<readonly string[]>();
   falseDeaths = 0;
   /** How many times a running member with a fault was declared dead. */
@@ -64,7 +62,7 @@ export class Measurements {
   refutations = 0;
   queryAnswers: { readonly asked: number; answers: number }[] = [];
   readonly #options: MeasurementOptions;
-  /** The news that is still spreading, by its kind and what it is about. */
+  /** The updates being tracked, keyed by kind and subject. */
   readonly #current = new Map<string, Spread>();
   #cluster: Cluster | undefined;
   #last: { atMs: number; datagrams: number; bytes: number } = { atMs: 0, datagrams: 0, bytes: 0 };
@@ -80,24 +78,24 @@ export class Measurements {
   crashed(member: string, atMs: number): void {
     this.gone(member);
     this.sent("crash", member, atMs);
-    this.#tell(atMs, "", `${member} crashes`);
+    this.#log(atMs, "", `${member} crashes`);
   }
 
-  /** A member has ended. News need not reach it any more. */
+  /** Removes a stopped member from the expected recipients of updates it has not received. */
   gone(member: string): void {
     for (const spread of this.spreads) {
       if (spread.about !== member && !spread.heardBy.has(member)) spread.audience -= 1;
     }
   }
 
-  /** A member is back. From now on, claims of its death are late and not counted. */
+  /** Stops tracking a crash when the member restarts, so late detections are not counted. */
   returned(member: string): void {
     this.#current.delete(`crash ${member}`);
   }
 
-  /** There is news: the crash or the tags of a member, or an event with this name. */
+  /** Starts tracking an update. `about` is the name of the member or user event. */
   sent(kind: Spread["kind"], about: string, atMs: number): void {
-    // A member need not hear of its own tags.
+    // A member does not count as a recipient of its own tag change.
     const audience = this.#attached().views.upCount - (kind === "tags" ? 1 : 0);
     const spread: Spread = { kind, about, atMs, audience, delaysMs: [], heardBy: new Set() };
     this.spreads.push(spread);
@@ -114,12 +112,12 @@ export class Measurements {
         for (const member of event.members) this.#died(name, member.name, nowMs);
         return;
       case "member-updated":
-        return void this.#heard("tags", event.member.name, name, nowMs);
+        return void this.#recordReceipt("tags", event.member.name, name, nowMs);
       case "member-update":
-        for (const member of event.members) this.#heard("tags", member.name, name, nowMs);
+        for (const member of event.members) this.#recordReceipt("tags", member.name, name, nowMs);
         return;
       case "user":
-        return void this.#heard("event", event.name, name, nowMs);
+        return void this.#recordReceipt("event", event.name, name, nowMs);
     }
   };
 
@@ -127,10 +125,10 @@ export class Measurements {
     // Count suspicions here, because Serf has no events for them.
     if (report.kind === "probe-failed") this.suspicions += 1;
     if (report.kind === "refuting") this.refutations += 1;
-    if (name !== this.#options.watch || !STORY_REPORTS.has(report.kind)) return;
+    if (name !== this.#options.watch || !LOGGED_REPORTS.has(report.kind)) return;
     const about = "name" in report ? ` ${report.name}` : "";
     const change = report.kind === "health-changed" ? ` ${report.previous} → ${report.score}` : "";
-    this.#tell(nowMs, name, `${report.kind}${about}${change}`);
+    this.#log(nowMs, name, `${report.kind}${about}${change}`);
   };
 
   sample(): Sample {
@@ -154,7 +152,7 @@ export class Measurements {
     return sample;
   }
 
-  /** The coordinates of all members, in the two directions in which they differ most. */
+  /** Returns the Vivaldi coordinates of all running members. */
   coordinates(): readonly { name: string; vector: readonly number[]; height: number }[] {
     const cluster = this.#attached();
     return cluster.simulation.names.flatMap((name) => {
@@ -166,14 +164,14 @@ export class Measurements {
   }
 
   #died(observer: string, subject: string, nowMs: number): void {
-    if (this.#heard("crash", subject, observer, nowMs)) return;
+    if (this.#recordReceipt("crash", subject, observer, nowMs)) return;
     if (!this.#attached().views.isUp(subject)) return;
     if ([...this.troubles].some((names) => names.includes(subject))) this.troubledDeaths += 1;
     else this.falseDeaths += 1;
   }
 
-  /** Notes that a member has received news. Only the first time counts. @returns whether it is news. */
-  #heard(kind: Spread["kind"], about: string, by: string, nowMs: number): boolean {
+  /** Records a member's first receipt of an update. Returns whether the update is tracked. */
+  #recordReceipt(kind: Spread["kind"], about: string, by: string, nowMs: number): boolean {
     const spread = this.#current.get(`${kind} ${about}`);
     if (spread === undefined) return false;
     if (spread.heardBy.has(by) || (kind === "tags" && about === by)) return true;
@@ -187,16 +185,16 @@ export class Measurements {
     const isAbout =
       ("member" in event && event.member.name === watch) ||
       ("members" in event && event.members.some((member) => member.name === watch));
-    if (name === watch || isAbout) this.#tell(nowMs, name, describeEvent(event));
+    if (name === watch || isAbout) this.#log(nowMs, name, describeEvent(event));
   }
 
-  #tell(atMs: number, by: string, text: string): void {
-    if (this.story.length < STORY_LIMIT) this.story.push({ atMs, by, text });
+  #log(atMs: number, by: string, text: string): void {
+    if (this.story.length < MAX_LOG_LINES) this.story.push({ atMs, by, text });
   }
 
   /**
-   * The median error of random pairs. They are the same pairs at every sample, so that the results can be
-   * compared.
+   * Returns the median relative RTT error over random pairs of members. A fixed seed picks the same
+   * pairs every time, which keeps the samples comparable.
    */
   #rttError(): number | undefined {
     const cluster = this.#attached();
@@ -224,8 +222,8 @@ export class Measurements {
   }
 }
 
-/** The kinds of reports of the watched member that the result lists. */
-const STORY_REPORTS: ReadonlySet<string> = new Set([
+/** The kinds of report to log for the watched member. */
+const LOGGED_REPORTS: ReadonlySet<string> = new Set([
   "probe-failed",
   "udp-unreachable",
   "suspicion-timed-out",
@@ -240,7 +238,7 @@ function coordinateOf(cluster: Cluster, name: string): ReturnType<Serf["coordina
   return core instanceof Serf && cluster.views.isUp(name) ? core.coordinate() : undefined;
 }
 
-/** The value below which this share of all values is; `NaN` if there are no values. */
+/** Returns the quantile at `share` (0 to 1), or `NaN` for an empty array. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = values.toSorted((first, second) => first - second);
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? NaN;

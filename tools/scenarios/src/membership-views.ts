@@ -1,39 +1,39 @@
 /**
- * What each member believes about each other one, compared with the truth. It is updated with the events of
- * the cores.
+ * Tracks each member's view of the cluster from its membership events, and detects convergence by
+ * comparing the views with the actual membership.
  *
  * Read next: `cluster.ts`.
  */
 
 const BELIEFS = ["unknown", "alive", "suspect", "dead", "left"] as const;
 
-/** What one member believes about another. */
+/** The state of one member as seen by another. */
 export type Belief = (typeof BELIEFS)[number];
 
-/** The beliefs of all members about all members. */
+/** A matrix of every member's view of every other member. */
 export class MembershipViews {
   readonly names: string[] = [];
   readonly #indexOf = new Map<string, number>();
-  /** A row for each observer, with a byte for each subject: the index of the belief. */
+  /** One row per observer and one byte per observed member, holding an index into `BELIEFS`. */
   readonly #believed: Uint8Array[] = [];
-  /** Whether a member *takes part*: it runs, and is not leaving. */
+  /** Whether each member is up, meaning that it is running and not leaving. */
   readonly #isUp: boolean[] = [];
 
-  /** How many members take part. */
+  /** The number of members that are running and not leaving. */
   get upCount(): number {
     return this.#isUp.reduce((count, isUp) => count + (isUp ? 1 : 0), 0);
   }
 
-  /** How many members take part and are right about all others. */
+  /** The number of members that are up and have a correct view of the cluster. */
   get agreeingCount(): number {
-    return this.#isUp.reduce((count, _, index) => count + (this.#isRight(index) ? 1 : 0), 0);
+    return this.#isUp.reduce((count, _, index) => count + (this.#hasCorrectView(index) ? 1 : 0), 0);
   }
 
   get allAgree(): boolean {
-    return this.#isUp.every((isUp, index) => !isUp || this.#isRight(index));
+    return this.#isUp.every((isUp, index) => !isUp || this.#hasCorrectView(index));
   }
 
-  /** Starts a new process of a member, which knows no others. The name may also be new. */
+  /** Registers a new or restarted member, whose view initially contains only itself. */
   begin(name: string): void {
     const index = this.#indexOf.get(name) ?? this.names.push(name) - 1;
     this.#indexOf.set(name, index);
@@ -42,9 +42,9 @@ export class MembershipViews {
     this.set(name, name, "alive");
   }
 
-  /** Sets whether a member takes part. Its beliefs are kept. */
+  /** Marks a member as up or down, without changing its view. */
   setUp(name: string, isUp: boolean): void {
-    this.#isUp[this.#known(name)] = isUp;
+    this.#isUp[this.#requireIndex(name)] = isUp;
   }
 
   isUp(name: string): boolean {
@@ -52,11 +52,11 @@ export class MembershipViews {
   }
 
   of(observer: string, subject: string): Belief {
-    const row = this.#believed[this.#known(observer)];
+    const row = this.#believed[this.#requireIndex(observer)];
     return BELIEFS[row?.[this.#indexOf.get(subject) ?? -1] ?? 0] ?? "unknown";
   }
 
-  /** Sets what an observer believes. Ignores names that were not added, such as invented ones. */
+  /** Updates an observer's view of `subject`. Unregistered names are ignored. */
   set(observer: string, subject: string, belief: Belief): void {
     const from = this.#indexOf.get(observer);
     const to = this.#indexOf.get(subject);
@@ -70,14 +70,14 @@ export class MembershipViews {
     row[to] = BELIEFS.indexOf(belief);
   }
 
-  /** Whether a member takes part, and considers exactly those alive or suspect that take part. */
-  #isRight(observer: number): boolean {
+  /** Whether the observer is up, and lists exactly the up members as alive or suspect. */
+  #hasCorrectView(observer: number): boolean {
     if (this.#isUp[observer] !== true) return false;
     const row = this.#believed[observer] as Uint8Array;
     return this.#isUp.every((isUp, subject) => (row[subject] === 1 || row[subject] === 2) === isUp);
   }
 
-  #known(name: string): number {
+  #requireIndex(name: string): number {
     const index = this.#indexOf.get(name);
     if (index === undefined) throw new RangeError(`there is no member ${name}`);
     return index;

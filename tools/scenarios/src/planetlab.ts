@@ -1,4 +1,4 @@
-/** Measured round trips in ms between 490 machines all over the world. */
+/** The PlanetLab data set: measured round-trip times in ms between 490 hosts worldwide. */
 import { planetLabMatrix } from "../../../packages/vivaldi/test/support/latency-matrices.ts";
 
 export function planetlabRttMs(): readonly (readonly number[])[] {

@@ -6,7 +6,7 @@ export class ProgressLine {
   #lastMs = 0;
   #lastCount = 0;
 
-  /** @param count - how many events there were so far, to show the speed. */
+  /** Redraws the line. `count` is the cumulative event count, used to show the event rate. */
   show(text: string, count: number): void {
     if (!this.#isShown) return;
     const nowMs = performance.now();

@@ -1,4 +1,4 @@
-/** Creates an HTML page about a run, with figures, plots, and the events of one member. */
+/** Renders the HTML report of a run: results, plots and the watched member's event log. */
 import { figuresOf } from "./run-results.ts";
 import { LatencyPlane } from "@x/dashboard/latency-plane";
 import { quantile, type Spread } from "./measurements.ts";
@@ -6,18 +6,18 @@ import { reportStyle } from "./report-style.ts";
 import type { Outcome } from "./run-scenario.ts";
 import { escapeHtml, plotHtml, type Plot } from "./svg-plot.ts";
 
-/** The most curves of single pieces of news in one plot. */
+/** The maximum number of propagation curves in one plot. */
 const SPREAD_LIMIT = 6;
-const NEWS_LIMIT = 8;
+const MAX_LISTED_UPDATES = 8;
 
-const NEWS_WORDS: Readonly<Record<Spread["kind"], string>> = {
+const UPDATE_VERBS: Readonly<Record<Spread["kind"], string>> = {
   crash: "crashed",
   event: "was sent",
   join: "joined",
   tags: "changed its tags",
 };
 
-/** @param command - the command to repeat the run. */
+/** Renders a self-contained page. `command` is the command line that reproduces the run. */
 export function reportHtml(outcome: Outcome, command: string): string {
   const { failures, scenario } = outcome;
   const title = sentence(outcome);
@@ -35,7 +35,7 @@ export function reportHtml(outcome: Outcome, command: string): string {
 <p>${scenario.members} members, layer ${scenario.layer}, seed ${scenario.seed}, ${(outcome.virtualMs / 1_000).toFixed(1)} virtual seconds. Run it again: <code>${escapeHtml(command)}</code></p>
 </header>
 ${failuresHtml(outcome)}
-${newsHtml(outcome)}
+${updatesHtml(outcome)}
 <section class="plots">
 ${plots(outcome)
   .filter(({ series }) => series.some(({ points }) => points.length > 0))
@@ -45,7 +45,7 @@ ${plots(outcome)
 <h2>Figures</h2>
 ${figuresHtml(outcome)}
 <h2>What ${escapeHtml(scenario.watch)} saw and did</h2>
-${storyHtml(outcome)}
+${memberLogHtml(outcome)}
 <details>
 <summary>Scenario</summary>
 <pre>${escapeHtml(JSON.stringify(scenario, undefined, 2).slice(0, 20_000))}</pre>
@@ -56,7 +56,7 @@ ${storyHtml(outcome)}
 `;
 }
 
-/** The first sentence: whether the run was as expected. */
+/** Returns the headline, which summarises the outcome. */
 function sentence({ agreedMs, cluster, failures, formedMs }: Outcome): string {
   if (failures.length > 0) {
     return `${failures.length === 1 ? "One expectation was" : `${failures.length} expectations were`} not met.`;
@@ -74,20 +74,20 @@ function failuresHtml({ failures }: Outcome): string {
   return `<ul class="panel failures">${items}</ul>`;
 }
 
-/** All news, and how fast members received it. */
-function newsHtml({ measurements }: Outcome): string {
+/** Lists the first few updates with their propagation times. */
+function updatesHtml({ measurements }: Outcome): string {
   const items = measurements.spreads
-    .slice(0, NEWS_LIMIT)
+    .slice(0, MAX_LISTED_UPDATES)
     .map(({ about, audience, delaysMs, kind }) => {
       const [first] = delaysMs;
-      const what = `<strong>${escapeHtml(about)}</strong> ${NEWS_WORDS[kind]}`;
+      const what = `<strong>${escapeHtml(about)}</strong> ${UPDATE_VERBS[kind]}`;
       if (first === undefined) return `<li>${what}: nobody heard of it.</li>`;
       const last = secondsText(delaysMs.at(-1) ?? first);
       const reached =
         delaysMs.length >= audience ? `all ${audience}` : `${delaysMs.length} of ${audience}`;
       return `<li>${what}: known to half of the members after ${secondsText(quantile(delaysMs, 0.5))}, to ${reached} after ${last}.</li>`;
     });
-  const more = measurements.spreads.length - NEWS_LIMIT;
+  const more = measurements.spreads.length - MAX_LISTED_UPDATES;
   if (more > 0) items.push(`<li>and ${more} more, in the table below</li>`);
   return items.length === 0 ? "" : `<ul class="panel news">${items.join("")}</ul>`;
 }
@@ -237,7 +237,7 @@ function figuresHtml(outcome: Outcome): string {
   return `<div class="tables"><div class="panel"><table><tbody>${rows.join("")}</tbody></table></div>${newsTable}</div>`;
 }
 
-function storyHtml({ measurements }: Outcome): string {
+function memberLogHtml({ measurements }: Outcome): string {
   if (measurements.story.length === 0) return "<p>Nothing happened to it.</p>";
   const rows = measurements.story.map(
     ({ atMs, by, text }) =>

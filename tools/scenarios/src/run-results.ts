@@ -17,7 +17,9 @@ export interface Figures {
   readonly refutations: number;
   readonly falseDeaths: number;
   readonly troubledDeaths: number;
-  /** Per member and second. The first does not count streams. */
+  /**
+   * Mean send rates per member. The datagram rate is UDP only, while the byte rate includes TCP.
+   */
   readonly datagramsPerMemberSecond: number;
   readonly bytesPerMemberSecond: number;
   readonly rttError: number | null;
@@ -94,7 +96,7 @@ export function samplesCsv(outcome: Outcome): string {
   return `${[head, ...rows].join("\n")}\n`;
 }
 
-/** The text for the terminal. */
+/** Formats the results for the terminal. */
 export function figuresText(figures: Figures): string {
   const ms = (value: number | null): string =>
     value === null ? "never" : `${Math.round(value)} ms`;

@@ -1,7 +1,7 @@
 /**
- * Runs a scenario: forms the cluster, starts the faults, and compares the results with the expected ones.
+ * Runs a scenario: forms the cluster, injects the faults and checks the expectations.
  *
- * It uses no files and no terminal; `main.ts` does. Read next: `measurements.ts`, `report-html.ts`.
+ * All I/O is left to `main.ts`. Read next: `measurements.ts`, `report-html.ts`.
  */
 import { injectFaults, smallestFailing, type Checker, type LatencyModel } from "@x/simulator";
 import { Serf } from "@x/serf";
@@ -14,9 +14,9 @@ export interface Outcome {
   readonly scenario: Scenario;
   readonly cluster: Cluster;
   readonly measurements: Measurements;
-  /** From the first start until all members knew all others; `undefined` if they never did. */
+  /** The time the cluster took to form, or `undefined` if it never formed. */
   readonly formedMs: number | undefined;
-  /** From the end of the last fault until all members agreed; `undefined` if they never did. */
+  /** The time to converge after the last fault, or `undefined` if the cluster never converged. */
   readonly agreedMs: number | undefined;
   readonly virtualMs: number;
   readonly digest: string;
@@ -33,25 +33,28 @@ export interface RunOptions {
   readonly replayHint?: string;
   /** Creates checkers, which run at every step. */
   readonly checkers?: () => readonly Checker<Core>[];
-  /** Whether to end when all members have agreed for ten seconds after the last fault and the last work. */
+  /**
+   * Stop early once the cluster has stayed converged for 10 s after the last fault and workload
+   * item. Default false.
+   */
   readonly endsWhenAgreed?: boolean;
 }
 
-const RESTFUL_MS = 10_000;
-/** How long after a fault its members may still be declared dead because of it. */
+const STABLE_MS = 10_000;
+/** For this long after a fault, deaths of the affected members are not false positives. */
 const AFTERMATH_MS = 60_000;
 
 /**
  * Runs a scenario from the beginning to the end. The same scenario always has the same digest.
  *
- * @throws {RangeError} for a network the simulator refuses.
+ * @throws {RangeError} if the network options are invalid.
  */
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Outcome {
   const run = new Run(scenario, options);
   return run.play();
 }
 
-/** The smallest part of a failing scenario's faults that still fails. */
+/** Shrinks a failing scenario's faults to a minimal subset that still fails. */
 export function shrinkFaults(
   scenario: Scenario,
   options: RunOptions = {},
@@ -85,7 +88,7 @@ class Run {
   readonly #measurements: Measurements;
   #endMs: number;
   #eventCount = 0;
-  /** How many members were started in total, to choose new names. */
+  /** The total number of members started, which determines the next member's name. */
   #memberCount: number;
 
   constructor(scenario: Scenario, options: RunOptions) {
@@ -134,9 +137,9 @@ class Run {
       if (!views.allAgree) agreedMs = undefined;
       else if (nowMs >= healedMs) agreedMs ??= nowMs - healedMs;
       if (this.#options.endsWhenAgreed !== true || agreedMs === undefined) continue;
-      if (nowMs >= Math.max(healedMs + agreedMs, busyMs) + RESTFUL_MS) break;
+      if (nowMs >= Math.max(healedMs + agreedMs, busyMs) + STABLE_MS) break;
     }
-    const failures = this.#judge(formedMs, agreedMs);
+    const failures = this.#checkExpectations(formedMs, agreedMs);
     const { simulation } = this.#cluster;
     if (expect.agreeWithinMs !== undefined && healedMs > this.#endMs) {
       failures.push("expect.agreeWithinMs: the last fault ends after durationMs");
@@ -176,15 +179,15 @@ class Run {
     const { faults, workload } = this.#scenario;
     const { simulation } = this.#cluster;
     for (const fault of faults) {
-      simulation.after(fault.atMs, () => this.#markTroubled(fault));
-      // The simulator itself has no new processes and no disk.
+      simulation.after(fault.atMs, () => this.#markAffected(fault));
+      // These faults involve restarts or snapshots, so `Cluster` has to inject them.
       if (
         fault.kind === "crash" ||
         fault.kind === "disk" ||
         fault.kind === "move" ||
         fault.kind === "rename"
       ) {
-        simulation.after(fault.atMs, () => this.#beginOwn(fault));
+        simulation.after(fault.atMs, () => this.#injectClusterFault(fault));
       } else {
         injectFaults(simulation, [fault]);
       }
@@ -192,18 +195,18 @@ class Run {
     for (const work of workload) simulation.after(work.atMs, () => this.#work(work));
   }
 
-  /** Marks the members of a fault, until all suspicions from that time have ended. */
-  #markTroubled(fault: ScenarioFault): void {
+  /** Exempts a fault's members from the false positive count until its suspicions expire. */
+  #markAffected(fault: ScenarioFault): void {
     const { troubles } = this.#measurements;
-    const names = this.#sufferers(fault);
+    const names = this.#affectedMembers(fault);
     troubles.add(names);
     const lastsMs = "forMs" in fault ? fault.forMs : 0;
     this.#cluster.simulation.after(lastsMs + AFTERMATH_MS, () => troubles.delete(names));
   }
 
-  #sufferers(fault: ScenarioFault): readonly string[] {
+  #affectedMembers(fault: ScenarioFault): readonly string[] {
     const { names } = this.#cluster.simulation;
-    // Other members must not notice this fault.
+    // A disk fault never justifies declaring the member dead.
     if (fault.kind === "disk") return [];
     if ("member" in fault) return [fault.member];
     if (fault.kind === "partition") return names;
@@ -211,21 +214,21 @@ class Run {
     return [from, to].flatMap((side) => (side === "all" ? names : side));
   }
 
-  #beginOwn(fault: Extract<ScenarioFault, { kind: "crash" | "disk" | "move" | "rename" }>): void {
+  #injectClusterFault(fault: Extract<ScenarioFault, { kind: "crash" | "disk" | "move" | "rename" }>): void {
     const cluster = this.#cluster;
     const { member } = fault;
     if (!cluster.simulation.isRunning(member)) return;
     if (fault.kind === "disk") return cluster.breakDisk(member, fault.error, fault.forMs);
     if (fault.kind !== "crash") this.#measurements.gone(member);
-    if (fault.kind === "rename") return cluster.rename(member, fault.to, this.#helper(member));
-    if (fault.kind === "move") return cluster.move(member, this.#helper(member));
+    if (fault.kind === "rename") return cluster.rename(member, fault.to, this.#seedFor(member));
+    if (fault.kind === "move") return cluster.move(member, this.#seedFor(member));
     cluster.crash(member, fault.scope);
     this.#measurements.crashed(member, cluster.nowMs);
     if (fault.restartAfterMs === undefined) return;
     cluster.simulation.after(fault.restartAfterMs, () => {
       this.#measurements.returned(member);
       const snapshot = fault.snapshot ?? "lost";
-      cluster.restart(member, { snapshot, via: this.#helper(member) });
+      cluster.restart(member, { snapshot, via: this.#seedFor(member) });
     });
   }
 
@@ -237,7 +240,7 @@ class Run {
           const name = `m${this.#memberCount}`;
           this.#memberCount += 1;
           cluster.add(name);
-          cluster.join(name, this.#helper(name));
+          cluster.join(name, this.#seedFor(name));
         }
         return;
       }
@@ -251,7 +254,7 @@ class Run {
       case "event":
         return this.#sendEvents(work, work.count ?? 1);
       case "query":
-        return this.#ask(work.member);
+        return this.#sendQuery(work.member);
     }
   }
 
@@ -270,7 +273,7 @@ class Run {
     cluster.simulation.after(work.everyMs ?? 1_000, () => this.#sendEvents(work, left - 1));
   }
 
-  #ask(member: string): void {
+  #sendQuery(member: string): void {
     const cluster = this.#cluster;
     if (!cluster.simulation.isRunning(member)) return;
     const result = { asked: cluster.views.upCount, answers: 0 };
@@ -286,13 +289,13 @@ class Run {
     });
   }
 
-  /** Another running member, to join through. */
-  #helper(except: string): string {
+  /** Returns a running member other than `except` to use as a seed. */
+  #seedFor(except: string): string {
     const { simulation } = this.#cluster;
     return simulation.names.find((name) => name !== except && simulation.isRunning(name)) ?? "m0";
   }
 
-  #judge(formedMs: number | undefined, agreedMs: number | undefined): string[] {
+  #checkExpectations(formedMs: number | undefined, agreedMs: number | undefined): string[] {
     const { expect } = this.#scenario;
     const { falseDeaths, spreads } = this.#measurements;
     const failures: string[] = [];

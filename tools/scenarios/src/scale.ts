@@ -12,8 +12,8 @@ import { formAtOnce } from "./formed-at-once.ts";
 const SIZES = ["100", "300", "1000", "2000"] as const;
 const STEADY_MS = 10_000;
 /**
- * A cluster of five thousand members needs a larger heap than Node's default. With the default for new objects,
- * that space is full before most packets can be freed.
+ * Raises Node's heap limits. The default old generation is too small for 5,000 members, and the
+ * default young generation fills up before most packets can be freed.
  */
 const HEAP = ["--max-old-space-size=20000", "--max-semi-space-size=128"];
 
@@ -39,7 +39,7 @@ export function scaleCommand(args: readonly string[]): number {
   return codes.every((code) => code === 0) ? 0 : 1;
 }
 
-/** Runs one size in this process. */
+/** Measures one cluster size in the current process. */
 export function measureScale(members: number) {
   const start = cpuUsage();
   const cpuS = (): number => {

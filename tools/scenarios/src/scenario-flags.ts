@@ -3,20 +3,20 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { checkScenario, firstRun, UsageError, type Scenario } from "./scenario.ts";
 
-/** The content of a command line of `pnpm sim`. */
+/** A parsed `pnpm sim` command line. */
 export interface SimRequest {
   readonly scenario: Scenario;
-  /** The folder for CSV, JSON and HTML; default `sim-report`. */
+  /** The directory for the CSV, JSON and HTML output. Default `sim-report`. */
   readonly outFolder: string;
   readonly shrinks: boolean;
   /** The command to repeat the run. */
   readonly command: string;
 }
 
-/** A scenario, or a part of one, before it is checked. */
+/** A partial scenario that has not been validated yet. */
 type Draft = Readonly<Record<string, unknown>>;
 
-/** What each flag adds to the scenario. */
+/** Maps each flag to a function that turns its value into a partial scenario. */
 const FLAGS: Readonly<Record<string, (value: string) => Draft>> = {
   seed: set("seed"),
   members: set("members"),
@@ -52,7 +52,7 @@ const FLAGS: Readonly<Record<string, (value: string) => Draft>> = {
   "expect-false-deaths": set("falseDeathsAtMost", "expect"),
 };
 
-/** @throws {UsageError} with all mistakes in the scenario. */
+/** Parses the command line. @throws {UsageError} listing every problem in the scenario. */
 export function readRequest(args: readonly string[]): SimRequest {
   const options = {
     ...Object.fromEntries(Object.keys(FLAGS).map((name) => [name, { type: "string" }] as const)),
@@ -90,7 +90,7 @@ export function readRequest(args: readonly string[]): SimRequest {
   };
 }
 
-/** Lists are joined, objects are combined, and other values replaced. */
+/** Merges two drafts: concatenates arrays, shallow-merges objects and replaces other values. */
 function merged(draft: Draft, change: Draft): Draft {
   const result: Record<string, unknown> = { ...draft };
   for (const [key, value] of Object.entries(change)) {

@@ -1,6 +1,6 @@
 /**
- * A scenario: a cluster, its network, faults, what the members do, and the expected results. It is data, so
- * that it can be read from a file, printed and shrunk.
+ * The scenario schema: cluster, network, faults, workload and expectations. A scenario is plain
+ * data, so it can be loaded from a file, printed and shrunk.
  *
  * Read next: `scenario-flags.ts` (reads it), `run-scenario.ts` (runs it).
  */
@@ -62,7 +62,7 @@ const network = z.strictObject({
   inputMs: ms.exactOptional(),
 });
 
-/** Times count from the moment when the cluster has formed. */
+/** A fault to inject. Times are relative to the moment when the cluster has formed. */
 const fault = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("crash"),
@@ -71,10 +71,10 @@ const fault = z.discriminatedUnion("kind", [
     /** After a crash of the process, its kernel refuses connections. A crashed machine does not answer. */
     scope: z.enum(["process", "machine"]).exactOptional(),
     restartAfterMs: ms.exactOptional(),
-    /** The snapshot that the new process finds (Serf): complete, none, or with an incomplete last write. */
+    /** The state of the Serf snapshot at restart: intact, missing or truncated. Default `lost`. */
     snapshot: z.enum(["kept", "lost", "torn"]).exactOptional(),
   }),
-  /** Serf: writing the snapshot fails for a while. The member continues. */
+  /** Snapshot writes fail for `forMs` while the member keeps running. Requires Serf. */
   z.strictObject({
     kind: z.literal("disk"),
     atMs,
@@ -114,7 +114,7 @@ const fault = z.discriminatedUnion("kind", [
   }),
 ]);
 
-/** Something that members do. Events and queries need Serf. */
+/** A workload item. Events and queries require Serf. */
 const work = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("join"), atMs, count: z.int().min(1).max(10_000) }),
   z.strictObject({ kind: z.literal("leave"), atMs, member }),
@@ -132,21 +132,21 @@ const work = z.discriminatedUnion("kind", [
     everyMs: ms.exactOptional(),
     bytes: size.max(500).exactOptional(),
   }),
-  /** All members answer it with their names. */
+  /** A query to which every member responds. */
   z.strictObject({ kind: z.literal("query"), atMs, member }),
 ]);
 
 /** The expected results. If one is not met, the run fails. */
 const expectations = z.strictObject({
-  /** From the first start until all members know all others. */
+  /** The maximum time for the cluster to form. */
   formedWithinMs: ms.exactOptional(),
-  /** From the end of the last fault until all members are right about all others. */
+  /** The maximum time to converge after the last fault ends. */
   agreeWithinMs: ms.exactOptional(),
-  /** From a crash until the last member knows of it. */
+  /** The maximum time for every member to detect a crash. */
   detectedWithinMs: ms.exactOptional(),
   /** How many times a running member without a fault may be declared dead. */
   falseDeathsAtMost: size.exactOptional(),
-  /** The least share of members that each user event must reach. */
+  /** The minimum fraction of members that each user event must reach. */
   eventReachAtLeast: ratio.exactOptional(),
 });
 
@@ -157,7 +157,7 @@ const scenarioShape = z.strictObject({
   profile: z.enum(["lan", "wan", "local"]).default("lan"),
   options: optionsOf<SwimKnobs>().default({}),
   serfOptions: optionsOf<SerfKnobs>().default({}),
-  /** Virtual time after the cluster has formed. */
+  /** How long to run after the cluster has formed, in virtual ms. */
   durationMs: ms.default(60_000),
   joinsPerSecond: z.number().min(0.001).default(100),
   /** Faults and work begin after this time even if the cluster has not formed. */
@@ -188,7 +188,7 @@ export const firstRun: z.input<typeof scenarioShape> = {
   ],
 };
 
-/** A command line or a scenario is wrong. */
+/** Thrown for an invalid command line or scenario. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
@@ -212,11 +212,11 @@ export function checkScenario(given: unknown, source: string): Scenario {
   if (data === undefined || problems.length > 0) {
     throw new UsageError(problems.map((problem) => `${source}: ${problem}`).join("\n"));
   }
-  // The text of a fault is part of the digest, so its keys must keep their order.
+  // Keep the caller's objects, because a fault's key order affects the timeline digest.
   return { ...data, ...(given as Partial<Scenario>) };
 }
 
-/** What is wrong between several keys. */
+/** Performs cross-field validation, and returns the problems found. */
 function contradictions(scenario: Scenario): readonly string[] {
   const { faults, layer, members, options, profile, serfOptions, workload } = scenario;
   const problems: string[] = [];

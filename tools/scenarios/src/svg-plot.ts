@@ -18,7 +18,7 @@ export interface Plot {
   readonly marks?: readonly { readonly x: number; readonly label: string }[];
   /** Whether it is a map: x and y may be negative and have the same scale. */
   readonly isMap?: boolean;
-  /** The text if there are no points. */
+  /** The placeholder to show when there are no points. */
   readonly empty: string;
 }
 
@@ -29,7 +29,7 @@ const RIGHT = 16;
 const TOP = 16;
 const BOTTOM = 44;
 /** How many line styles there are. `report-style.ts` has a colour and dashes for each. */
-const LOOK_COUNT = 6;
+const LINE_STYLE_COUNT = 6;
 /** Curves with more points are simplified, to keep the page small. */
 const POINTS_LIMIT = 1_500;
 const LEGEND_LIMIT = 6;
@@ -84,7 +84,7 @@ function svg(plot: Plot): string {
     ),
     `<line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${HEIGHT - BOTTOM}" y2="${HEIGHT - BOTTOM}"/>`,
     ...marksOf(plot, xAxis, x),
-    ...plot.series.map((series, index) => drawn(series, `s${index % LOOK_COUNT}`, x, y)),
+    ...plot.series.map((series, index) => drawn(series, `s${index % LINE_STYLE_COUNT}`, x, y)),
     `<text class="label" x="${(LEFT + WIDTH - RIGHT) / 2}" y="${HEIGHT - 6}" text-anchor="middle">${escapeHtml(plot.xLabel)}</text>`,
     `<text class="label" transform="translate(14 ${(HEIGHT - BOTTOM + TOP) / 2}) rotate(-90)" text-anchor="middle">${escapeHtml(plot.yLabel)}</text>`,
   ];
@@ -94,7 +94,7 @@ function svg(plot: Plot): string {
 
 function drawn(
   { points, shape = "line" }: Series,
-  look: string,
+  lineStyle: string,
   x: (value: number) => number,
   y: (value: number) => number,
 ): string {
@@ -109,7 +109,7 @@ function drawn(
     if (index === 0) return `M${at(x(px))} ${at(y(py))}`;
     return shape === "step" ? `H${at(x(px))}V${at(y(py))}` : `L${at(x(px))} ${at(y(py))}`;
   });
-  return `<path class="line ${look}" d="${path.join("")}"/>`;
+  return `<path class="line ${lineStyle}" d="${path.join("")}"/>`;
 }
 
 /** Draws the marks. Their labels are in several rows, so that they do not cover each other. */
@@ -134,7 +134,7 @@ function legend(plot: Plot): string {
     .slice(0, LEGEND_LIMIT)
     .map(
       ({ label }, index) =>
-        `<li><svg viewBox="0 0 20 6" aria-hidden="true"><path class="line s${index % LOOK_COUNT}" d="M0 3H20"/></svg>${escapeHtml(label)}</li>`,
+        `<li><svg viewBox="0 0 20 6" aria-hidden="true"><path class="line s${index % LINE_STYLE_COUNT}" d="M0 3H20"/></svg>${escapeHtml(label)}</li>`,
     );
   const more = plot.series.length - LEGEND_LIMIT;
   if (more > 0) entries.push(`<li>and ${more} more</li>`);

@@ -1,6 +1,6 @@
 /**
- * Seals so that the wrong key is noticed, and keeps no secret: a day of real encryption takes too
- * long, and the cipher is not what is looked at.
+ * A fake AEAD cipher that detects a wrong key but does not encrypt. Real encryption is too slow for
+ * simulating a whole day, and these simulations do not test the cipher.
  */
 import type { Aead } from "@x/swim/wire";
 

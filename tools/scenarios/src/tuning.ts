@@ -14,7 +14,7 @@ const STEP_MS = 100;
 
 /** A new cluster, at a random phase of its probe cycle. */
 class Run {
-  /** Each verdict counts once, however many members accept it. */
+  /** Keyed by member and incarnation, so a suspicion seen by several members counts once. */
   readonly suspicions = new Set<string>();
   readonly failures = new Set<string>();
   readonly #cluster: Cluster;

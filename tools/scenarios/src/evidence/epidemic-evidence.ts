@@ -1,9 +1,8 @@
 /**
- * Epidemic theory: how long it takes until the last member has a piece of news.
+ * Measures how long an update takes to reach every member by epidemic dissemination.
  *
- * The results are compared with a simulated ideal process. In the ideal process
- * every member with the news sends it to `fanout` members at every tick. The ticks of different members are
- * at different times, nothing is lost, and sending takes no time.
+ * The baseline is ideal push gossip: every member that has the update sends it to `fanout` random
+ * members on each tick. Ticks are not synchronised, and there is no loss or latency.
  *
  * Source: Demers et al., *Epidemic Algorithms for Replicated Database Maintenance*, 1987.
  */
@@ -15,7 +14,7 @@ import { formedCluster, mean, runUntilQuiet } from "./evidence.ts";
 const SIZES = [30, 100, 300] as const;
 const RUMOURS = 40;
 
-const WAYS: Readonly<Record<string, SwimKnobs>> = {
+const STRATEGIES: Readonly<Record<string, SwimKnobs>> = {
   "gossip rounds only": { eagerGossip: false, probeIntervalMs: 0 },
   "standard gossip (rounds and piggybacking)": { eagerGossip: false },
   "eager gossip (the default)": {},
@@ -23,13 +22,13 @@ const WAYS: Readonly<Record<string, SwimKnobs>> = {
 
 export function epidemicEvidence(): string {
   const rows = SIZES.map((size) => {
-    const times = [idealLastMs(size), ...Object.values(WAYS).map((swim) => lastMs(size, swim))];
+    const times = [idealLastMs(size), ...Object.values(STRATEGIES).map((swim) => lastMs(size, swim))];
     return [String(size), ...times.map((ms) => `${Math.round(ms)} ms`)];
   });
-  return table([["members", "ideal model", ...Object.keys(WAYS)], ...rows]);
+  return table([["members", "ideal model", ...Object.keys(STRATEGIES)], ...rows]);
 }
 
-/** The mean time until the last member has the news in the ideal process. */
+/** Returns the mean time for an update to reach every member under ideal push gossip. */
 export function idealLastMs(
   memberCount: number,
   {
@@ -58,7 +57,7 @@ export function idealLastMs(
   return mean(lasts);
 }
 
-/** The mean time until the last member has a new tag. Each starts in a cluster without other news. */
+/** Returns the mean time for a tag change to reach every member of an otherwise idle cluster. */
 function lastMs(size: number, swim: SwimKnobs): number {
   let source = "";
   let heardMs: number[] = [];
@@ -85,7 +84,7 @@ function lastMs(size: number, swim: SwimKnobs): number {
   return mean(times);
 }
 
-/** Chooses another member each time, but never `m0`, through which all have joined. */
+/** Picks the sender for a round, skipping the seed member `m0`. */
 function memberOf(round: number, size: number): string {
   return `m${1 + ((round * 7) % (size - 1))}`;
 }

@@ -1,4 +1,4 @@
-/** `pnpm sim evidence`: repeats the measurements of the papers with our code. */
+/** `pnpm sim evidence`: reproduces published experiments with this implementation. */
 import { stdout } from "node:process";
 import { writeBlocks } from "../../../bench/src/update-docs.ts";
 import { readArguments } from "../arguments.ts";
@@ -10,7 +10,7 @@ import { rapidEvidence } from "./rapid-evidence.ts";
 import { stormEvidence } from "./storm-evidence.ts";
 import { swimEvidence } from "./swim-evidence.ts";
 
-/** Each returns its tables as Markdown. */
+/** The experiments by name. Each function returns its results as Markdown tables. */
 const ALL = new Map<string, () => string | Promise<string>>([
   ["swim", swimEvidence],
   ["lifeguard", lifeguardEvidence],
@@ -20,7 +20,7 @@ const ALL = new Map<string, () => string | Promise<string>>([
   ["networks", networkEvidence],
 ]);
 
-/** Prints the named tables, or all. With `--write` it also puts them into `docs/evidence.md`. */
+/** Runs the named experiments, or all by default. `--write` also updates `docs/evidence.md`. */
 export async function evidenceCommand(args: readonly string[]): Promise<number> {
   const { switches, words } = readArguments(args, [], ["write"]);
   const unknown = words.find((name) => !ALL.has(name));

@@ -1,4 +1,4 @@
-/** What all measurements of the papers share. */
+/** Helpers shared by the experiments. */
 import { Cluster, type ClusterSetup, type CoreEvent } from "../cluster.ts";
 
 /** A cluster in which all members know each other. */
@@ -6,11 +6,11 @@ export interface Formed {
   readonly cluster: Cluster;
   /** When all members knew each other. */
   readonly formedMs: number;
-  /** When each kind of event occurred for the first time. Clear it to begin anew. */
+  /** The time of the first event of each kind. Clear the map to start a new measurement. */
   readonly firstMs: Map<CoreEvent["kind"], number>;
 }
 
-/** @param restMs - how long the cluster runs on after all members know each other. */
+/** Starts a cluster, waits for it to converge, and then runs it for another `restMs`. */
 export function formedCluster(
   memberCount: number,
   setup: ClusterSetup,
@@ -36,9 +36,10 @@ export function formedCluster(
 }
 
 /**
- * Runs until no news is left. In a large cluster the news of the joins goes around for a minute or more.
+ * Runs until only probe traffic remains. In a large cluster, join broadcasts circulate for a minute
+ * or more.
  *
- * @param probeDatagrams - what each member sends per second without any news.
+ * @param probeDatagrams - the number of datagrams that an idle member sends per second.
  */
 export function runUntilQuiet({ simulation }: Cluster, probeDatagrams: number = 2): void {
   const seconds = 5;
@@ -52,7 +53,10 @@ export function runUntilQuiet({ simulation }: Cluster, probeDatagrams: number = 
   throw new Error("the cluster does not become quiet");
 }
 
-/** Ends a machine. @returns after how many ms it is suspected, declared dead, and known to all as dead. */
+/**
+ * Crashes a member's machine. Returns the delays until the first suspicion, until the member is
+ * first declared dead, and until all members have detected the failure.
+ */
 export function crash(
   { cluster, firstMs }: Formed,
   name: string,

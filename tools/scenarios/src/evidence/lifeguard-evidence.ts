@@ -1,9 +1,8 @@
 /**
- * Lifeguard: how many healthy members are declared dead because others are slow, for each component of
- * Lifeguard.
+ * Measures how far each component of Lifeguard reduces the false positives caused by slow members.
  *
- * The packets of a slow member are delayed in both directions, but its timers are not. So it receives an
- * ack, or the refutation of its own accusation, only after its timer has ended.
+ * A slow member's packets are delayed in both directions, but its timers fire on time. Acks and
+ * refutations therefore reach it after its probe or suspicion has already timed out.
  *
  * Source: Dadgar, Phillips, Currey, *Lifeguard*, arXiv:1707.00788, §V: a part of the members is
  * blocked before it sends and after it receives, runs for a moment, and is blocked again.
@@ -18,9 +17,9 @@ const SLOW = 16;
 const BLOCKED_MS = 16_384;
 const AWAKE_MS = 1_024;
 /** How long packets of a slow member are delayed in each direction. */
-const BEHIND_MS = 6_000;
-/** A worse delay: longer than the shortest suspicion. */
-const FAR_BEHIND_MS = 12_000;
+const DELAY_MS = 6_000;
+/** A delay that exceeds the minimum suspicion timeout. */
+const LONG_DELAY_MS = 12_000;
 const CRASHES = 20;
 const DURATION_MS = 120_000;
 
@@ -35,7 +34,7 @@ const CONFIGURATIONS: Readonly<Record<string, SwimKnobs>> = {
 };
 
 export function lifeguardEvidence(): string {
-  const delays = [BEHIND_MS, FAR_BEHIND_MS];
+  const delays = [DELAY_MS, LONG_DELAY_MS];
   const head = [
     "configuration",
     ...delays.map((behindMs) => `false positives with a delay of ${secondsText(behindMs, 0)}`),
@@ -56,16 +55,19 @@ export interface SlowStory {
   readonly seed: number;
   readonly swim: SwimKnobs;
   readonly members?: number;
-  /** Every seventh member is slow, but at most this many. */
+  /** The number of slow members, which are `m1`, `m8`, `m15` and so on. Default 16. */
   readonly slow?: number;
   readonly behindMs?: number;
   readonly durationMs?: number;
 }
 
-/** How often members declare a healthy member dead: all members, and only healthy ones. */
-export function slowMembers(story: SlowStory): { all: number; atHealthy: number } {
-  const { seed, swim, members = MEMBERS, behindMs = BEHIND_MS, durationMs = DURATION_MS } = story;
-  const slow = Array.from({ length: story.slow ?? SLOW }, (_, index) => `m${1 + index * 7}`);
+/**
+ * Counts false positives about healthy members, across all observers (`all`) and across healthy
+ * observers only (`atHealthy`).
+ */
+export function slowMembers(scenario: SlowStory): { all: number; atHealthy: number } {
+  const { seed, swim, members = MEMBERS, behindMs = DELAY_MS, durationMs = DURATION_MS } = scenario;
+  const slow = Array.from({ length: scenario.slow ?? SLOW }, (_, index) => `m${1 + index * 7}`);
   const counted = { all: 0, atHealthy: 0 };
   let isCounting = false;
   const onEvent = (name: string, event: CoreEvent): void => {
@@ -88,7 +90,7 @@ export function slowMembers(story: SlowStory): { all: number; atHealthy: number 
   return counted;
 }
 
-/** The median of several crashes. */
+/** Returns the median time until all members detect a crash. */
 function crashKnownMs(swim: SwimKnobs): number {
   const formed = formedCluster(MEMBERS, { seed: 1, layer: "swim", swim });
   const times = Array.from({ length: CRASHES }, (_, index) => {

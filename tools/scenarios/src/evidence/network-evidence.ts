@@ -1,15 +1,18 @@
-/** Default members beside plain ones in every network, and what each switch gains and costs. */
+/**
+ * Compares our defaults with standard gossip on every test network, and measures the benefit and
+ * cost of individual options.
+ */
 import { table } from "../../../bench/src/update-docs.ts";
 import { compare, type Difference } from "../networks/comparison.ts";
 import type { FigureName } from "../networks/trial-metrics.ts";
 import { NETWORKS } from "../networks/networks.ts";
 import type { Switches } from "../networks/trial.ts";
 
-/** A figure in the network with this title. */
-type Place = readonly [title: string, figure: FigureName];
+/** Identifies a test network by title, and a metric to read from its results. */
+type NetworkMetric = readonly [title: string, figure: FigureName];
 
-/** Each rule, how to turn it off, and the networks in which it helps most and hurts most. */
-const RULES: readonly (readonly [name: string, off: Switches, helps: Place, hurts: Place])[] = [
+/** For each option: the settings that disable it, and its best-case and worst-case networks. */
+const RULES: readonly (readonly [name: string, off: Switches, helps: NetworkMetric, hurts: NetworkMetric])[] = [
   [
     "eagerGossip",
     { swim: { eagerGossip: false } },
@@ -36,7 +39,7 @@ const RULES: readonly (readonly [name: string, off: Switches, helps: Place, hurt
   ],
 ];
 
-/** @returns two tables. */
+/** Returns two Markdown tables: the results by network and the results by option. */
 export function networkEvidence(): string {
   const rows = NETWORKS.map((network) => {
     const differences = compare(network);

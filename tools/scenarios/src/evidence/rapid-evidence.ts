@@ -1,5 +1,5 @@
 /**
- * The tests that the authors of Rapid did with memberlist: members whose network works only in part.
+ * Reproduces the Rapid paper's experiments on memberlist under asymmetric network failures.
  *
  * Source: Suresh et al., *Stable and Consistent Membership at Scale with Rapid*, USENIX ATC 2018, §7.
  */
@@ -32,7 +32,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     rule: { from: FAULTY, to: "all", lossRatio: 0.8 },
   },
 };
-const WAYS: Readonly<Record<string, SerfKnobs>> = {
+const CONFIGURATIONS: Readonly<Record<string, SerfKnobs>> = {
   "without damping": { flapFailureLimit: 0 },
   "with damping (the default)": {},
 };
@@ -46,12 +46,12 @@ export function rapidEvidence(): string {
     "recovery time after the fault ends",
   ];
   const rows = Object.entries(FAULTS).flatMap(([what, fault]) =>
-    Object.entries(WAYS).map(([way, serf]) => [`${what}, ${way}`, ...partial(fault, serf)]),
+    Object.entries(CONFIGURATIONS).map(([way, serf]) => [`${what}, ${way}`, ...partial(fault, serf)]),
   );
   return table([head, ...rows]);
 }
 
-/** Some members have the fault, and healthy ones watch them. @returns the means of all seeds. */
+/** Runs the fault with every seed, and returns the mean results as table cells. */
 function partial(fault: Fault, serf: SerfKnobs): readonly string[] {
   const runs = SEEDS.map((seed) => partialRun(seed, fault, serf));
   const meanOf = (name: keyof (typeof runs)[number]): number => mean(runs.map((run) => run[name]));

@@ -1,10 +1,10 @@
-/** Large clusters: what happens when all members react to the same news, beside plain gossip. */
+/** Compares our defaults with standard gossip in thundering-herd scenarios on large clusters. */
 import { formatNumber, table } from "../../../bench/src/update-docs.ts";
 import { measureStorms, STORM_MEMBERS, type Storms } from "../storms/all-storms.ts";
 
 const DERIVED_SIZES = [5_000, 10_000] as const;
 
-/** By what factor a figure is greater in a cluster of this size than in the simulated one. */
+/** Scaling factors that extrapolate a result from the simulated cluster size to `size`. */
 const GROWTH = {
   none: () => 1,
   "log n": (size: number) => Math.log(size) / Math.log(STORM_MEMBERS),

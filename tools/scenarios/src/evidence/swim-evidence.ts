@@ -1,6 +1,6 @@
 /**
- * SWIM: the load per member and the time to detect a failure do not depend on the cluster's size, news
- * spreads in O(log n), and members can join despite packet loss.
+ * Checks the claims of the SWIM paper: per-member load and failure detection time are independent
+ * of cluster size, updates spread in O(log n) time, and joins succeed despite packet loss.
  *
  * Source: Das, Gupta, Motivala, *SWIM*, DSN 2002, §3.1 and §5.
  */
@@ -11,7 +11,7 @@ const SIZES = [25, 50, 100, 200, 400] as const;
 const CRASHES = 12;
 const PERIODS = 60;
 const PERIOD_MS = 1_000;
-/** SWIM as in the paper: without Lifeguard, and news only in gossip rounds. */
+/** Approximates the paper's SWIM by disabling Lifeguard, eager gossip and ping retransmission. */
 const PAPER = {
   awarenessMaxMultiplier: 1,
   suspicionMaxTimeoutMultiplier: 1,

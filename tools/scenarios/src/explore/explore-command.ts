@@ -1,4 +1,4 @@
-/** `pnpm sim explore`: searches for errors in random clusters, or in all states of a small one. */
+/** `pnpm sim explore`: looks for bugs by random fault injection or bounded model checking. */
 import { stderr, stdout } from "node:process";
 import { readArguments } from "../arguments.ts";
 import { ProgressLine } from "../progress.ts";
@@ -24,7 +24,7 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
   let failureCount = 0;
   for (let seed = from; seed < from + seeds; seed += 1) {
     line.show(`seed ${seed}, ${failureCount} failed`, swim.faults + whole.faults);
-    const failure = exploreSwim(seed, swim) ?? exploreWhole(seed, whole);
+    const failure = exploreSwim(seed, swim) ?? exploreSerf(seed, whole);
     if (failure === undefined) continue;
     failureCount += 1;
     line.clear();
@@ -45,7 +45,7 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
   return failureCount === 0 ? 0 : 1;
 }
 
-function exploreWhole(seed: number, sightings: Sightings): Failure | undefined {
+function exploreSerf(seed: number, sightings: Sightings): Failure | undefined {
   const played = playSeed(seed);
   if ("smallest" in played) return played;
   const { falseDeaths, refutations, suspicions, troubledDeaths } = played.measurements;
@@ -56,7 +56,7 @@ function exploreWhole(seed: number, sightings: Sightings): Failure | undefined {
   return undefined;
 }
 
-/** Limits for a search with few faults but many steps. The next one has many faults but few steps. */
+/** The deep search allows fewer faults than the wide search, so it reaches longer executions. */
 const DEEP: Budget = { drops: 2, duplicates: 0, crashes: 1, incarnation: 4, inFlight: 0 };
 const WIDE: Budget = { drops: 3, duplicates: 1, crashes: 1, incarnation: 4, inFlight: 2 };
 

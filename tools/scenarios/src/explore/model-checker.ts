@@ -1,12 +1,10 @@
-/**
- * Visits every state that three members can reach in a number of steps, breadth first.
- */
+/** A bounded model checker: breadth-first search over the states of a three-member cluster. */
 import { ThreeMemberModel, type Budget, type Choice } from "./three-member-model.ts";
 
 export interface ExhaustiveResult {
   /** How many different states were visited. */
   readonly stateCount: number;
-  /** How many steps were made, also those that led to a known state. */
+  /** The number of transitions taken, including transitions to already visited states. */
   readonly transitionCount: number;
   /** All states that can be reached in this many steps were visited. */
   readonly completeDepth: number;
@@ -15,22 +13,22 @@ export interface ExhaustiveResult {
     readonly deaths: number;
     readonly refutations: number;
   };
-  /** The first error, and the shortest way to it. */
+  /** The first invariant violation found, and the shortest path that leads to it. */
   readonly violation: { readonly what: string; readonly path: readonly Choice[] } | undefined;
 }
 
-/** A state, stored as the last step to it and the state before. */
+/** A node of the search tree: a parent state and the transition taken from it. */
 interface Visit {
   readonly choice: Choice | undefined;
   readonly before: Visit | undefined;
-  /** The world after this step, if it was kept. */
+  /** The cached model in this state, if any. */
   world: ThreeMemberModel | undefined;
 }
 
-/** How many worlds of a level are kept in memory. For the others, all steps are repeated. */
-const KEPT_WORLDS = 1_500;
+/** The number of models cached per search depth. Uncached states are rebuilt by replay. */
+const MAX_CACHED_MODELS = 1_500;
 
-/** @param stateLimit - the most states to visit. */
+/** Searches until it finds a violation, runs out of states, or hits the depth or state limit. */
 export function exploreAll(
   budget: Budget,
   {
@@ -41,7 +39,7 @@ export function exploreAll(
   }: {
     readonly maxDepth: number;
     readonly stateLimit: number;
-    /** Returns an error for states that must not be reached; for tests of the search itself. */
+    /** An extra invariant, used to test the search. Returns a message for a forbidden state. */
     readonly forbid?: (world: ThreeMemberModel) => string | undefined;
     readonly progress?: (stateCount: number, depth: number) => void;
   },
@@ -62,10 +60,10 @@ export function exploreAll(
     const next: Visit[] = [];
     for (const visit of level) {
       const path = pathTo(visit);
-      let fresh: ThreeMemberModel | undefined = visit.world ?? reached(budget, path);
+      let fresh: ThreeMemberModel | undefined = visit.world ?? replayPath(budget, path);
       visit.world = undefined;
       for (const choice of fresh.choices()) {
-        const world = fresh ?? reached(budget, path);
+        const world = fresh ?? replayPath(budget, path);
         fresh = undefined;
         const before = { ...world.sightings };
         world.apply(choice);
@@ -80,7 +78,7 @@ export function exploreAll(
         const key = world.key();
         if (seen.has(key)) continue;
         seen.add(key);
-        next.push({ choice, before: visit, world: next.length < KEPT_WORLDS ? world : undefined });
+        next.push({ choice, before: visit, world: next.length < MAX_CACHED_MODELS ? world : undefined });
         if (seen.size % 1_000 === 0) progress?.(seen.size, depth + 1);
         if (seen.size >= stateLimit) return result(depth);
       }
@@ -91,7 +89,7 @@ export function exploreAll(
   return result(maxDepth);
 }
 
-function reached(budget: Budget, path: readonly Choice[]): ThreeMemberModel {
+function replayPath(budget: Budget, path: readonly Choice[]): ThreeMemberModel {
   const world = new ThreeMemberModel(budget);
   for (const choice of path) world.apply(choice);
   return world;

@@ -28,17 +28,17 @@ export interface Sightings {
 /** A failed run. */
 export interface Failure {
   readonly message: string;
-  /** The smallest part of the faults that still fails. */
+  /** The fault plan after shrinking. */
   readonly smallest: readonly unknown[];
 }
 
-/** Runs the cluster of a seed, and adds to `sightings`. @returns the failure, or `undefined`. */
+/** Runs one seed and adds its event counts to `sightings`. Returns the failure, if any. */
 export function exploreSwim(seed: number, sightings: Sightings): Failure | undefined {
   const random = new SeededRandom(seed).fork("exploration");
   const memberCount = 3 + random.below(7);
   const members = Array.from({ length: memberCount }, (_, index) => `m${index}`);
   const count = 1 + random.below(8);
-  // Without encryption, one changed byte can turn a packet into a valid but wrong claim.
+  // Only inject corruption with encryption on. Otherwise a corrupt packet can parse as valid.
   const isEncrypted = seed % 2 === 0;
   const plan = randomFaults(random, { members, count, withinMs: 40_000 }).filter(
     (fault) => isEncrypted || fault.kind !== "impair" || fault.rule.corruptRatio === undefined,
@@ -59,7 +59,8 @@ export function exploreSwim(seed: number, sightings: Sightings): Failure | undef
     cluster.runUntil(converged);
     injectFaults(cluster, faults);
     cluster.runFor(planEndMs(faults) + 1);
-    // The longest case: both sides have reaped each other, and must contact lost members.
+    // Allow for the slowest case: both sides of a partition have reaped each other, and only
+    // recover by reconnecting to lost members.
     cluster.runUntil(converged, { withinMs: 240_000 });
     cluster.runUntil(agreeing);
     return cluster;

@@ -15,12 +15,12 @@ import type { Failure } from "./random-exploration.ts";
 import { checkScenario, type Scenario, type ScenarioFault, type Work } from "../scenario.ts";
 
 /** All faults begin within this time. */
-const TROUBLE_MS = 40_000;
+const FAULT_WINDOW_MS = 40_000;
 /**
- * How long members may need to agree after the last fault. The longest case: both sides have reaped each
- * other.
+ * The time allowed for convergence after the last fault. It covers the slowest case, where both
+ * sides of a partition have reaped each other.
  */
-const PATIENCE_MS = 300_000;
+const CONVERGENCE_TIMEOUT_MS = 300_000;
 
 /** All kinds of faults of a scenario. */
 export const FAULT_KINDS: readonly ScenarioFault["kind"][] = [
@@ -48,26 +48,26 @@ export function scenarioOf(seed: number): Scenario {
     layer: "serf",
     profile: "local",
     serfOptions: { reconnectIntervalMs: 10_000 },
-    durationMs: TROUBLE_MS * 2 + PATIENCE_MS,
+    durationMs: FAULT_WINDOW_MS * 2 + CONVERGENCE_TIMEOUT_MS,
     sampleEveryMs: 500,
     network: {
       latency: { kind: "log-normal", medianMs: 5, sigma: 0.8 },
       duplicateRatio: 0.01,
       reorderRatio: 0.02,
-      // Without UDP, a suspicion can be refuted only by an exchange of state. If TCP segments are lost too,
-      // they take longer than a ping may take. So members would be declared dead by mistake again and
-      // again.
+      // Never combine blocked UDP with packet loss. Without UDP, only a push/pull can refute a
+      // suspicion, and TCP retransmissions outlast the ping timeout, so false positives would
+      // recur.
       ...(random.chance(0.1) ? { udpBlocked: true } : { lossRatio: 0.01 }),
     },
     oldVersionMembers: random.chance(0.3) ? [random.pick(names)] : [],
-    faults: oneNewLifeEach(faults).toSorted((first, second) => first.atMs - second.atMs),
+    faults: oneRestartPerMember(faults).toSorted((first, second) => first.atMs - second.atMs),
     workload: Array.from({ length: 6 }, () => randomWork(random, names)),
-    expect: { formedWithinMs: 60_000, agreeWithinMs: PATIENCE_MS - 10_000 },
+    expect: { formedWithinMs: 60_000, agreeWithinMs: CONVERGENCE_TIMEOUT_MS - 10_000 },
   };
   return checkScenario(scenario, `seed ${seed}`);
 }
 
-/** @returns the result of the run, or the failure with the smallest scenario. */
+/** Runs a seed's scenario. Returns the outcome, or a failure with the shrunk fault plan. */
 export function playSeed(seed: number): Outcome | Failure {
   const scenario = scenarioOf(seed);
   const replayHint = `pnpm sim explore --from ${seed} --seeds 1`;
@@ -98,7 +98,7 @@ export function everyChecker(): readonly Checker<Core>[] {
 
 function randomFault(random: SeededRandom, names: readonly string[]): ScenarioFault {
   const kind = random.pick(FAULT_KINDS);
-  const atMs = random.below(TROUBLE_MS);
+  const atMs = random.below(FAULT_WINDOW_MS);
   const member = random.pick(names);
   switch (kind) {
     case "crash":
@@ -107,12 +107,12 @@ function randomFault(random: SeededRandom, names: readonly string[]): ScenarioFa
         atMs,
         member,
         scope: random.pick(["process", "machine"]),
-        restartAfterMs: 1 + random.below(TROUBLE_MS / 2),
+        restartAfterMs: 1 + random.below(FAULT_WINDOW_MS / 2),
         snapshot: random.pick(["kept", "lost", "torn"]),
       };
     case "disk": {
       const error = random.pick(["full", "unwritable", "rename"] as const);
-      return { kind, atMs, forMs: 1 + random.below(TROUBLE_MS), member, error };
+      return { kind, atMs, forMs: 1 + random.below(FAULT_WINDOW_MS), member, error };
     }
     case "move":
       return { kind, atMs, member };
@@ -122,10 +122,10 @@ function randomFault(random: SeededRandom, names: readonly string[]): ScenarioFa
       const [fault] = randomFaults(random, {
         members: names,
         count: 1,
-        withinMs: TROUBLE_MS,
+        withinMs: FAULT_WINDOW_MS,
         kinds: [kind],
       });
-      // Without encryption, one changed byte can turn a packet into a valid but wrong claim.
+      // Replace corruption with replay. Without encryption, a corrupt packet can parse as valid.
       if (fault?.kind !== "impair" || (fault.rule.corruptRatio ?? 0) === 0) {
         return fault as ScenarioFault;
       }
@@ -135,8 +135,8 @@ function randomFault(random: SeededRandom, names: readonly string[]): ScenarioFa
   }
 }
 
-/** Keeps at most one move or rename for each member, and none while it is dead. */
-function oneNewLifeEach(faults: readonly ScenarioFault[]): readonly ScenarioFault[] {
+/** Keeps only the first crash, move or rename of each member, so that these never overlap. */
+function oneRestartPerMember(faults: readonly ScenarioFault[]): readonly ScenarioFault[] {
   const gone = new Set<string>();
   return faults.filter((fault) => {
     if (fault.kind !== "move" && fault.kind !== "rename" && fault.kind !== "crash") return true;
@@ -147,7 +147,7 @@ function oneNewLifeEach(faults: readonly ScenarioFault[]): readonly ScenarioFaul
 }
 
 function randomWork(random: SeededRandom, names: readonly string[]): Work {
-  const atMs = random.below(TROUBLE_MS);
+  const atMs = random.below(FAULT_WINDOW_MS);
   const member = random.pick(names);
   const kind = random.pick(["event", "query", "tags"] as const);
   if (kind === "tags") return { kind, atMs, member, tags: { at: String(atMs) } };

@@ -1,8 +1,9 @@
 /**
- * Three members and the packets between them. The caller decides what happens next.
+ * The system that `model-checker.ts` explores: three SWIM members and their in-flight packets. The
+ * caller chooses each transition.
  *
- * The cores are real ones. A world cannot be copied. To reach a state again, all choices that led to it are
- * repeated; `model-checker.ts` does that.
+ * The members run production code, whose state cannot be cloned. To revisit a state, the checker
+ * replays the transitions that led to it.
  */
 import { fingerprint, SeededRandom, type Checker } from "@x/simulator";
 import { resolveSwimOptions, Swim, type Endpoint, type SwimOptions } from "@x/swim";
@@ -11,20 +12,20 @@ import { monotonicIncarnations } from "../../../../packages/swim/test/simulation
 import { noResurrection } from "../../../../packages/swim/test/simulation/checkers/no-resurrection.ts";
 import { incarnationOwnership } from "../../../../packages/swim/test/simulation/checkers/incarnation-ownership.ts";
 
-/** What can happen next. A packet is identified by its index among those on their way. */
+/** A possible transition. `packet` is an index into the in-flight packets. */
 export type Choice =
   | { readonly kind: "deliver" | "drop" | "duplicate"; readonly packet: number }
   /** Time passes until a timer has an effect. */
   | { readonly kind: "tick" }
   | { readonly kind: "crash"; readonly member: number };
 
-/** Limits of the search: how many faults there may be, and the greatest incarnation. */
+/** Search bounds: the maximum number of faults of each kind, and the highest incarnation. */
 export interface Budget {
   readonly drops: number;
   readonly duplicates: number;
   readonly crashes: number;
   readonly incarnation: number;
-  /** How many packets may be on their way while time passes. */
+  /** Time can only advance while at most this many packets are in flight. */
   readonly inFlight: number;
 }
 
@@ -37,10 +38,10 @@ interface Packet {
 
 const NAMES = ["a", "b", "c"] as const;
 
-/** How many timers in a row may have no effect. An idle cluster sends a probe after fewer timers. */
+/** The maximum number of timers fired per tick. Even an idle cluster probes within this limit. */
 const QUIET_TICKS_LIMIT = 100;
 
-/** Short times, and no streams. */
+/** Returns options with short timeouts and no use of TCP. */
 function optionsOf(index: number): SwimOptions {
   return resolveSwimOptions({
     name: NAMES[index] ?? "",
@@ -65,17 +66,17 @@ function endpointOf(index: number): Endpoint {
   return { address: `10.0.0.${index + 1}`, port: 7_946 };
 }
 
-/** Created only once, because there is a new world for nearly every step. */
+/** Options are resolved once, because the search builds a new model for nearly every transition. */
 const OPTIONS = NAMES.map((_, index) => optionsOf(index));
 
 export class ThreeMemberModel {
   nowMs = 0;
-  /** The error of a checker or a core. */
+  /** The first invariant violation or exception. */
   violation: string | undefined;
   readonly sightings = { suspicions: 0, deaths: 0, refutations: 0 };
   readonly #budget: Budget;
   readonly #cores: (Swim | undefined)[];
-  /** The hash of all inputs of each core. If all inputs were the same, the states are the same. */
+  /** A hash of each core's input history. Equal histories imply equal states. */
   readonly #histories: string[] = NAMES.map(() => "");
   readonly #checkers: readonly Checker<Swim>[] = [
     monotonicIncarnations(),
@@ -103,7 +104,7 @@ export class ThreeMemberModel {
     this.#introduce();
   }
 
-  /** Everything that can happen next. Empty if an incarnation is above its limit. */
+  /** Returns the enabled transitions. A violation or an over-limit incarnation leaves none. */
   choices(): readonly Choice[] {
     const budget = this.#budget;
     if (this.violation !== undefined || this.#greatestIncarnation() > budget.incarnation) return [];
@@ -151,7 +152,7 @@ export class ThreeMemberModel {
     }
   }
 
-  /** Two worlds with the same key behave in the same way from now on. */
+  /** Returns a key for deduplicating states. Models with equal keys behave identically. */
   key(): string {
     const members = this.#cores.map((core, index) =>
       core === undefined ? "-" : this.#histories[index],
@@ -161,7 +162,7 @@ export class ThreeMemberModel {
     return `${this.nowMs} ${spent} ${members.join()} ${packets.join()}`;
   }
 
-  /** Makes all members know each other. No packets are on their way. */
+  /** Forms the cluster by delivering each member's alive message directly to its peers. */
   #introduce(): void {
     for (const [from, core] of this.#cores.entries()) {
       if (core === undefined) continue;
@@ -176,7 +177,7 @@ export class ThreeMemberModel {
         versions: Uint8Array.from(Object.values(versions)),
       });
       for (const to of NAMES.keys()) {
-        if (to !== from) this.#deliver({ from, to, bytes, mark: markOf(bytes) });
+        if (to !== from) this.#deliver({ from, to, bytes, mark: hashOf(bytes) });
       }
     }
   }
@@ -187,7 +188,7 @@ export class ThreeMemberModel {
     }
   }
 
-  /** Runs the next timer. @returns whether it had an effect outside the core. */
+  /** Fires the earliest timer, and returns whether the core produced any directives. */
   #wakeNext(): boolean {
     let earliest = -1;
     let dueMs = Infinity;
@@ -200,23 +201,23 @@ export class ThreeMemberModel {
     const core = this.#cores[earliest];
     if (core === undefined) return true;
     this.nowMs = Math.max(this.nowMs, dueMs);
-    this.#note(earliest, "timeout");
+    this.#recordInput(earliest, "timeout");
     return this.#step(earliest, core, () => core.handleTimeout(this.nowMs)) > 0;
   }
 
   #deliver({ bytes, from, mark, to }: Packet): void {
     const core = this.#cores[to];
     if (core === undefined) return;
-    this.#note(to, `${from} ${mark}`);
+    this.#recordInput(to, `${from} ${mark}`);
     const source = endpointOf(from);
     this.#step(to, core, () => core.handleDatagram({ bytes, source }, this.nowMs));
   }
 
-  #note(index: number, input: string): void {
-    this.#histories[index] = markOf(`${this.#histories[index]} ${this.nowMs} ${input}`);
+  #recordInput(index: number, input: string): void {
+    this.#histories[index] = hashOf(`${this.#histories[index]} ${this.nowMs} ${input}`);
   }
 
-  /** Calls a core. @returns how many directives it had. */
+  /** Calls a core, checks the invariants, and returns the number of directives produced. */
   #step(index: number, core: Swim, action: () => void): number {
     const name = NAMES[index] ?? "";
     try {
@@ -243,7 +244,7 @@ export class ThreeMemberModel {
           (_, index) => endpointOf(index).address === directive.target.address,
         );
         if (this.#cores[to] === undefined) continue;
-        this.#packets.push({ from, to, bytes: directive.bytes, mark: markOf(directive.bytes) });
+        this.#packets.push({ from, to, bytes: directive.bytes, mark: hashOf(directive.bytes) });
       } else if (directive.kind === "emit") {
         if (directive.event.kind === "member-suspected") this.sightings.suspicions += 1;
         if (directive.event.kind === "member-left") this.sightings.deaths += 1;
@@ -270,6 +271,6 @@ export class ThreeMemberModel {
   }
 }
 
-function markOf(content: Uint8Array | string): string {
+function hashOf(content: Uint8Array | string): string {
   return fingerprint(content).join();
 }

@@ -1,4 +1,4 @@
-/** All doors, the share of test cases that each gets, and the recorded inputs that are changed at random. */
+/** The registry of fuzz targets, with each target's seed corpus and share of the test cases. */
 import {
   datagramTarget,
   encryptedDatagramTarget,
@@ -29,12 +29,12 @@ import { rpcResponseTarget, rpcRequestTarget } from "./rpc-targets.ts";
 
 export interface TargetPlan {
   readonly make: () => FuzzTarget;
-  /** How many of a hundred cases it gets: more if its input is complex, or if many people can reach it. */
+  /** The target's share of all cases. Complex or widely exposed parsers get a larger share. */
   readonly percent: number;
   readonly recorded: () => readonly Uint8Array[];
 }
 
-const DOORS = {
+const TARGETS = {
   datagram: { make: datagramTarget, percent: 20, recorded: datagrams },
   "sealed-datagram": { make: encryptedDatagramTarget, percent: 13, recorded: datagrams },
   stream: { make: streamTarget, percent: 16, recorded: streams },
@@ -50,11 +50,11 @@ const DOORS = {
   config: { make: () => configTarget, percent: 4, recorded: () => CONFIGS },
 } as const satisfies Readonly<Record<string, TargetPlan>>;
 
-export type TargetName = keyof typeof DOORS;
-export const allTargets: Readonly<Record<TargetName, TargetPlan>> = DOORS;
-export const targetNames: readonly TargetName[] = Object.keys(DOORS) as TargetName[];
+export type TargetName = keyof typeof TARGETS;
+export const allTargets: Readonly<Record<TargetName, TargetPlan>> = TARGETS;
+export const targetNames: readonly TargetName[] = Object.keys(TARGETS) as TargetName[];
 
-/** How many of `caseCount` cases a door gets. */
-export function shareOf(door: TargetName, caseCount: number): number {
-  return Math.ceil((caseCount * allTargets[door].percent) / 100);
+/** Returns the number of cases allocated to a target, out of `caseCount` in total. */
+export function shareOf(target: TargetName, caseCount: number): number {
+  return Math.ceil((caseCount * allTargets[target].percent) / 100);
 }

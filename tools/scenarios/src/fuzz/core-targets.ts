@@ -1,4 +1,4 @@
-/** Doors for network data to a member: datagrams and streams, encrypted or not. */
+/** Fuzz targets for the gossip port: datagrams and streams, with and without encryption. */
 import { resolveSerfOptions, Serf } from "@x/serf";
 import { SeededRandom } from "@x/simulator";
 import { Keyring, type SwimOptionsInput } from "@x/swim";
@@ -11,12 +11,12 @@ import { pieces, type FuzzTarget } from "./fuzz-target.ts";
 
 const KEY = new Uint8Array(32).fill(7);
 const LABEL = "blue";
-const STRANGER = { address: "10.0.0.9", port: 7_946 };
+const SENDER = { address: "10.0.0.9", port: 7_946 };
 /** Virtual time between two inputs, in which gossip and probes continue. */
 const PAUSE_MS = 7;
 
 /** A Serf core with its own virtual time. */
-class OpenCore {
+class CoreHarness {
   readonly #core: Serf;
   #nowMs = 1_000;
   #streamId = 0;
@@ -38,8 +38,8 @@ class OpenCore {
   }
 
   datagram(bytes: Uint8Array): void {
-    this.#core.handleDatagram({ bytes, source: STRANGER }, this.#nowMs);
-    this.#rest();
+    this.#core.handleDatagram({ bytes, source: SENDER }, this.#nowMs);
+    this.#advanceTime();
   }
 
   stream(bytes: Uint8Array, random: SeededRandom): void {
@@ -50,10 +50,10 @@ class OpenCore {
       this.#core.handleStream({ kind: "data", streamId, bytes: piece }, this.#nowMs);
     }
     this.#core.handleStream({ kind: "ended", streamId }, this.#nowMs);
-    this.#rest();
+    this.#advanceTime();
   }
 
-  #rest(): void {
+  #advanceTime(): void {
     this.#nowMs += PAUSE_MS;
     this.#core.handleTimeout(this.#nowMs);
     this.#core.takeDirectives();
@@ -63,43 +63,40 @@ class OpenCore {
 }
 
 export function datagramTarget(): FuzzTarget {
-  const core = new OpenCore({});
+  const core = new CoreHarness({});
   return (bytes) => core.datagram(bytes);
 }
 
-/**
- * Encrypted datagrams with the right key and hostile content. Sometimes the encrypted bytes are hostile
- * too.
- */
+/** Encrypts each input with the correct key, and sometimes also corrupts the ciphertext. */
 export function encryptedDatagramTarget(): FuzzTarget {
   const settings = packetSettings({ label: LABEL, keys: [KEY] });
-  const core = new OpenCore({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
+  const core = new CoreHarness({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
   return (bytes, random) => {
     if (bytes.length === 0 || bytes.length > 60_000) return core.datagram(bytes);
     const compress = random.chance(0.5);
     const packet = sealPacket([bytes], settings, { compress, checksum: random.chance(0.5) });
-    core.datagram(spoilt(packet, random));
+    core.datagram(maybeCorrupt(packet, random));
   };
 }
 
 export function streamTarget(): FuzzTarget {
-  const core = new OpenCore({});
+  const core = new CoreHarness({});
   return (bytes, random) => core.stream(bytes, random);
 }
 
-/** The same on a stream. */
+/** The TCP equivalent of {@link encryptedDatagramTarget}. */
 export function encryptedStreamTarget(): FuzzTarget {
   const settings = packetSettings({ label: LABEL, keys: [KEY] });
-  const core = new OpenCore({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
+  const core = new CoreHarness({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
   const label = Uint8Array.of(244, LABEL.length, ...encodeName(LABEL));
   return (bytes, random) => {
     const frame = sealFrame(bytes, KEY, settings);
     const stream = Uint8Array.from(Buffer.concat([label, frame]));
-    core.stream(spoilt(stream, random), random);
+    core.stream(maybeCorrupt(stream, random), random);
   };
 }
 
-function spoilt(bytes: Uint8Array, random: SeededRandom): Uint8Array {
+function maybeCorrupt(bytes: Uint8Array, random: SeededRandom): Uint8Array {
   if (random.chance(0.9)) return bytes;
   const copy = bytes.slice(0, random.chance(0.5) ? bytes.length : random.below(bytes.length + 1));
   if (copy.length > 0) copy[random.below(copy.length)] = random.below(256);

@@ -1,4 +1,4 @@
-/** The door of the gateway's DNS server. */
+/** The fuzz target for the gateway's DNS server. */
 import { portTagCatalogue } from "@x/services/internal";
 import { type Answer, encode, type RecordType } from "dns-packet";
 import { dnsLimits } from "../../../../packages/gateway/src/dns/dns-limits.ts";
@@ -24,7 +24,7 @@ const BYTE_LIMITS = {
 } as const;
 const WAYS = ["tcp", "near", "far", "referral"] as const;
 
-/** Besides not throwing, it must keep to the sizes, and never answer an answer. */
+/** Checks that the responder respects its size limits and never replies to a DNS response. */
 export function dnsTarget(): FuzzTarget {
   const serverAddress = Uint8Array.of(127, 0, 0, 1);
   const responder = new DnsResponder({ domain: "serf.", serverAddress, ttlSeconds: 0 });
@@ -43,7 +43,7 @@ export function dnsTarget(): FuzzTarget {
   };
 }
 
-/** A question for each kind of name, with and without EDNS. */
+/** Returns the seed corpus: a query for each kind of name, with and without EDNS. */
 export function dnsQueries(): readonly Uint8Array[] {
   const asked: readonly (readonly [string, RecordType])[] = [
     [`${HOST}.node.serf`, "A"],

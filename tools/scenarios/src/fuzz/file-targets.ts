@@ -1,4 +1,6 @@
-/** Doors for files, which may be incomplete or written by another program, and for mDNS. */
+/**
+ * Fuzz targets for mDNS packets and for files, which may be truncated or written by other tools.
+ */
 import { KeyringFileError } from "@x/serf/node";
 import { JsonError, parseKeyringFile, readFirstJson } from "@x/serf/node/internal";
 import { decode, encode, type Packet } from "dns-packet";
@@ -34,7 +36,7 @@ export const keyringTarget: FuzzTarget = (bytes) =>
 export const configTarget: FuzzTarget = (bytes) =>
   allowing([JsonError, ConfigDecodeError], () => decodeConfig(readFirstJson(textOf(bytes))));
 
-/** Any machine on the local network can send such packets. Those that cannot be decoded are ignored. */
+/** Fuzzes mDNS, which any host on the LAN can reach. Undecodable packets are ignored. */
 export const mdnsTarget: FuzzTarget = (bytes) => {
   if (!isPlausiblePacket(bytes)) return;
   let packet: Packet;

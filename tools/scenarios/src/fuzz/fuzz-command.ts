@@ -1,4 +1,4 @@
-/** `pnpm sim fuzz`: runs more hostile inputs than `npm test`. */
+/** `pnpm sim fuzz`: runs the fuzzer with more cases than `npm test` does. */
 import { stderr, stdout } from "node:process";
 import { readArguments } from "../arguments.ts";
 import { UsageError } from "../scenario.ts";
@@ -14,11 +14,11 @@ export function fuzzCommand(args: readonly string[]): number {
   if (unknown.length > 0) {
     throw new UsageError(`${unknown.join(", ")}: no door; there are ${targetNames.join(", ")}`);
   }
-  const doors = targetNames.filter((name) => words.length === 0 || words.includes(name));
-  const percentOfAll = doors.reduce((sum, name) => sum + allTargets[name].percent, 0);
+  const targets = targetNames.filter((name) => words.length === 0 || words.includes(name));
+  const percentOfAll = targets.reduce((sum, name) => sum + allTargets[name].percent, 0);
   const casesForAll = ((numbers["cases"] ?? DEFAULT_CASES) * 100) / percentOfAll;
   let findingCount = 0;
-  for (const name of doors) {
+  for (const name of targets) {
     const { make, recorded } = allTargets[name];
     const seeds = recorded();
     const startMs = performance.now();

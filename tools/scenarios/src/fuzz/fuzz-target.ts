@@ -1,5 +1,5 @@
 /**
- * A *door* is a place where the program reads data from outside.
+ * The fuzz target interface and its helpers. A target wraps one parser of external input.
  *
  * Read next: `all-targets.ts`.
  */

@@ -1,6 +1,6 @@
 /**
- * The door for the gateway's HTTP server: everything that it reads in a request after Node has split
- * it into a target, headers and a body.
+ * The fuzz target for the gateway's HTTP server. It covers the parsing that happens after Node has
+ * split a request into its URL, headers and body.
  */
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
 import { filterMembers } from "../../../../packages/gateway/src/agent/member-filter.ts";
@@ -20,7 +20,7 @@ import { TokenAuth } from "../../../../packages/gateway/src/http/token-auth.ts";
 import { member } from "../../../../packages/gateway/test/support/members.ts";
 import { allowing, type FuzzTarget } from "./fuzz-target.ts";
 
-/** Each reader gets the request, also if one before it has refused. */
+/** Passes the request to every parser, even if an earlier parser rejected it. */
 export function httpTarget(): FuzzTarget {
   const routes = new RouteTable(apiRoutes);
   const sites = new OriginPolicy(["ops.example.com"]);
@@ -51,7 +51,7 @@ export function httpTarget(): FuzzTarget {
   };
 }
 
-/** Accepts more than Node does, so that the readers see more. */
+/** Splits a request more leniently than Node does, so that more inputs reach our parsers. */
 function splitRequest(bytes: Buffer): {
   readonly method: string;
   readonly target: string;
@@ -74,7 +74,7 @@ const BROWSER =
 const PROGRAM =
   "Host: localhost\r\nAuthorization: Bearer secret\r\nLast-Event-ID: 1700000000000000";
 
-/** Requests that are valid before they are changed at random. */
+/** The seed corpus of valid requests. */
 export const HTTP_REQUESTS: readonly Uint8Array[] = [
   ["GET /v1/members?name=ip-.*%5C.(internal|local)&status=alive&tag=role%3Dweb", PROGRAM],
   ["GET http://127.0.0.1:8373/v1/members/w%C3%A9b%2F2", "Referer: http://ops.example.com/ui/"],

@@ -1,4 +1,4 @@
-/** Doors for RPC: requests to an agent, and answers to a client. */
+/** Fuzz targets for RPC: requests to an agent, and responses to a client. */
 import { ResponseDispatcher } from "../../../../packages/agent/src/rpc/client/response-dispatcher.ts";
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
 import { commandCodecs } from "../../../../packages/agent/src/rpc/commands/command.ts";
@@ -21,10 +21,10 @@ import { WireError } from "@x/swim/wire";
 import type { Format } from "@x/swim/wire/internal";
 import { allowing, pieces, type FuzzTarget } from "./fuzz-target.ts";
 
-/** The most commands in one input. The limits of the agent stop clients that send more. */
-const DIRECTIVES_AN_INPUT = 1_000;
+/** Bounds the work per input. A real agent's limits stop a client that sends more commands. */
+const MAX_DIRECTIVE_BATCHES = 1_000;
 
-/** A complete session for each input, with a simulated agent. */
+/** Runs each input as a complete RPC session against a fake agent. */
 export function rpcRequestTarget(): FuzzTarget {
   const backend = new ScriptedBackend();
   backend.memberList = [member("m1", { tags: { role: "web" } }), member("m2")];
@@ -61,7 +61,7 @@ function perform(
   connection: RpcConnection,
   ports: Parameters<typeof runRequest>[0] & { readonly backend: ScriptedBackend },
 ): void {
-  for (let count = 0; count < DIRECTIVES_AN_INPUT; count += 1) {
+  for (let count = 0; count < MAX_DIRECTIVE_BATCHES; count += 1) {
     const directives = connection.takeDirectives();
     if (directives.length === 0) break;
     for (const directive of directives) {
@@ -92,7 +92,7 @@ const HANDSHAKE = Uint8Array.from(
   Buffer.from("82a7436f6d6d616e64a968616e647368616b65a35365710181a756657273696f6e01", "hex"),
 );
 
-/** A client that waits for answers to all commands, and reads them. */
+/** Feeds each input to a client that has a pending request for every command. */
 export function rpcResponseTarget(): FuzzTarget {
   const codecs = Object.values(commandCodecs).map(({ response }) => response as Format<unknown>);
   return (bytes, random) => {

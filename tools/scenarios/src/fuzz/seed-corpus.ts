@@ -1,4 +1,4 @@
-/** Inputs that were recorded from the reference, or have the same format. Most of them are valid. */
+/** The seed corpus: mostly valid inputs, recorded from HashiCorp Serf or written in its formats. */
 import { readdirSync, readFileSync } from "node:fs";
 import { encode } from "dns-packet";
 import { encodeName } from "@x/swim/wire/internal";
@@ -40,15 +40,15 @@ export function streams(): readonly Uint8Array[] {
   return vectors("swim/test/vectors/swim-streams", "serf/test/vectors/serf-streams");
 }
 
-/** @param side - whose bytes. */
+/** Returns the bytes that the client or the server sent in the recorded RPC sessions. */
 export function rpcBytes(side: "client" | "server"): readonly Uint8Array[] {
   return casesOf("agent/test/vectors/rpc").flatMap(({ bytes }) => bytesOf(Object(bytes)[side]));
 }
 
 export function snapshots(): readonly Uint8Array[] {
-  const folder = new URL("serf/test/vectors/snapshot/", PACKAGES);
-  const names = readdirSync(folder).filter((name) => name.endsWith(".snap"));
-  return names.map((name) => Uint8Array.from(readFileSync(new URL(name, folder))));
+  const directory = new URL("serf/test/vectors/snapshot/", PACKAGES);
+  const names = readdirSync(directory).filter((name) => name.endsWith(".snap"));
+  return names.map((name) => Uint8Array.from(readFileSync(new URL(name, directory))));
 }
 
 export function mdnsPackets(): readonly Uint8Array[] {
@@ -76,7 +76,7 @@ function casesOf(path: string): readonly { readonly bytes: unknown }[] {
   return JSON.parse(json) as readonly { readonly bytes: unknown }[];
 }
 
-/** Decodes a hexadecimal text, or all texts of an object. */
+/** Decodes a hex string, or recursively decodes every hex string in an object. */
 function bytesOf(value: unknown): readonly Uint8Array[] {
   if (typeof value !== "string") return Object.values(Object(value)).flatMap(bytesOf);
   const bytes = Uint8Array.from(Buffer.from(value, "hex"));

@@ -1,18 +1,18 @@
-/** Compares two kinds of members in one network, with the same seeds. */
+/** Compares two configurations on the same network with the same seeds. */
 import { FIGURES, isClearlyWorse, Tally, type FigureName } from "./trial-metrics.ts";
 import type { Network } from "./network-definition.ts";
 import { STANDARD_GOSSIP, runTrial, type Switches } from "./trial.ts";
 
-/** One figure of default members, and of the others. */
+/** One metric's value with our defaults (`ours`) and with the baseline (`other`). */
 export interface Difference {
   readonly figure: FigureName;
   readonly ours: number;
   readonly other: number;
-  /** Of the default members. */
+  /** How the defaults compare with the baseline. */
   readonly verdict: "better" | "alike" | "worse";
 }
 
-/** @param other - the members that default ones are compared with. */
+/** Compares our defaults with the baseline configuration `other` on every metric. */
 export function compare(
   network: Network,
   other: Switches = STANDARD_GOSSIP,
@@ -26,7 +26,7 @@ export function compare(
   });
 }
 
-/** The disadvantages that are no chosen price. There should be none. */
+/** Returns the metrics where our defaults are worse and no documented trade-off explains it. */
 export function unlisted(
   { pays }: Network,
   differences: readonly Difference[],

@@ -1,42 +1,46 @@
-/** The description of a network in which default and plain members are compared. */
+/** Types that describe a test network for comparing our defaults with standard gossip. */
 import type { LinkRule, SeededRandom } from "@x/simulator";
 import type { FigureName } from "./trial-metrics.ts";
 
-/** What can go wrong in a trial. Times count from the start of its load. */
+/** The fault injection API of a trial. Times are relative to the start of the workload. */
 export interface Stage {
-  /** The members' names, by their numbers. */
+  /** The member names, by index. */
   readonly names: readonly string[];
   readonly random: SeededRandom;
   readonly nowMs: number;
   at(ms: number, action: () => void): void;
-  /** Runs the action again and again, until the load ends. */
+  /** Runs the action periodically until the workload ends. */
   every(ms: number, action: () => void, firstMs?: number): void;
-  /** Adds a rule, for so long or for good. */
+  /** Applies a link rule for `forMs`, or permanently if `forMs` is omitted. */
   impair(rule: LinkRule, forMs?: number): void;
-  /** From then on, the member is no longer expected to get or to answer anything. */
+  /** Crashes a member, and excludes it from the expected recipients and responders. */
   crash(member: number, scope: "process" | "machine"): void;
   leave(member: number): void;
   restart(member: number): void;
   pause(member: number, forMs: number): void;
-  /** Pauses a member and cuts it off. It may fail meanwhile. */
+  /** Pauses and isolates a member. Marking it as failed does not count as a false positive. */
   sleep(member: number, forMs: number): void;
 }
 
-/** What the members do during a trial. */
+/** The workload of a trial. */
 export interface Load {
   readonly lastsMs: number;
-  /** The time after the load in which late events still count. */
+  /** How long to wait for late events after the workload ends. */
   readonly settlesMs: number;
   readonly eventsPerSecond: number;
   readonly eventBytes: number;
-  /** Every three seconds, one query goes to all members and one to a single member. `unhandled`: nobody answers. */
+  /**
+   * Unless this is `none`, one cluster-wide query and one targeted query are sent about every three
+   * seconds. With `unhandled`, no member responds.
+   */
   readonly queries: "none" | "answered" | "acked" | "unhandled";
-  /** The member that sends all events and queries, and the one that it asks. Default: drawn each time. */
+  /** The index of the member that sends all events and queries. Default random each time. */
   readonly sender?: number;
+  /** The index of the member that receives targeted queries. Default random each time. */
   readonly asked?: number;
 }
 
-/** A disadvantage that was chosen. `docs/migration.md` explains each. */
+/** A deliberate trade-off, documented in `docs/migration.md`. */
 export type TradeOff =
   | "refusals"
   | "flap damping"
@@ -44,20 +48,20 @@ export type TradeOff =
   | "order of events"
   | "rewritten addresses";
 
-/** A network, and what happens in it. */
+/** A test network: its topology, workload and faults. */
 export interface Network {
   readonly title: string;
-  /** Default 12. */
+  /** The cluster size. Default 12. */
   readonly memberCount?: number;
-  /** So many members are plain in both trials. */
+  /** The number of members that use standard gossip in both trials. Default 0. */
   readonly plainCount?: number;
   readonly profile?: "lan" | "wan";
   /** Member i is at site `i mod count`. */
   readonly sites?: { readonly count: number; readonly oneWayMs: number };
-  /** Default 2. */
+  /** The number of random seeds to run. Default 2. */
   readonly seedCount?: number;
   readonly load?: Partial<Load>;
   readonly faults?: (stage: Stage) => void;
-  /** The figures that may be worse here, and why. */
+  /** The metrics that may be worse than the baseline, and the trade-off that explains them. */
   readonly pays?: { readonly price: TradeOff; readonly figures: readonly FigureName[] };
 }

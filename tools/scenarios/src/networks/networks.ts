@@ -1,7 +1,8 @@
 /**
- * The networks of the comparison. Each rule of ours that has a switch has at least one in which it may hurt.
+ * The test networks for comparing our defaults with standard gossip. Each optional protocol
+ * extension has at least one network on which it could make things worse.
  *
- * Member 0 is the seed. Where one member has a fault, it is member 1.
+ * Member 0 is the seed. Faults that affect a single member use member 1.
  */
 import type { LinkRule } from "@x/simulator";
 import { TokenBucket } from "@x/swim/core/internal";
@@ -9,7 +10,7 @@ import type { Load, Network, Stage } from "./network-definition.ts";
 
 type Effect = Omit<LinkRule, "from" | "to">;
 
-const CUT: Effect = { lossRatio: 1 };
+const DROP: Effect = { lossRatio: 1 };
 const REJECT: Effect = { lossRatio: 1, connections: "refused" };
 const NO_UDP: Effect = { datagramLossRatio: 1 };
 const BUSY: Partial<Load> = { eventsPerSecond: 30, lastsMs: 20_000 };
@@ -19,14 +20,14 @@ function everywhere(stage: Stage, effect: Effect): void {
   stage.impair({ from: "all", to: "all", ...effect });
 }
 
-/** For all links of one member, in both directions. */
-function around(stage: Stage, member: number, effect: Effect, forMs?: number): void {
+/** Impairs all of a member's links in both directions. */
+function impairMember(stage: Stage, member: number, effect: Effect, forMs?: number): void {
   const one = stage.names.slice(member, member + 1);
   stage.impair({ from: one, to: "all", ...effect }, forMs);
   stage.impair({ from: "all", to: one, ...effect }, forMs);
 }
 
-function towards(stage: Stage, member: number, effect: Effect): void {
+function impairInbound(stage: Stage, member: number, effect: Effect): void {
   stage.impair({ from: "all", to: stage.names.slice(member, member + 1), ...effect });
 }
 
@@ -35,14 +36,14 @@ function link(stage: Stage, from: number, to: number, effect: Effect): void {
   stage.impair({ from: names.slice(from, from + 1), to: names.slice(to, to + 1), ...effect });
 }
 
-/** Of three sites, two reach each other only through the first. */
+/** Impairs the links between sites 1 and 2, leaving site 0 as the hub. */
 function spokes(stage: Stage, effect: Effect): void {
   const site = (number: number): string[] => stage.names.filter((_, at) => at % 3 === number);
   stage.impair({ from: site(1), to: site(2), ...effect });
   stage.impair({ from: site(2), to: site(1), ...effect });
 }
 
-/** @param bucketOf - the name of the bucket that a datagram must pay from, and its cost. */
+/** Adds a token bucket policer. `bucketOf` returns a datagram's bucket key and token cost. */
 function policer(
   stage: Stage,
   { burst, perSecond }: { readonly perSecond: number; readonly burst: number },
@@ -65,16 +66,16 @@ function policer(
 function bursts(stage: Stage, forMs: number): void {
   stage.every(forMs, () => {
     for (const member of stage.names.keys()) {
-      if (stage.random.chance(0.1)) around(stage, member, NO_UDP, forMs);
+      if (stage.random.chance(0.1)) impairMember(stage, member, NO_UDP, forMs);
     }
   });
 }
 
-/** A NAT lets a datagram in for 30 s after one has gone out to its sender. */
+/** Simulates a NAT that admits a peer's datagrams for 30 s after the member last sent to it. */
 function behindNat(stage: Stage, member: number): void {
   const inside = stage.names[member];
   const sentMs = new Map<string, number>();
-  towards(stage, member, { connections: "dropped" });
+  impairInbound(stage, member, { connections: "dropped" });
   everywhere(stage, {
     dropsDatagram(_bytes, from, to) {
       if (from === inside) sentMs.set(to, stage.nowMs);
@@ -83,7 +84,7 @@ function behindNat(stage: Stage, member: number): void {
   });
 }
 
-/** See the head of this file. */
+/** All test networks. */
 export const NETWORKS: readonly Network[] = [
   {
     title: "a machine crashes on a healthy network",
@@ -159,7 +160,7 @@ export const NETWORKS: readonly Network[] = [
     title: "only TCP reaches one member",
     memberCount: 5,
     load: { settlesMs: 70_000, sender: 0, asked: 1 },
-    faults: (stage) => towards(stage, 1, NO_UDP),
+    faults: (stage) => impairInbound(stage, 1, NO_UDP),
   },
   {
     title: "datagrams above 1,200 bytes are dropped, with a brief UDP outage",
@@ -167,7 +168,7 @@ export const NETWORKS: readonly Network[] = [
     load: { eventsPerSecond: 2, eventBytes: 300, settlesMs: 70_000, sender: 0 },
     faults(stage) {
       everywhere(stage, { dropsDatagram: (bytes) => bytes > 1_200 });
-      stage.at(2_000, () => around(stage, 1, NO_UDP, 4_000));
+      stage.at(2_000, () => impairMember(stage, 1, NO_UDP, 4_000));
     },
   },
   {
@@ -175,8 +176,8 @@ export const NETWORKS: readonly Network[] = [
     memberCount: 5,
     load: { eventsPerSecond: 2, eventBytes: 300, settlesMs: 70_000, sender: 0 },
     faults(stage) {
-      towards(stage, 1, { connections: "dropped" });
-      stage.at(2_000, () => around(stage, 1, NO_UDP, 4_000));
+      impairInbound(stage, 1, { connections: "dropped" });
+      stage.at(2_000, () => impairMember(stage, 1, NO_UDP, 4_000));
     },
   },
   {
@@ -193,28 +194,28 @@ export const NETWORKS: readonly Network[] = [
     memberCount: 6,
     load: { sender: 1, asked: 2 },
     faults(stage) {
-      link(stage, 1, 2, CUT);
-      link(stage, 2, 1, CUT);
+      link(stage, 1, 2, DROP);
+      link(stage, 2, 1, DROP);
     },
   },
   {
     title: "a one-way link failure blocks queries",
     memberCount: 6,
     load: { sender: 1, asked: 2 },
-    faults: (stage) => link(stage, 1, 2, CUT),
+    faults: (stage) => link(stage, 1, 2, DROP),
   },
   {
     title: "a one-way link failure blocks responses",
     memberCount: 6,
     load: { sender: 1, asked: 2 },
-    faults: (stage) => link(stage, 2, 1, CUT),
+    faults: (stage) => link(stage, 2, 1, DROP),
   },
   {
     title: "hub-and-spoke network, 30 events/s",
     memberCount: 9,
     seedCount: 5,
     load: BUSY,
-    faults: (stage) => spokes(stage, CUT),
+    faults: (stage) => spokes(stage, DROP),
   },
   {
     title: "hub-and-spoke network, 80 ms apart, spokes reject each other's traffic",
@@ -227,12 +228,12 @@ export const NETWORKS: readonly Network[] = [
     title: "a firewall drops traffic for 4 s in every 8 s",
     memberCount: 5,
     seedCount: 6,
-    faults: (stage) => stage.every(8_000, () => around(stage, 1, CUT, 4_000), 2_000),
+    faults: (stage) => stage.every(8_000, () => impairMember(stage, 1, DROP, 4_000), 2_000),
   },
   {
     title: "a firewall rejects traffic for 4 s in every 8 s",
     memberCount: 5,
-    faults: (stage) => stage.every(8_000, () => around(stage, 1, REJECT, 4_000), 2_000),
+    faults: (stage) => stage.every(8_000, () => impairMember(stage, 1, REJECT, 4_000), 2_000),
     pays: { price: "refusals", figures: ["false positives", "s wrongly shown as failed"] },
   },
   {
@@ -299,7 +300,7 @@ export const NETWORKS: readonly Network[] = [
     memberCount: 5,
     load: { eventsPerSecond: 20, lastsMs: 5_000, settlesMs: 80_000, queries: "none", sender: 1 },
     faults(stage) {
-      stage.at(1_000, () => around(stage, 1, NO_UDP, 3_000));
+      stage.at(1_000, () => impairMember(stage, 1, NO_UDP, 3_000));
       stage.at(4_100, () => stage.crash(1, "machine"));
     },
     pays: {
@@ -313,8 +314,8 @@ export const NETWORKS: readonly Network[] = [
     load: { lastsMs: 130_000, settlesMs: 70_000 },
     faults(stage) {
       const [few, many] = [stage.names.slice(0, 4), stage.names.slice(4)];
-      stage.impair({ from: few, to: many, ...CUT }, 90_000);
-      stage.impair({ from: many, to: few, ...CUT }, 90_000);
+      stage.impair({ from: few, to: many, ...DROP }, 90_000);
+      stage.impair({ from: many, to: few, ...DROP }, 90_000);
     },
   },
   {

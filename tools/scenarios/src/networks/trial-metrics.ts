@@ -1,6 +1,6 @@
-/** What a user sees in a trial, and when one result is clearly worse than another. */
+/** The user-visible metrics of a trial, and the thresholds for a significant difference. */
 
-/** A part of a whole. */
+/** A ratio, stored as a numerator and a denominator. */
 export interface Share {
   count: number;
   of: number;
@@ -8,32 +8,33 @@ export interface Share {
 
 /** The counts of one or more trials. */
 export class Tally {
-  /** Failures of healthy members, and of members that have left, for each observer. */
+  /** Healthy members reported as failed, per observer. */
   readonly falseFailures: Share = { count: 0, of: 0 };
+  /** Graceful leaves reported as failures, per observer. */
   readonly failedLeaves: Share = { count: 0, of: 0 };
   /** For each observer: the seconds in which it showed a running member as failed. */
   readonly wronglyFailedS: Share = { count: 0, of: 0 };
   readonly detectionsMs: number[] = [];
-  /** For each event and receiver; `Infinity` if it never came. */
+  /** The delivery latency for each event and receiver, or `Infinity` if the event was lost. */
   readonly deliveriesMs: number[] = [];
   readonly notRun = { all: { count: 0, of: 0 }, named: { count: 0, of: 0 } };
   readonly unanswered = { all: { count: 0, of: 0 }, named: { count: 0, of: 0 } };
-  /** For each member and second of the load. */
+  /** Bytes sent per member per second during the workload. */
   readonly bytes: Share = { count: 0, of: 0 };
   readonly datagrams: Share = { count: 0, of: 0 };
 }
 
-interface Figure {
+interface Metric {
   readonly of: (tally: Tally) => number;
-  /** A result is clearly worse if it is higher by more than this, … */
+  /** To count as worse, a result must exceed the baseline by more than this amount. */
   readonly margin: number;
-  /** … and by more than this factor. Default 1.3. */
+  /** To count as worse, a result must also exceed the baseline by this factor. Default 1.3. */
   readonly factor?: number;
 }
 
 const LATE_MS = 5_000;
 
-/** In each figure, less is better. */
+/** The metrics by name. Lower is always better. */
 export const FIGURES = {
   "false positives": { of: ({ falseFailures }) => mean(falseFailures), margin: 0.3 },
   "s wrongly shown as failed": { of: ({ wronglyFailedS }) => mean(wronglyFailedS), margin: 3 },
@@ -51,14 +52,14 @@ export const FIGURES = {
   "% targeted responses lost": { of: ({ unanswered }) => 100 * mean(unanswered.named), margin: 5 },
   "kB/s": { of: ({ bytes }) => mean(bytes) / 1_000, margin: 1, factor: 2 },
   "datagrams/s": { of: ({ datagrams }) => mean(datagrams), margin: 10, factor: 2 },
-} as const satisfies Record<string, Figure>;
+} as const satisfies Record<string, Metric>;
 
 /** See {@link FIGURES}. */
 export type FigureName = keyof typeof FIGURES;
 
 /** Whether `value` is clearly worse than `other`. */
 export function isClearlyWorse(name: FigureName, value: number, other: number): boolean {
-  const { factor = 1.3, margin }: Figure = FIGURES[name];
+  const { factor = 1.3, margin }: Metric = FIGURES[name];
   return value - other > margin && value > factor * other;
 }
 

@@ -1,4 +1,4 @@
-/** Runs one cluster in one network, and counts what its users see. */
+/** Runs one cluster on a test network, and collects user-visible metrics. */
 import {
   resolveSerfOptions,
   Serf,
@@ -11,12 +11,15 @@ import type { SwimReport } from "@x/swim";
 import type { Share, Tally } from "./trial-metrics.ts";
 import type { Load, Network, Stage } from "./network-definition.ts";
 
-/** The switches of a member. */
+/** Option overrides for a member. */
 export type Switches = Partial<Omit<SerfOptionsInput, "swim">> & {
   readonly swim?: Partial<SerfOptionsInput["swim"]>;
 };
 
-/** Stands in for HashiCorp's Serf. It keeps our rules that have no switch, so it is a little better. */
+/**
+ * The baseline, which approximates HashiCorp Serf. It performs slightly better than the original,
+ * because some of our improvements cannot be disabled.
+ */
 export const STANDARD_GOSSIP: Switches = {
   flapFailureLimit: 0,
   partitionShare: 0,
@@ -32,7 +35,7 @@ export const STANDARD_GOSSIP: Switches = {
   },
 };
 
-const USUAL_LOAD: Load = {
+const DEFAULT_LOAD: Load = {
   lastsMs: 40_000,
   settlesMs: 35_000,
   eventsPerSecond: 1,
@@ -41,22 +44,22 @@ const USUAL_LOAD: Load = {
 };
 const LOCAL_MS = 0.5;
 const QUERY_INTERVAL_MS = 3_000;
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 interface SentEvent {
   readonly atMs: number;
-  /** When it came, by receiver. */
+  /** The arrival time at each receiver. */
   readonly arrivals: Map<string, number>;
 }
 
 interface SentQuery {
-  /** Absent if it went to all members. */
+  /** The target member, or `undefined` for a cluster-wide query. */
   readonly target: string | undefined;
   readonly ran: Set<string>;
   readonly answered: Set<string>;
 }
 
-/** Adds what happens in one trial to `tally`. */
+/** Runs one trial and adds its results to `tally`. */
 export function runTrial(network: Network, switches: Switches, seed: number, tally: Tally): void {
   new Trial(network, switches, seed, tally).run();
 }
@@ -71,8 +74,8 @@ class Trial implements Stage {
   readonly #simulation: Simulation<Serf, SerfEvent, SerfReport | SwimReport>;
   readonly #events: SentEvent[] = [];
   readonly #queries: SentQuery[] = [];
-  /** Members that have crashed or left, also if they are back. Nothing is expected of them. */
-  readonly #excused = new Map<
+  /** Members that have ever crashed or left. They are not counted as observers or recipients. */
+  readonly #departed = new Map<
     string,
     { readonly how: "crashed" | "left"; readonly atMs: number }
   >();
@@ -83,16 +86,16 @@ class Trial implements Stage {
   constructor(network: Network, switches: Switches, seed: number, tally: Tally) {
     const { memberCount = 12, sites } = network;
     this.#network = network;
-    this.#load = { ...USUAL_LOAD, ...network.load };
+    this.#load = { ...DEFAULT_LOAD, ...network.load };
     this.#switches = switches;
     this.#tally = tally;
-    // The names decide the order of the ring.
+    // Include the seed in the names, so that each seed gives a different hash ring order.
     this.names = Array.from({ length: memberCount }, (_, index) => `ip-10-${seed}-1-${index}`);
     this.#simulation = new Simulation({
       seed,
       timeline: { digest: false },
       network: { latency: latencyOf(sites), jitterMs: 0.2 * (sites?.oneWayMs ?? 0) },
-      onEvent: (name, event) => this.#hear(name, event),
+      onEvent: (name, event) => this.#handleEvent(name, event),
     });
     this.random = this.#simulation.randomFor("stage");
   }
@@ -111,10 +114,10 @@ class Trial implements Stage {
     const random = simulation.randomFor("load");
     if (eventsPerSecond > 0) this.#sendEvents(random);
     if (queries !== "none") {
-      this.every(QUERY_INTERVAL_MS + 100, () => this.#ask("all", random));
-      this.every(QUERY_INTERVAL_MS - 100, () => this.#ask("named", random));
+      this.every(QUERY_INTERVAL_MS + 100, () => this.#sendQuery("all", random));
+      this.every(QUERY_INTERVAL_MS - 100, () => this.#sendQuery("named", random));
     }
-    this.every(LOOK_INTERVAL_MS, () => this.#lookAtLists());
+    this.every(POLL_INTERVAL_MS, () => this.#pollMemberLists());
     simulation.runFor(lastsMs);
     const after = simulation.traffic();
     const seconds = (this.names.length * lastsMs) / 1_000;
@@ -140,13 +143,13 @@ class Trial implements Stage {
 
   crash(member: number, scope: "process" | "machine"): void {
     const name = this.#name(member);
-    this.#excused.set(name, { how: "crashed", atMs: this.nowMs });
+    this.#departed.set(name, { how: "crashed", atMs: this.nowMs });
     this.#simulation.crash(name, scope);
   }
 
   leave(member: number): void {
     const name = this.#name(member);
-    this.#excused.set(name, { how: "left", atMs: this.nowMs });
+    this.#departed.set(name, { how: "left", atMs: this.nowMs });
     const stop = (): void => this.at(this.nowMs, () => this.#simulation.crash(name));
     this.#simulation.call(name, (core, nowMs) => core.leave(nowMs, stop));
   }
@@ -179,7 +182,7 @@ class Trial implements Stage {
     const isFormed = (): boolean =>
       this.names.every((name) => simulation.core(name).swim.memberCount === this.names.length);
     simulation.runUntil(isFormed, { withinMs: 300_000 });
-    // Members know each other's program after a round of probes.
+    // Wait for a full round of probes, from which members learn their peers' capabilities.
     const { probeIntervalMs } = simulation.core(this.#name(0)).options.swim;
     simulation.runFor(Math.max(15, Math.min(this.names.length, 30)) * probeIntervalMs);
   }
@@ -237,13 +240,14 @@ class Trial implements Stage {
     }
   }
 
-  #ask(whom: "all" | "named", random: SeededRandom): void {
+  #sendQuery(whom: "all" | "named", random: SeededRandom): void {
     const asker = this.#choose(this.#load.sender, random);
     const target = whom === "named" ? this.#choose(this.#load.asked, random) : undefined;
     if (asker === undefined || (whom === "named" && (target ?? asker) === asker)) return;
     const query = { target, ran: new Set<string>(), answered: new Set<string>() };
     const name = String(this.#queries.push(query) - 1);
-    // The reference gossips a query that names a member, as ours does with one that names its tag.
+    // HashiCorp Serf gossips queries that filter by name, whereas we send them directly. The
+    // baseline therefore filters by tag, which makes our implementation gossip the query too.
     const filter =
       this.#switchesOf(this.names.indexOf(asker)) === STANDARD_GOSSIP
         ? { filterTags: { id: `<${this.names.indexOf(target ?? "")}>` } }
@@ -255,43 +259,43 @@ class Trial implements Stage {
     );
   }
 
-  /** The given member if it runs, or else a random healthy one. */
+  /** Returns the given member if it is awake. If none is given, picks a random healthy member. */
   #choose(member: number | undefined, random: SeededRandom): string | undefined {
     if (member === undefined) return random.pick(this.#healthy());
     return this.#isAwake(this.#name(member)) ? this.#name(member) : undefined;
   }
 
-  #hear(observer: string, event: SerfEvent): void {
+  #handleEvent(observer: string, event: SerfEvent): void {
     if (event.kind === "user") {
       this.#events[Number(event.name)]?.arrivals.set(observer, this.nowMs);
     } else if (event.kind === "query") {
       this.#queries[Number(event.name)]?.ran.add(observer);
       if (this.#load.queries !== "unhandled") event.respond("ok");
-    } else if (event.kind === "member-failed" && !this.#excused.has(observer)) {
+    } else if (event.kind === "member-failed" && !this.#departed.has(observer)) {
       for (const { name } of event.members) this.#countFailure(name);
     }
   }
 
   #countFailure(name: string): void {
     const { detectionsMs, failedLeaves, falseFailures } = this.#tally;
-    const gone = this.#excused.get(name);
+    const gone = this.#departed.get(name);
     if (gone?.how === "crashed") detectionsMs.push(this.nowMs - gone.atMs);
     else if (gone?.how === "left") failedLeaves.count += 1;
     else if (!this.#sleepers.has(name)) falseFailures.count += 1;
   }
 
-  #lookAtLists(): void {
+  #pollMemberLists(): void {
     const healthy = this.#healthy();
     for (const observer of healthy) {
       const core = this.#simulation.core(observer);
       const failed = healthy.filter((name) => core.member(name)?.status === "failed");
-      this.#tally.wronglyFailedS.count += (failed.length * LOOK_INTERVAL_MS) / 1_000;
+      this.#tally.wronglyFailedS.count += (failed.length * POLL_INTERVAL_MS) / 1_000;
     }
   }
 
   #count(): void {
     const tally = this.#tally;
-    const judged = this.names.filter((name) => !this.#excused.has(name));
+    const judged = this.names.filter((name) => !this.#departed.has(name));
     for (const share of [tally.falseFailures, tally.failedLeaves, tally.wronglyFailedS]) {
       share.of += judged.length;
     }
@@ -309,7 +313,7 @@ class Trial implements Stage {
   }
 
   #healthy(): readonly string[] {
-    return this.names.filter((name) => this.#isAwake(name) && !this.#excused.has(name));
+    return this.names.filter((name) => this.#isAwake(name) && !this.#departed.has(name));
   }
 
   #isAwake(name: string): boolean {

@@ -1,4 +1,4 @@
-/** Every situation, one after the other in one cluster, since forming it takes long. */
+/** Runs the thundering-herd scenarios in sequence. They share a cluster, which is slow to form. */
 import {
   eventsAtOnce,
   installKey,
@@ -17,7 +17,7 @@ export const STORM_MEMBERS = 2_000;
 
 export type Storms = Awaited<ReturnType<typeof measureStorms>>;
 
-/** With 2,000 members it takes up to a quarter of an hour, and 3 GB. */
+/** Runs every scenario. With 2,000 members, this takes up to 15 minutes and 3 GB of memory. */
 export async function measureStorms(setup: StormSetup) {
   const storm = new InstrumentedCluster(setup);
   return {
@@ -27,7 +27,8 @@ export async function measureStorms(setup: StormSetup) {
     document: await newDocument(storm),
     deploy: rollingDeploy(storm),
     cut: shortPartition(storm),
-    // The next two come late: 400 senders make each later exchange longer, and a plain newcomer gossips for minutes.
+    // Run these two last, because they would skew later results. The 400 senders enlarge every
+    // push/pull, and a new member that uses standard gossip keeps gossiping for minutes.
     burst: eventsAtOnce(storm, 400),
     join: oneJoin(storm),
     senders: restAfterSenders(new InstrumentedCluster({ ...setup, memberCount: 8 }), 9_000),

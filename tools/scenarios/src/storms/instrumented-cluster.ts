@@ -1,4 +1,4 @@
-/** A formed cluster of Serf members with a key, and counts of what a storm is made of. */
+/** A converged Serf cluster with a keyring and with counters for traffic, drops and failures. */
 import { Serf } from "@x/serf";
 import { Keyring } from "@x/swim";
 import { MemberRecordPool } from "@x/swim/core/internal";
@@ -13,17 +13,17 @@ export interface StormSetup {
   readonly seed: number;
 }
 
-/** What has happened in some time, in the whole cluster. */
+/** Cluster-wide counters over a measurement interval. */
 export interface Load {
-  /** Datagrams that found a socket full, without those for the collector. */
+  /** Datagrams dropped by full socket buffers, except at the member that batches events. */
   readonly dropped: number;
   readonly droppedAtCollector: number;
   readonly datagrams: number;
-  /** Of datagrams and streams. */
+  /** Bytes sent over UDP and TCP. */
   readonly bytes: number;
-  /** Exchanges of state besides joins and the regular ones. */
+  /** The number of push/pulls, excluding joins and periodic push/pulls. */
   readonly extraExchanges: number;
-  /** How often a member showed another one as failed. */
+  /** The number of member failures reported, summed over all observers. */
   readonly failuresShown: number;
 }
 
@@ -32,7 +32,7 @@ const KEY = new Uint8Array(32).fill(7);
 export class InstrumentedCluster {
   readonly cluster: Cluster;
   readonly simulation: ClusterSimulation;
-  /** The members without the collector, whose socket is judged separately. */
+  /** All members except the collector, which batches events and has its own drop counter. */
   readonly names: readonly string[];
   readonly collector: string;
   /** Gets every event of every member. */
@@ -73,7 +73,7 @@ export class InstrumentedCluster {
     });
   }
 
-  /** @returns a function that tells the load since this call. */
+  /** Starts a measurement, and returns a function that reports the load since the start. */
   watch(): () => Load {
     const before = this.#load();
     return () => {

@@ -1,7 +1,8 @@
 /**
- * Lets every simulated member read services, with the fetcher that agents use.
+ * Makes every simulated member a service consumer, using the production document fetcher.
  *
- * A reader's catalogue has only the announcer: one with all members for each reader would not fit into memory.
+ * Each consumer's catalogue contains only the announcing member, because a full catalogue per
+ * consumer would not fit in memory.
  */
 import { setImmediate as promisesSettled } from "node:timers/promises";
 import type { QueryAnswer } from "@x/serf/node";
@@ -15,16 +16,16 @@ const FIELDS = ["web", "metrics", "admin"].map((service, index) =>
   instanceFields({ service, port: 8_080 + index, serviceTags: ["v2.4.1", "eu-west-1a", "canary"] }),
 );
 const DOCUMENT = hashedDocument(FIELDS);
-/** The fetchers wait for promises, which settle only between two steps of virtual time. */
+/** Time advances in small steps, because the fetchers' promises only settle between steps. */
 const STEP_MS = 1;
 
-/** How many readers have a document, and when the last of them got it. */
+/** The number of consumers that fetched a document, and the time until the last fetch finished. */
 export interface Readers {
   readonly served: number;
   readonly lastMs: number;
 }
 
-/** A member announces a new document, and the others read it for `withinMs`. */
+/** Announces a new service document, and gives the other members `withinMs` to fetch it. */
 export async function readNewDocument(
   storm: InstrumentedCluster,
   announcer: string,
@@ -82,7 +83,7 @@ function fetcherOf(storm: InstrumentedCluster, reader: string, catalogue: Catalo
           const first = await answer;
           if (first !== undefined) yield first;
         },
-        // The query ends by itself with its only answer.
+        // There is nothing to close, because the query finishes after its single response.
         close() {},
       };
     },

@@ -1,5 +1,6 @@
 /**
- * Situations in which all members react to the same news. Each begins in a quiet cluster, and leaves it so.
+ * Thundering-herd scenarios, in which all members react to the same update. Each scenario expects
+ * an idle cluster.
  *
  * Read next: `instrumented-cluster.ts`, `service-consumers.ts`.
  */
@@ -8,15 +9,15 @@ import { quantile } from "../measurements.ts";
 import { type Readers, readNewDocument } from "./service-consumers.ts";
 import type { Load, InstrumentedCluster } from "./instrumented-cluster.ts";
 
-/** The load of a situation, and its own figures. */
+/** A scenario's load counters, together with its scenario-specific results. */
 export type Outcome<Figures> = Load & Figures;
 
-/** News needs less than this to use up its transmissions. */
+/** Enough time for a broadcast to reach its retransmit limit. */
 const QUIET_MS = 3_000;
-/** The members of one rack. */
+/** The number of members in a rack. */
 const RACK = 20;
 
-/** One member sends an event. @returns when the last member has it, as the median of three. */
+/** Measures the time for an event to reach every member, as the median of three events. */
 export function oneEvent(storm: InstrumentedCluster): Outcome<{ readonly lastMs: number }> {
   const { memberCount, names, simulation } = storm;
   const load = storm.watch();
@@ -32,28 +33,28 @@ export function oneEvent(storm: InstrumentedCluster): Outcome<{ readonly lastMs:
   return { ...load(), lastMs: quantile(times, 0.5) };
 }
 
-/** Every member acks a query, and answers it at once. */
+/** Sends a query that every member acknowledges and responds to immediately. */
 export function queryToAll(
   storm: InstrumentedCluster,
 ): Outcome<{ readonly acks: number; readonly answers: number; readonly lastMs: number }> {
   const { simulation } = storm;
   const load = storm.watch();
   const askedMs = simulation.nowMs;
-  const figures = { acks: 0, answers: 0, lastMs: Infinity };
+  const results = { acks: 0, answers: 0, lastMs: Infinity };
   storm.listener = (name, event) => {
     if (event.kind === "query") event.respond(`${name}: load average 0.42`);
   };
   const listener = {
-    handleAck: (): void => void (figures.acks += 1),
-    handleResponse: (): void => void (figures.answers += 1),
-    handleEnd: (): void => void (figures.lastMs = simulation.nowMs - askedMs),
+    handleAck: (): void => void (results.acks += 1),
+    handleResponse: (): void => void (results.answers += 1),
+    handleEnd: (): void => void (results.lastMs = simulation.nowMs - askedMs),
   };
   storm.call(anyMember(storm), (serf, nowMs) =>
     serf.query("load", undefined, { ack: true }, listener, nowMs),
   );
-  simulation.runUntil(() => figures.lastMs < Infinity, { withinMs: 60_000 });
+  simulation.runUntil(() => results.lastMs < Infinity, { withinMs: 60_000 });
   simulation.runFor(QUIET_MS);
-  return { ...load(), ...figures };
+  return { ...load(), ...results };
 }
 
 /** The first step of a key rotation. */
@@ -64,19 +65,19 @@ export function installKey(
   const load = storm.watch();
   const askedMs = simulation.nowMs;
   const key = encodeBase64(new Uint8Array(32).fill(8));
-  const figures = { replies: 0, lastMs: Infinity };
+  const results = { replies: 0, lastMs: Infinity };
   storm.call(anyMember(storm), (serf, nowMs) =>
     serf.keys.install(key, {}, nowMs, ({ responseCount }) => {
-      figures.replies = responseCount;
-      figures.lastMs = simulation.nowMs - askedMs;
+      results.replies = responseCount;
+      results.lastMs = simulation.nowMs - askedMs;
     }),
   );
-  simulation.runUntil(() => figures.lastMs < Infinity, { withinMs: 60_000 });
+  simulation.runUntil(() => results.lastMs < Infinity, { withinMs: 60_000 });
   simulation.runFor(QUIET_MS);
-  return { ...load(), ...figures };
+  return { ...load(), ...results };
 }
 
-/** One member announces a document that nobody has. @returns how many others have it after 2 s. */
+/** Announces a new service document, and counts the members that fetch it within 2 s. */
 export async function newDocument(storm: InstrumentedCluster): Promise<Outcome<Readers>> {
   const load = storm.watch();
   const readers = await readNewDocument(storm, anyMember(storm), 2_000);
@@ -96,7 +97,7 @@ export function rollingDeploy(storm: InstrumentedCluster): Load {
   return load();
 }
 
-/** A member joins. @returns what it sends in datagrams in its first 15 s. */
+/** Joins a new member, and measures the UDP bytes that it sends in its first 15 s. */
 export function oneJoin(storm: InstrumentedCluster): Outcome<{ readonly gossipBytes: number }> {
   const { cluster, simulation } = storm;
   const load = storm.watch();
@@ -107,9 +108,10 @@ export function oneJoin(storm: InstrumentedCluster): Outcome<{ readonly gossipBy
 }
 
 /**
- * Members send an event each in the same moment, as when they answer "deploy" with "done".
+ * Makes many members send an event simultaneously, as when all reply "done" to a deployment.
  *
- * @returns the most datagrams that the median member gets in 100 ms, and when all have all events.
+ * @returns `peak`, the median of the members' peak receive rates in datagrams per 100 ms, and
+ * `lastMs`, the time until every event has reached every member.
  */
 export function eventsAtOnce(
   storm: InstrumentedCluster,
@@ -141,7 +143,7 @@ export function eventsAtOnce(
   return { ...load(), peak: quantile(peaks, 0.5), lastMs };
 }
 
-/** A rack is cut off for 10 s. All run on, so every failure that is shown is wrong. */
+/** Partitions a rack for 10 s. No member stops, so every reported failure is a false positive. */
 export function shortPartition(storm: InstrumentedCluster): Load {
   const { names, simulation } = storm;
   const load = storm.watch();
@@ -151,8 +153,8 @@ export function shortPartition(storm: InstrumentedCluster): Load {
 }
 
 /**
- * Made-up members have each sent an event, and the cluster rests. What that costs depends on their number, and not on
- * that of the simulated members.
+ * Measures idle traffic after injecting one event from each of `senderCount` synthetic senders. The
+ * traffic depends on the number of senders rather than on the cluster size.
  */
 export function restAfterSenders(
   storm: InstrumentedCluster,
