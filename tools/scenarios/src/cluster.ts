@@ -110,7 +110,8 @@ export class Cluster {
   }
 
   /**
-   * Adds members that know each other already, as if they had joined long ago. `formAtOnce` calls it.
+   * Adds members that know each other already, as if they had joined long ago. `formAtOnce` calls
+   * it.
    *
    * @param describe - builds the alive message for a newly started member.
    */

@@ -15,11 +15,11 @@ const COLLECTIONS = ["array", "arraybuffer", "map", "set", "typedarray"];
 /** The name of the global variable that exposes the root and the visited set to the inspector. */
 const SHARED = "serfCensus";
 
-type Thing = Runtime.RemoteObject;
+type RemoteObject = Runtime.RemoteObject;
 
 /** An inspector response, including the `privateProperties` field that Node's types omit. */
 interface Properties extends Runtime.GetPropertiesReturnType {
-  readonly privateProperties?: readonly { readonly name: string; readonly value?: Thing }[];
+  readonly privateProperties?: readonly { readonly name: string; readonly value?: RemoteObject }[];
 }
 
 /** Measures the collections reachable from `root`. Variables captured by closures are missed. */
@@ -37,10 +37,10 @@ export function census(root: object): Census {
     if (answer === undefined) throw new Error(`the inspector did not answer ${method} at once`);
     return answer;
   };
-  const propertiesOf = ({ objectId = "" }: Thing): Properties =>
+  const propertiesOf = ({ objectId = "" }: RemoteObject): Properties =>
     ask("Runtime.getProperties", { objectId, ownProperties: true });
   // Track visited objects by identity, because the inspector assigns a new ID on every lookup.
-  const isNew = ({ objectId }: Thing): boolean =>
+  const isNew = ({ objectId }: RemoteObject): boolean =>
     ask<Runtime.CallFunctionOnReturnType>("Runtime.callFunctionOn", {
       objectId,
       functionDeclaration: `function () {
@@ -51,7 +51,7 @@ export function census(root: object): Census {
     }).result.value === true;
 
   /** The first elements of a collection. */
-  const elementsOf = (collection: Thing): readonly Thing[] => {
+  const elementsOf = (collection: RemoteObject): readonly RemoteObject[] => {
     const { internalProperties = [], result } = propertiesOf(collection);
     if (collection.subtype === "array") return objectsIn(result.slice(0, SEARCHED_ELEMENTS));
     // For a map or set, this is an array of entries, each with its key and value.
@@ -60,7 +60,7 @@ export function census(root: object): Census {
       .flatMap((entry) => objectsIn(propertiesOf(entry).result));
   };
   /** Records the sizes of an object's collection fields, and returns its child objects. */
-  const fieldsOf = (remote: Thing): readonly Thing[] => {
+  const fieldsOf = (remote: RemoteObject): readonly RemoteObject[] => {
     const { privateProperties = [], result } = propertiesOf(remote);
     const fields = [...result, ...privateProperties];
     for (const { name, value } of fields) {
@@ -81,7 +81,7 @@ export function census(root: object): Census {
       expression,
       objectGroup: GROUP,
     });
-    const waiting: Thing[] = [result];
+    const waiting: RemoteObject[] = [result];
     for (let remote = waiting.pop(); remote !== undefined; remote = waiting.pop()) {
       if (!isNew(remote)) continue;
       if (["typedarray", "arraybuffer"].includes(remote.subtype ?? "")) continue;
@@ -98,7 +98,7 @@ export function census(root: object): Census {
 
 function objectsIn(
   properties: readonly Pick<Runtime.PropertyDescriptor, "value">[],
-): readonly Thing[] {
+): readonly RemoteObject[] {
   return properties.flatMap(({ value }) =>
     value?.type === "object" && value.objectId !== undefined ? [value] : [],
   );

@@ -12,8 +12,8 @@ import {
 } from "../../../packages/serf/src/snapshot/snapshot-state.ts";
 
 /**
- * How a disk fails. `full`: only the beginning of a write is stored. `unwritable`: nothing is stored.
- * `rename`: a new file cannot replace the old one.
+ * How a disk fails. `full`: only the beginning of a write is stored. `unwritable`: nothing is
+ * stored. `rename`: a new file cannot replace the old one.
  */
 export type DiskError = "full" | "unwritable" | "rename";
 

@@ -46,8 +46,8 @@ export interface MeasurementOptions {
 }
 
 /**
- * Collects results. Pass all events to `observe` and all reports to `report`, and call `sample` from time
- * to time.
+ * Collects results. Pass all events to `observe` and all reports to `report`, and call `sample`
+ * from time to time.
  */
 export class Measurements {
   readonly samples: Sample[] = [];

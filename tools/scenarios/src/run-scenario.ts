@@ -214,7 +214,9 @@ class Run {
     return [from, to].flatMap((side) => (side === "all" ? names : side));
   }
 
-  #injectClusterFault(fault: Extract<ScenarioFault, { kind: "crash" | "disk" | "move" | "rename" }>): void {
+  #injectClusterFault(
+    fault: Extract<ScenarioFault, { kind: "crash" | "disk" | "move" | "rename" }>,
+  ): void {
     const cluster = this.#cluster;
     const { member } = fault;
     if (!cluster.simulation.isRunning(member)) return;

@@ -1,8 +1,8 @@
 /**
  * `pnpm sim scale`: how much time and memory the simulation needs for each cluster size.
  *
- * The members run Serf, and know each other from the start. The cluster is idle, and then one member crashes. Each
- * size runs in its own process, to measure its memory.
+ * The members run Serf, and know each other from the start. The cluster is idle, and then one
+ * member crashes. Each size runs in its own process, to measure its memory.
  */
 import { spawnSync } from "node:child_process";
 import { argv, cpuUsage, execArgv, execPath, memoryUsage, stdout } from "node:process";

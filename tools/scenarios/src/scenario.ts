@@ -68,7 +68,10 @@ const fault = z.discriminatedUnion("kind", [
     kind: z.literal("crash"),
     atMs,
     member,
-    /** After a crash of the process, its kernel refuses connections. A crashed machine does not answer. */
+    /**
+     * After a crash of the process, its kernel refuses connections. A crashed machine does not
+     * answer.
+     */
     scope: z.enum(["process", "machine"]).exactOptional(),
     restartAfterMs: ms.exactOptional(),
     /** The state of the Serf snapshot at restart: intact, missing or truncated. Default `lost`. */

@@ -1,4 +1,7 @@
-/** `npm run sim tuning`: prints the simulated results of `docs/tuning.md`, which describes the method. */
+/**
+ * `npm run sim tuning`: prints the simulated results of `docs/tuning.md`, which describes the
+ * method.
+ */
 import { stdout } from "node:process";
 import { table } from "../../bench/src/update-docs.ts";
 import { summarize } from "../../bench/src/statistics.ts";

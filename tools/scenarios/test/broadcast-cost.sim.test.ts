@@ -4,7 +4,7 @@ import { Cluster, type ClusterSetup } from "../src/cluster.ts";
 
 const MEMBERS = 32;
 
-/** Without regular exchanges, so that no other stream is counted. */
+/** Forms a cluster with periodic push/pull disabled, so that it does not affect stream counts. */
 function settled(setup: Partial<ClusterSetup> = {}): Cluster {
   const swim = { pushPullIntervalMs: 0 };
   const cluster = new Cluster({ seed: 1, layer: "serf", digest: false, swim, ...setup });
@@ -14,7 +14,7 @@ function settled(setup: Partial<ClusterSetup> = {}): Cluster {
   return cluster;
 }
 
-it("new tags reach everybody with fewer than two datagrams each", () => {
+it("a tag change reaches all members with fewer than two datagrams per member", () => {
   const updated = new Set<string>();
   const cluster = settled({
     onEvent: (name, { kind }) => void (kind === "member-update" && updated.add(name)),

@@ -13,28 +13,28 @@ function swim(): Swim {
   return core;
 }
 
-/** Says of itself what it is told to say. */
-function lying(state: string, isLeaving: boolean): Core {
+/** Creates a stub core that reports the given local state. */
+function stubCore(state: string, isLeaving: boolean): Core {
   return { localMember: { state }, isLeaving } as unknown as Core;
 }
 
-describe("the checkers of both layers", () => {
+describe("cluster invariant checkers", () => {
   it("allow a member to leave, but not to consider itself dead", () => {
     const checker = believesInItself();
     const errorOf = (core: Core): string | undefined =>
       checker.observe({ name: "m0", core, cause: "timeout", nowMs: 0 });
 
     expect(errorOf(swim())).toBeUndefined();
-    expect(errorOf(lying("left", true))).toBeUndefined();
-    expect(errorOf(lying("left", false))).toBe("m0 believes itself left");
-    expect(errorOf(lying("dead", true))).toBe("m0 believes itself dead");
+    expect(errorOf(stubCore("left", true))).toBeUndefined();
+    expect(errorOf(stubCore("left", false))).toBe("m0 believes itself left");
+    expect(errorOf(stubCore("dead", true))).toBe("m0 believes itself dead");
   });
 
-  it("check the layer that they are for", () => {
-    const offended = { name: "no", observe: () => "seen" };
+  it("run only on members that have the matching layer", () => {
+    const alwaysFails = { name: "no", observe: () => "seen" };
     const step = { name: "m0", core: swim(), cause: "timeout", nowMs: 0 } as const;
 
-    expect(ofSwim(offended).observe(step)).toBe("seen");
-    expect(ofSerf(offended).observe(step)).toBeUndefined();
+    expect(ofSwim(alwaysFails).observe(step)).toBe("seen");
+    expect(ofSerf(alwaysFails).observe(step)).toBeUndefined();
   });
 });

@@ -14,18 +14,18 @@ function timeToAgree({ simulation, views }: Cluster): number {
   return simulation.runUntil(() => views.allAgree, { withinMs: 60_000, everyMs: 10 });
 }
 
-describe("members that join together", () => {
-  it("agree within two gossip intervals", () => {
+describe("members that join concurrently", () => {
+  it("converge within two gossip intervals", () => {
     expect(timeToAgree(joinAtOnce())).toBeLessThanOrEqual(400);
   });
 
-  it("tell each other if their seed is a plain member", () => {
+  it("converge within a second if the seed uses standard gossip", () => {
     const cluster = joinAtOnce({ swimOf: (name) => ({ eagerGossip: name !== "m0" }) });
 
     expect(timeToAgree(cluster)).toBeLessThan(1_000);
   });
 
-  it("send other news without a wait", () => {
+  it("do not delay a tag change that follows the joins", () => {
     const updated = new Set<string>();
     const cluster = joinAtOnce({
       onEvent: (name, { kind }) => void (kind === "member-update" && updated.add(name)),
@@ -39,7 +39,7 @@ describe("members that join together", () => {
   });
 });
 
-it("three failed members that restart are back at once, or after a few rounds of gossip", () => {
+it("three restarted members usually rejoin within 150 ms and always within 2 s", () => {
   const times = [1, 2, 3, 4, 5].map((seed) => {
     const { cluster, names } = new EventLoadCluster(24, seed);
     const victims = names.slice(6, 9);

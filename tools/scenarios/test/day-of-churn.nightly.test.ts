@@ -16,17 +16,17 @@ import { ofSerf } from "../src/checkers.ts";
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 const HOURS = 24;
-/** Every two hours all that is held is counted, which takes a while. */
+/** A heap census is slow, so the test only takes one every two virtual hours. */
 const SAMPLES = 12;
 const SEED = 24;
 /** These members run all day, and their collections are counted. */
-const ELDERS = ["m0", "m1"];
-/** They crash and come back. */
+const STABLE_MEMBERS = ["m0", "m1"];
+/** These members are the targets of crashes and other faults. */
 const VICTIMS = ["m2", "m3"];
 
-/** A cluster in which something happens all the time, for a day. */
+/** A soak test cluster that runs for a virtual day with continuous traffic, faults and churn. */
 class Day {
-  readonly censuses: Census[][] = ELDERS.map(() => []);
+  readonly censuses: Census[][] = STABLE_MEMBERS.map(() => []);
   readonly heapBytes: number[] = [];
   readonly counts = new Map<string, number>();
   readonly cluster: Cluster;
@@ -36,7 +36,9 @@ class Day {
   #key = keyOf(0);
   #keyCount = 0;
   #newcomerCount = 0;
-  /** No member is crashed while keys change: it would come back with a key nobody has. */
+  /**
+   * Suspends faults during key rotation, because a crashed member would restart with a stale key.
+   */
   #areKeysChanging = false;
 
   constructor() {
@@ -45,14 +47,14 @@ class Day {
       layer: "serf",
       digest: false,
       keepEvents: 64,
-      // A core that has crashed gives nothing back to the others.
+      // Do not share the record pool, because a crashed core never releases its references.
       sharesRecords: false,
       aead: toyCipher,
-      // The longest intervals, for the sake of time; limits low enough to be reached.
+      // The WAN profile's long intervals speed up the test. The low limit ensures it is reached.
       swim: { profile: "wan", compress: false, lostMemberLimit: 8 },
       swimOf: (name) => ({ keyring: this.#ring(name) }),
       serf: {
-        // A day is long enough to see who is forgotten.
+        // Short timeouts let the test observe members being reaped.
         reconnectTimeoutMs: 20 * MINUTE_MS,
         tombstoneTimeoutMs: 20 * MINUTE_MS,
         memberCoalesce: { coalescePeriodMs: 5_000, quiescentPeriodMs: 1_000 },
@@ -75,7 +77,8 @@ class Day {
         }
         if (event.kind === "query") event.respond(new Uint8Array([1]));
         if (event.kind !== "user" && event.kind !== "query") return;
-        // Who lost its snapshot, or the end of it, may hear once more what it heard before.
+        // Check for duplicates per process lifetime, because a member may redeliver events after
+        // restarting with a lost or torn snapshot.
         this.deliveredOnce.hear(`${name} life ${this.counted(`lives of ${name}`)}`, event);
       },
       onReport: (_name, { kind }) => {
@@ -87,15 +90,17 @@ class Day {
 
   live(): void {
     const { simulation } = this.cluster;
-    for (const name of [...ELDERS, ...VICTIMS]) this.cluster.add(name);
-    for (const name of [...ELDERS, ...VICTIMS].slice(1)) this.cluster.join(name, "m0");
-    this.#everyMs(2 * MINUTE_MS, () => this.#talk());
-    this.#everyMs(13 * MINUTE_MS, () => this.#hurt());
-    this.#everyMs(17 * MINUTE_MS, () => this.#visit());
+    for (const name of [...STABLE_MEMBERS, ...VICTIMS]) this.cluster.add(name);
+    for (const name of [...STABLE_MEMBERS, ...VICTIMS].slice(1)) this.cluster.join(name, "m0");
+    this.#everyMs(2 * MINUTE_MS, () => this.#sendTraffic());
+    this.#everyMs(13 * MINUTE_MS, () => this.#injectFault());
+    this.#everyMs(17 * MINUTE_MS, () => this.#addTemporaryMember());
     this.#everyMs(HOUR_MS, () => this.#changeKeys());
     for (let index = 0; index < SAMPLES; index += 1) {
       simulation.runFor((HOURS * HOUR_MS) / SAMPLES);
-      ELDERS.forEach((name, index) => this.censuses[index]?.push(census(this.cluster.core(name))));
+      STABLE_MEMBERS.forEach((name, index) =>
+        this.censuses[index]?.push(census(this.cluster.core(name))),
+      );
       this.heapBytes.push(heapBytes());
     }
     simulation.runFor(20 * MINUTE_MS);
@@ -105,7 +110,7 @@ class Day {
     return this.counts.get(what) ?? 0;
   }
 
-  /** The keys of every member that runs, as text. */
+  /** Returns each running member's keyring as a string. */
   rings(): readonly string[] {
     const { simulation } = this.cluster;
     return simulation.names
@@ -125,7 +130,7 @@ class Day {
     });
   }
 
-  #talk(): void {
+  #sendTraffic(): void {
     const speaker = this.#random.pick(this.#running());
     const round = this.counted("rounds of talk");
     this.#count("rounds of talk");
@@ -137,7 +142,7 @@ class Day {
     });
   }
 
-  #hurt(): void {
+  #injectFault(): void {
     if (this.#areKeysChanging) return;
     const { cluster } = this;
     const { simulation } = cluster;
@@ -164,8 +169,8 @@ class Day {
     }
   }
 
-  /** Somebody new comes, and goes for good. */
-  #visit(): void {
+  /** Adds a member that permanently leaves or crashes five minutes later. */
+  #addTemporaryMember(): void {
     if (this.#areKeysChanging) return;
     const name = `visitor-${(this.#newcomerCount += 1)}`;
     const { cluster } = this;
@@ -182,7 +187,7 @@ class Day {
     });
   }
 
-  /** Installs a key, uses it, and removes the old one, each as soon as the one before is done. */
+  /** Rotates the key: installs a new key, makes it primary, then removes the old key. */
   #changeKeys(): void {
     const old = this.#key;
     const next = keyOf((this.#keyCount += 1));
@@ -194,7 +199,7 @@ class Day {
       attempt: number = 0,
     ): void => {
       const settled = ({ error }: KeyOutcome): void => {
-        // An answer was lost, or somebody was just coming back.
+        // Retry on error, because a response may have been lost or a member may be restarting.
         if (error !== undefined && attempt < 20) {
           this.cluster.simulation.after(30_000, () => step(what, key, then, attempt + 1));
         } else then();
@@ -215,7 +220,7 @@ class Day {
           }),
         ),
       );
-    // After those that are down have come back.
+    // Wait for crashed members to restart before rotating.
     this.cluster.simulation.after(3 * MINUTE_MS, begin);
   }
 
@@ -227,7 +232,7 @@ class Day {
 
   #running(): readonly string[] {
     const { simulation } = this.cluster;
-    return [...ELDERS, ...VICTIMS].filter((name) => simulation.isRunning(name));
+    return [...STABLE_MEMBERS, ...VICTIMS].filter((name) => simulation.isRunning(name));
   }
 
   #count(what: string): void {
@@ -254,7 +259,7 @@ function heapBytes(): number {
   return heapUsed + arrayBuffers;
 }
 
-/** Fields that held more in the second half of the day than ever in the first, beyond a margin. */
+/** Returns the fields whose peak size grew significantly in the second half of the day. */
 function grown(censuses: readonly Census[]): readonly string[] {
   const fields = new Set(censuses.flatMap((each) => [...each.keys()]));
   const most = (field: string, part: readonly Census[]): number =>
@@ -267,12 +272,12 @@ function grown(censuses: readonly Census[]): readonly string[] {
   });
 }
 
-describe("a day", () => {
+describe("a simulated day of churn", () => {
   const day = new Day();
 
   beforeAll(() => day.live(), 1_800_000);
 
-  it("had all kinds of events", () => {
+  it("exercises every kind of event and fault", () => {
     const least = {
       "rounds of talk": 700,
       "told: user": 2_500,
@@ -295,8 +300,8 @@ describe("a day", () => {
     expect(tooFew.map(([what, count]) => `${what}: ${day.counted(what)} < ${count}`)).toEqual([]);
   });
 
-  it.each(ELDERS.map((name, index) => [name, index] as const))(
-    "leaves no table, queue or map of %s larger than it was at noon",
+  it.each(STABLE_MEMBERS.map((name, index) => [name, index] as const))(
+    "does not grow any collection of %s significantly after the first 12 hours",
     (_name, index) => {
       const censuses = day.censuses[index] ?? [];
 
@@ -306,16 +311,17 @@ describe("a day", () => {
     },
   );
 
-  it("does not increase the memory of any member", () => {
+  it("grows the heap by less than 10 % in the second half", () => {
     const { heapBytes: samples } = day;
-    // The first hours fill tables of a fixed size, such as those of events that were heard.
+    // Use midday as the baseline, because bounded tables such as the event buffer take hours to
+    // fill.
     const atNoon = Math.max(...samples.slice(4, 7));
     const atNight = Math.min(...samples.slice(-3));
 
     expect((atNight - atNoon) / atNoon).toBeLessThan(0.1);
   });
 
-  it("ends with all members in agreement, and one keyring", () => {
+  it("ends with a converged cluster and identical keyrings", () => {
     expect(day.cluster.views.allAgree).toBe(true);
     expect(new Set(day.rings()).size).toBe(1);
   });

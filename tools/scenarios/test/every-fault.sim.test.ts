@@ -8,9 +8,9 @@ const campaign = new Campaign({
   environment: process.env,
 });
 
-describe("scenarios with every kind of fault, of members of every kind", () => {
+describe("random scenarios with every kind of fault and mixed protocol versions", () => {
   it.each(campaign.batches)(
-    "end in one view, and offend no checker ($title)",
+    "converge without violating an invariant ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
         const played = playSeed(seed);
@@ -45,21 +45,24 @@ describe("scenarios with every kind of fault, of members of every kind", () => {
     expect(other).not.toEqual(first);
   });
 
-  it.runIf(campaign.runsAllSeeds)("all occurred, and had effects", () => {
-    const kinds = [
-      ...FAULT_KINDS,
-      ...["kept", "lost", "torn"].map((snapshot) => `crash, snapshot ${snapshot}`),
-      ...["full", "unwritable", "rename"].map((error) => `disk, ${error}`),
-      "old versions",
-      "UDP blocked",
-    ];
-    const counts = kinds.map((kind) => [kind, campaign.counted(kind)]);
+  it.runIf(campaign.runsAllSeeds)(
+    "cover every kind of fault and trigger suspicions, refutations and deaths",
+    () => {
+      const kinds = [
+        ...FAULT_KINDS,
+        ...["kept", "lost", "torn"].map((snapshot) => `crash, snapshot ${snapshot}`),
+        ...["full", "unwritable", "rename"].map((error) => `disk, ${error}`),
+        "old versions",
+        "UDP blocked",
+      ];
+      const counts = kinds.map((kind) => [kind, campaign.counted(kind)]);
 
-    expect(counts.filter(([, count]) => Number(count) < 5)).toEqual([]);
-    expect(campaign.counted("failed writes")).toBeGreaterThan(40);
-    expect(campaign.counted("suspicions")).toBeGreaterThan(300);
-    expect(campaign.counted("refutations")).toBeGreaterThan(100);
-    expect(campaign.counted("deaths")).toBeGreaterThan(100);
-    expect(campaign.counted("news")).toBeGreaterThan(500);
-  });
+      expect(counts.filter(([, count]) => Number(count) < 5)).toEqual([]);
+      expect(campaign.counted("failed writes")).toBeGreaterThan(40);
+      expect(campaign.counted("suspicions")).toBeGreaterThan(300);
+      expect(campaign.counted("refutations")).toBeGreaterThan(100);
+      expect(campaign.counted("deaths")).toBeGreaterThan(100);
+      expect(campaign.counted("news")).toBeGreaterThan(500);
+    },
+  );
 });

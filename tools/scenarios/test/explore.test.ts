@@ -5,8 +5,8 @@ import { ThreeMemberModel, type Budget } from "../src/explore/three-member-model
 
 const budget: Budget = { drops: 2, duplicates: 1, crashes: 1, incarnation: 4, inFlight: 0 };
 
-describe("the exhaustive explorer", () => {
-  it("visits distinct states of three members, sees them suspect and die, and finds nothing wrong", () => {
+describe("the model checker", () => {
+  it("explores 1,500 states, including suspicions, without finding a violation", () => {
     const result = exploreAll(
       { ...budget, duplicates: 0 },
       { stateLimit: 1_500, maxDepth: Infinity },
@@ -18,7 +18,7 @@ describe("the exhaustive explorer", () => {
     expect(result.sightings.suspicions).toBeGreaterThan(0);
   });
 
-  it("counts two orders of independent deliveries as one state, and different ones as two", () => {
+  it("gives identical executions the same state key, which changes when a packet is dropped", () => {
     const worlds = [0, 1, 2].map(() => new ThreeMemberModel({ ...budget, inFlight: 9 }));
     const [first, second, third] = worlds as [ThreeMemberModel, ThreeMemberModel, ThreeMemberModel];
     for (const world of worlds) {
@@ -31,7 +31,7 @@ describe("the exhaustive explorer", () => {
     expect(third.key()).not.toBe(first.key());
   });
 
-  it("finds the shortest way to a forbidden state", () => {
+  it("reports the path to a forbidden state", () => {
     const { violation } = exploreAll(
       { ...budget, duplicates: 0 },
       {
@@ -47,7 +47,7 @@ describe("the exhaustive explorer", () => {
 });
 
 describe("random exploration", () => {
-  it("runs the same cluster for the same seed, which recovers from its faults", () => {
+  it("is deterministic for a seed, and the cluster recovers from the faults", () => {
     const [first, again] = [0, 1].map(() => {
       const sightings = { suspicions: 0, refutations: 0, deaths: 0, faults: 0 };
       const failures = [11, 12].map((seed) => exploreSwim(seed, sightings));

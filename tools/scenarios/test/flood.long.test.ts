@@ -1,6 +1,6 @@
 /**
- * Every limit holds: a member is flooded with valid messages about nothing, and then everything it
- * holds is counted. A collection without a limit here is one that must stay as small as it was.
+ * Checks that memory is bounded by flooding a member with valid junk messages and then measuring
+ * all its collections. Any collection not listed in `BOUNDS` must stay small.
  */
 import { resolveSerfOptions, Serf } from "@x/serf";
 import { SeededRandom } from "@x/simulator";
@@ -12,8 +12,7 @@ import { packetSettings } from "../../../packages/swim/test/support/packet-setti
 import { census } from "../src/heap-census.ts";
 
 const MESSAGE_COUNT = 30_000;
-/** Three messages a millisecond. */
-const MESSAGES_A_MS = 3;
+const MESSAGES_PER_MS = 3;
 
 const LIMITS = {
   members: 200,
@@ -34,13 +33,13 @@ const LIMITS = {
   eventBytes: 16 * 1_024,
 } as const;
 
-/** A record for each member, in tables with room to double. */
+/** The bound for per-member tables, allowing for capacity doubling. */
 const BY_MEMBER = 4 * LIMITS.members + 64;
-const BY_RUMOUR = LIMITS.rumours + 3 * LIMITS.queueDepth + 16;
-/** What waits on streams that are still open, and in windows of recent events, a few bytes a field. */
+const BY_BROADCAST = LIMITS.rumours + 3 * LIMITS.queueDepth + 16;
+/** The bound for small fields of items buffered in open streams and recent-event windows. */
 const BY_ITEM = 8 * LIMITS.streams * LIMITS.nodesAStream;
 
-/** Elements in each collection of a class, of all its instances together. */
+/** The maximum size of each collection field of a class, summed over all its instances. */
 const BOUNDS: Readonly<Record<string, number>> = {
   CoordinateExchange: BY_MEMBER,
   IntentBuffer: LIMITS.intents,
@@ -50,18 +49,18 @@ const BOUNDS: Readonly<Record<string, number>> = {
   MemberTable: BY_MEMBER,
   ProbeOrder: BY_MEMBER,
   SpreadRing: BY_MEMBER,
-  // Beside the accepted ones, its own connections, which nobody answers until their time is over.
+  // The extra 64 allows for outbound connections, which stay pending until they time out.
   StreamTable: LIMITS.streams + 64,
   SuspicionTable: LIMITS.members,
-  TransmitLimitedQueue: BY_RUMOUR,
-  TransmitTier: BY_RUMOUR,
+  TransmitLimitedQueue: BY_BROADCAST,
+  TransmitTier: BY_BROADCAST,
   TimerTable: LIMITS.members + LIMITS.streams + LIMITS.relays + 64,
   MsgpackScanner: 8 * LIMITS.streams,
   PushPullDraft: LIMITS.streams * LIMITS.nodesAStream,
   StreamBuffer: 2 * LIMITS.streamBytes,
   Object: BY_ITEM,
 };
-/** Of any other class. */
+/** The bound for classes that are not listed in `BOUNDS`. */
 const SMALL = 64;
 
 class Flood {
@@ -108,13 +107,13 @@ class Flood {
         const bytes = encodeMessage(this.#message());
         this.core.handleDatagram({ bytes, source: { address, port: 7_946 } }, this.#nowMs);
       }
-      if (count % MESSAGES_A_MS === 0) this.#nowMs += 1;
+      if (count % MESSAGES_PER_MS === 0) this.#nowMs += 1;
       this.core.handleTimeout(this.#nowMs);
       this.core.takeDirectives();
     }
   }
 
-  /** Somebody who exists among few, or nobody who ever did. */
+  /** Returns one of 50 recurring names, or a new random name. */
   #name(): string {
     const isKnown = this.#random.chance(0.3);
     return isKnown ? `known-${this.#random.below(50)}` : `invented-${this.#random.uint32()}`;
@@ -218,7 +217,7 @@ class Flood {
     }
   }
 
-  /** Some end, most stay open and say only half of what they began to say. */
+  /** Opens an inbound push/pull. Half of the messages are truncated, and most streams stay open. */
   #stream(address: string): void {
     const streamId = (this.#streamId += 2);
     const remote = { address, port: 40_000 };
@@ -245,7 +244,7 @@ class Flood {
 }
 
 describe("a flood of valid but useless messages", () => {
-  it("leaves no collection of a member beyond its limit, and reaches those there are", () => {
+  it("fills a member's collections up to their limits but never beyond", () => {
     const flood = new Flood();
     const before = census(flood.core);
     flood.pour();

@@ -2,19 +2,22 @@ import { Serf } from "@x/serf";
 import { describe, expect, it } from "vitest";
 import { formAtOnce } from "../src/formed-at-once.ts";
 
-describe("a cluster that is formed at once", () => {
-  it.each(["swim", "serf"] as const)("has all members, and sends only probes: %s", (layer) => {
-    const cluster = formAtOnce(40, { seed: 1, layer, digest: false });
-    const before = cluster.simulation.traffic().datagramsSent;
+describe("formAtOnce", () => {
+  it.each(["swim", "serf"] as const)(
+    "creates a converged cluster that sends only probes: %s",
+    (layer) => {
+      const cluster = formAtOnce(40, { seed: 1, layer, digest: false });
+      const before = cluster.simulation.traffic().datagramsSent;
 
-    cluster.simulation.runFor(10_000);
+      cluster.simulation.runFor(10_000);
 
-    expect(cluster.believedBy("m39")).toHaveLength(40);
-    expect(cluster.views.allAgree).toBe(true);
-    expect(cluster.simulation.traffic().datagramsSent - before).toBeLessThan(2.1 * 40 * 10);
-  });
+      expect(cluster.believedBy("m39")).toHaveLength(40);
+      expect(cluster.views.allAgree).toBe(true);
+      expect(cluster.simulation.traffic().datagramsSent - before).toBeLessThan(2.1 * 40 * 10);
+    },
+  );
 
-  it("is one cluster for events: the first one of a member is delivered without a question", () => {
+  it("creates a cluster that delivers a member's first event immediately", () => {
     let heardCount = 0;
     const { simulation } = formAtOnce(40, {
       seed: 1,

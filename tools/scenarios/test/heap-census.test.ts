@@ -18,7 +18,7 @@ class Shelf {
 }
 
 describe("a census", () => {
-  it("counts all collections that an object contains, also private ones, each once", () => {
+  it("counts each reachable collection once, including private fields", () => {
     const owner = { loans: new Map([["ann", new Set([1, 2, 3])]]) };
     const second = new Shelf(undefined, owner);
     const first = new Shelf(second, owner);
@@ -33,7 +33,7 @@ describe("a census", () => {
     );
   });
 
-  it("sees a table grow", () => {
+  it("reports the full size of a large array", () => {
     const shelf = new Shelf();
     for (let count = 0; count < 1_000; count += 1) shelf.add("again");
 

@@ -3,9 +3,10 @@ import { Cluster } from "../src/cluster.ts";
 
 const MEMBERS = 60;
 
-describe("members that join in one moment", () => {
-  // Seeds in which the rumours, spent, had left a gap: the second waited 22 s for a regular exchange.
-  it.each([10, 23, 42, 48, 52])("all know each other two seconds later (seed %i)", (seed) => {
+describe("members that join simultaneously", () => {
+  // Regression seeds where join broadcasts hit their retransmit limit before reaching every member.
+  // With seed 23, convergence used to wait 22 s for a periodic push/pull.
+  it.each([10, 23, 42, 48, 52])("converge within two seconds (seed %i)", (seed) => {
     const cluster = new Cluster({ seed, layer: "serf", digest: false, keepEvents: 8 });
     cluster.addMany(MEMBERS);
     cluster.simulation.runFor(500);

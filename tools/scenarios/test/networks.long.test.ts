@@ -1,15 +1,15 @@
-/** The quick part of `networks.nightly.test.ts`, and the proof that the comparison can fail. */
+/** A fast subset of `networks.nightly.test.ts`, plus a check that the comparison can fail. */
 import { expect, it } from "vitest";
 import { compare, unlisted } from "../src/networks/comparison.ts";
 import { NETWORKS } from "../src/networks/networks.ts";
 
 it.each(
   NETWORKS.filter(({ title }) => /only TCP|1,200|accepts no|through others|policer/.test(title)),
-)("default members are no worse than plain ones: $title", (network) =>
+)("the defaults are no worse than standard gossip: $title", (network) =>
   expect(unlisted(network, compare(network))).toEqual([]),
 );
 
-it("a disadvantage counts unless it is the listed price", () => {
+it("reports a worse result unless it is a documented trade-off", () => {
   const [network = { title: "" }] = NETWORKS.filter(({ pays }) => pays?.price === "refusals");
   const differences = compare(network);
 

@@ -1,10 +1,10 @@
-/** `networks.long.test.ts` runs some of these for every change. */
+/** Runs the comparison on every test network. `networks.long.test.ts` runs a subset in CI. */
 import { expect, it } from "vitest";
 import { compare, unlisted } from "../src/networks/comparison.ts";
 import { NETWORKS } from "../src/networks/networks.ts";
 
 it.each(NETWORKS)(
-  "default members are no worse than plain ones, but for a listed price: $title",
+  "the defaults are no worse than standard gossip, except for documented trade-offs: $title",
   (network) => expect(unlisted(network, compare(network))).toEqual([]),
   300_000,
 );

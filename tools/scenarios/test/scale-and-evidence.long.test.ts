@@ -7,7 +7,7 @@ import { measureScale } from "../src/scale.ts";
 import { plotHtml } from "../src/svg-plot.ts";
 
 describe("scale", () => {
-  it("measures a formed cluster that rests and loses a member", () => {
+  it("measures cluster formation, idle speed and crash detection", () => {
     const figures = measureScale(12);
 
     expect(figures.formedCpuS).toBeGreaterThan(0);
@@ -17,20 +17,20 @@ describe("scale", () => {
 });
 
 describe("slow members (Lifeguard §V)", () => {
-  it("declare fifty times fewer healthy ones dead than with SWIM alone", () => {
-    const story = { seed: 1, members: 40, slow: 5, durationMs: 40_000 };
+  it("cause at least 50 times fewer false positives with Lifeguard than without", () => {
+    const scenario = { seed: 1, members: 40, slow: 5, durationMs: 40_000 };
     const plain = { awarenessMaxMultiplier: 1, suspicionMaxTimeoutMultiplier: 1 };
 
-    const bySwim = slowMembers({ ...story, swim: plain }).all;
-    const byLifeguard = slowMembers({ ...story, swim: {} }).all;
+    const bySwim = slowMembers({ ...scenario, swim: plain }).all;
+    const byLifeguard = slowMembers({ ...scenario, swim: {} }).all;
 
     expect(bySwim).toBeGreaterThanOrEqual(50);
     expect(byLifeguard).toBeLessThanOrEqual(bySwim / 50);
   });
 });
 
-describe("the formulas", () => {
-  it("let an ideal rumour reach a thousand members in about five ticks", () => {
+describe("measurement helpers", () => {
+  it("predict that ideal gossip reaches 1,000 members in about five ticks", () => {
     expect(idealLastMs(1_000, { runs: 3 })).toBeGreaterThan(700);
     expect(idealLastMs(1_000, { runs: 3 })).toBeLessThan(1_300);
   });
@@ -49,12 +49,12 @@ describe("the formulas", () => {
     ).toBe(9);
   });
 
-  it("find the values below which a share lies", () => {
+  it("calculate quantiles", () => {
     expect(quantile([3, 1, 2], 0.5)).toBe(2);
     expect(quantile([], 0.5)).toBeNaN();
   });
 
-  it("draw no plot of nothing", () => {
+  it("render an escaped placeholder for an empty plot", () => {
     const plot = { title: "t", xLabel: "x", yLabel: "y", series: [], empty: "nothing <yet>" };
 
     expect(plotHtml(plot)).toContain("nothing &lt;yet&gt;");

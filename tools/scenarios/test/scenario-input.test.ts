@@ -24,7 +24,7 @@ describe("a scenario file", () => {
     });
   });
 
-  it("is refused with file, key, value and bound of everything that is wrong, at once", () => {
+  it("is rejected with the file, key, value and allowed range of every invalid setting", () => {
     const given = {
       members: 0,
       layer: "raft",
@@ -46,7 +46,7 @@ describe("a scenario file", () => {
     ]);
   });
 
-  it("is refused for members that are not there, events without Serf, and options of no meaning", () => {
+  it("is rejected for unknown members, events without Serf and invalid options", () => {
     const given = {
       members: 3,
       faults: [{ kind: "crash", atMs: 0, member: "m9" }],
@@ -63,9 +63,9 @@ describe("a scenario file", () => {
 });
 
 describe("flags", () => {
-  it("replace values of the file, and are in the command to repeat the run", () => {
-    const folder = mkdtempSync(join(tmpdir(), "scenario-"));
-    const file = join(folder, "a.json");
+  it("override the file and appear in the replay command", () => {
+    const directory = mkdtempSync(join(tmpdir(), "scenario-"));
+    const file = join(directory, "a.json");
     writeFileSync(file, '{"members": 9, "network": {"lossRatio": 0.1}, "faults": []}');
     const { command, scenario } = readRequest([
       file,
@@ -77,7 +77,7 @@ describe("flags", () => {
       "--partition=m0,m1@5+6",
       "--out=elsewhere",
     ]);
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
 
     expect(scenario.members).toBe(5);
     expect(scenario.network).toEqual({
@@ -93,14 +93,14 @@ describe("flags", () => {
     );
   });
 
-  it("without any, run an example", () => {
+  it("select the example scenario if only a seed is given", () => {
     const { faults, seed, workload } = readRequest(["--seed=7"]).scenario;
 
     expect([seed, faults[0]?.kind, workload[0]?.kind]).toEqual([7, "crash", "event"]);
     expect(readRequest(["--members=5"]).scenario.faults).toEqual([]);
   });
 
-  it("are refused for what is wrong in them", () => {
+  it("are rejected if they are invalid or unknown", () => {
     expect(problemsOf(() => readRequest(["--members=x", "--pause=m1"]))).toEqual([
       'flags: members: "x": Invalid input: expected number, received string',
       "flags: faults.0.forMs: nothing: Invalid input: expected number, received undefined",

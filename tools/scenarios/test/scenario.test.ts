@@ -4,7 +4,7 @@ import { reportHtml } from "../src/report-html.ts";
 import { runScenario, shrinkFaults, type Outcome } from "../src/run-scenario.ts";
 import { checkScenario, type Scenario } from "../src/scenario.ts";
 
-/** Everything a scenario can hold, in a small cluster. */
+/** Builds a small scenario that uses nearly every kind of fault and workload item. */
 function everything(seed: number): Scenario {
   return checkScenario(
     {
@@ -71,7 +71,7 @@ function everything(seed: number): Scenario {
 }
 
 describe("a scenario", () => {
-  /** Each seed runs once, because a run takes a second. */
+  /** Outcomes are cached by seed, because each run takes a second. */
   const outcomes = new Map<number, Outcome>();
   const outcomeOf = (seed: number): Outcome => {
     const outcome = outcomes.get(seed) ?? runScenario(everything(seed));
@@ -79,7 +79,7 @@ describe("a scenario", () => {
     return outcome;
   };
 
-  it("has the same result for the same seed, and another one for another seed", () => {
+  it("has the same digest for the same seed and a different digest for another seed", () => {
     const [first, other] = [1, 2].map(outcomeOf);
     const again = runScenario(everything(1));
 
@@ -87,7 +87,7 @@ describe("a scenario", () => {
     expect(other?.digest).not.toBe(first?.digest);
   });
 
-  it("recovers from every kind of fault: all agree at the end", () => {
+  it("converges after a mix of faults", () => {
     const { agreedMs, cluster, measurements } = outcomeOf(1);
 
     expect(cluster.views.agreeingCount).toBe(cluster.views.upCount);
@@ -104,7 +104,7 @@ describe("a scenario", () => {
     expect(measurements.queryAnswers[0]?.answers).toBeGreaterThan(5);
   });
 
-  it("has the same views as the cores", () => {
+  it("tracks membership views that match the cores' member lists", () => {
     const { cluster } = outcomeOf(2);
     const { simulation, views } = cluster;
     for (const observer of simulation.names.filter((name) => simulation.isRunning(name))) {
@@ -116,7 +116,7 @@ describe("a scenario", () => {
     }
   });
 
-  it("fails with the expectation that was not met, and shrinks its faults", () => {
+  it("reports an unmet expectation and shrinks the fault plan", () => {
     const scenario = checkScenario(
       {
         members: 4,
@@ -142,7 +142,7 @@ describe("a scenario", () => {
     expect(faults).toEqual([scenario.faults[1]]);
   });
 
-  it("returns figures, a table and a self-contained page", () => {
+  it("produces a text summary, CSV samples and a self-contained HTML report", () => {
     const outcome = outcomeOf(1);
     const html = reportHtml(outcome, "pnpm sim <&>");
 

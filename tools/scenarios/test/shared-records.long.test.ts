@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, type Layer } from "../src/cluster.ts";
 
-/** Joins at once and one by one, news of every kind, damaged and doubled packets, deaths and farewells. */
+/** Runs joins, tag changes, crashes and leaves with packet loss, corruption and duplication. */
 function eventfulRun(layer: Layer, seed: number, sharesRecords: boolean): Cluster {
   const network = { corruptRatio: 0.002, duplicateRatio: 0.01, datagramLossRatio: 0.02 };
   const cluster = new Cluster({ seed, layer, network, sharesRecords });
@@ -23,9 +23,9 @@ function eventfulRun(layer: Layer, seed: number, sharesRecords: boolean): Cluste
   return cluster;
 }
 
-describe("members that share what they know of others", () => {
+describe("members that share a record pool", () => {
   it.each(["swim", "serf"] as const)(
-    "do exactly what members do that know it each for itself: %s",
+    "behave exactly like members with separate pools: %s",
     (layer) => {
       const [shared, alone] = [true, false].map((shares) => eventfulRun(layer, 1, shares));
 

@@ -4,55 +4,58 @@ import { Cluster } from "../src/cluster.ts";
 import { EventLoadCluster } from "./support/event-load-cluster.ts";
 
 describe("steady user events among 16 members", () => {
-  /** In the first second members learn how many events there are. */
-  function figures(perSecond: number, isPlain: boolean): { datagrams: number; usualMs: number } {
-    const talking = new EventLoadCluster(16, 3, () => isPlain);
-    talking.sendEvents(perSecond, 1);
-    const datagrams = talking.sendEvents(perSecond, 5);
-    talking.cluster.simulation.runFor(1_000);
-    const times = talking.timesToAll();
-    return { datagrams, usualMs: times[times.length >> 1] ?? Infinity };
+  /** Measures traffic and median latency. A one-second warm-up lets members adapt to the rate. */
+  function measure(
+    perSecond: number,
+    usesStandardGossip: boolean,
+  ): { datagrams: number; medianMs: number } {
+    const load = new EventLoadCluster(16, 3, () => usesStandardGossip);
+    load.sendEvents(perSecond, 1);
+    const datagrams = load.sendEvents(perSecond, 5);
+    load.cluster.simulation.runFor(1_000);
+    const times = load.timesToAll();
+    return { datagrams, medianMs: times[times.length >> 1] ?? Infinity };
   }
 
   it.each([1, 10])(
-    "reach everybody in a tenth of the time of the plain policy, with fewer datagrams: %i per second",
+    "spread ten times faster than with standard gossip, using fewer datagrams: %i per second",
     (perSecond) => {
-      const [fast, plain] = [figures(perSecond, false), figures(perSecond, true)];
+      const [fast, plain] = [measure(perSecond, false), measure(perSecond, true)];
 
-      expect(fast.usualMs).toBeLessThan(plain.usualMs / 10);
+      expect(fast.medianMs).toBeLessThan(plain.medianMs / 10);
       expect(fast.datagrams).toBeLessThan(plain.datagrams);
     },
   );
 
-  it("share packets if there are a hundred per second, and still need less than half a second", () => {
-    const { datagrams, usualMs } = figures(100, false);
+  it("are batched at 100 per second, with a median latency below 500 ms", () => {
+    const { datagrams, medianMs } = measure(100, false);
 
-    expect(datagrams).toBeLessThan(2 * figures(10, false).datagrams);
-    expect(usualMs).toBeLessThan(500);
+    expect(datagrams).toBeLessThan(2 * measure(10, false).datagrams);
+    expect(medianMs).toBeLessThan(500);
   });
 
-  it("reach everybody soon if one member sends them all, wherever it stands in the ring", () => {
-    const talking = new EventLoadCluster(16, 3);
+  it("reach all members within 500 ms from a single sender at any hash ring position", () => {
+    const load = new EventLoadCluster(16, 3);
 
-    for (const sender of talking.names) talking.sendEvents(30, 1, [sender]);
-    talking.cluster.simulation.runFor(500);
+    for (const sender of load.names) load.sendEvents(30, 1, [sender]);
+    load.cluster.simulation.runFor(500);
 
-    expect(talking.timesToAll().at(-1)).toBeLessThanOrEqual(500);
+    expect(load.timesToAll().at(-1)).toBeLessThanOrEqual(500);
   });
 
   it.each([10, 20])("do not pile up in the queues: %i per second", (perSecond) => {
-    const talking = new EventLoadCluster(16, 3);
+    const load = new EventLoadCluster(16, 3);
 
-    talking.sendEvents(perSecond, 15);
-    expect(talking.longestEventQueue).toBeLessThan(128);
+    load.sendEvents(perSecond, 15);
+    expect(load.longestEventQueue).toBeLessThan(128);
 
-    talking.cluster.simulation.runFor(7_000);
-    expect(talking.longestEventQueue).toBe(0);
+    load.cluster.simulation.runFor(7_000);
+    expect(load.longestEventQueue).toBe(0);
   });
 });
 
 describe("a sudden stream of 5,000 user events per second", () => {
-  it.each(["m0", "m1"])("loses none on the way from %s to the other member", (sender) => {
+  it.each(["m0", "m1"])("is delivered without loss from %s to its peer", (sender) => {
     let heardCount = 0;
     const cluster = new Cluster({
       seed: 3,

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { measureStorms, STORM_MEMBERS, type Storms } from "../src/storms/all-storms.ts";
 
-describe("2,000 members that react to the same news", () => {
+describe("a thundering herd of 2,000 members", () => {
   let ours: Storms;
   let plain: Storms;
 
@@ -10,34 +10,34 @@ describe("2,000 members that react to the same news", () => {
     plain = await measureStorms({ memberCount: STORM_MEMBERS, seed: 1, gossip: "plain" });
   }, 7_200_000);
 
-  it("all get their acks, answers and key replies through", () => {
+  it("delivers every ack, query response and key response", () => {
     expect([ours.query.acks, ours.query.answers, ours.key.replies]).toEqual([2_000, 2_000, 2_000]);
   });
 
-  it("all have a new document after 2 s", () => {
+  it("fetches a new service document within 2 s", () => {
     expect(ours.document.served).toBe(1_999);
   });
 
-  it("make no extra exchange during a rolling deploy", () => {
+  it("starts no extra push/pull during a rolling deploy", () => {
     expect(ours.deploy.extraExchanges).toBe(0);
   });
 
-  it("show no more failures after a short cut than with plain gossip", () => {
+  it("reports no more failures after a short partition than with standard gossip", () => {
     expect(ours.cut.failuresShown).toBeLessThanOrEqual(plain.cut.failuresShown);
   });
 
-  it("drop no more datagrams than with plain gossip, in any situation", () => {
+  it("drops no more datagrams than with standard gossip in any scenario", () => {
     const situations = Object.keys(ours) as (keyof Storms)[];
 
     expect(situations.filter((each) => ours[each].dropped > plain[each].dropped)).toEqual([]);
   });
 
-  it("come to rest after more senders than they count", () => {
+  it("returns to low idle traffic after events from more senders than it can track", () => {
     expect(ours.senders.lackingCount).toBe(0);
     expect(ours.senders.bytesPerSecond).toBeLessThan(5_000);
   });
 
-  it("have an event 20 times sooner than with plain gossip", () => {
+  it("spreads an event 20 times faster than with standard gossip", () => {
     expect(20 * ours.event.lastMs).toBeLessThanOrEqual(plain.event.lastMs);
   });
 });

@@ -12,8 +12,8 @@ function formed(memberCount: number): InstrumentedCluster {
   return new InstrumentedCluster({ memberCount, seed: 1, gossip: "default" });
 }
 
-describe("members that react to the same news", () => {
-  it("do not fill the socket of the member that they all answer, although they are 700", async () => {
+describe("members that react to the same update", () => {
+  it("do not overflow one member's socket buffer in a cluster of 700", async () => {
     const storm = formed(700);
 
     expect(queryToAll(storm)).toMatchObject({ acks: 700, answers: 700, dropped: 0 });
@@ -21,7 +21,7 @@ describe("members that react to the same news", () => {
     expect(await newDocument(storm)).toMatchObject({ served: 699, dropped: 0 });
   }, 180_000);
 
-  it("send the acks that wait before they stop", () => {
+  it("flush pending acks before shutting down", () => {
     const storm = formed(100);
     const stopping = new Set<string>();
     storm.listener = (name, { kind }) => void (kind === "query" && stopping.add(name));
@@ -38,11 +38,11 @@ describe("members that react to the same news", () => {
     expect(query.missing()).toEqual([]);
   });
 
-  it("make no extra exchange during a rolling deploy", () => {
+  it("start no extra push/pull during a rolling deploy", () => {
     expect(rollingDeploy(formed(100)).extraExchanges).toBe(0);
   });
 
-  it("send fewer datagrams than events if all send one at once, and lose none", () => {
+  it("batch simultaneous events into fewer datagrams without losing any", () => {
     const { lastMs, peak } = eventsAtOnce(formed(100), 99);
 
     expect(peak).toBeLessThan(66);

@@ -1,4 +1,4 @@
-/** How much does the simulator itself cost? (ten virtual seconds of a cluster that does next to nothing) */
+/** Measures the simulator's overhead by running a trivial protocol for ten virtual seconds. */
 import { bench, describe } from "vitest";
 import { TimedEvent, VirtualClock } from "@x/simulator";
 import { heartbeatCluster } from "../test/support/heartbeat-cluster.ts";
@@ -26,7 +26,7 @@ describe("ten seconds of heartbeats, 5 a second from each member", () => {
   }
 });
 
-describe("parts", () => {
+describe("event queue", () => {
   const clock = new VirtualClock();
   for (let index = 0; index < 50_000; index += 1) {
     const event = new TimedEvent((nowMs) => clock.schedule(event, nowMs + 1 + (index % 97)));

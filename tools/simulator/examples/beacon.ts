@@ -6,7 +6,7 @@ import {
   type SimulatedCore,
 } from "@x/simulator";
 
-/** Says "here" to one other member every second, and remembers when it last heard from it. */
+/** Sends a heartbeat to one peer every second, and records when the peer's last one arrived. */
 class Beacon implements SimulatedCore<never, never> {
   lastHeardMs = 0;
   #nextMs = 0;

@@ -1,6 +1,4 @@
-/**
- * Plans of faults: what goes wrong, and when. A plan is data, so that it can be printed, repeated and shrunk.
- */
+/** Fault injection plans. A plan is plain data, so it can be printed, replayed and shrunk. */
 import type { LinkRule, MemberSelection } from "./link-rules.ts";
 import type { Outage } from "./outage.ts";
 import type { SeededRandom } from "./seeded-random.ts";
@@ -11,12 +9,12 @@ interface At {
   readonly atMs: number;
 }
 
-/** How long it lasts. */
+/** The duration of a fault, in virtual ms. */
 interface For {
   readonly forMs: number;
 }
 
-/** One fault. */
+/** A scheduled failure of a member or of the network. */
 export type Fault =
   /** Without `restartAfterMs` the member does not come back. */
   | (At & {
@@ -28,11 +26,11 @@ export type Fault =
   | (At & For & { readonly kind: "pause"; readonly member: string })
   | (At & For & { readonly kind: "slow"; readonly member: string; readonly serviceMs: number })
   | (At & For & { readonly kind: "drift"; readonly member: string; readonly rate: number })
-  /** All members that are in no group form one more group. */
+  /** Splits the network. Members that are not listed form an additional group. */
   | (At & For & { readonly kind: "partition"; readonly groups: readonly (readonly string[])[] })
-  /** One direction only; a one-way partition is a rule with `lossRatio: 1`. */
+  /** Degrades links in one direction. Use `lossRatio: 1` for a one-way partition. */
   | (At & For & { readonly kind: "impair"; readonly rule: LinkRule })
-  /** The link is down and up in turn. It begins with down. */
+  /** The links alternate between down and up, starting with down. */
   | (At &
       For & {
         readonly kind: "flap";
@@ -43,7 +41,7 @@ export type Fault =
         readonly upMs: number;
       });
 
-/** What a plan needs of a simulation. */
+/** The simulation methods that fault injection uses. */
 export interface FaultTarget {
   after(delayMs: number, action: () => void): void;
   isRunning(name: string): boolean;
@@ -57,16 +55,16 @@ export interface FaultTarget {
 }
 
 /**
- * Starts a plan now.
+ * Schedules a plan's faults relative to the current time.
  *
- * A fault has no effect if its member is not running, for example because of another fault. So a shrunk
- * plan is always valid.
+ * A fault is skipped if its member is not running, for example after an earlier crash. This keeps
+ * every subset of a plan valid for shrinking.
  */
 export function injectFaults(target: FaultTarget, plan: readonly Fault[]): void {
   for (const fault of plan) target.after(fault.atMs, () => begin(target, fault));
 }
 
-/** When the last fault of a plan is over, in ms after its injection. */
+/** Returns the time when a plan's last fault ends, in ms after injection. */
 export function planEndMs(plan: readonly Fault[]): number {
   return plan.reduce((endMs, fault) => {
     const lastsMs = fault.kind === "crash" ? (fault.restartAfterMs ?? 0) : fault.forMs;
@@ -119,7 +117,7 @@ function flap(
   const lastsMs = Math.min(downMs, leftMs);
   target.impair({ from, to, lossRatio: 1 }).forMs(lastsMs);
   if (!isOneWay) target.impair({ from: to, to: from, lossRatio: 1 }).forMs(lastsMs);
-  // At least a millisecond, so that a plan of zeros does not stop virtual time.
+  // Advance by at least 1 ms, so that zero `downMs` and `upMs` cannot cause an infinite loop.
   const roundMs = Math.max(1, downMs + upMs);
   target.after(roundMs, () => flap(target, fault, leftMs - roundMs));
 }
@@ -137,7 +135,7 @@ export function randomFaults(
     readonly members: readonly string[];
     readonly count: number;
     readonly withinMs: number;
-    /** Which kinds of faults to use; default all. */
+    /** The kinds of fault to choose from. Default all. */
     readonly kinds?: readonly Fault["kind"][];
   },
 ): Fault[] {
@@ -210,11 +208,11 @@ function randomRule(
 }
 
 /**
- * The smallest part of a failing plan that still fails: tries to leave out one fault after the other.
+ * Shrinks a failing plan by greedily removing one fault at a time while the plan still fails.
  *
- * @param run - runs a plan from the beginning. The plan fails if this returns true or throws a
- *   `SimulationError`. It must always do the same for the same plan.
- * @param maxTries - the most runs.
+ * @param run - runs a plan from the start, and must be deterministic. It signals failure by
+ * returning true or throwing a `SimulationError`.
+ * @param maxTries - the maximum number of runs. Default 60.
  */
 export function smallestFailing<Planned>(
   plan: readonly Planned[],
@@ -235,7 +233,7 @@ export function smallestFailing<Planned>(
     const fewer = smallest.toSpliced(index, 1);
     if (fails(fewer)) {
       smallest = fewer;
-      // A fault that was needed before may not be needed any more.
+      // Start over, because this removal may have made an earlier fault unnecessary.
       index = 0;
     } else index += 1;
   }

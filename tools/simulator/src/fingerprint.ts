@@ -1,13 +1,13 @@
 /**
- * Short hashes of packets and texts, for the timeline.
+ * A fast, non-cryptographic 64-bit hash of packets and strings.
  *
- * SHA-256 of whole packets would take more time than the cores under test. So the timeline hashes each of them
- * to 64 bits first. This hash need not be safe against attacks.
+ * The timeline feeds these hashes to SHA-256, because running SHA-256 on whole packets would cost
+ * more than the protocol code under test.
  *
  * Source: two lanes of MurmurHash3's 32-bit mix (Austin Appleby), with different multipliers.
  */
 
-/** The hash of bytes or a text, in two halves of 32 bits. */
+/** Hashes bytes or a string to 64 bits, returned as two 32-bit halves. */
 export function fingerprint(content: Uint8Array | string): readonly [number, number] {
   let low = content.length | 0;
   let high = ~content.length;
@@ -36,10 +36,10 @@ export function fingerprint(content: Uint8Array | string): readonly [number, num
       high = Math.imul((high + (content[index] as number)) | 0, 0x85ebca6b);
     }
   }
-  return [finished(low ^ high), finished((high + Math.imul(low, 5)) | 0)];
+  return [finalMix(low ^ high), finalMix((high + Math.imul(low, 5)) | 0)];
 }
 
-function finished(value: number): number {
+function finalMix(value: number): number {
   let mixed = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
   return mixed ^ (mixed >>> 16);

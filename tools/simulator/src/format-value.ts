@@ -1,11 +1,11 @@
-/** Converts values to text. Equal values always have the same text. */
+/** Deterministic formatting of values for timelines and error messages. */
 
 const MAX_DEPTH = 6;
 const MAX_BYTES_SHOWN = 16;
 
 /**
- * The text of any value in one line, for timelines and errors. Properties have the order in which they were
- * set. Bytes are hexadecimal, and the middle of long ones is left out. There are at most six levels.
+ * Formats any value on one line, up to six levels deep, with properties in insertion order. Byte
+ * arrays are shown in hex and truncated after 16 bytes.
  */
 export function textOf(value: unknown): string {
   return render(value, 0);

@@ -1,10 +1,11 @@
 /**
- * Runs protocol cores in virtual time on a simulated network. Every run can be repeated from its seed.
+ * A deterministic discrete-event simulator for sans-I/O protocol state machines ("cores"). Every
+ * run is reproducible from its seed.
  *
- * Reading order of the sources: `simulation.ts` (the whole), `simulated-member.ts` (the driver of a core),
- * `packet-network.ts`, `stream-network.ts` and `link-rules.ts` (the network), `fault-plan.ts` (faults),
- * `timeline.ts` (what happened), `seeded-random.ts` and `virtual-clock.ts` (random
- * numbers and time).
+ * Start reading at `simulation.ts`. `simulated-member.ts` drives one core. The network is in
+ * `packet-network.ts`, `stream-network.ts` and `link-rules.ts`, fault injection is in
+ * `fault-plan.ts`, and the event trace is in `timeline.ts`. Randomness and time come from
+ * `seeded-random.ts` and `virtual-clock.ts`.
  *
  * @packageDocumentation
  */

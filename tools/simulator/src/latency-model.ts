@@ -1,29 +1,29 @@
 /**
- * How long a packet needs from one member to another.
+ * Latency distributions for the simulated network.
  *
  * Models are data, so that a scenario can come from a file and be printed with a failure.
  */
 import type { SeededRandom } from "./seeded-random.ts";
 
-/** One-way travel time. Members are numbered in the order they were added. */
+/** A distribution of one-way latency. Members are indexed in the order they were added. */
 export type LatencyModel =
   | { readonly kind: "constant"; readonly ms: number }
   | { readonly kind: "uniform"; readonly minMs: number; readonly maxMs: number }
-  /** Most times are near the median, a few are very long: `median · e^(σ·N(0,1))`, at most `maxMs`. */
+  /** Long-tailed: `medianMs · e^(σ·N(0,1))`, capped at `maxMs` (default 100 × the median). */
   | {
       readonly kind: "log-normal";
       readonly medianMs: number;
       readonly sigma: number;
       readonly maxMs?: number;
     }
-  /** Measured round trips. Member i has row and column `i mod size`. One way takes half of a round trip. */
+  /** Measured RTTs, halved for one-way latency. Member i uses row and column `i mod size`. */
   | { readonly kind: "rtt-matrix"; readonly rttMs: readonly (readonly number[])[] };
 
-/** Returns the travel time of one packet in ms. */
+/** Samples the one-way latency of a packet, in ms. */
 export type LatencySampler = (source: number, target: number, random: SeededRandom) => number;
 
 /**
- * Turns a model into a function.
+ * Validates a latency model and creates a sampler for it.
  *
  * @throws {RangeError} if a time is negative or not a number, or a matrix is empty or not square.
  */

@@ -1,36 +1,39 @@
 /**
- * The current faults of links: partitions, cuts in one direction, losses, delays.
- *
- * Each network fault is a rule. If several rules apply to a link, their effects add up.
+ * Models network faults such as partitions, packet loss and delay as rules on directed links. When
+ * rules overlap, their probabilities apply independently and their delays add up.
  */
 
-/** Some members by name, or all of them. */
+/** A list of member names, or `"all"`. */
 export type MemberSelection = "all" | readonly string[];
 
-/** What a rule does to packets from `from` to `to`, in this direction only. */
+/** An impairment of the traffic from `from` to `to`. The reverse direction is unaffected. */
 export interface LinkRule {
   readonly from: MemberSelection;
   readonly to: MemberSelection;
-  /** Share of datagrams lost, and of stream segments sent again; 1 cuts the link. */
+  /** The packet loss rate. TCP retransmits lost segments, and 1 blocks the link. Default 0. */
   readonly lossRatio?: number;
-  /** As `lossRatio`, but only for datagrams. With 1, UDP is blocked and TCP works. */
+  /** The loss rate for UDP only. A value of 1 blocks UDP and leaves TCP working. Default 0. */
   readonly datagramLossRatio?: number;
+  /** A fixed delay added to every packet, in ms. Default 0. */
   readonly extraLatencyMs?: number;
-  /** Share of datagrams that arrive twice. */
+  /** The fraction of datagrams that arrive twice. Default 0. */
   readonly duplicateRatio?: number;
-  /** Share of datagrams with one byte changed. */
+  /** The fraction of datagrams that arrive with one byte changed. Default 0. */
   readonly corruptRatio?: number;
-  /** Share of datagrams that arrive again, much later. */
+  /** The fraction of datagrams that are replayed after a long delay. Default 0. */
   readonly replayRatio?: number;
-  /** Asked for each datagram, with the length of its IP packet: a policer, a tunnel or a NAT. */
+  /**
+   * Returns true to drop a datagram, for modelling a policer, tunnel or NAT. `bytes` includes the
+   * IP and UDP headers.
+   */
   readonly dropsDatagram?: (bytes: number, from: string, to: string) => boolean;
-  /** Datagrams seem to come from another address, as behind a proxy. */
+  /** Rewrite the source address of datagrams, as a proxy would. Default false. */
   readonly rewritesSources?: boolean;
-  /** A firewall drops or refuses new connections in this direction. Those of the other direction work. */
+  /** Models a firewall that drops or refuses new TCP connections in this direction only. */
   readonly connections?: "dropped" | "refused";
 }
 
-/** What can be set for all links, for a whole simulation. */
+/** The impairments that can apply to every link for the whole simulation. */
 export type NetworkRule = Omit<
   LinkRule,
   "from" | "to" | "dropsDatagram" | "rewritesSources" | "connections"
@@ -41,7 +44,9 @@ export interface Undo {
   (): void;
 }
 
-/** The effect of all rules on one packet. The next call overwrites it, so do not keep it. */
+/**
+ * The combined effect of all rules on a link. `between` reuses this object, so do not retain it.
+ */
 export interface LinkState {
   datagramLossRatio: number;
   streamLossRatio: number;
@@ -59,7 +64,7 @@ interface ActiveRule {
   to: Uint8Array | undefined;
 }
 
-/** All current rules. */
+/** The set of active link rules. */
 export class LinkRules {
   readonly #indexOf = new Map<string, number>();
   readonly #names: string[] = [];
@@ -84,14 +89,17 @@ export class LinkRules {
     this.#state = { ...this.#base };
   }
 
-  /** Adds a member. Existing rules may already have its name. */
+  /** Registers a member and recompiles the active rules, which may already refer to its name. */
   register(name: string, index: number): void {
     this.#indexOf.set(name, index);
     this.#names[index] = name;
     for (const active of this.#rules) this.#compile(active);
   }
 
-  /** Adds a rule. @returns a function that removes it. @throws {RangeError} if a ratio is not 0 to 1. */
+  /**
+   * Adds a rule. @returns a function that removes it. @throws {RangeError} if a ratio is not 0 to
+   * 1.
+   */
   add(rule: LinkRule): Undo {
     checkRule(rule);
     const active: ActiveRule = { rule, from: undefined, to: undefined };
@@ -103,7 +111,7 @@ export class LinkRules {
     };
   }
 
-  /** The effect of all rules on a packet from `source` to `target`. Valid until the next call. */
+  /** Combines the rules that apply to a link. The result is only valid until the next call. */
   between(source: number, target: number): Readonly<LinkState> {
     if (this.#rules.length === 0) return this.#base;
     const state = Object.assign(this.#state, this.#base);
@@ -126,7 +134,7 @@ export class LinkRules {
     return state;
   }
 
-  /** Whether the `dropsDatagram` of a rule drops this one. */
+  /** Returns whether any rule's `dropsDatagram` callback drops this datagram. */
   dropsDatagram(source: number, target: number, bytes: number): boolean {
     for (const active of this.#rules) {
       const { dropsDatagram } = active.rule;

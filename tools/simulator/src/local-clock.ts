@@ -1,28 +1,25 @@
-/** The clock of one member. */
+/** Simulates clock skew and drift for one member. */
 
-/**
- * A monotonic clock with its own rate and start. With rate 1 and no offset it always shows the same time as
- * the virtual clock.
- */
+/** A monotonic clock derived from virtual time, with a configurable offset and rate. */
 export class LocalClock {
   #baseVirtualMs = 0;
   #baseLocalMs: number;
   #rate = 1;
   #lastMs = 0;
 
-  /** @param offsetMs - the time that it shows when the simulation begins. */
+  /** @param offsetMs - the clock's reading at the start of the simulation. */
   constructor(offsetMs: number = 0) {
     this.#baseLocalMs = offsetMs;
   }
 
-  /** The local time in ms at a virtual time. It never goes back. */
+  /** Converts virtual time to local time in ms. The result never decreases. */
   read(virtualMs: number): number {
     const localMs = this.#baseLocalMs + (virtualMs - this.#baseVirtualMs) * this.#rate;
     if (localMs > this.#lastMs) this.#lastMs = localMs;
     return this.#lastMs;
   }
 
-  /** As `read`, but at least `localMs`. For timers, which must not fire too early on this clock. */
+  /** Like `read`, but returns at least `localMs`, so that a timer never appears to fire early. */
   readAtLeast(virtualMs: number, localMs: number): number {
     if (localMs > this.#lastMs) this.#lastMs = localMs;
     return this.read(virtualMs);
@@ -34,7 +31,7 @@ export class LocalClock {
   }
 
   /**
-   * Runs faster or slower from now on.
+   * Changes the clock's rate from `virtualMs` onwards.
    *
    * @param rate - local milliseconds per virtual millisecond, above 0.
    */

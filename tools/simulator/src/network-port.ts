@@ -1,36 +1,36 @@
-/** The interface between the network and its members, and their addresses. */
+/** The interface between the simulated network and its members, plus address lookup. */
 import type { DatagramFailure, Endpoint, StreamEvent } from "./protocol-core.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 import type { Traffic } from "./traffic-counters.ts";
 
-/** What a member needs to know about a stream when it passes events to its core. */
+/** The view of a stream that a member uses when delivering events to its core. */
 export interface StreamHandle {
-  /** Whether the core still gets events: not after it has closed or reset the stream, or after a failure. */
+  /** Whether to deliver events. False once the core closes or resets the stream, or it fails. */
   readonly isHeard: boolean;
-  /** The core was given the event. */
+  /** Notifies the stream that the core has handled an event. */
   handleDelivered(event: StreamEvent): void;
 }
 
-/** What the network needs from a member: its kernel, and its process, if it runs. */
+/** A member as the network sees it: a kernel and a process, either of which may be down. */
 export interface NetworkPort {
-  /** The number of the member, from 0, in the order in which they were added. */
+  /** The member's zero-based index, in the order that members were added. */
   readonly index: number;
   readonly name: string;
   readonly endpoint: Endpoint;
-  /** Whether the machine runs, so that its kernel answers. */
+  /** Whether the machine is up, in which case its kernel responds to TCP packets. */
   readonly isMachineUp: boolean;
-  /** Whether the process runs, also if it is paused. */
+  /** Whether the process exists. A paused process counts as up. */
   readonly isProcessUp: boolean;
-  /** Random numbers for everything that this member sends. */
+  /** The random generator that decides loss and latency for this member's outgoing packets. */
   readonly random: SeededRandom;
   readonly traffic: Traffic;
-  /** @returns false if its buffer is full and the datagram is lost. */
+  /** Delivers a datagram. Returns false if it was dropped because the socket buffer is full. */
   receiveDatagram(bytes: Uint8Array, source: Endpoint): boolean;
   receiveDatagramFailure(failure: DatagramFailure): void;
   receiveStreamEvent(event: StreamEvent, stream: StreamHandle): void;
 }
 
-/** Finds the member behind an address and port. */
+/** Maps addresses and ports to members. */
 export class AddressBook {
   readonly #byAddress = new Map<string, Map<number, NetworkPort>>();
 

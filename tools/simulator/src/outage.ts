@@ -1,4 +1,4 @@
-/** A fault that lasts until it is repaired. */
+/** A handle to an injected fault, which stays active until it is healed. */
 import type { VirtualClock } from "./virtual-clock.ts";
 
 export class Outage {
@@ -15,14 +15,14 @@ export class Outage {
     return this.#isOver;
   }
 
-  /** Repairs it now. */
+  /** Ends the fault immediately. */
   heal(): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#heal();
   }
 
-  /** Repairs it after this much virtual time. */
+  /** Schedules the fault to end after `durationMs` of virtual time. */
   forMs(durationMs: number): this {
     this.#clock.at(this.#clock.nowMs + durationMs, () => this.heal());
     return this;

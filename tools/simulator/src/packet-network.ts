@@ -1,8 +1,8 @@
 /**
- * Simulates UDP: datagrams may be late, lost, duplicated, damaged or out of order.
+ * Simulates UDP, including delay, loss, duplication, corruption and reordering.
  *
- * All of this is decided when a datagram is sent, with the random numbers of the sender. Only whether the
- * receiver runs is checked when it arrives.
+ * These effects are decided at send time, using the sender's random generator. The receiver's state
+ * is checked on arrival.
  *
  * Read next: `link-rules.ts`, `latency-model.ts`.
  */
@@ -14,34 +14,32 @@ import type { Timeline } from "./timeline.ts";
 import type { DropReason } from "./traffic-counters.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
-/** The size of the IPv4 and UDP headers. They count for the MTU. */
+/** The size of the IPv4 and UDP headers, which count towards the MTU. */
 const HEADER_BYTES = 28;
-/** The longest UDP datagram over IPv4. The kernel refuses longer ones. */
+/** The maximum UDP payload over IPv4. Sending a larger datagram fails. */
 const MAX_DATAGRAM_BYTES = 65_507;
-/** Where datagrams seem to come from, if a rule rewrites their sources. Source: RFC 5737. */
+/** The source address used by `rewritesSources` rules. Source: RFC 5737. */
 const PROXY_ADDRESS = "203.0.113.1";
 
-/** Properties of all links. */
+/** UDP options that apply to every link. */
 export interface PacketNetworkOptions {
-  /**
-   * The greatest random delay that is added to each datagram's latency; default 0. It changes their order.
-   */
+  /** The maximum random delay added to each datagram, in ms. It causes reordering. Default 0. */
   readonly jitterMs?: number;
-  /** Share of datagrams that are delayed by up to `reorderDelayMs`; default 0. */
+  /** The fraction of datagrams that are delayed by up to `reorderDelayMs`. Default 0. */
   readonly reorderRatio?: number;
-  /** Default 50. */
+  /** The maximum extra delay of a reordered datagram, in ms. Default 50. */
   readonly reorderDelayMs?: number;
-  /** The longest time after which a replayed datagram arrives again; default 60,000. */
+  /** The maximum delay of a replayed datagram, in ms. Default 60,000. */
   readonly replayDelayMs?: number;
-  /** The longest IP packet; larger ones are lost. Default 65,535, because IP fragments packets. */
+  /** Larger IP packets are dropped. Default 65,535 bytes, which models IP fragmentation. */
   readonly mtuBytes?: number;
-  /** How much each member can send; default unlimited. */
+  /** Each member's outgoing bandwidth, in bytes per second. Default unlimited. */
   readonly bandwidthBytesPerSecond?: number;
-  /** How many bytes may wait for a busy link. More are dropped. Default 262,144. */
+  /** The send queue size in bytes. Datagrams that do not fit are dropped. Default 262,144. */
   readonly linkQueueBytes?: number;
 }
 
-/** What both networks need. */
+/** The dependencies shared by the UDP and TCP simulations. */
 export interface World {
   readonly clock: VirtualClock;
   readonly addresses: AddressBook;
@@ -50,11 +48,11 @@ export interface World {
   readonly timeline: Timeline;
 }
 
-/** Carries datagrams. */
+/** The simulated UDP network. */
 export class PacketNetwork {
   readonly #world: World;
   readonly #options: Required<PacketNetworkOptions>;
-  /** When the link of each member is free again, by the member's index. */
+  /** The time when each member's send queue will be empty, by member index. */
   readonly #linkFreeMs: number[] = [];
 
   constructor(world: World, options: PacketNetworkOptions = {}) {
@@ -71,7 +69,7 @@ export class PacketNetwork {
     };
   }
 
-  /** Sends one datagram. The member gets a failure if its kernel refuses it. */
+  /** Sends a datagram. An oversized datagram is reported to the sender as a send failure. */
   send(source: NetworkPort, endpoint: Endpoint, bytes: Uint8Array): void {
     const { clock, addresses, rules, timeline } = this.#world;
     const { random, traffic } = source;
@@ -103,18 +101,18 @@ export class PacketNetwork {
       return this.#drop(source, target, "lost", bytes.length);
     }
     const { extraLatencyMs, duplicateRatio, replayRatio } = link;
-    const sent = random.chance(link.corruptRatio) ? damaged(bytes, source) : bytes;
-    this.#launch(source, target, endpoint, sent, departureMs + extraLatencyMs);
+    const sent = random.chance(link.corruptRatio) ? corrupt(bytes, source) : bytes;
+    this.#scheduleArrival(source, target, endpoint, sent, departureMs + extraLatencyMs);
     if (random.chance(duplicateRatio)) {
-      this.#launch(source, target, endpoint, sent, departureMs + extraLatencyMs);
+      this.#scheduleArrival(source, target, endpoint, sent, departureMs + extraLatencyMs);
     }
     if (random.chance(replayRatio)) {
       const laterMs = random.between(0, this.#options.replayDelayMs);
-      this.#launch(source, target, endpoint, sent, departureMs + laterMs);
+      this.#scheduleArrival(source, target, endpoint, sent, departureMs + laterMs);
     }
   }
 
-  #launch(
+  #scheduleArrival(
     source: NetworkPort,
     target: NetworkPort,
     endpoint: Endpoint,
@@ -151,7 +149,7 @@ export class PacketNetwork {
     }
   }
 
-  /** When the datagram leaves, after everything that the member's link still has to send. */
+  /** Queues a datagram and returns its departure time, or `Infinity` if the queue is full. */
   #departureMs(source: NetworkPort, lengthBytes: number): number {
     const { nowMs } = this.#world.clock;
     const { bandwidthBytesPerSecond: bandwidth, linkQueueBytes } = this.#options;
@@ -182,7 +180,7 @@ export class PacketNetwork {
   }
 }
 
-function damaged(bytes: Uint8Array, { random }: NetworkPort): Uint8Array {
+function corrupt(bytes: Uint8Array, { random }: NetworkPort): Uint8Array {
   const copy = bytes.slice();
   const index = random.below(copy.length);
   if (copy.length > 0) copy[index] = (copy[index] as number) ^ (1 + random.below(255));

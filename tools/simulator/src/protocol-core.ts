@@ -1,8 +1,8 @@
 /**
- * The interface of a protocol core that can be simulated.
+ * The interface that a sans-I/O protocol state machine (a "core") implements to be simulated.
  *
- * The simulator declares it again, with only the parts that it needs. So it does not import the packages
- * that it tests. TypeScript accepts their cores, because the types have the same structure.
+ * The types are redeclared here so that the simulator does not depend on the packages it tests. The
+ * production cores satisfy them through structural typing.
  */
 
 /** An IP address and port. */
@@ -17,16 +17,16 @@ export interface Datagram {
   readonly source: Endpoint;
 }
 
-/** The number of a connection: odd if the core opened it, even if it was accepted. */
+/** A connection ID. Outbound connections have odd IDs, and inbound connections have even IDs. */
 export type StreamId = number;
 
-/** Why a stream could not be opened, or broke. */
+/** The reason why a connection attempt or an established stream failed. */
 export interface StreamFailure {
   readonly code: "refused" | "timed-out" | "unreachable" | "reset" | "aborted";
   readonly message: string;
 }
 
-/** What can happen to a TCP connection. */
+/** An event on a TCP connection. */
 export type StreamEvent =
   | { readonly kind: "accepted"; readonly streamId: StreamId; readonly remote: Endpoint }
   | { readonly kind: "opened"; readonly streamId: StreamId }
@@ -40,7 +40,7 @@ export interface DatagramFailure {
   readonly message: string;
 }
 
-/** Everything that a core can ask for. */
+/** A side effect that a core asks its driver to perform. */
 export type Directive<Event, Report> =
   | { readonly kind: "send-datagram"; readonly target: Endpoint; readonly bytes: Uint8Array }
   | {
@@ -55,7 +55,7 @@ export type Directive<Event, Report> =
   | { readonly kind: "emit"; readonly event: Event }
   | { readonly kind: "report"; readonly report: Report };
 
-/** A core. The simulator calls it like a driver with real sockets. */
+/** A protocol state machine. The simulator drives it just as the real socket driver does. */
 export interface SimulatedCore<Event, Report> {
   handleDatagram(datagram: Datagram, nowMs: number): void;
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void;

@@ -1,8 +1,8 @@
 /**
- * Runs a story with many seeds. A *story* is a function that simulates something with a given seed.
+ * Runs a randomised scenario with many seeds.
  *
- * A campaign without any suspicion proves nothing about refutations. So stories count what happened, and a
- * test checks the counts at the end.
+ * A random test can pass vacuously. For example, it never exercises refutation if no member is ever
+ * suspected. Scenarios therefore count notable events, and a final test checks the counts.
  */
 import { seeds } from "./seeded-random.ts";
 import { SimulationError } from "./simulation-error.ts";
@@ -17,11 +17,11 @@ export interface SeedBatch {
 }
 
 export interface CampaignOptions {
-  /** The test file, as the test runner takes it from the root of the repository. */
+  /** The path of the test file relative to the repository root, used in the replay command. */
   readonly file: string;
-  /** How many seeds, counted from 1. */
+  /** The number of seeds to run, starting at seed 1. */
   readonly seedCount: number;
-  /** Seeds that once failed. They run as well. */
+  /** Regression seeds to run in addition. Default none. */
   readonly keptSeeds?: readonly number[];
   /**
    * Environment variables: `SIM_SEED=17` runs only seed 17, `SIM_SEEDS=1000` runs 1,000 seeds.
@@ -29,10 +29,10 @@ export interface CampaignOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }
 
-/** The seeds of a story, and counts of what happened. */
+/** The seeds for a scenario, and coverage counters accumulated across its runs. */
 export class Campaign {
   readonly batches: readonly SeedBatch[];
-  /** Whether all seeds run. Otherwise the counts mean little. */
+  /** Whether the full set of seeds is running. Only assert on the counters if this is true. */
   readonly runsAllSeeds: boolean;
   /** How many seeds run. */
   readonly seedCount: number;
@@ -40,7 +40,7 @@ export class Campaign {
   readonly #counts = new Map<string, number>();
   readonly #distinct = new Set<string>();
 
-  /** @throws {RangeError} if a variable is not a whole number. */
+  /** @throws {RangeError} if `SIM_SEED` or `SIM_SEEDS` is not an integer. */
   constructor(options: CampaignOptions) {
     const { file, seedCount, keptSeeds = [], environment = {} } = options;
     const only = wholeNumber(environment, "SIM_SEED");
@@ -56,51 +56,51 @@ export class Campaign {
     });
   }
 
-  /** The command that runs the story with one seed again. */
+  /** Returns the command that reruns the scenario with one seed. */
   replayCommand(seed: number): string {
     return `SIM_SEED=${seed} npx vitest run ${this.#file}`;
   }
 
-  /** Runs the story with each seed of a batch. Errors have the seed and the command to repeat it. */
-  run(batch: SeedBatch, story: (seed: number) => void): void {
+  /** Runs the scenario for each seed in a batch. Errors include the seed and a replay command. */
+  run(batch: SeedBatch, scenario: (seed: number) => void): void {
     for (const seed of batch.seeds) {
       try {
-        story(seed);
+        scenario(seed);
       } catch (error) {
-        throw this.#traced(error, seed);
+        throw this.#withReplayHint(error, seed);
       }
     }
   }
 
-  /** The same for asynchronous stories, one after the other. */
-  async runWaiting(batch: SeedBatch, story: (seed: number) => Promise<void>): Promise<void> {
+  /** Like `run`, but awaits an asynchronous scenario before starting the next seed. */
+  async runWaiting(batch: SeedBatch, scenario: (seed: number) => Promise<void>): Promise<void> {
     for (const seed of batch.seeds) {
       try {
-        await story(seed);
+        await scenario(seed);
       } catch (error) {
-        throw this.#traced(error, seed);
+        throw this.#withReplayHint(error, seed);
       }
     }
   }
 
-  /** Counts something that happened. */
+  /** Increments a named counter. */
   count(what: string, by: number = 1): void {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + by);
   }
 
-  /** Counts different values of something, such as the members of a partition. */
+  /** Increments a named counter only the first time it sees `value`. */
   countDistinct(what: string, value: string): void {
     const known = `${what}: ${value}`;
     if (!this.#distinct.has(known)) this.count(what);
     this.#distinct.add(known);
   }
 
-  /** How often something happened, or how many different values it had. */
+  /** Returns the value of a named counter. */
   counted(what: string): number {
     return this.#counts.get(what) ?? 0;
   }
 
-  #traced(error: unknown, seed: number): unknown {
+  #withReplayHint(error: unknown, seed: number): unknown {
     if (error instanceof SimulationError) return error;
     const message = error instanceof Error ? error.message : String(error);
     return new Error(`seed ${seed}: ${message}\nreplay: ${this.replayCommand(seed)}`, {

@@ -1,9 +1,9 @@
 /**
- * All random numbers of a simulation. They depend only on its seed.
+ * A seeded, splittable pseudorandom number generator for deterministic simulation.
  *
- * Each part of a simulation has its own generator, made with `fork` and a label. Its numbers depend only on
- * the seed and the labels, not on how often others are used. So if a fault is removed from a plan, the
- * random numbers of all members stay the same. Shrinking needs this.
+ * Each component forks its own generator, whose output depends only on the seed and the fork
+ * labels. Removing a fault from a plan therefore leaves every member's random sequence unchanged,
+ * which shrinking relies on.
  *
  * Source: sfc32 of PractRand (Chris Doty-Humphrey), a small chaotic generator with 128 bits of
  * state; labels are mixed in with the finaliser of MurmurHash3 (Austin Appleby). Not for secrets.
@@ -11,7 +11,7 @@
 
 const TO_UNIT = 2 ** -32;
 
-/** A repeatable random number generator. */
+/** A deterministic pseudorandom number generator. */
 export class SeededRandom {
   readonly #low: number;
   readonly #high: number;
@@ -20,10 +20,7 @@ export class SeededRandom {
   #c: number;
   #counter: number;
 
-  /**
-   * @param seed - any whole number within ±2⁵³.
-   * @throws {RangeError} if it is not one.
-   */
+  /** @throws {RangeError} if `seed` is not a safe integer. */
   constructor(seed: number) {
     if (!Number.isSafeInteger(seed)) {
       throw new RangeError(`seed must be a whole number within 2^53, got ${seed}`);
@@ -37,7 +34,7 @@ export class SeededRandom {
     for (let round = 0; round < 12; round += 1) this.uint32();
   }
 
-  /** A new generator. It depends only on the seed and the label. */
+  /** Derives an independent generator from this generator's seed and the label. */
   fork(label: string | number): SeededRandom {
     let low = this.#low ^ 0x5bd1e995;
     let high = this.#high;
@@ -49,7 +46,7 @@ export class SeededRandom {
     return new SeededRandom((high & 0x1fffff) * 2 ** 32 + (low >>> 0));
   }
 
-  /** A whole number in `[0, 2³²)`. */
+  /** Returns an integer in `[0, 2³²)`. */
   uint32(): number {
     const sum = (((this.#a + this.#b) | 0) + this.#counter) | 0;
     this.#counter = (this.#counter + 1) | 0;
@@ -64,7 +61,7 @@ export class SeededRandom {
     return this.uint32() * TO_UNIT;
   }
 
-  /** A whole number in `[0, bound)`. */
+  /** Returns an integer in `[0, bound)`. */
   below(bound: number): number {
     return Math.floor(this.uint32() * TO_UNIT * bound);
   }
@@ -74,17 +71,17 @@ export class SeededRandom {
     return min + this.uint32() * TO_UNIT * (max - min);
   }
 
-  /** True with this probability. Uses no random number for 0 and 1. */
+  /** Returns true with the given probability. Probabilities 0 and 1 consume no randomness. */
   chance(probability: number): boolean {
     if (probability <= 0) return false;
     return probability >= 1 || this.uint32() * TO_UNIT < probability;
   }
 
   /**
-   * A number around 0 with standard deviation 1, normally distributed.
+   * Samples the standard normal distribution by the polar method (Marsaglia and Bray 1964).
    *
-   * Uses the polar method (Marsaglia and Bray 1964). The usual formulas need sines and cosines, whose last
-   * bit differs between JavaScript engines.
+   * Box-Muller is avoided because sine and cosine differ in the last bit between JavaScript
+   * engines.
    */
   normal(): number {
     for (;;) {
@@ -95,30 +92,24 @@ export class SeededRandom {
     }
   }
 
-  /** One of them. @throws {RangeError} if there is none. */
+  /** Returns a random element. @throws {RangeError} if the array is empty. */
   pick<Value>(values: readonly Value[]): Value {
     if (values.length === 0) throw new RangeError("nothing to pick from");
     return values[this.below(values.length)] as Value;
   }
 
-  /** Fills the array with random bytes; for the `fillRandom` of a core. */
+  /** Fills the array with random bytes. Suitable as a core's `fillRandom`. */
   fill(bytes: Uint8Array): void {
     for (let index = 0; index < bytes.length; index += 1) bytes[index] = this.uint32() >>> 24;
   }
 
-  /** {@link unit} as a function; for the `random` of a core. */
+  /** Returns {@link unit} as a standalone function, suitable as a core's `random`. */
   toFunction(): () => number {
     return () => this.uint32() * TO_UNIT;
   }
 }
 
-/**
- * Seeds for a campaign.
- *
- * @param count - how many.
- * @param first - the first one; the others follow.
- * @returns `[first, first + 1, …]`, made for `it.each`.
- */
+/** Returns `count` consecutive seeds starting at `first`, for use with `it.each`. */
 export function seeds(count: number, first: number = 1): readonly number[] {
   return Array.from({ length: count }, (_, index) => first + index);
 }

@@ -1,10 +1,9 @@
 /**
  * The driver of one core on a simulated machine.
  *
- * It does the same as a driver with real sockets, in the same order: it passes one input to the core,
- * carries out the directives, and sets one timer. Each input takes some time, in which the next ones wait
- * in the socket. The process may be paused (its kernel still receives data, and its timers are late), or
- * slow (inputs and timers take longer). Its clock may run at another rate.
+ * Like the real socket driver, it passes one input to the core, executes the resulting directives,
+ * and arms a single timer. Processing takes virtual time, during which further inputs are queued.
+ * The driver also simulates process pauses, slow processing and clock drift.
  */
 import { LocalClock } from "./local-clock.ts";
 import type { Undo } from "./link-rules.ts";
@@ -24,12 +23,12 @@ import { TimedEvent, type VirtualClock } from "./virtual-clock.ts";
 /** Why a core was called. */
 export type StepCause = "datagram" | "datagram-failure" | "stream" | "timeout" | "call";
 
-/** What a member needs from its simulation. */
+/** The services that the simulation provides to a member. */
 export interface MemberSurroundings<Event, Report> {
   readonly clock: VirtualClock;
   /** Carries out one directive. */
   perform(member: NetworkPort, directive: Directive<Event, Report>): void;
-  /** Called after each call of the core, when its directives are carried out. */
+  /** Called after each call into the core, once its directives have been executed. */
   stepped(member: NetworkPort, cause: StepCause, input?: Input): void;
 }
 
@@ -44,7 +43,7 @@ interface WaitingInput {
   readonly sinceMs: number;
 }
 
-/** A core that always sets a deadline in the past would stop virtual time. So this is the limit. */
+/** Catches a core that keeps setting deadlines in the past, which would loop forever. */
 const MAX_TIMEOUTS_AT_ONE_TIME = 10_000;
 
 export class SimulatedMember<
@@ -60,7 +59,7 @@ export class SimulatedMember<
   isMachineUp = true;
   isProcessUp = true;
   core: Core;
-  readonly #around: MemberSurroundings<Event, Report>;
+  readonly #host: MemberSurroundings<Event, Report>;
   readonly #localClock: LocalClock;
   readonly #receiveBufferBytes: number;
   readonly #inputMs: number;
@@ -71,7 +70,7 @@ export class SimulatedMember<
   #deadlineMs = Infinity;
   #busyUntilMs = 0;
   #serviceMs = 0;
-  /** All current pauses. Several faults of one kind may overlap, and each ends separately. */
+  /** The active pauses. Each has its own entry, so that overlapping pauses end independently. */
   readonly #pauses = new Map<object, number>();
   readonly #slowdowns = new Map<object, number>();
   readonly #drifts = new Map<object, number>();
@@ -97,7 +96,7 @@ export class SimulatedMember<
     this.endpoint = options.endpoint;
     this.core = options.core;
     this.random = options.random;
-    this.#around = options.surroundings;
+    this.#host = options.surroundings;
     this.#localClock = new LocalClock(options.clockOffsetMs);
     this.#receiveBufferBytes = options.receiveBufferBytes;
     this.#inputMs = options.inputMs;
@@ -105,7 +104,7 @@ export class SimulatedMember<
 
   /** The time on this member's clock. */
   get localMs(): number {
-    return this.#localClock.read(this.#around.clock.nowMs);
+    return this.#localClock.read(this.#host.clock.nowMs);
   }
 
   /** Calls the core, even if its process is paused, and carries out its directives. */
@@ -126,22 +125,22 @@ export class SimulatedMember<
       return false;
     }
     this.#bufferedBytes = bufferedBytes;
-    this.#wait({ kind: "datagram", bytes, source });
+    this.#enqueue({ kind: "datagram", bytes, source });
     return true;
   }
 
   receiveDatagramFailure(failure: DatagramFailure): void {
-    // Pass it to the core later, as a socket does, because the core is being called now.
-    this.#wait({ kind: "datagram-failure", failure });
+    // Queue the failure rather than re-entering the core. Real sockets also report it later.
+    this.#enqueue({ kind: "datagram-failure", failure });
   }
 
   receiveStreamEvent(event: StreamEvent, stream: StreamHandle): void {
     if (!this.isProcessUp) return;
     if (this.#isIdle) this.#step({ kind: "stream", event, stream });
-    else this.#wait({ kind: "stream", event, stream });
+    else this.#enqueue({ kind: "stream", event, stream });
   }
 
-  /** Runs what is due: a deadline of the core, or an input that waited. */
+  /** Handles the expired deadline or the oldest queued input, whichever came first. */
   #wake(nowMs: number): void {
     if (this.#pauses.size > 0 || !this.isProcessUp) return;
     const waiting = this.#inbox[this.#inboxHead];
@@ -158,35 +157,35 @@ export class SimulatedMember<
     }
   }
 
-  /** Pauses the process. @returns a function that continues it. */
+  /** Pauses the process, and returns a function that resumes it. */
   pause(): Undo {
-    return this.#suffer(this.#pauses, 1, () => this.#arm());
+    return this.#addFault(this.#pauses, 1, () => this.#arm());
   }
 
-  /** Makes each input take this much longer. @returns a function that ends this. */
+  /** Adds `serviceMs` of processing time to each input and timer. Returns an undo function. */
   slowDown(serviceMs: number): Undo {
     if (!(serviceMs >= 0 && serviceMs < Infinity)) {
       throw new RangeError(`serviceMs must be >= 0, got ${serviceMs}`);
     }
-    return this.#suffer(this.#slowdowns, serviceMs, () => {
+    return this.#addFault(this.#slowdowns, serviceMs, () => {
       this.#serviceMs = [...this.#slowdowns.values()].reduce((sum, extraMs) => sum + extraMs, 0);
       if (this.#serviceMs === 0) this.#busyUntilMs = 0;
       this.#arm();
     });
   }
 
-  /** Makes its clock run at this rate. @returns a function that ends this. */
+  /** Multiplies the local clock's speed by `rate`. Returns an undo function. */
   drift(rate: number): Undo {
     if (!(rate > 0 && rate < Infinity)) throw new RangeError(`rate must be above 0, got ${rate}`);
-    return this.#suffer(this.#drifts, rate, () => {
+    return this.#addFault(this.#drifts, rate, () => {
       const total = [...this.#drifts.values()].reduce((product, factor) => product * factor, 1);
-      this.#localClock.drift(this.#around.clock.nowMs, total);
+      this.#localClock.drift(this.#host.clock.nowMs, total);
       this.#deadlineMs = this.#localClock.virtualMs(this.#deadlineLocalMs);
       this.#arm();
     });
   }
 
-  /** Ends the process. All data that waited for it is lost. */
+  /** Kills the process and discards its queued input. */
   stop(isMachineUp: boolean): void {
     this.isProcessUp = false;
     this.isMachineUp = isMachineUp;
@@ -211,21 +210,21 @@ export class SimulatedMember<
       this.#pauses.size === 0 &&
       !this.#isPerforming &&
       this.#inboxHead === this.#inbox.length &&
-      this.#busyUntilMs <= this.#around.clock.nowMs
+      this.#busyUntilMs <= this.#host.clock.nowMs
     );
   }
 
-  #suffer(troubles: Map<object, number>, amount: number, changed: () => void): Undo {
+  #addFault(faults: Map<object, number>, amount: number, changed: () => void): Undo {
     const token = {};
-    troubles.set(token, amount);
+    faults.set(token, amount);
     changed();
     return () => {
-      if (troubles.delete(token)) changed();
+      if (faults.delete(token)) changed();
     };
   }
 
-  #wait(input: Input): void {
-    this.#inbox.push({ input, sinceMs: this.#around.clock.nowMs });
+  #enqueue(input: Input): void {
+    this.#inbox.push({ input, sinceMs: this.#host.clock.nowMs });
     this.#arm();
   }
 
@@ -270,11 +269,11 @@ export class SimulatedMember<
     this.#finish("timeout");
   }
 
-  /** Called after every call of the core: carries out its directives and sets its timer. */
+  /** Executes the core's directives and re-arms its timer, after every call into the core. */
   #finish(cause: StepCause, input?: Input): void {
     this.traffic.steps += 1;
-    // A hook of the user may call the core while directives are carried out. The directives of that call
-    // come after the current ones, as with a real driver.
+    // A hook may re-enter the core while directives are executing. In that case the outer loop
+    // executes the new directives after the current batch, as the real driver does.
     if (this.#isPerforming) return;
     this.#isPerforming = true;
     try {
@@ -282,13 +281,13 @@ export class SimulatedMember<
         const directives = this.core.takeDirectives();
         if (directives.length === 0) break;
         for (const directive of directives) {
-          if (this.isProcessUp) this.#around.perform(this, directive);
+          if (this.isProcessUp) this.#host.perform(this, directive);
         }
       }
     } finally {
       this.#isPerforming = false;
     }
-    const { nowMs } = this.#around.clock;
+    const { nowMs } = this.#host.clock;
     const busyMs = this.#serviceMs + (input === undefined ? 0 : this.#inputMs);
     if (busyMs > 0 && cause !== "call") {
       this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + busyMs;
@@ -302,12 +301,12 @@ export class SimulatedMember<
       this.#deadlineMs = this.#localClock.virtualMs(deadlineLocalMs);
     }
     this.#arm();
-    this.#around.stepped(this, cause, input);
+    this.#host.stepped(this, cause, input);
   }
 
-  /** Sets the timer for what is due next. */
+  /** Arms the timer for the next queued input or deadline. */
   #arm(): void {
-    const { clock } = this.#around;
+    const { clock } = this.#host;
     let nextMs = Infinity;
     if (this.isProcessUp && this.#pauses.size === 0) {
       nextMs = this.#inboxHead < this.#inbox.length ? clock.nowMs : this.#deadlineMs;

@@ -1,15 +1,15 @@
 /** The errors of a simulation. */
 
-/** What failed. */
+/** The reason why a simulation failed. */
 export type SimulationErrorCode =
-  /** The condition of `runUntil` was not true in time. */
+  /** `runUntil` timed out. */
   | "not-reached"
-  /** A checker found an error. */
+  /** A checker found an invariant violation. */
   | "violated"
-  /** A core threw, or did something that no core may do. */
+  /** A core or hook threw an exception, or a core requested an invalid deadline. */
   | "core-failed";
 
-/** A simulation has failed. The error has everything that is needed to repeat it. */
+/** A simulation failure, with the information needed to reproduce it. */
 export class SimulationError extends Error {
   override readonly name = "SimulationError";
   readonly code: SimulationErrorCode;

@@ -9,18 +9,18 @@ import type { TimelineOptions } from "./timeline.ts";
 
 /** Options of the network. */
 export interface NetworkOptions extends PacketNetworkOptions, StreamNetworkOptions, NetworkRule {
-  /** The travel time in one direction; default 1 ms. */
+  /** The one-way latency model. Default a constant 1 ms. */
   readonly latency?: LatencyModel;
   /**
-   * The memory of a kernel for datagrams that a core has not read yet; default 416 KiB. Each takes more
-   * than its length (`socket-buffer.ts`).
+   * The UDP receive buffer size in bytes. Datagrams also use buffer space for kernel overhead (see
+   * `socket-buffer.ts`). Default 416 KiB.
    */
   readonly socketBufferBytes?: number;
-  /** How long a member is busy with each datagram, and each event of a stream; default 0.1. */
+  /** The time to process one datagram or stream event, in ms. Default 0.1. */
   readonly inputMs?: number;
 }
 
-/** One call of a core. It is the same object each time, so do not keep it. */
+/** Describes one call into a core. The object is reused, so do not retain it. */
 export interface Step<Core> {
   readonly name: string;
   readonly core: Core;
@@ -29,35 +29,38 @@ export interface Step<Core> {
   readonly nowMs: number;
 }
 
-/** Checks a rule that must always be true. */
+/** An invariant checker. */
 export interface Checker<Core> {
   readonly name: string;
-  /** Called after every step of every core. @returns what is wrong, or `undefined`. */
+  /** Called after every step of every core. Returns a description of the violation, if any. */
   observe(step: Step<Core>): string | undefined;
 }
 
 export interface SimulationOptions<Core, Event, Report> {
-  /** All random numbers depend on it. */
+  /** The seed for all randomness in the simulation. */
   readonly seed: number;
+  /** Network conditions. Default 1 ms of latency and no loss. */
   readonly network?: NetworkOptions;
+  /** Options for the event trace. */
   readonly timeline?: TimelineOptions;
+  /** The invariants to check after every step. Default none. */
   readonly checkers?: readonly Checker<Core>[];
-  /** Called with each event of a core. It may call the simulation. */
+  /** Called for each event that a core emits. The callback may call into the simulation. */
   readonly onEvent?: (name: string, event: Event, nowMs: number) => void;
   /** Called with each report of a core. */
   readonly onReport?: (name: string, report: Report, nowMs: number) => void;
   /**
-   * The text of an event in the timeline; default {@link textOf}. A shorter text makes large clusters
-   * faster.
+   * Formats an event for the timeline. Short strings speed up large simulations. Default {@link
+   * textOf}.
    */
   readonly describeEvent?: (event: Event) => string;
-  /** The command that repeats this run. Errors show it. */
+  /** Returns the command that reproduces this run, for inclusion in error messages. */
   readonly replayHint?: (seed: number) => string;
 }
 
 export interface MemberOptions<Core> {
   readonly endpoint: Endpoint;
-  /** The time on its monotonic clock when the simulation begins; default 0. */
+  /** The member's clock reading at the start of the simulation, in ms. Default 0. */
   readonly clockOffsetMs?: number;
   /** Creates and starts the core of a restarted process. */
   readonly restart?: (nowMs: number) => Core;

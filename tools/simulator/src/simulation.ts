@@ -1,8 +1,9 @@
 /**
- * A cluster of real cores in virtual time on a simulated network. Every run can be repeated from its seed.
+ * Deterministic simulation testing: runs production protocol state machines (cores) in virtual time
+ * on a simulated network. Every run is reproducible from its seed.
  *
- * Read next: `simulated-member.ts` (the driver of a core), `packet-network.ts` and `stream-network.ts` (the
- * network), `fault-plan.ts` (faults).
+ * Read next: `simulated-member.ts` (the driver of a core), `packet-network.ts` and
+ * `stream-network.ts` (the network), `fault-plan.ts` (faults).
  */
 import { latencySampler } from "./latency-model.ts";
 import { LinkRules, type LinkRule, type Undo } from "./link-rules.ts";
@@ -22,7 +23,7 @@ import { textOf } from "./format-value.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 /** An agent handles about ten small datagrams in a millisecond. */
-const USUAL_INPUT_MS = 0.1;
+const DEFAULT_INPUT_MS = 0.1;
 
 /**
  * A simulated cluster.
@@ -71,18 +72,18 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     return this.#clock.nowMs;
   }
 
-  /** All members that were not removed, also crashed ones, in the order in which they were added. */
+  /** The member names in insertion order, including crashed members but not removed members. */
   get names(): readonly string[] {
     return [...this.#members.keys()];
   }
 
-  /** A separate random number generator, for a core or a workload. */
+  /** Returns an independent seeded generator for a core or workload. */
   randomFor(label: string): SeededRandom {
     return this.#random.fork(`for ${label}`);
   }
 
   /**
-   * Adds a member with a running process. If its core was started before, its directives are carried out now.
+   * Adds a running member, and executes any directives that its core has already queued.
    *
    * @throws {RangeError} if the name or the endpoint is taken.
    */
@@ -102,7 +103,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
       },
       clockOffsetMs: options.clockOffsetMs ?? 0,
       receiveBufferBytes: this.#options.network?.socketBufferBytes ?? USUAL_SOCKET_BYTES,
-      inputMs: this.#options.network?.inputMs ?? USUAL_INPUT_MS,
+      inputMs: this.#options.network?.inputMs ?? DEFAULT_INPUT_MS,
     });
     this.#addresses.attach(options.endpoint, member);
     this.#nextIndex += 1;
@@ -114,7 +115,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     member.call(() => undefined);
   }
 
-  /** Removes a member and its machine. Nothing answers at its address any more. */
+  /** Removes a member and its machine, making its address unreachable. */
   removeMember(name: string): void {
     const member = this.#member(name);
     this.#streams.abandon(member, "machine");
@@ -126,7 +127,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     this.#record("member-removed", member);
   }
 
-  /** The core of a member. If the member has crashed, this is its last core. */
+  /** Returns a member's core. After a crash, the old core remains available until a restart. */
   core(name: string): Core {
     return this.#member(name).core;
   }
@@ -136,7 +137,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
   }
 
   /**
-   * Calls a core with the time of its own clock, and carries out its directives.
+   * Calls `action` with a member's core and local time, then executes the core's directives.
    *
    * @throws {RangeError} if there is no such member, or it is not running.
    */
@@ -147,22 +148,21 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     return member.call(action);
   }
 
-  /** Runs `action` after `delayMs`; for workloads. */
+  /** Schedules `action` to run after `delayMs` of virtual time. */
   after(delayMs: number, action: () => void): void {
     this.#clock.at(this.#clock.nowMs + delayMs, action);
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time by `durationMs`, running all events that fall due. */
   runFor(durationMs: number): void {
     this.#runTo(this.#clock.nowMs + durationMs);
   }
 
   /**
-   * Lets virtual time pass until something is true.
+   * Advances virtual time until the predicate is true, polling every `everyMs` (default 100).
    *
-   * @param withinMs - how long to wait at most; `everyMs` (default 100) is how often to check.
-   * @returns how long it took, in virtual ms.
-   * @throws {SimulationError} `not-reached`.
+   * @returns the elapsed virtual time in ms.
+   * @throws {SimulationError} `not-reached` if the predicate is still false after `withinMs`.
    */
   runUntil(
     predicate: (simulation: this) => boolean,
@@ -181,8 +181,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
   }
 
   /**
-   * Splits the network: members reach only others of their own group. All members in no group form one more
-   * group.
+   * Partitions the network into isolated groups. Unlisted members form an additional group.
    *
    * @example
    * simulation.partition([["a", "b"]]).forMs(10_000);
@@ -197,19 +196,19 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     return this.#outage(`partition ${textOf(groups)}`, rules);
   }
 
-  /** Cuts all links of one member, in both directions. */
+  /** Blocks all traffic to and from one member. */
   isolate(name: string): Outage {
     return this.partition([[name]]);
   }
 
-  /** Adds a fault to the links from some members to others, in this direction only. */
+  /** Degrades the links from `rule.from` to `rule.to`, in that direction only. */
   impair(rule: LinkRule): Outage {
     return this.#outage(`impair ${textOf(rule)}`, [rule]);
   }
 
   /**
-   * Ends a member's process, or its whole machine. After the end of a process its kernel still refuses and
-   * resets connections. A machine that has ended does not answer.
+   * Crashes a member's process or its whole machine. After a process crash, the kernel still
+   * refuses and resets connections. After a machine crash, nothing responds.
    */
   crash(name: string, scope: "process" | "machine" = "process"): void {
     const member = this.#member(name);
@@ -220,10 +219,11 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
   }
 
   /**
-   * Starts a new process of a crashed member.
+   * Restarts a crashed member.
    *
    * @param core - a core that was started. Default: created by the member's `restart` option.
-   * @throws {RangeError} if the member still runs, or if there is neither `core` nor a `restart` option.
+   * @throws {RangeError} if the member still runs, or if there is neither `core` nor a `restart`
+   * option.
    */
   restart(name: string, core?: Core): void {
     const member = this.#member(name);
@@ -234,28 +234,28 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     member.restart(next);
   }
 
-  /** Pauses a process. Its kernel still receives data, and its timers are late. */
+  /** Suspends a process. Its kernel keeps buffering input, and its timers fire on resumption. */
   pause(name: string): Outage {
     const member = this.#member(name);
     this.#record("fault", member, "pause");
-    return this.#troubled(member, "pause", member.pause());
+    return this.#memberOutage(member, "pause", member.pause());
   }
 
-  /** Makes every input take this much longer. Others wait in the meantime. */
+  /** Adds `serviceMs` to the time that a member takes to process each input or timer. */
   slowDown(name: string, serviceMs: number): Outage {
     const member = this.#member(name);
     this.#record("fault", member, `slow ${serviceMs}`);
-    return this.#troubled(member, "slow", member.slowDown(serviceMs));
+    return this.#memberOutage(member, "slow", member.slowDown(serviceMs));
   }
 
   /** Makes a member's clock run at `rate` local ms per virtual ms. */
   drift(name: string, rate: number): Outage {
     const member = this.#member(name);
     this.#record("fault", member, `drift ${rate}`);
-    return this.#troubled(member, "drift", member.drift(rate));
+    return this.#memberOutage(member, "drift", member.drift(rate));
   }
 
-  /** What one member has sent and received. Without a name: all members together, also removed ones. */
+  /** Returns one member's traffic counters, or by default the total including removed members. */
   traffic(name?: string): Traffic {
     const total = new Traffic();
     if (name !== undefined) return total.add(this.#member(name).traffic);
@@ -264,12 +264,12 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     return total;
   }
 
-  /** How many connections a member's kernel has. */
+  /** Returns the number of open TCP connections on a member. */
   openStreams(name: string): number {
     return this.#streams.openCount(this.#member(name));
   }
 
-  /** SHA-256 of everything that happened. Two runs with the same digest were the same. */
+  /** Returns the SHA-256 digest of the timeline, for checking that two runs were identical. */
   digest(): string {
     return this.timeline.digest();
   }
@@ -331,8 +331,8 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     step.cause = cause;
     step.nowMs = this.#clock.nowMs;
     for (const checker of this.#checkers) {
-      const wrong = checker.observe(step as Step<Core>);
-      if (wrong !== undefined) throw this.#failure("violated", `${checker.name}: ${wrong}`);
+      const violation = checker.observe(step as Step<Core>);
+      if (violation !== undefined) throw this.#failure("violated", `${checker.name}: ${violation}`);
     }
   }
 
@@ -345,7 +345,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     });
   }
 
-  #troubled(member: NetworkPort, what: string, undo: Undo): Outage {
+  #memberOutage(member: NetworkPort, what: string, undo: Undo): Outage {
     return new Outage(this.#clock, () => {
       this.#record("fault", member, `healed ${what}`);
       undo();

@@ -1,18 +1,15 @@
 /**
- * Simulates TCP as a program sees it: bytes arrive in order, at random times and in random pieces, or there
- * is an error.
+ * Simulates TCP at the socket level: bytes arrive in order, with random delays and chunk sizes.
  *
- * - Lost packets only cause delays: a segment is sent again after 200, 400, 800 … ms, a connection request
- *   after 1, 2, 4 … s.
- * - If a link is cut or a machine has ended, a stream stops. It continues if the link is repaired in time.
- *   Otherwise the sender gives up.
- * - When a process ends, its connections are closed. When a machine ends, the other side does not notice.
- * - A member that sends to a connection that the other side has closed gets a reset.
+ * Packet loss only adds delay. Segments are retransmitted after 200, 400, 800, … ms, and SYNs after
+ * 1, 2, 4, … s. If the peer is unreachable, a stream stalls until the link recovers or the sender
+ * times out. A process crash closes its connections, whereas a machine crash leaves them half-open.
+ * Writing to a connection that the peer has closed causes a reset.
  *
- * Simplified: segments that were sent before a link is cut still arrive, and windows are counted, not
- * advertised. Source: RFC 9293 §3.5, §3.6; RFC 6298 §2; the constants are those of Linux.
+ * Two things are simplified: in-flight segments still arrive after a link goes down, and receive
+ * windows are tracked directly rather than advertised.
  *
- * Read next: `stream-side.ts`.
+ * Source: RFC 9293 §3.5, §3.6; RFC 6298 §2. The constants match Linux.
  */
 import type { NetworkPort } from "./network-port.ts";
 import type { World } from "./packet-network.ts";
@@ -20,20 +17,15 @@ import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "./protocol-
 import { StreamSide } from "./stream-side.ts";
 
 export interface StreamNetworkOptions {
-  /**
-   * The size of the pieces in which bytes arrive; default 1 to 65,536. Small and large sizes are equally
-   * likely.
-   */
+  /** The minimum size of a received chunk, in bytes. Sizes are log-uniform. Default 1. */
   readonly minChunkBytes?: number;
+  /** The maximum size of a received chunk, in bytes. Default 65,536. */
   readonly maxChunkBytes?: number;
-  /** How long a sender tries if the other side does not answer; default 924,600 (`tcp_retries2` = 15). */
+  /** The timeout for a stalled connection, in ms. Default 924,600 (`tcp_retries2` = 15). */
   readonly giveUpMs?: number;
-  /**
-   * How many bytes a kernel keeps while the core does not read; default 4 MiB. More bytes wait at the
-   * sender.
-   */
+  /** The receive window in bytes. Data beyond it stays queued at the sender. Default 4 MiB. */
   readonly receiveBufferBytes?: number;
-  /** How many connections a kernel accepts while the core does not run; default 511. More get no answer. */
+  /** The listen backlog. Connection attempts are ignored while it is full. Default 511. */
   readonly acceptBacklog?: number;
 }
 
@@ -41,14 +33,14 @@ const FIRST_DIAL_RETRY_MS = 1_000;
 const FIRST_RETRY_MS = 200;
 const MAX_RETRY_MS = 120_000;
 
-/** Carries streams. */
+/** The simulated TCP network. */
 export class StreamNetwork {
   readonly #world: World;
   readonly #options: Required<StreamNetworkOptions>;
   /** The streams of each member, by the member's index. */
   readonly #sides: (Map<StreamId, StreamSide> | undefined)[] = [];
   #lastAcceptedId = 0;
-  /** By the member's index: how many connections its kernel has accepted before its core knows them. */
+  /** The number of connections in each member's accept queue, by member index. */
   readonly #backlog: number[] = [];
   readonly #delivered = (side: StreamSide, event: StreamEvent): void => {
     const { index } = side.port;
@@ -73,7 +65,7 @@ export class StreamNetwork {
     }
   }
 
-  /** How many connections a member's kernel has. */
+  /** Returns the number of open TCP connections on a member. */
   openCount(port: NetworkPort): number {
     return this.#sides[port.index]?.size ?? 0;
   }
@@ -89,7 +81,7 @@ export class StreamNetwork {
       state: "dialling",
       delivered: this.#delivered,
     });
-    this.#hold(side);
+    this.#register(side);
     side.dialDeadline = clock.at(clock.nowMs + timeoutMs, () =>
       this.#fail(side, { code: "timed-out", message: `no connection within ${timeoutMs} ms` }),
     );
@@ -105,30 +97,29 @@ export class StreamNetwork {
     this.#pump(side);
   }
 
-  /** Sends all waiting bytes, then closes the connection. */
+  /** Flushes pending data, then closes the connection. */
   close(port: NetworkPort, streamId: StreamId): void {
     const side = this.#find(port, streamId);
     if (side === undefined) return;
     side.isHeard = false;
-    if (side.state === "dialling") return this.#forget(side);
+    if (side.state === "dialling") return this.#release(side);
     side.state = "closing";
     side.isEndPending = true;
     this.#pump(side);
   }
 
-  /** Closes a connection at once. The other side gets a reset, if it can be reached. */
+  /** Aborts a connection, and sends a reset if the peer is reachable. */
   reset(port: NetworkPort, streamId: StreamId): void {
     const side = this.#find(port, streamId);
     if (side === undefined) return;
     side.isHeard = false;
-    this.#forget(side);
+    this.#release(side);
     this.#sendReset(side);
   }
 
   /**
-   * Ends all streams of a member whose process or machine has ended. After the end of a process, its kernel
-   * sends some of the waiting bytes and closes the connections. After the end of a machine, nothing is
-   * sent.
+   * Tears down a crashed member's streams. After a process crash, the kernel sends a random prefix
+   * of the pending data, followed by a FIN or reset. After a machine crash, nothing is sent.
    */
   abandon(port: NetworkPort, scope: "process" | "machine"): void {
     for (const side of this.#sides[port.index]?.values() ?? []) {
@@ -139,7 +130,7 @@ export class StreamNetwork {
         if (port.random.chance(0.5)) this.#sendEnd(side);
         else this.#sendReset(side);
       }
-      this.#forget(side);
+      this.#release(side);
     }
     this.#backlog[port.index] = 0;
   }
@@ -156,19 +147,24 @@ export class StreamNetwork {
     const { connections } = this.#world.rules.between(side.port.index, target.index);
     if (connections === "refused")
       return this.#refuse(side, nowMs + this.#latencyMs(side.port, target));
-    if (connections === "dropped" || !this.#gets(side.port, target)) return;
-    clock.at(nowMs + this.#latencyMs(side.port, target), () => this.#requested(side, target));
+    if (connections === "dropped" || !this.#isPacketDelivered(side.port, target)) return;
+    clock.at(nowMs + this.#latencyMs(side.port, target), () => this.#handleSyn(side, target));
   }
 
-  /** The connection request has reached the machine of `target`. */
-  #requested(side: StreamSide, target: NetworkPort): void {
+  /** Handles the arrival of a SYN at the target machine. */
+  #handleSyn(side: StreamSide, target: NetworkPort): void {
     const { clock, addresses } = this.#world;
-    if (!target.isMachineUp || side.peer !== undefined || !this.#gets(target, side.port)) return;
+    if (
+      !target.isMachineUp ||
+      side.peer !== undefined ||
+      !this.#isPacketDelivered(target, side.port)
+    )
+      return;
     const answerMs = clock.nowMs + this.#latencyMs(target, side.port);
     if (!target.isProcessUp || addresses.portAt(side.remote) !== target) {
       return this.#refuse(side, answerMs);
     }
-    // If too many connections wait, the kernel ignores the request, and the other side tries again.
+    // Drop the SYN if the accept queue is full. The client will retransmit it.
     if ((this.#backlog[target.index] ?? 0) >= this.#options.acceptBacklog) return;
     this.#backlog[target.index] = (this.#backlog[target.index] ?? 0) + 1;
     this.#lastAcceptedId += 2;
@@ -182,11 +178,11 @@ export class StreamNetwork {
     accepted.peer = side;
     accepted.lastArrivalMs = answerMs;
     side.peer = accepted;
-    this.#hold(accepted);
+    this.#register(accepted);
     target.traffic.streamsAccepted += 1;
-    // Send the answer before calling the core, which may write at once: the answer must arrive first.
-    clock.at(answerMs, () => this.#answered(side, accepted));
-    this.#tell(accepted, {
+    // Schedule the SYN-ACK first, so that it precedes any data that the core writes on accept.
+    clock.at(answerMs, () => this.#handleSynAck(side, accepted));
+    this.#notify(accepted, {
       kind: "accepted",
       streamId: accepted.streamId,
       remote: side.port.endpoint,
@@ -200,16 +196,16 @@ export class StreamNetwork {
     });
   }
 
-  #answered(side: StreamSide, accepted: StreamSide): void {
-    // The member has given up this connection, so its kernel sends a reset.
+  #handleSynAck(side: StreamSide, accepted: StreamSide): void {
+    // The client has already abandoned the attempt, so its kernel replies with a reset.
     if (side.state !== "dialling") return this.#sendResetTo(accepted, side.port);
-    this.#settleDial(side);
+    this.#cancelTimers(side);
     side.state = "open";
-    this.#tell(side, { kind: "opened", streamId: side.streamId });
+    this.#notify(side, { kind: "opened", streamId: side.streamId });
     this.#pump(side);
   }
 
-  /** Sends as many waiting bytes as possible now. */
+  /** Sends as much pending data as the link and the peer's receive window allow. */
   #pump(side: StreamSide): void {
     const { peer, state } = side;
     if (peer === undefined || state === "dialling" || state === "gone") return;
@@ -219,7 +215,7 @@ export class StreamNetwork {
     side.stalledSinceMs = Number.NaN;
     side.retryCount = 0;
     if (side.pending.length > 0) {
-      // If the receiving kernel has no room, the sender continues when the core has read.
+      // Flow control: when the receive window is full, wait until the receiving core reads.
       const unreadBytes = peer.state === "open" ? peer.unreadBytes : 0;
       const room = this.#options.receiveBufferBytes - unreadBytes;
       if (room <= 0) return;
@@ -233,12 +229,12 @@ export class StreamNetwork {
     if (!side.isEndPending) return;
     side.isEndPending = false;
     this.#sendEnd(side);
-    this.#forget(side);
+    this.#release(side);
   }
 
   #sendAll(side: StreamSide, bytes: Uint8Array): void {
     const { random } = side.port;
-    // Every order of magnitude is equally likely.
+    // Chunk sizes are log-uniform, so that both tiny and large chunks are common.
     const least = Math.log(this.#options.minChunkBytes);
     const greatest = Math.log(this.#options.maxChunkBytes);
     for (let offset = 0; offset < bytes.length;) {
@@ -249,7 +245,7 @@ export class StreamNetwork {
       this.#schedule(side, (peer) => {
         if (peer.state === "open" && peer.isHeard) {
           peer.port.traffic.streamBytesReceived += chunk.length;
-          this.#tell(peer, { kind: "data", streamId: peer.streamId, bytes: chunk });
+          this.#notify(peer, { kind: "data", streamId: peer.streamId, bytes: chunk });
         } else {
           peer.unreadBytes -= chunk.length;
           this.#sendResetTo(side, peer.port);
@@ -260,28 +256,28 @@ export class StreamNetwork {
 
   #sendEnd(side: StreamSide): void {
     this.#schedule(side, (peer) => {
-      if (peer.state === "open") this.#tell(peer, { kind: "ended", streamId: peer.streamId });
+      if (peer.state === "open") this.#notify(peer, { kind: "ended", streamId: peer.streamId });
     });
   }
 
   #sendReset(side: StreamSide): void {
     const { peer } = side;
     if (peer === undefined || !this.#isReachable(side.port, peer.port)) return;
-    this.#schedule(side, (other) => this.#broken(other));
+    this.#schedule(side, (other) => this.#handleReset(other));
   }
 
-  /** The kernel of `from` does not know the connection, and sends a reset to `side`. It may get lost. */
+  /** Sends a reset for a connection that `from` no longer has, unless the link is down. */
   #sendResetTo(side: StreamSide, from: NetworkPort): void {
     if (!from.isMachineUp || !this.#isReachable(from, side.port)) return;
     const { clock } = this.#world;
-    clock.at(clock.nowMs + this.#travelMs(from, side.port), () => this.#broken(side));
+    clock.at(clock.nowMs + this.#travelMs(from, side.port), () => this.#handleReset(side));
   }
 
-  #broken(side: StreamSide): void {
+  #handleReset(side: StreamSide): void {
     this.#fail(side, { code: "reset", message: "connection reset by the other side" });
   }
 
-  /** Runs `arrive` at the other side, after everything that was sent before has arrived. */
+  /** Schedules `arrive` for when a segment reaches the peer, preserving the order of segments. */
   #schedule(side: StreamSide, arrive: (peer: StreamSide) => void): void {
     const { peer } = side;
     if (peer === undefined) return;
@@ -311,18 +307,18 @@ export class StreamNetwork {
     return side.peer !== undefined && this.#isReachable(side.port, side.peer.port);
   }
 
-  /** Ends one side. Its core gets the failure, unless it has closed the connection. */
+  /** Fails one end of a connection, and notifies its core unless the core has closed the stream. */
   #fail(side: StreamSide, failure: StreamFailure): void {
     if (side.state === "gone") return;
-    this.#forget(side);
-    this.#tell(side, { kind: "failed", streamId: side.streamId, failure });
+    this.#release(side);
+    this.#notify(side, { kind: "failed", streamId: side.streamId, failure });
   }
 
-  #tell(side: StreamSide, event: StreamEvent): void {
+  #notify(side: StreamSide, event: StreamEvent): void {
     if (side.isHeard) side.port.receiveStreamEvent(event, side);
   }
 
-  /** Whether packets can arrive in both directions, because data needs an acknowledgement. */
+  /** Whether TCP can make progress. Both directions must work, because data needs ACKs. */
   #isReachable(from: NetworkPort, to: NetworkPort): boolean {
     const { rules } = this.#world;
     return (
@@ -332,8 +328,8 @@ export class StreamNetwork {
     );
   }
 
-  /** Whether a single packet arrives. */
-  #gets(from: NetworkPort, to: NetworkPort): boolean {
+  /** Randomly decides whether a packet is delivered, based on the link's loss rate. */
+  #isPacketDelivered(from: NetworkPort, to: NetworkPort): boolean {
     const { streamLossRatio } = this.#world.rules.between(from.index, to.index);
     return to.isMachineUp && !from.random.chance(streamLossRatio);
   }
@@ -343,7 +339,7 @@ export class StreamNetwork {
     return this.#world.latency(from.index, to.index, from.random) + extraLatencyMs;
   }
 
-  /** The travel time of a segment, with a random number of retransmissions. */
+  /** Samples a segment's latency, including the delay of any retransmissions. */
   #travelMs(from: NetworkPort, to: NetworkPort): number {
     const { streamLossRatio } = this.#world.rules.between(from.index, to.index);
     let delayMs = this.#latencyMs(from, to);
@@ -355,7 +351,7 @@ export class StreamNetwork {
     return delayMs;
   }
 
-  #hold(side: StreamSide): void {
+  #register(side: StreamSide): void {
     const { index } = side.port;
     const sides = this.#sides[index] ?? new Map<StreamId, StreamSide>();
     sides.set(side.streamId, side);
@@ -367,15 +363,15 @@ export class StreamNetwork {
     return side?.isHeard === true ? side : undefined;
   }
 
-  #settleDial(side: StreamSide): void {
+  #cancelTimers(side: StreamSide): void {
     if (side.dialDeadline !== undefined) this.#world.clock.cancel(side.dialDeadline);
     if (side.retry !== undefined) this.#world.clock.cancel(side.retry);
     side.dialDeadline = undefined;
     side.retry = undefined;
   }
 
-  #forget(side: StreamSide): void {
-    this.#settleDial(side);
+  #release(side: StreamSide): void {
+    this.#cancelTimers(side);
     side.state = "gone";
     side.pending = [];
     side.isEndPending = false;

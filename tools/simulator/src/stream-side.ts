@@ -1,5 +1,5 @@
 /**
- * One side of a TCP connection, with the bytes that it still has to send.
+ * The state and send buffer of one end of a simulated TCP connection.
  *
  * Read next: `stream-network.ts`, which moves the bytes.
  */
@@ -8,10 +8,10 @@ import type { Endpoint, StreamEvent, StreamId } from "./protocol-core.ts";
 import type { TimedEvent } from "./virtual-clock.ts";
 
 /**
- * - `dialling` – there is no answer yet. Written bytes wait.
- * - `open`
- * - `closing` – the core has closed it. Written bytes are still sent, but the core gets no more events.
- * - `gone` – the kernel does not know the connection any more, and answers every packet with a reset.
+ * - `dialling`: the handshake is in progress, and writes are buffered.
+ * - `open`: the connection is established.
+ * - `closing`: the core has closed the stream and gets no more events. Pending data is flushed.
+ * - `gone`: the kernel has released the connection, and replies to any packet with a reset.
  */
 export type StreamState = "dialling" | "open" | "closing" | "gone";
 
@@ -20,19 +20,19 @@ export class StreamSide implements StreamHandle {
   readonly streamId: StreamId;
   readonly remote: Endpoint;
   state: StreamState;
-  /** The other side; unknown until it has accepted the connection. */
+  /** The remote end, or `undefined` until the connection is accepted. */
   peer: StreamSide | undefined = undefined;
   /** Bytes that the core has written, but that were not sent yet. */
   pending: Uint8Array[] = [];
-  /** Whether the stream ends after the pending bytes. */
+  /** Whether to send a FIN after the pending data. */
   isEndPending = false;
-  /** Bytes on their way to this side or waiting for its core. */
+  /** The number of inbound bytes that are in flight or buffered but not yet read by the core. */
   unreadBytes = 0;
-  /** When the last segment sent from this side arrives: nothing may overtake it. */
+  /** The arrival time of the last segment sent. Later segments must not arrive earlier. */
   lastArrivalMs = 0;
-  /** Since when nothing arrives, or `NaN`. */
+  /** The time when sending stalled because the peer was unreachable, or `NaN` if not stalled. */
   stalledSinceMs: number = Number.NaN;
-  /** Times the stalled segment was sent again. */
+  /** The number of retransmissions of the stalled segment. */
   retryCount = 0;
   retry: TimedEvent | undefined = undefined;
   dialDeadline: TimedEvent | undefined = undefined;
@@ -44,7 +44,7 @@ export class StreamSide implements StreamHandle {
     streamId: StreamId;
     remote: Endpoint;
     state: StreamState;
-    /** Called when the core was given an event. */
+    /** Called after the core has handled an event. */
     delivered: (side: StreamSide, event: StreamEvent) => void;
   }) {
     this.port = options.port;

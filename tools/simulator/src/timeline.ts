@@ -1,8 +1,6 @@
 /**
- * Records what happens in a simulation.
- *
- * All entries are hashed with SHA-256, so that two runs can be compared by their digests. The last entries
- * are kept, to show them with an error.
+ * The event trace of a simulation. A running SHA-256 digest of all entries lets tests compare runs,
+ * and a ring buffer retains the latest entries for error messages.
  */
 import crypto, { type Hash } from "node:crypto";
 import { fingerprint } from "./fingerprint.ts";
@@ -30,30 +28,29 @@ const HAPPENINGS = [
 
 export type Happening = (typeof HAPPENINGS)[number];
 
-/** One entry. */
 interface Entry {
   readonly atMs: number;
   readonly what: Happening;
-  /** The number of the member that it happened to, or -1. */
+  /** The index of the affected member, or -1 if there is none. */
   readonly member: number;
-  /** The number of the other member, or -1. */
+  /** The index of the peer, or -1 if there is none. */
   readonly other: number;
-  /** The number of bytes, or another number that describes it. */
+  /** The datagram size in bytes, or the stream ID for stream entries. */
   readonly size: number;
   readonly detail: unknown;
 }
 
 export interface TimelineOptions {
-  /** Whether to calculate the digest; default true. It needs Node, not a browser. */
+  /** Whether to compute the digest, which requires Node's `crypto` module. Default true. */
   readonly digest?: boolean;
-  /** How many entries to keep; default 256. */
+  /** The number of recent entries to retain. Default 256. */
   readonly keep?: number;
 }
 
 const ENTRY_BYTES = 32;
 const BUFFERED_ENTRIES = 128;
 
-/** The record of a simulation. */
+/** Records and hashes the events of a simulation. */
 export class Timeline {
   readonly #hash: Hash | undefined;
   /** Entries that are not hashed yet. */
@@ -61,11 +58,11 @@ export class Timeline {
   #bufferedBytes = 0;
   readonly #names: string[] = [];
   readonly #keep: number;
-  /** The last entries. The oldest one is overwritten first. */
-  readonly #kept: Entry[] = [];
+  /** A ring buffer of the most recent entries. */
+  readonly #recent: Entry[] = [];
   #count = 0;
 
-  /** @throws {RangeError} if `keep` is not a whole number of at least 0. */
+  /** @throws {RangeError} if `keep` is not a non-negative integer. */
   constructor({ digest = true, keep = 256 }: TimelineOptions = {}) {
     if (!Number.isSafeInteger(keep) || keep < 0) {
       throw new RangeError(`keep must be a whole number >= 0, got ${keep}`);
@@ -74,12 +71,12 @@ export class Timeline {
     this.#keep = keep;
   }
 
-  /** How many entries there were. */
+  /** The total number of entries recorded. */
   get count(): number {
     return this.#count;
   }
 
-  /** Sets the name of the member with this number. */
+  /** Sets the display name for a member index. */
   name(index: number, name: string): void {
     this.#names[index] = name;
   }
@@ -87,8 +84,9 @@ export class Timeline {
   /**
    * Adds an entry.
    *
-   * @param member - number of the member, or -1; `other` likewise.
-   * @param detail - bytes and texts become part of the digest; other values are only shown.
+   * @param member - the index of the affected member, or -1.
+   * @param other - the index of the peer, or -1.
+   * @param detail - shown with the entry. Only byte arrays and strings contribute to the digest.
    */
   record(
     atMs: number,
@@ -99,7 +97,7 @@ export class Timeline {
     detail?: unknown,
   ): void {
     if (this.#keep > 0) {
-      this.#kept[this.#count % this.#keep] = { atMs, what, member, other, size, detail };
+      this.#recent[this.#count % this.#keep] = { atMs, what, member, other, size, detail };
     }
     this.#count += 1;
     if (this.#hash === undefined) return;
@@ -123,11 +121,11 @@ export class Timeline {
     return this.#hash === undefined ? "" : this.#flush(this.#hash).copy().digest("hex");
   }
 
-  /** The last entries as text, one per line, oldest first; at most as many as are kept. */
+  /** Formats up to `count` of the most recent entries, one per line, oldest first. */
   last(count: number): string {
-    const available = Math.min(count, this.#kept.length);
+    const available = Math.min(count, this.#recent.length);
     return Array.from({ length: available }, (_, index) =>
-      this.#textOf(this.#kept[(this.#count - available + index) % this.#keep] as Entry),
+      this.#textOf(this.#recent[(this.#count - available + index) % this.#keep] as Entry),
     ).join("\n");
   }
 

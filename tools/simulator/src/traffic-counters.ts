@@ -8,26 +8,26 @@ export type DropReason =
   | "too-large"
   /** There is no member at that address and port. */
   | "no-listener"
-  /** The sender's link was too busy. */
+  /** The sender's queue was full. */
   | "link-full"
   /** The receiver did not read fast enough. */
   | "buffer-full";
 
-/** The counts of one member, or of all members together. */
+/** Traffic counters for one member or for the whole cluster. */
 export class Traffic {
   datagramsSent = 0;
   datagramBytesSent = 0;
   datagramsReceived = 0;
   datagramBytesReceived = 0;
-  /** Datagrams for this member that found its socket full. Their senders count them as `buffer-full`. */
+  /** Inbound datagrams dropped by a full socket buffer. Senders count them as `buffer-full`. */
   datagramsOverflowed = 0;
   streamsDialled = 0;
   streamsAccepted = 0;
   streamBytesSent = 0;
   streamBytesReceived = 0;
-  /** How often a core was called. */
+  /** The number of calls into the core. */
   steps = 0;
-  /** How many datagrams of this member did not arrive, for each reason. */
+  /** The number of outbound datagrams that were dropped, by reason. */
   readonly dropped: Record<DropReason, number> = {
     lost: 0,
     "too-large": 0,
@@ -36,7 +36,7 @@ export class Traffic {
     "buffer-full": 0,
   };
 
-  /** Adds the counts of another object. */
+  /** Adds another set of counters to this set. */
   add({ dropped, ...counts }: Traffic): this {
     for (const [what, count] of Object.entries(counts)) this[what as keyof typeof counts] += count;
     for (const [why, count] of Object.entries(dropped)) this.dropped[why as DropReason] += count;

@@ -1,15 +1,15 @@
 /**
- * The virtual time of a simulation. It jumps from one event to the next.
- *
- * Events that are due at the same moment happen in the order in which they were scheduled, so that every run
- * is the same.
+ * The discrete-event scheduler. Virtual time jumps from one event to the next. Simultaneous events
+ * fire in the order they were scheduled, which keeps runs deterministic.
  */
 
-/** Something that happens at a time. It can be scheduled again after it has happened. */
+/** A schedulable callback, which can be reused after it fires. */
 export class TimedEvent {
-  /** Only the clock changes these: when it is due, its number, and its place in the heap, or -1. */
+  /** The time when the event is due. Only `VirtualClock` may change this class's fields. */
   dueMs: number = Infinity;
+  /** A sequence number that breaks ties between simultaneous events. */
   turn = 0;
+  /** The position in the heap, or -1 if the event is not scheduled. */
   heapIndex = -1;
   readonly fire: (nowMs: number) => void;
 
@@ -35,8 +35,8 @@ export class VirtualClock {
   }
 
   /**
-   * Schedules `event` for `atMs`, instead of its earlier time, if it had one. If `atMs` is in the past, it
-   * happens now. With `Infinity` it never happens.
+   * Schedules or reschedules `event`. A time in the past makes the event due immediately, and
+   * `Infinity` cancels it.
    *
    * @throws {RangeError} if `atMs` is not a number.
    */
@@ -47,7 +47,7 @@ export class VirtualClock {
     event.dueMs = Math.max(atMs, this.#nowMs);
     event.turn = this.#lastTurn += 1;
     this.#heap.push(event);
-    this.#settle(event, this.#heap.length - 1);
+    this.#sift(event, this.#heap.length - 1);
   }
 
   /** Cancels `event`. Does nothing if it is not scheduled. */
@@ -56,10 +56,10 @@ export class VirtualClock {
     if (index < 0) return;
     event.heapIndex = -1;
     const last = this.#heap.pop() as TimedEvent;
-    if (last !== event) this.#settle(last, index);
+    if (last !== event) this.#sift(last, index);
   }
 
-  /** Runs `action` at `atMs`. @returns the event, to cancel it. */
+  /** Schedules `action` for `atMs`, and returns an event that can be passed to `cancel`. */
   at(atMs: number, action: (nowMs: number) => void): TimedEvent {
     const event = new TimedEvent(action);
     this.schedule(event, atMs);
@@ -76,7 +76,7 @@ export class VirtualClock {
     return true;
   }
 
-  /** Sets the time. @throws {RangeError} if an event is due before that. */
+  /** Advances the clock. @throws {RangeError} if this would skip an event or go backwards. */
   advanceTo(nowMs: number): void {
     if (!(nowMs >= this.#nowMs && nowMs <= this.nextMs)) {
       throw new RangeError(`cannot advance from ${this.#nowMs} to ${nowMs}, due at ${this.nextMs}`);
@@ -84,8 +84,8 @@ export class VirtualClock {
     this.#nowMs = nowMs;
   }
 
-  /** Moves an event from this place in the heap up or down to where it belongs. */
-  #settle(event: TimedEvent, start: number): void {
+  /** Sifts an event up or down from index `start` to restore the heap order. */
+  #sift(event: TimedEvent, start: number): void {
     const heap = this.#heap;
     let index = start;
     const put = (moved: TimedEvent, to: number): void => {

@@ -13,7 +13,7 @@ import { ToyCluster } from "./support/toy-cluster.ts";
 
 const MEMBERS = ["m0", "m1", "m2", "m3", "m4"];
 
-/** Which of the numbered datagrams, one every 10 ms from a to b, arrive under a plan. */
+/** Sends a numbered datagram from a to b every 10 ms, and returns the numbers that arrive. */
 function marksUnder(plan: readonly Fault[]): number[] {
   const cluster = new ToyCluster(3);
   injectFaults(cluster.simulation, plan);
@@ -67,11 +67,11 @@ describe("a fault plan", () => {
       },
       [1, 3, 5, 6, 7, 8, 9],
     ],
-  ])("of %s does what it says", (_, fault, marks) => {
+  ])("with %s delivers the expected datagrams", (_, fault, marks) => {
     expect(marksUnder([fault])).toEqual(marks);
   });
 
-  it("delays with a pause, and slows with a slow member", () => {
+  it("applies pauses, slowdowns and clock drift", () => {
     const cluster = new ToyCluster(2);
     injectFaults(cluster.simulation, [
       { kind: "pause", atMs: 0, forMs: 50, member: "b" },
@@ -90,7 +90,7 @@ describe("a fault plan", () => {
     expect(cluster.simulation.call("a", (_core, nowMs) => nowMs)).toBe(230);
   });
 
-  it("skips faults of members that do not run", () => {
+  it("skips faults for members that are not running", () => {
     const { simulation } = new ToyCluster(2);
 
     injectFaults(simulation, [
@@ -107,7 +107,7 @@ describe("a fault plan", () => {
     expect([during, simulation.isRunning("a")]).toEqual([false, true]);
   });
 
-  it("knows when it is over", () => {
+  it("ends when its last fault ends", () => {
     expect(planEndMs([])).toBe(0);
     expect(
       planEndMs([
@@ -118,7 +118,7 @@ describe("a fault plan", () => {
     ).toBe(5_500);
   });
 
-  it("is data: it survives JSON", () => {
+  it("survives a JSON round trip", () => {
     const plan = randomFaults(new SeededRandom(1), {
       members: MEMBERS,
       count: 50,
@@ -130,7 +130,7 @@ describe("a fault plan", () => {
 });
 
 describe("randomFaults", () => {
-  it("draws every kind, in order of time, all over within the time given", () => {
+  it("generates every kind of fault, sorted by time and ending within the limit", () => {
     const plans = seeds(50).map((seed) =>
       randomFaults(new SeededRandom(seed), { members: MEMBERS, count: 10, withinMs: 30_000 }),
     );
@@ -147,7 +147,7 @@ describe("randomFaults", () => {
     ).toThrow("at least two members");
   });
 
-  it("draws only the kinds asked for, and the same ones again", () => {
+  it("is deterministic and generates only the requested kinds", () => {
     const draw = (): Fault[] =>
       randomFaults(new SeededRandom(3), {
         members: MEMBERS,
@@ -160,7 +160,7 @@ describe("randomFaults", () => {
     expect(draw()).toEqual(draw());
   });
 
-  it.each(seeds(40))("never breaks the simulation itself (seed %i)", (seed) => {
+  it.each(seeds(40))("generates plans from which the cluster recovers (seed %i)", (seed) => {
     const simulation = heartbeatCluster(5, { seed, silenceMs: 3_000 });
     const plan = randomFaults(simulation.randomFor("faults"), {
       members: MEMBERS,
@@ -179,7 +179,7 @@ describe("randomFaults", () => {
 });
 
 describe("shrinking a plan", () => {
-  it("finds the one fault of twenty that matters", () => {
+  it("isolates the failing fault among twenty harmless faults", () => {
     const isMissed = (plan: readonly Fault[]): boolean => {
       let misses = 0;
       const simulation = heartbeatCluster(5, {
@@ -206,7 +206,7 @@ describe("shrinking a plan", () => {
     expect(smallestFailing(plan, isMissed)).toEqual([culprit]);
   });
 
-  it("leaves nothing that is not needed, and stops after so many tries", () => {
+  it("removes every unnecessary fault and respects maxTries", () => {
     const fails = (plan: readonly number[]): boolean => plan.includes(2) === plan.includes(5);
 
     expect(smallestFailing([1, 2, 3, 4, 5], (plan) => plan.includes(2) && fails(plan))).toEqual([

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { seeds } from "@x/simulator";
 import { heartbeatCluster, type HeartbeatSimulation } from "./support/heartbeat-cluster.ts";
 
-/** How many members miss the one at this port. */
+/** Counts the running members that consider the member at `port` failed. */
 function missedBy(simulation: HeartbeatSimulation, port: number): number {
   return simulation.names.filter(
     (name) => simulation.isRunning(name) && simulation.core(name).missing.has(port),
@@ -10,7 +10,7 @@ function missedBy(simulation: HeartbeatSimulation, port: number): number {
 }
 
 describe("a cluster of ten that sends heartbeats", () => {
-  it.each(seeds(100))("finds a crash, and its end (seed %i)", (seed) => {
+  it.each(seeds(100))("detects a crash and the subsequent restart (seed %i)", (seed) => {
     const simulation = heartbeatCluster(10, {
       seed,
       silenceMs: 12_000,
@@ -26,7 +26,7 @@ describe("a cluster of ten that sends heartbeats", () => {
     expect(simulation.traffic().dropped["no-listener"]).toBeGreaterThan(0);
   });
 
-  it.each(seeds(50))("splits in a partition and heals after it (seed %i)", (seed) => {
+  it.each(seeds(50))("detects a partition and recovers when it heals (seed %i)", (seed) => {
     const simulation = heartbeatCluster(10, { seed, silenceMs: 12_000 });
     simulation.runFor(40_000);
 
@@ -43,7 +43,7 @@ describe("a cluster of ten that sends heartbeats", () => {
 });
 
 describe("a thousand members", () => {
-  it("send what the arithmetic says, and everything arrives", () => {
+  it("send and receive the expected number of heartbeats", () => {
     const simulation = heartbeatCluster(1_000, { fanOut: 3 });
 
     simulation.runFor(10_000);

@@ -8,7 +8,7 @@ function sample(model: LatencyModel, count = 20_000): number[] {
 }
 
 describe("latencySampler", () => {
-  it("is constant, uniform or log-normal as told", () => {
+  it("samples constant, uniform and log-normal distributions", () => {
     const uniform = sample({ kind: "uniform", minMs: 5, maxMs: 15 });
     const skewed = sample({ kind: "log-normal", medianMs: 20, sigma: 0.5, maxMs: 60 });
 
@@ -22,7 +22,7 @@ describe("latencySampler", () => {
     expect(skewed.at(-1)).toBe(60);
   });
 
-  it("takes half a measured round trip, row by row, and begins again after the last row", () => {
+  it("halves the RTTs in a matrix and wraps member indexes around", () => {
     const draw = latencySampler({
       kind: "rtt-matrix",
       rttMs: [
@@ -40,7 +40,7 @@ describe("latencySampler", () => {
     ]).toEqual([5, 15, 5, 0]);
   });
 
-  it("refuses times and matrices that make no sense", () => {
+  it("rejects invalid latencies and matrices", () => {
     expect(() => latencySampler({ kind: "constant", ms: -1 })).toThrow("ms must be >= 0, got -1");
     expect(() => latencySampler({ kind: "uniform", minMs: 2, maxMs: 1 })).toThrow(
       "maxMs 1 is less than minMs 2",

@@ -3,7 +3,7 @@ import { seeds } from "@x/simulator";
 import { ScriptedCore } from "./support/scripted-core.ts";
 import { endpointOf, ToyCluster, type ToyOptions } from "./support/toy-cluster.ts";
 
-/** Sends this many numbered datagrams from a to b, one a millisecond; what arrived, in order. */
+/** Sends a numbered datagram from a to b every ms, and returns the numbers in arrival order. */
 function arrivals(count: number, options: ToyOptions): { marks: number[]; cluster: ToyCluster } {
   const cluster = new ToyCluster(2, options);
   for (let mark = 0; mark < count; mark += 1) {
@@ -18,7 +18,7 @@ function arrivals(count: number, options: ToyOptions): { marks: number[]; cluste
 }
 
 describe("a datagram", () => {
-  it("arrives after the latency, with its sender", () => {
+  it("arrives after the configured latency with its source address", () => {
     const cluster = new ToyCluster(2, { network: { latency: { kind: "constant", ms: 7 } } });
 
     cluster.send("a", "b", 1, 2, 3);
@@ -30,7 +30,7 @@ describe("a datagram", () => {
     expect(cluster.heard("b")).toEqual(["7 datagram 1 2 3 from 7946"]);
   });
 
-  it("takes each link's own time from a matrix", () => {
+  it("uses the per-link latency from an RTT matrix", () => {
     const rttMs = [
       [0, 10, 100],
       [10, 0, 40],
@@ -47,7 +47,7 @@ describe("a datagram", () => {
     expect(cluster.heard("c")).toEqual(["50 datagram 2 from 7946"]);
   });
 
-  it("is lost as often as the loss ratio says", () => {
+  it("is lost at the configured rate", () => {
     const { marks, cluster } = arrivals(2_000, { network: { lossRatio: 0.3 } });
     const { dropped, datagramsSent } = cluster.simulation.traffic("a");
 
@@ -56,7 +56,7 @@ describe("a datagram", () => {
     expect(dropped.lost).toBe(2_000 - marks.length);
   });
 
-  it("overtakes others with jitter, and never without", () => {
+  it("is reordered only when jitter or reordering is enabled", () => {
     const ordered = arrivals(500, {}).marks;
     const jittered = arrivals(500, { network: { jitterMs: 10 } }).marks;
     const reordered = arrivals(500, { network: { reorderRatio: 0.1 } }).marks;
@@ -68,7 +68,7 @@ describe("a datagram", () => {
     }
   });
 
-  it("arrives twice, again much later, or with one wrong byte, as often as the options say", () => {
+  it("is duplicated, replayed and corrupted at the configured rates", () => {
     const twice = arrivals(1_000, { network: { duplicateRatio: 0.2 } }).marks;
     const replayed = arrivals(1_000, { network: { replayRatio: 0.2 } });
     const damaged = arrivals(1_000, { network: { corruptRatio: 0.2 } }).marks;
@@ -82,7 +82,7 @@ describe("a datagram", () => {
     expect(changed.length / 1_000).toBeCloseTo(0.2, 1);
   });
 
-  it("never damages the sender's own bytes", () => {
+  it("is corrupted without modifying the sender's buffer", () => {
     const cluster = new ToyCluster(2, { network: { corruptRatio: 1 } });
     const bytes = Uint8Array.from([1, 2, 3]);
 
@@ -106,7 +106,7 @@ describe("a datagram", () => {
     expect(cluster.simulation.traffic("a").dropped["too-large"]).toBe(1);
   });
 
-  it("is refused by the kernel above 65,507 bytes, a moment later", () => {
+  it("causes a send failure if it exceeds 65,507 bytes", () => {
     const cluster = new ToyCluster(2);
 
     cluster.sendBytes("a", "b", new Uint8Array(65_507));
@@ -117,7 +117,7 @@ describe("a datagram", () => {
     expect(cluster.core("b").datagrams.length).toBe(1);
   });
 
-  it("waits for a busy link, and is dropped when too much waits", () => {
+  it("is queued on a busy link and dropped when the queue is full", () => {
     const cluster = new ToyCluster(2, {
       network: {
         bandwidthBytesPerSecond: 10_000,
@@ -126,7 +126,7 @@ describe("a datagram", () => {
       },
     });
 
-    // 1,000 bytes with headers: 100 ms each.
+    // Each packet is 1,000 bytes including headers, so it takes 100 ms to send.
     for (let mark = 1; mark <= 4; mark += 1) cluster.sendBytes("a", "b", new Uint8Array(972));
     cluster.simulation.runFor(1_000);
 
@@ -135,7 +135,7 @@ describe("a datagram", () => {
     expect(cluster.simulation.traffic("a").dropped["link-full"]).toBe(2);
   });
 
-  it("to an unknown address is lost without a failure", () => {
+  it("is silently dropped if the address is unknown", () => {
     const cluster = new ToyCluster(2);
 
     cluster.simulation.call("a", (core) => core.send({ address: "10.9.9.9", port: 1 }, 1));
@@ -146,7 +146,7 @@ describe("a datagram", () => {
     expect(cluster.simulation.traffic("a").dropped["no-listener"]).toBe(2);
   });
 
-  it("does not reach a member that crashed in the meantime", () => {
+  it("is dropped if the receiver crashes while it is in flight", () => {
     const cluster = new ToyCluster(2, { network: { latency: { kind: "constant", ms: 10 } } });
 
     cluster.send("a", "b", 1);
@@ -159,7 +159,7 @@ describe("a datagram", () => {
 });
 
 describe("a link rule", () => {
-  it("cuts one direction, the other stays open", () => {
+  it("blocks only one direction", () => {
     const cluster = new ToyCluster(2);
 
     cluster.simulation.impair({ from: ["a"], to: ["b"], lossRatio: 1 }).forMs(50);
@@ -173,7 +173,7 @@ describe("a link rule", () => {
     expect(cluster.heard("b")).toEqual(["61 datagram 3 from 7946"]);
   });
 
-  it("splits the members into groups until it heals, the unlisted ones together", () => {
+  it("partitions the cluster until healed, with unlisted members in one group", () => {
     const cluster = new ToyCluster(5);
 
     const outage = cluster.simulation.partition([["a", "b"], ["c"]]);
@@ -204,7 +204,7 @@ describe("a link rule", () => {
     expect(["a", "b", "c"].map((name) => cluster.heard(name).length)).toEqual([0, 0, 1]);
   });
 
-  it("names members that come later", () => {
+  it("applies to members that are added later", () => {
     const cluster = new ToyCluster(1);
 
     cluster.simulation.impair({ from: ["a"], to: ["late"], lossRatio: 1 });
@@ -217,7 +217,7 @@ describe("a link rule", () => {
     expect(cluster.simulation.traffic("a").dropped.lost).toBe(1);
   });
 
-  it("adds up with others: losses as independent chances, delays as sums", () => {
+  it("combines with other rules by compounding losses and adding delays", () => {
     const cluster = new ToyCluster(2, { network: { lossRatio: 0.5 } });
 
     cluster.simulation.impair({
@@ -234,7 +234,7 @@ describe("a link rule", () => {
     expect(new Set(cluster.heard("b"))).toEqual(new Set(["13 datagram 1 from 7946"]));
   });
 
-  it("refuses ratios that are none", () => {
+  it("is rejected if a ratio or delay is out of range", () => {
     const { simulation } = new ToyCluster(2);
 
     expect(() => simulation.impair({ from: "all", to: "all", lossRatio: 1.5 })).toThrow(
@@ -247,8 +247,8 @@ describe("a link rule", () => {
   });
 });
 
-describe("chance", () => {
-  it.each(seeds(5))("of one sender does not depend on what others send (seed %i)", (seed) => {
+describe("random loss and jitter", () => {
+  it.each(seeds(5))("are independent of other senders' traffic (seed %i)", (seed) => {
     const run = (isNoisy: boolean): readonly string[] => {
       const cluster = new ToyCluster(3, { seed, network: { lossRatio: 0.5, jitterMs: 3 } });
       for (let mark = 0; mark < 50; mark += 1) {

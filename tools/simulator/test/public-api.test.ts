@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import * as api from "@x/simulator";
 
-it("exports exactly what the README promises", () => {
+it("exports exactly the documented API", () => {
   expect(Object.keys(api).toSorted()).toEqual([
     "Campaign",
     "Outage",

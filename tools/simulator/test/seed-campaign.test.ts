@@ -4,7 +4,7 @@ import { Campaign, SimulationError } from "@x/simulator";
 const file = "packages/x/test/story.sim.test.ts";
 
 describe("Campaign", () => {
-  it("splits its seeds into batches, kept seeds last and once", () => {
+  it("batches its seeds and appends regression seeds without duplicates", () => {
     const { batches, runsAllSeeds } = new Campaign({
       file,
       seedCount: 11,
@@ -23,49 +23,49 @@ describe("Campaign", () => {
     [{ SIM_SEEDS: "30" }, 3, true],
     [{ SIM_SEEDS: "10" }, 1, false],
     [{ SIM_SEED: "" }, 2, true],
-  ])("obeys %o", (environment, batchCount, runsAllSeeds) => {
+  ])("honours the environment %o", (environment, batchCount, runsAllSeeds) => {
     const campaign = new Campaign({ file, seedCount: 20, environment });
 
     expect([campaign.batches.length, campaign.runsAllSeeds]).toEqual([batchCount, runsAllSeeds]);
   });
 
-  it("refuses a seed that is none", () => {
+  it("rejects a non-numeric SIM_SEED", () => {
     const environment = { SIM_SEED: "seven" };
 
     expect(() => new Campaign({ file, seedCount: 1, environment })).toThrow(RangeError);
   });
 
-  it("names the seed of a failed expectation, and the command to repeat it", () => {
+  it("adds the seed and replay command to a failed assertion", () => {
     const campaign = new Campaign({ file, seedCount: 3 });
-    const told: number[] = [];
+    const calls: number[] = [];
     const run = (): void =>
       campaign.batches.forEach((batch) =>
         campaign.run(batch, (seed) => {
-          told.push(seed);
+          calls.push(seed);
           expect(seed).toBeLessThan(2);
         }),
       );
 
     expect(run).toThrow(/^seed 2: [^]*replay: SIM_SEED=2 npx vitest run packages\/x\/test/);
-    expect(told).toEqual([1, 2]);
+    expect(calls).toEqual([1, 2]);
   });
 
-  it("waits for each story before the next, and traces what failed in the same way", async () => {
+  it("runs async scenarios sequentially and reports the failing seed", async () => {
     const campaign = new Campaign({ file, seedCount: 3 });
-    const told: string[] = [];
+    const calls: string[] = [];
     const [batch = { title: "", seeds: [] }] = campaign.batches;
     const run = campaign.runWaiting(batch, async (seed) => {
-      told.push(`${seed} begins`);
+      calls.push(`${seed} begins`);
       await Promise.resolve();
-      told.push(`${seed} ends`);
+      calls.push(`${seed} ends`);
       expect(seed).toBeLessThan(2);
     });
 
     await expect(run).rejects.toThrow(/^seed 2: [^]*replay: SIM_SEED=2 npx vitest run/);
-    expect(told).toEqual(["1 begins", "1 ends", "2 begins", "2 ends"]);
+    expect(calls).toEqual(["1 begins", "1 ends", "2 begins", "2 ends"]);
   });
 
-  it("passes a failed simulation on as it is", () => {
+  it("rethrows a SimulationError unchanged", () => {
     const campaign = new Campaign({ file, seedCount: 1 });
     const failure = new SimulationError({
       code: "violated",
@@ -84,7 +84,7 @@ describe("Campaign", () => {
     expect(run).toThrow(failure);
   });
 
-  it("counts events, and different values", () => {
+  it("counts occurrences and distinct values", () => {
     const campaign = new Campaign({ file, seedCount: 1 });
     campaign.count("suspicions");
     campaign.count("suspicions", 4);

@@ -7,12 +7,12 @@ function draw(random: SeededRandom, count: number): number[] {
 }
 
 describe("SeededRandom", () => {
-  it("gives the same numbers for the same seed, on every engine for ever", () => {
+  it("produces a fixed sequence for a given seed", () => {
     expect(draw(new SeededRandom(1), 4)).toEqual([676487919, 822798734, 484914927, 3456505227]);
     expect(draw(new SeededRandom(1), 1_000)).toEqual(draw(new SeededRandom(1), 1_000));
   });
 
-  it("gives other numbers for other seeds, neighbours and huge ones included", () => {
+  it("produces different output for different seeds, including adjacent and huge seeds", () => {
     const firsts = [0, 1, 2, -1, 2 ** 31, 2 ** 32, 2 ** 32 + 1, 2 ** 53 - 1, 1 - 2 ** 53].map(
       (seed) => new SeededRandom(seed).uint32(),
     );
@@ -20,13 +20,13 @@ describe("SeededRandom", () => {
     expect(new Set(firsts).size).toBe(9);
   });
 
-  it("refuses seeds that are no whole numbers", () => {
+  it("rejects seeds that are not safe integers", () => {
     expect(() => new SeededRandom(1.5)).toThrow("seed must be a whole number within 2^53, got 1.5");
     expect(() => new SeededRandom(Number.NaN)).toThrow(RangeError);
     expect(() => new SeededRandom(2 ** 53)).toThrow(RangeError);
   });
 
-  it("forks depend only on the label, not on earlier numbers", () => {
+  it("forks the same generator regardless of earlier draws", () => {
     const fresh = new SeededRandom(7).fork("a").fork(3);
     const used = new SeededRandom(7);
     draw(used, 100);
@@ -36,7 +36,7 @@ describe("SeededRandom", () => {
     expect(draw(child.fork(3), 20)).toEqual(draw(fresh, 20));
   });
 
-  it("forks differ: no two of ten thousand labels begin with the same number", () => {
+  it("forks distinct generators for 10,000 labels", () => {
     const random = new SeededRandom(1);
     const firsts = new Set<string>();
 
@@ -62,7 +62,7 @@ describe("SeededRandom", () => {
     }
   });
 
-  it("is normally distributed where asked: mean 0, deviation 1", () => {
+  it("samples a normal distribution with mean 0 and variance 1", () => {
     const random = new SeededRandom(5);
     const draws = Array.from({ length: 100_000 }, () => random.normal());
 
@@ -100,7 +100,7 @@ describe("SeededRandom", () => {
     );
   });
 
-  it("picks from a list, and refuses an empty one", () => {
+  it("picks an array element and rejects an empty array", () => {
     const random = new SeededRandom(1);
 
     const picked = new Set(Array.from({ length: 100 }, () => random.pick(["a", "b", "c"])));
@@ -109,7 +109,7 @@ describe("SeededRandom", () => {
     expect(() => random.pick([])).toThrow("nothing to pick from");
   });
 
-  it("fills every byte of an array with any value", () => {
+  it("fills an array using all 256 byte values", () => {
     const bytes = new Uint8Array(10_000);
 
     new SeededRandom(1).fill(bytes);
@@ -117,7 +117,7 @@ describe("SeededRandom", () => {
     expect(new Set(bytes).size).toBe(256);
   });
 
-  it("serves as the random port of a core", () => {
+  it("provides a Math.random-style function", () => {
     const next = new SeededRandom(3).toFunction();
 
     expect([next(), next()].every((value) => value >= 0 && value < 1)).toBe(true);

@@ -3,7 +3,7 @@ import { SimulationError } from "@x/simulator";
 import { endpointOf, ToyCluster } from "./support/toy-cluster.ts";
 
 describe("a deadline", () => {
-  it("is kept to the millisecond, moved when the core moves it, and forgotten at infinity", () => {
+  it("fires on time, can be rescheduled and is cancelled by Infinity", () => {
     const { simulation, ...cluster } = withTimers();
 
     simulation.call("a", (core) => (core.deadlineMs = 100));
@@ -17,7 +17,7 @@ describe("a deadline", () => {
     expect(cluster.heard()).toEqual(["70 timeout"]);
   });
 
-  it("that has passed comes at once", () => {
+  it("fires immediately if it is in the past", () => {
     const { simulation, heard } = withTimers();
     simulation.runFor(100);
 
@@ -27,7 +27,7 @@ describe("a deadline", () => {
     expect(heard()).toEqual(["100 timeout"]);
   });
 
-  it("that is always in the past is an error of the core, not an endless loop", () => {
+  it("fails the simulation instead of looping if it is always in the past", () => {
     const { simulation } = withTimers();
     const core = simulation.core("a");
     core.onTimeout = (): void => {
@@ -39,7 +39,7 @@ describe("a deadline", () => {
     expect(() => simulation.runFor(10)).toThrow("asked 10001 times for a deadline that has passed");
   });
 
-  it("that is not a number is an error of the core too", () => {
+  it("fails the simulation if it is NaN", () => {
     const { simulation } = withTimers();
     simulation.core("a").onTimeout = (): void => {
       simulation.core("a").deadlineMs = Number.NaN;
@@ -51,7 +51,7 @@ describe("a deadline", () => {
 });
 
 describe("a paused member", () => {
-  it("gets all inputs and timers afterwards, in order of time", () => {
+  it("handles queued inputs and timers in chronological order when it resumes", () => {
     const cluster = new ToyCluster(2);
     cluster.simulation.call("b", (core) => (core.deadlineMs = 20));
 
@@ -79,7 +79,7 @@ describe("a paused member", () => {
     expect(cluster.simulation.traffic("a").dropped["buffer-full"]).toBe(1);
   });
 
-  it("runs only when every pause is over", () => {
+  it("resumes only after all overlapping pauses end", () => {
     const cluster = new ToyCluster(2);
 
     cluster.simulation.pause("b").forMs(100);
@@ -91,7 +91,7 @@ describe("a paused member", () => {
   });
 });
 
-describe("a member with the usual machine", () => {
+describe("a member with the default socket buffer and processing time", () => {
   function flooded(count: number, lengthBytes: number, everyMs: number): ToyCluster {
     const cluster = new ToyCluster(2, { network: { inputMs: 0.1 } });
     for (let sent = 0; sent < count; sent += 1) {
@@ -111,10 +111,10 @@ describe("a member with the usual machine", () => {
     [1_670, 97],
     [9_000, 25],
     [60_000, 7],
-  ])("keeps as many datagrams of %i bytes as Linux does: %i", (lengthBytes, keptCount) => {
+  ])("buffers as many %i-byte datagrams as Linux does (%i)", (lengthBytes, keptCount) => {
     const { simulation } = flooded(600, lengthBytes, 0);
 
-    // The first one is read at once, and takes no room.
+    // The first datagram is handled immediately, so it uses no buffer space.
     expect(simulation.traffic("b").datagramsReceived).toBe(1 + keptCount);
     expect(simulation.traffic("b").datagramsOverflowed).toBe(599 - keptCount);
   });
@@ -126,7 +126,7 @@ describe("a member with the usual machine", () => {
 });
 
 describe("a slow member", () => {
-  it("needs time for each input, and others wait", () => {
+  it("processes queued inputs one at a time", () => {
     const cluster = new ToyCluster(2);
 
     cluster.simulation.slowDown("b", 10).forMs(1_000);
@@ -136,7 +136,7 @@ describe("a slow member", () => {
     expect(cluster.heard("b").map((line) => line.split(" ")[0])).toEqual(["1", "11", "21"]);
   });
 
-  it("is late with its timers while busy, and quick again afterwards", () => {
+  it("fires timers late while busy and returns to full speed when healed", () => {
     const cluster = new ToyCluster(2);
     cluster.simulation.call("b", (core) => (core.deadlineMs = 5));
 
@@ -156,13 +156,13 @@ describe("a slow member", () => {
     ]);
   });
 
-  it("refuses a time that is none", () => {
+  it("rejects a negative service time", () => {
     expect(() => new ToyCluster(1).simulation.slowDown("a", -1)).toThrow("serviceMs must be >= 0");
   });
 });
 
-describe("a clock of its own", () => {
-  it("begins where it is told to, and deadlines follow it", () => {
+describe("a member's local clock", () => {
+  it("starts at the configured offset, which also applies to deadlines", () => {
     const cluster = new ToyCluster(1);
     cluster.simulation.addMember("late", cluster.core("a"), {
       endpoint: endpointOf(1),
@@ -178,7 +178,7 @@ describe("a clock of its own", () => {
     expect(cluster.heard("a")).toEqual(["1000030 timeout"]);
   });
 
-  it("drifts, and its timers are never too early on its own clock", () => {
+  it("never fires timers early in local time while drifting", () => {
     const cluster = new ToyCluster(2);
     cluster.simulation.call("a", (core) => (core.deadlineMs = 1_000));
     cluster.simulation.call("b", (core) => (core.deadlineMs = 1_000));
@@ -195,7 +195,7 @@ describe("a clock of its own", () => {
     expect(() => cluster.simulation.drift("a", 0)).toThrow("rate must be above 0, got 0");
   });
 
-  it("goes on from where it was when the drift ends, and never back", () => {
+  it("does not jump when the drift ends", () => {
     const cluster = new ToyCluster(1);
     const times: number[] = [];
     const read = (): number => times.push(cluster.simulation.call("a", (_, nowMs) => nowMs));
@@ -213,7 +213,7 @@ describe("a clock of its own", () => {
 });
 
 describe("a core's outbox", () => {
-  it("is emptied in order, and the directives of a call from a hook come later", () => {
+  it("is executed in order, with directives from re-entrant calls last", () => {
     const told: string[] = [];
     const cluster: ToyCluster = new ToyCluster(1, {
       onEvent: (name, { text }, nowMs) => {
@@ -237,7 +237,7 @@ describe("a core's outbox", () => {
     expect(told).toEqual(["0 a first", "a reports second", "0 a third", "0 a from the hook"]);
   });
 
-  it("is not performed any further once a hook has ended the process", () => {
+  it("is discarded when a hook crashes the process", () => {
     const told: string[] = [];
     const cluster: ToyCluster = new ToyCluster(2, {
       onEvent: (_, { text }) => {
@@ -259,7 +259,7 @@ describe("a core's outbox", () => {
 });
 
 describe("a core that throws", () => {
-  it("fails the simulation, with its own error as the cause", () => {
+  it("fails the simulation with the original error as the cause", () => {
     const cluster = new ToyCluster(2, { seed: 42 });
     const mistake = new TypeError("a defect");
     cluster.core("b").onDatagram = (): void => {

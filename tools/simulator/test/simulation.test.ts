@@ -14,7 +14,7 @@ function failureOf(action: () => void): SimulationError {
 }
 
 describe("Simulation.runUntil", () => {
-  it("returns how long it took, rounded up to the interval of its checks", () => {
+  it("returns the elapsed time, rounded up to the polling interval", () => {
     const cluster = new ToyCluster(2, { network: { latency: { kind: "constant", ms: 250 } } });
     cluster.send("a", "b", 1);
     const hasArrived = (): boolean => cluster.heard("b").length > 0;
@@ -30,7 +30,7 @@ describe("Simulation.runUntil", () => {
     ).toBe(250);
   });
 
-  it("fails with the seed, the time, the last events and the command to repeat it", () => {
+  it("reports the seed, time, recent events and replay command on timeout", () => {
     const cluster = new ToyCluster(2, {
       seed: 42,
       replayHint: (seed) => `pnpm sim --seed ${seed}`,
@@ -56,7 +56,7 @@ describe("Simulation.runUntil", () => {
 });
 
 describe("a checker", () => {
-  it("sees every step of every core, and why it ran", () => {
+  it("observes every step of every core with its cause", () => {
     const seen: string[] = [];
     const watcher = {
       name: "watcher",
@@ -84,7 +84,7 @@ describe("a checker", () => {
     ]);
   });
 
-  it("stops the simulation at the step that broke the rule", () => {
+  it("stops the simulation at the step that violates the invariant", () => {
     const rule = {
       name: "at most two datagrams",
       observe: ({ name, core }: Step<ScriptedCore>): string | undefined =>
@@ -104,7 +104,7 @@ describe("a checker", () => {
 });
 
 describe("members", () => {
-  it("are known by name, running or not", () => {
+  it("stay listed after a crash but not after removal", () => {
     const { simulation } = new ToyCluster(3);
 
     simulation.crash("b");
@@ -121,7 +121,7 @@ describe("members", () => {
     expect(() => simulation.call("c", () => undefined)).toThrow("there is no member c");
   });
 
-  it("need a name and an endpoint of their own", () => {
+  it("must have unique names and endpoints", () => {
     const { simulation } = new ToyCluster(1);
     const add = (name: string, index: number) => (): void =>
       simulation.addMember(name, new ScriptedCore(), { endpoint: endpointOf(index) });
@@ -131,7 +131,7 @@ describe("members", () => {
     expect(simulation.names).toEqual(["a"]);
   });
 
-  it("are asked for their first directives when added", () => {
+  it("execute their pending directives when added", () => {
     const cluster = new ToyCluster(1);
     const core = new ScriptedCore();
     core.send(endpointOf(0), 9);
@@ -142,7 +142,7 @@ describe("members", () => {
     expect(cluster.heard("a")).toEqual(["1 datagram 9 from 7950"]);
   });
 
-  it("forget everything in a restart but their name and address", () => {
+  it("restart with a fresh core at the same name and address", () => {
     const cluster = new ToyCluster(2);
     cluster.send("a", "b", 1);
     cluster.simulation.runFor(10);
@@ -159,7 +159,7 @@ describe("members", () => {
     expect(() => cluster.simulation.restart("b")).toThrow("b is still running");
   });
 
-  it("come back with a given core, or not at all without a way to make one", () => {
+  it("need an explicit core to restart if they have no restart option", () => {
     const { simulation } = new ToyCluster(1);
     simulation.addMember("plain", new ScriptedCore(), { endpoint: endpointOf(9) });
     const core = new ScriptedCore();
@@ -171,7 +171,7 @@ describe("members", () => {
     expect(simulation.core("plain")).toBe(core);
   });
 
-  it("count what they send and receive, removed ones in the total too", () => {
+  it("have traffic counters that stay in the total after removal", () => {
     const cluster = new ToyCluster(3);
     cluster.send("a", "b", 1, 2, 3);
     cluster.send("c", "b", 1);

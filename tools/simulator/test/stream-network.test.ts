@@ -5,14 +5,14 @@ import { endpointOf, ToyCluster, type ToyOptions } from "./support/toy-cluster.t
 
 const TEN_MS: ToyOptions = { network: { latency: { kind: "constant", ms: 10 } } };
 
-/** Some bytes that differ. */
+/** Returns deterministic pseudorandom bytes. */
 function bytesOf(length: number, seed = 1): Uint8Array {
   const bytes = new Uint8Array(length);
   new SeededRandom(seed).fill(bytes);
   return bytes;
 }
 
-/** a has dialled b; answers the number under which b knows the stream. */
+/** Connects a to b, and returns the cluster with b's ID for the accepted stream. */
 function connected(options: ToyOptions = TEN_MS): { cluster: ToyCluster; accepted: number } {
   const cluster = new ToyCluster(2, options);
   cluster.dial("a", "b", { timeoutMs: 1_000_000 });
@@ -51,7 +51,7 @@ describe("dialling", () => {
     expect(cluster.heard("a")).toEqual(["20 failed refused", "120 failed refused"]);
   });
 
-  it("times out at an address where there is no machine, or a dead one", () => {
+  it("times out if the address is unknown or the machine is down", () => {
     const cluster = new ToyCluster(2, TEN_MS);
     cluster.simulation.crash("b", "machine");
 
@@ -70,14 +70,14 @@ describe("dialling", () => {
     expect(cluster.simulation.openStreams("a")).toBe(0);
   });
 
-  it("succeeds late if a partition heals before the time is up: requests are repeated", () => {
+  it("retransmits the SYN and succeeds if a partition heals before the timeout", () => {
     const cluster = new ToyCluster(2, TEN_MS);
 
     cluster.simulation.isolate("b").forMs(2_000);
     cluster.dial("a", "b", { timeoutMs: 5_000 });
     cluster.simulation.runFor(10_000);
 
-    // Asked at 0, 1, 3 s.
+    // SYNs are sent at 0, 1 and 3 s.
     expect(cluster.heard("a")).toEqual(["3020 opened"]);
   });
 
@@ -91,7 +91,7 @@ describe("dialling", () => {
     expect(cluster.heard("b")).toEqual(["1 accepted"]);
   });
 
-  it("that timed out meanwhile resets the accepted connection", () => {
+  it("resets the accepted connection if the client closes during the handshake", () => {
     const cluster = new ToyCluster(2, TEN_MS);
 
     cluster.dial("a", "b");
@@ -104,7 +104,7 @@ describe("dialling", () => {
     expect(cluster.simulation.openStreams("b")).toBe(0);
   });
 
-  it("fills the backlog of a member that does not run, and then waits", () => {
+  it("waits while a paused member's accept backlog is full", () => {
     const cluster = new ToyCluster(2, { network: { acceptBacklog: 3 } });
     const pause = cluster.simulation.pause("b");
 
@@ -122,8 +122,8 @@ describe("dialling", () => {
   });
 });
 
-describe("bytes", () => {
-  it("arrive complete and in order, in whatever pieces, over any network", () => {
+describe("stream data", () => {
+  it("arrives complete and in order despite chunking, latency and loss", () => {
     const write = fc.record({
       fromA: fc.boolean(),
       length: fc.integer({ min: 1, max: 3_000 }),
@@ -140,7 +140,7 @@ describe("bytes", () => {
             network: { latency: { kind: "uniform", minMs: 0, maxMs: 20 }, lossRatio },
           });
           cluster.simulation.runUntil(() => cluster.heard("a").length > 0, { withinMs: 2_000_000 });
-          // Once in a hundred thousand every request is lost.
+          // Skip the rare case (about 1 in 100,000) where every connection attempt is lost.
           fc.pre(cluster.core("b").accepted.length === 1);
           const sent: { a: number[]; b: number[] } = { a: [], b: [] };
           writes.forEach(({ fromA, length, waitMs }, index) => {
@@ -161,7 +161,7 @@ describe("bytes", () => {
     );
   });
 
-  it("written before the answer came wait for it", () => {
+  it("is buffered until the handshake completes", () => {
     const cluster = new ToyCluster(2, TEN_MS);
 
     cluster.dial("a", "b");
@@ -171,7 +171,7 @@ describe("bytes", () => {
     expect([...cluster.core("b").streams.values()]).toEqual([[1, 2, 3]]);
   });
 
-  it("written by the acceptor at once do not overtake the answer to the dialler", () => {
+  it("does not overtake the SYN-ACK when the server writes on accept", () => {
     const cluster = new ToyCluster(2, {
       network: { latency: { kind: "uniform", minMs: 0, maxMs: 50 } },
     });
@@ -188,8 +188,8 @@ describe("bytes", () => {
     expect(cluster.heard("a").length).toBe(1);
   });
 
-  it("come in many pieces or in one, as chunk sizes say", () => {
-    const pieces = (network: NonNullable<ToyOptions["network"]>, seed = 1): number => {
+  it("is split according to the configured chunk sizes", () => {
+    const countChunks = (network: NonNullable<ToyOptions["network"]>, seed = 1): number => {
       const { cluster } = connected({ seed, network });
       let count = 0;
       cluster.core("b").onStream = (event): void => {
@@ -200,16 +200,16 @@ describe("bytes", () => {
       return count;
     };
 
-    expect(pieces({ minChunkBytes: 1, maxChunkBytes: 1 })).toBe(1_000);
-    expect(pieces({ minChunkBytes: 4_096, maxChunkBytes: 4_096 })).toBe(1);
-    // Every magnitude as likely: a thousand bytes come whole about four times in eleven.
-    const counts = seeds(100).map((seed) => pieces({}, seed));
+    expect(countChunks({ minChunkBytes: 1, maxChunkBytes: 1 })).toBe(1_000);
+    expect(countChunks({ minChunkBytes: 4_096, maxChunkBytes: 4_096 })).toBe(1);
+    // With log-uniform sizes, 1,000 bytes arrive as one chunk in about 4 out of 11 runs.
+    const counts = seeds(100).map((seed) => countChunks({}, seed));
     expect(counts.filter((count) => count === 1).length).toBeGreaterThan(15);
     expect(counts.filter((count) => count > 1).length).toBeGreaterThan(15);
     expect(() => new ToyCluster(1, { network: { minChunkBytes: 0 } })).toThrow("make no sense");
   });
 
-  it("stop at a partition and continue when it heals", () => {
+  it("stalls during a partition and resumes when it heals", () => {
     const { cluster } = connected();
     const bytes = bytesOf(5_000);
 
@@ -224,7 +224,7 @@ describe("bytes", () => {
     expect([...cluster.core("b").streams.values()]).toEqual([[...bytes, 1, 2]]);
   });
 
-  it("stop in both directions when only one is cut, because nothing is acknowledged", () => {
+  it("stalls when the reverse direction is blocked, because ACKs are lost", () => {
     const { cluster } = connected();
 
     cluster.simulation.impair({ from: ["b"], to: ["a"], lossRatio: 1 }).forMs(10_000);
@@ -234,7 +234,7 @@ describe("bytes", () => {
     expect(cluster.core("b").streams.size).toBe(0);
   });
 
-  it("are given up after the stated time", () => {
+  it("times out after stalling for giveUpMs", () => {
     const { cluster } = connected({
       network: { giveUpMs: 5_000, latency: { kind: "constant", ms: 10 } },
     });
@@ -247,7 +247,7 @@ describe("bytes", () => {
     expect(cluster.simulation.openStreams("a")).toBe(0);
   });
 
-  it("wait at the sender for a core that does not read, and all come when it does", () => {
+  it("is held at the sender until a paused receiver resumes reading", () => {
     const { cluster } = connected({ network: { receiveBufferBytes: 1_000 } });
     const pause = cluster.simulation.pause("b");
 
@@ -259,7 +259,7 @@ describe("bytes", () => {
     expect([...cluster.core("b").streams.values()]).toEqual([[...bytesOf(5_000)]]);
   });
 
-  it("are counted on both sides", () => {
+  it("is counted by both sender and receiver", () => {
     const { cluster } = connected();
 
     cluster.write("a", 1, bytesOf(500));
@@ -273,7 +273,7 @@ describe("bytes", () => {
 });
 
 describe("closing", () => {
-  it("sends the waiting bytes first; only the other side gets an event", () => {
+  it("flushes pending data and notifies only the peer", () => {
     const { cluster, accepted } = connected();
 
     cluster.write("a", 1, bytesOf(2_000));
@@ -290,7 +290,7 @@ describe("closing", () => {
     ]);
   });
 
-  it("sends the waiting bytes even after a partition that heals in time", () => {
+  it("flushes pending data after a partition heals", () => {
     const { cluster, accepted } = connected();
 
     cluster.simulation.isolate("a").forMs(5_000);
@@ -302,7 +302,7 @@ describe("closing", () => {
     expect(cluster.heard("b").at(-1)).toMatch(/ ended$/);
   });
 
-  it("answers what comes afterwards with a reset", () => {
+  it("causes a reset if the peer writes afterwards", () => {
     const { cluster, accepted } = connected();
 
     cluster.close("a", 1);
@@ -314,7 +314,7 @@ describe("closing", () => {
     expect(cluster.core("a").streams.size).toBe(0);
   });
 
-  it("by reset drops the waiting bytes and resets the other side", () => {
+  it("with a reset fails the peer's stream and discards later writes", () => {
     const { cluster, accepted } = connected();
 
     cluster.reset("b", accepted);
@@ -326,7 +326,7 @@ describe("closing", () => {
     expect(cluster.heard("b")).toEqual(["10 accepted"]);
   });
 
-  it("twice, or of an unknown stream, is harmless", () => {
+  it("an unknown or already closed stream does nothing", () => {
     const { cluster } = connected();
 
     cluster.close("a", 1);
@@ -353,7 +353,7 @@ describe("a crash", () => {
     expect(cluster.heard("b").at(-1)).toMatch(/ (ended|failed reset)$/);
   });
 
-  it("of a process leaves half of what waited, now and then", () => {
+  it("of a process delivers a random amount of the pending data", () => {
     const lengths = seeds(40).map((seed) => {
       const { cluster } = connected({ seed, network: { receiveBufferBytes: 1_000 } });
       cluster.simulation.pause("b").forMs(100);
@@ -367,7 +367,7 @@ describe("a crash", () => {
     expect(Math.max(...lengths)).toBeLessThanOrEqual(3_000);
   });
 
-  it("of a machine sends nothing: readers wait for ever, writers give up", () => {
+  it("of a machine goes unnoticed by readers and makes writers time out", () => {
     const { cluster, accepted } = connected({
       network: { giveUpMs: 10_000, latency: { kind: "constant", ms: 10 } },
     });
@@ -382,7 +382,7 @@ describe("a crash", () => {
     expect(cluster.heard("b").at(-1)).toBe("15050 failed timed-out");
   });
 
-  it("of a machine that is restarted answers old streams with a reset", () => {
+  it("of a machine causes old streams to be reset after it restarts", () => {
     const { cluster, accepted } = connected();
 
     cluster.simulation.crash("a", "machine");

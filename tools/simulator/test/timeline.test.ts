@@ -37,8 +37,8 @@ describe("the same seed", () => {
   });
 });
 
-describe("another seed, or one byte more", () => {
-  it("gives another digest", () => {
+describe("changing the seed or one payload byte", () => {
+  it("changes the digest", () => {
     const digest = (seed: number, last: number): string => {
       const cluster = new ToyCluster(2, { seed, network: { jitterMs: 1 } });
       cluster.send("a", "b", 1, 2, last);
@@ -69,7 +69,7 @@ describe("Timeline", () => {
     expect(timeline.last(1)).toBe("      50.000  datagram-sent     a -> b 5 <05>");
   });
 
-  it("can keep no entries, and still counts them", () => {
+  it("counts entries even when it retains none", () => {
     const timeline = new Timeline({ keep: 0, digest: false });
     timeline.record(1, "timeout", 0, -1, 0);
     timeline.record(2, "timeout", 0, -1, 0);
@@ -77,7 +77,7 @@ describe("Timeline", () => {
     expect([timeline.count, timeline.last(5)]).toEqual([2, ""]);
   });
 
-  it("has no digest if none was asked for", () => {
+  it("returns an empty digest when disabled and rejects a negative keep option", () => {
     const timeline = new Timeline({ digest: false });
     timeline.record(1, "timeout", 0, -1, 0);
 
@@ -85,12 +85,12 @@ describe("Timeline", () => {
     expect(() => new Timeline({ keep: -1 })).toThrow("keep must be a whole number >= 0, got -1");
   });
 
-  it("can return its digest at any time without changing the next one", () => {
-    const record = (isCurious: boolean): string => {
+  it("produces the same final digest when intermediate digests are read", () => {
+    const record = (readsDigest: boolean): string => {
       const timeline = new Timeline();
       for (let index = 0; index < 1_000; index += 1) {
         timeline.record(index, "datagram-sent", 1, 2, index, `entry ${index}`);
-        if (isCurious && index % 7 === 0) timeline.digest();
+        if (readsDigest && index % 7 === 0) timeline.digest();
       }
       return timeline.digest();
     };
@@ -116,7 +116,7 @@ describe("textOf", () => {
     );
   });
 
-  it("leaves out the middle of long bytes and the depths of deep values", () => {
+  it("truncates long byte arrays and deeply nested values", () => {
     const deep: { next?: unknown } = {};
     deep.next = deep;
 

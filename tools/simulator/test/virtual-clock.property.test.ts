@@ -3,74 +3,74 @@ import { describe, expect, it } from "vitest";
 import { TimedEvent, VirtualClock } from "@x/simulator";
 
 describe("VirtualClock", () => {
-  it("agrees with a sorted list: by time, then by turn, moved and cancelled ones included", () => {
+  it("matches a sorted-list model when events are scheduled, rescheduled and cancelled", () => {
     const step = fc.record({
       what: fc.constantFrom("schedule", "schedule", "schedule", "cancel", "fire"),
-      bell: fc.nat(40),
+      timer: fc.nat(40),
       delayMs: fc.nat(20),
     });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
         const clock = new VirtualClock();
-        const rung: number[] = [];
-        const bells = Array.from({ length: 41 }, (_, id) => new TimedEvent(() => rung.push(id)));
+        const fired: number[] = [];
+        const timers = Array.from({ length: 41 }, (_, id) => new TimedEvent(() => fired.push(id)));
         let model: { id: number; atMs: number; turn: number }[] = [];
         const expected: number[] = [];
-        const foretold: [number, number][] = [];
-        steps.forEach(({ what, bell, delayMs }, turn) => {
-          const subject = bells[bell] as TimedEvent;
+        const comparisons: [number, number][] = [];
+        steps.forEach(({ what, timer, delayMs }, turn) => {
+          const subject = timers[timer] as TimedEvent;
           if (what === "fire") {
             model.sort((a, b) => a.atMs - b.atMs || a.turn - b.turn);
             const next = model.shift();
-            foretold.push([clock.nextMs, next?.atMs ?? Infinity]);
-            foretold.push([Number(clock.fireNext()), Number(next !== undefined)]);
+            comparisons.push([clock.nextMs, next?.atMs ?? Infinity]);
+            comparisons.push([Number(clock.fireNext()), Number(next !== undefined)]);
             if (next !== undefined) expected.push(next.id);
             return;
           }
-          model = model.filter(({ id }) => id !== bell);
+          model = model.filter(({ id }) => id !== timer);
           if (what === "cancel") return clock.cancel(subject);
           clock.schedule(subject, clock.nowMs + delayMs);
-          model.push({ id: bell, atMs: clock.nowMs + delayMs, turn });
+          model.push({ id: timer, atMs: clock.nowMs + delayMs, turn });
         });
 
-        expect(rung).toEqual(expected);
-        expect(foretold.map(([ours]) => ours)).toEqual(foretold.map(([, model]) => model));
+        expect(fired).toEqual(expected);
+        expect(comparisons.map(([ours]) => ours)).toEqual(comparisons.map(([, model]) => model));
         while (clock.fireNext());
-        expect(rung.length).toBe(expected.length + model.length);
+        expect(fired.length).toBe(expected.length + model.length);
       }),
       { numRuns: 300 },
     );
   });
 
-  it("keeps a hundred thousand things in order", () => {
+  it("fires 100,000 events in order", () => {
     const clock = new VirtualClock();
-    const rung: number[] = [];
+    const fired: number[] = [];
     for (let index = 0; index < 100_000; index += 1) {
       const atMs = (index * 7919) % 100_003;
-      clock.at(atMs, (nowMs) => rung.push(nowMs));
+      clock.at(atMs, (nowMs) => fired.push(nowMs));
     }
 
     while (clock.fireNext());
 
-    expect(rung.length).toBe(100_000);
-    expect(rung.every((atMs, index) => index === 0 || atMs >= (rung[index - 1] as number))).toBe(
+    expect(fired.length).toBe(100_000);
+    expect(fired.every((atMs, index) => index === 0 || atMs >= (fired[index - 1] as number))).toBe(
       true,
     );
   });
 
-  it("runs events in the past now, and events at infinity never", () => {
+  it("fires overdue events immediately and never fires events at Infinity", () => {
     const clock = new VirtualClock();
-    const rung: string[] = [];
-    clock.at(10, () => clock.at(5, (nowMs) => rung.push(`late at ${nowMs}`)));
-    clock.at(Infinity, () => rung.push("never"));
+    const fired: string[] = [];
+    clock.at(10, () => clock.at(5, (nowMs) => fired.push(`late at ${nowMs}`)));
+    clock.at(Infinity, () => fired.push("never"));
 
     while (clock.fireNext());
 
-    expect(rung).toEqual(["late at 10"]);
+    expect(fired).toEqual(["late at 10"]);
     expect(clock.nowMs).toBe(10);
   });
 
-  it("advances over empty time only", () => {
+  it("rejects advancing backwards or past a pending event", () => {
     const clock = new VirtualClock();
     clock.at(10, () => undefined);
 

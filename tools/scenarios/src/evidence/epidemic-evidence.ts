@@ -22,7 +22,10 @@ const STRATEGIES: Readonly<Record<string, SwimKnobs>> = {
 
 export function epidemicEvidence(): string {
   const rows = SIZES.map((size) => {
-    const times = [idealLastMs(size), ...Object.values(STRATEGIES).map((swim) => lastMs(size, swim))];
+    const times = [
+      idealLastMs(size),
+      ...Object.values(STRATEGIES).map((swim) => lastMs(size, swim)),
+    ];
     return [String(size), ...times.map((ms) => `${Math.round(ms)} ms`)];
   });
   return table([["members", "ideal model", ...Object.keys(STRATEGIES)], ...rows]);

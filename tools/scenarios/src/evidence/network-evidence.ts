@@ -12,7 +12,12 @@ import type { Switches } from "../networks/trial.ts";
 type NetworkMetric = readonly [title: string, figure: FigureName];
 
 /** For each option: the settings that disable it, and its best-case and worst-case networks. */
-const RULES: readonly (readonly [name: string, off: Switches, helps: NetworkMetric, hurts: NetworkMetric])[] = [
+const RULES: readonly (readonly [
+  name: string,
+  off: Switches,
+  helps: NetworkMetric,
+  hurts: NetworkMetric,
+])[] = [
   [
     "eagerGossip",
     { swim: { eagerGossip: false } },

@@ -1,7 +1,8 @@
 /**
  * Reproduces the Rapid paper's experiments on memberlist under asymmetric network failures.
  *
- * Source: Suresh et al., *Stable and Consistent Membership at Scale with Rapid*, USENIX ATC 2018, §7.
+ * Source: Suresh et al., *Stable and Consistent Membership at Scale with Rapid*, USENIX ATC 2018,
+ * §7.
  */
 import { injectFaults, type Fault } from "@x/simulator";
 import { table } from "../../../bench/src/update-docs.ts";
@@ -46,7 +47,10 @@ export function rapidEvidence(): string {
     "recovery time after the fault ends",
   ];
   const rows = Object.entries(FAULTS).flatMap(([what, fault]) =>
-    Object.entries(CONFIGURATIONS).map(([way, serf]) => [`${what}, ${way}`, ...partial(fault, serf)]),
+    Object.entries(CONFIGURATIONS).map(([way, serf]) => [
+      `${what}, ${way}`,
+      ...partial(fault, serf),
+    ]),
   );
   return table([head, ...rows]);
 }

@@ -78,7 +78,11 @@ export function exploreAll(
         const key = world.key();
         if (seen.has(key)) continue;
         seen.add(key);
-        next.push({ choice, before: visit, world: next.length < MAX_CACHED_MODELS ? world : undefined });
+        next.push({
+          choice,
+          before: visit,
+          world: next.length < MAX_CACHED_MODELS ? world : undefined,
+        });
         if (seen.size % 1_000 === 0) progress?.(seen.size, depth + 1);
         if (seen.size >= stateLimit) return result(depth);
       }

@@ -1,6 +1,6 @@
 /**
- * Runs clusters of complete Serf members with all kinds of random faults. The checkers of both layers run
- * at every step. `random-exploration.ts` does the same for SWIM alone.
+ * Runs clusters of complete Serf members with all kinds of random faults. The checkers of both
+ * layers run at every step. `random-exploration.ts` does the same for SWIM alone.
  */
 import { randomFaults, SeededRandom, SimulationError, type Checker } from "@x/simulator";
 import { monotonicClocks } from "../../../../packages/serf/test/simulation/checkers/monotonic-clocks.ts";

@@ -1,7 +1,7 @@
 import { describe, it } from "vitest";
 import { findsNothingAt } from "./campaign.ts";
 
-describe("hostile bytes from neighbours, clients and disks", () => {
+describe("fuzzing mDNS, client protocols and files", () => {
   it.each([
     "mdns",
     "dns",
@@ -13,7 +13,7 @@ describe("hostile bytes from neighbours, clients and disks", () => {
     "keyring",
     "config",
   ] as const)(
-    "throw nothing out of the %s door, nor take 50 ms or 64 MiB",
+    "the %s target never throws or exceeds 50 ms or 64 MiB per input",
     findsNothingAt,
     120_000,
   );

@@ -1,9 +1,9 @@
 import { describe, it } from "vitest";
 import { findsNothingAt } from "./campaign.ts";
 
-describe("hostile bytes from the network", () => {
+describe("fuzzing the gossip port", () => {
   it.each(["datagram", "sealed-datagram", "stream", "sealed-stream"] as const)(
-    "throw nothing out of the %s door, nor take 50 ms or 64 MiB",
+    "the %s target never throws or exceeds 50 ms or 64 MiB per input",
     findsNothingAt,
     120_000,
   );

@@ -7,18 +7,18 @@ import { CASE_LIMITS, runFuzzer, violationOf } from "../../src/fuzz/fuzzer.ts";
 import { CASE_COUNT } from "./campaign.ts";
 import { regressionCorpus } from "./regression-corpus.ts";
 
-/** A door that does the same with every input, or only with some. */
+/** Runs three fuzz cases against a stub target, and returns the findings. */
 function fuzzed(make: () => FuzzTarget, limits?: { readonly ms: number; readonly bytes: number }) {
   const plan = { name: "rpc-answer", make, seeds: [Uint8Array.of(1)], caseCount: 3, seed: 1 };
   return runFuzzer({ ...plan, name: "rpc-answer", ...(limits && { limits }) });
 }
 
 describe("the fuzz campaign", () => {
-  it("has the stated limits, and every door has its test and its share", () => {
-    const folder = new URL(".", import.meta.url);
-    const tests = readdirSync(folder)
+  it("uses the documented limits, allocates all cases and tests every target", () => {
+    const directory = new URL(".", import.meta.url);
+    const tests = readdirSync(directory)
       .filter((name) => name.endsWith(".fuzz.test.ts"))
-      .map((name) => readFileSync(new URL(name, folder), "utf8"));
+      .map((name) => readFileSync(new URL(name, directory), "utf8"));
 
     expect(CASE_LIMITS).toEqual({ ms: 50, bytes: 64 * 2 ** 20 });
     expect(
@@ -27,19 +27,19 @@ describe("the fuzz campaign", () => {
     for (const name of targetNames) expect(tests.join()).toContain(`"${name}"`);
   });
 
-  it.each(targetNames)("begins at the %s door with inputs that say something", (name) => {
+  it.each(targetNames)("has a seed corpus for the %s target", (name) => {
     expect(allTargets[name].recorded().length).toBeGreaterThan(0);
   });
 
-  it.each(regressionCorpus)("$door: $what, which is mended", ({ door, hex }) => {
+  it.each(regressionCorpus)("passes the $door regression case: $what", ({ door, hex }) => {
     const bytes = Uint8Array.from(Buffer.from(hex, "hex"));
 
     expect(violationOf(allTargets[door].make(), bytes, new SeededRandom(1))).toBeUndefined();
   });
 });
 
-describe("a finding", () => {
-  it("tells what was thrown, and by which input", () => {
+describe("runFuzzer", () => {
+  it("reports an exception with the input that caused it", () => {
     const [finding] = fuzzed(() => () => {
       throw new TypeError("boom");
     });
@@ -48,13 +48,13 @@ describe("a finding", () => {
     expect(finding?.hex).toMatch(/^(?:[0-9a-f]{2})*$/);
   });
 
-  it("is an input that takes too long each time", () => {
+  it("reports an input that is consistently slow", () => {
     const [finding] = fuzzed(() => () => spin(8), { ms: 5, bytes: Infinity });
 
     expect(finding?.what).toMatch(/^took \d+ ms$/);
   });
 
-  it("is not an input that was slow once", () => {
+  it("ignores an input that was slow only once", () => {
     let runCount = 0;
     const make = (): FuzzTarget => () => {
       runCount += 1;
@@ -65,7 +65,7 @@ describe("a finding", () => {
     expect(runCount).toBeGreaterThan(3);
   });
 
-  it("is an input for which a door keeps too much memory", () => {
+  it("reports excessive retained memory but ignores garbage", () => {
     const limits = { ms: Infinity, bytes: 2_000_000 };
     const hoarding = (): FuzzTarget => {
       const held: Uint8Array[] = [];
@@ -78,7 +78,7 @@ describe("a finding", () => {
   });
 });
 
-/** Uses the processor. */
+/** Busy-waits for `forMs` of CPU time. */
 function spin(forMs: number): void {
   const endMs = performance.now() + forMs;
   const start = process.cpuUsage();

@@ -1,4 +1,4 @@
-/** Inputs that once broke a promise. They stay, each with what it did. */
+/** Fuzz inputs that once exposed a bug, each with a description of the failure. */
 import type { TargetName } from "../../src/fuzz/all-targets.ts";
 
 export const regressionCorpus: readonly {

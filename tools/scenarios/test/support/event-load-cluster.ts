@@ -1,20 +1,24 @@
 import { Serf } from "@x/serf";
 import { Cluster } from "../../src/cluster.ts";
 
-/** A settled cluster whose members send events. It notes when each event arrives. */
+/** A converged cluster that generates user events and records their arrival times. */
 export class EventLoadCluster {
   readonly cluster: Cluster;
   readonly names: readonly string[];
   readonly #events = new Map<string, { sentMs: number; heardMs: Map<string, number> }>();
 
-  /** @param isPlain - whether this member forwards news only in rounds, as the reference does. */
-  constructor(memberCount: number, seed: number, isPlain = (_name: string): boolean => false) {
+  /** @param usesStandardGossip - selects members that gossip only in rounds, like memberlist. */
+  constructor(
+    memberCount: number,
+    seed: number,
+    usesStandardGossip = (_name: string): boolean => false,
+  ) {
     this.cluster = new Cluster({
       seed,
       layer: "serf",
       digest: false,
       keepEvents: 8,
-      swimOf: (name) => (isPlain(name) ? { eagerGossip: false } : {}),
+      swimOf: (name) => (usesStandardGossip(name) ? { eagerGossip: false } : {}),
       onEvent: (name, event, nowMs) => {
         if (event.kind === "user") this.#events.get(event.name)?.heardMs.set(name, nowMs);
       },
@@ -25,7 +29,7 @@ export class EventLoadCluster {
     this.cluster.simulation.runFor(10_000);
   }
 
-  /** The senders take turns. @returns datagrams per member and minute. */
+  /** Sends events from rotating senders, and returns the datagrams sent per member per minute. */
   sendEvents(perSecond: number, seconds: number, senders: readonly string[] = this.names): number {
     const { simulation } = this.cluster;
     const before = simulation.traffic().datagramsSent;
@@ -42,7 +46,10 @@ export class EventLoadCluster {
     return ((simulation.traffic().datagramsSent - before) / this.names.length / seconds) * 60;
   }
 
-  /** For each event the time until all these members had it, shortest first; `Infinity` if one lacks it. */
+  /**
+   * Returns the time that each event took to reach all `receivers`, in ascending order. The time is
+   * `Infinity` if any receiver missed the event.
+   */
   timesToAll(receivers: readonly string[] = this.names): number[] {
     return [...this.#events.values()]
       .map(

@@ -1,10 +1,6 @@
 import { Cluster } from "../../src/cluster.ts";
 
-/**
- * Lets many members join one at nearly the same moment, with the plain spread of news.
- *
- * @returns after how many milliseconds all agree.
- */
+/** Returns the convergence time in ms after a mass join through one seed with standard gossip. */
 export function standardGossipConvergenceMs(seed: number, memberCount: number): number {
   const swim = { eagerGossip: false };
   const cluster = new Cluster({ seed, layer: "swim", digest: false, keepEvents: 8, swim });

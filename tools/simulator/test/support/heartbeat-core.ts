@@ -4,8 +4,8 @@ export type HeartbeatEvent = { readonly kind: "missed" | "back"; readonly port: 
 type HeartbeatDirective = Directive<HeartbeatEvent, never>;
 
 /**
- * The simplest failure detector there is: each member tells a few others every second, in turn, that
- * it lives, and counts who was silent for too long. Just enough protocol to simulate.
+ * A minimal heartbeat failure detector for testing the simulator. Every second, a member sends
+ * heartbeats to a few peers in round-robin order, and flags peers that have been silent too long.
  */
 export class HeartbeatCore implements SimulatedCore<HeartbeatEvent, never> {
   static readonly INTERVAL_MS = 1_000;

@@ -11,13 +11,13 @@ export type ToyEvent = { readonly kind: "told"; readonly text: string };
 export type ToyReport = { readonly kind: "noted"; readonly text: string };
 export type ToyDirective = Directive<ToyEvent, ToyReport>;
 
-/** A core that does what the test asks for, and writes down what comes in and when. */
+/** A test double that emits the directives a test gives it, and logs its inputs with timestamps. */
 export class ScriptedCore implements SimulatedCore<ToyEvent, ToyReport> {
   readonly heard: string[] = [];
   readonly datagrams: Uint8Array[] = [];
-  /** Stream bytes, by stream. */
+  /** The bytes received, by stream ID. */
   readonly streams = new Map<number, number[]>();
-  /** Stream numbers accepted, in order. */
+  /** The IDs of accepted streams, in order. */
   readonly accepted: number[] = [];
   deadlineMs = Infinity;
   onDatagram: ((datagram: Datagram, nowMs: number) => void) | undefined;

@@ -3,12 +3,12 @@ import { ScriptedCore, type ToyEvent, type ToyReport } from "./scripted-core.ts"
 
 export type ToyOptions = Partial<SimulationOptions<ScriptedCore, ToyEvent, ToyReport>>;
 
-/** Where the n-th member of a toy cluster lives. */
+/** Returns the endpoint of the member at `index`. */
 export function endpointOf(index: number): Endpoint {
   return { address: `10.0.0.${index + 1}`, port: 7946 + index };
 }
 
-/** A few scripted members named a, b, c, … They need no time for an input, unless the options say so. */
+/** A cluster of scripted members named a, b, c, … Input processing is instant by default. */
 export class ToyCluster {
   readonly simulation: Simulation<ScriptedCore, ToyEvent, ToyReport>;
 
@@ -43,7 +43,7 @@ export class ToyCluster {
     );
   }
 
-  /** Dials, as stream 1 unless told otherwise. */
+  /** Opens a connection from `source` to `target`. */
   dial(source: string, target: string, { streamId = 1, timeoutMs = 10_000 } = {}): void {
     const endpoint = endpointOf(target.charCodeAt(0) - 97);
     this.simulation.call(source, (core) =>
