@@ -48,7 +48,7 @@ const BOUNDS: Readonly<Record<string, number>> = {
   MemberRegistry: BY_MEMBER,
   MemberTable: BY_MEMBER,
   ProbeOrder: BY_MEMBER,
-  SpreadRing: BY_MEMBER,
+  BroadcastTree: BY_MEMBER,
   // The extra 64 allows for outbound connections, which stay pending until they time out.
   StreamTable: LIMITS.streams + 64,
   SuspicionTable: LIMITS.members,
@@ -56,7 +56,7 @@ const BOUNDS: Readonly<Record<string, number>> = {
   TransmitTier: BY_BROADCAST,
   TimerTable: LIMITS.members + LIMITS.streams + LIMITS.relays + 64,
   MsgpackScanner: 8 * LIMITS.streams,
-  PushPullDraft: LIMITS.streams * LIMITS.nodesAStream,
+  PushPullDecoder: LIMITS.streams * LIMITS.nodesAStream,
   StreamBuffer: 2 * LIMITS.streamBytes,
   Object: BY_ITEM,
 };
