@@ -20,24 +20,38 @@ function declarationText(node: ts.Declaration): string {
   if (ts.isVariableDeclaration(node))
     return `declare const ${node.name.getText()}: ${typeText(node)};`;
   if (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) {
-    const members = [...node.members].filter(isShown).map((member) => {
+    const inner = adaptedDeclaration(node);
+    const overridden = new Set([...node.members].map((member) => member.name?.getText()));
+    const inherited = [...(inner?.members ?? [])].filter((member) => !overridden.has(member.name?.getText()));
+    const head = inner ?? node;
+    const members = [...node.members, ...inherited].filter(isShown).map((member) => {
       const isDeprecated = ts.getJSDocDeprecatedTag(member) !== undefined;
       const comment = isDeprecated ? "@deprecated" : descriptionOf(member);
       return `${docComment(comment)}${declarationText(member)}`;
     });
     const prefix = ts.isClassDeclaration(node) ? "declare " : "";
-    return [prefix + textBefore(node, node.members.pos), ...members, "}"].join("\n");
+    return [prefix + textBefore(head, head.members.pos), ...members, "}"].join("\n");
   }
   if (ts.isFunctionLike(node)) {
     const parameters = node.parameters.map(parameterText).join(", ");
     const result = node.type === undefined ? "" : `: ${node.type.getText()}`;
-    const head = textBefore(node, node.parameters.pos).replaceAll(/\basync |\*/g, "");
+    const head = textBefore(node, node.parameters.pos).replaceAll(/\b(?:async|override) |\*/g, "");
     return `${head}${parameters})${result};`;
   }
   if (ts.isPropertyDeclaration(node)) {
     return `${textBefore(node, (node.questionToken ?? node.name).end)}: ${typeText(node)};`;
   }
   return textBefore(node, node.end);
+}
+
+type TypeWithMembers = ts.ClassDeclaration | ts.InterfaceDeclaration;
+
+/** Finds the inner type of the same name that a `compat/` adapter extends, possibly via `Omit`. */
+function adaptedDeclaration(node: TypeWithMembers): TypeWithMembers | undefined {
+  const base = node.heritageClauses?.[0]?.types[0];
+  const symbol = base && checker.getTypeAtLocation(base.typeArguments?.[0] ?? base).getSymbol();
+  if (symbol?.name !== node.name?.text) return undefined;
+  return symbol?.declarations?.find((each) => ts.isClassDeclaration(each) || ts.isInterfaceDeclaration(each));
 }
 
 function parameterText(node: ts.ParameterDeclaration): string {
