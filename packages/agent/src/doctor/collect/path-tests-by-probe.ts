@@ -29,6 +29,8 @@ const RELAY_FACTOR = 3;
  * miss the few members that reach both sides.
  */
 const FULL_RELAY_LIMIT = 16;
+/** Gossip occasionally misses a member that is behind a blocked link. */
+const INDIRECT_ATTEMPTS = 3;
 /** Exceeds any common `packet_size`, so members of this implementation send it over TCP. */
 const STREAM_BYTES = 4_000;
 /** The maximum number of members that are asked to connect back. One success is enough. */
@@ -56,11 +58,7 @@ export async function probePaths(
   const [inward, relayed, indirectAcks, returned, handshakes] = await Promise.all([
     probe(living.filter(answers), { path: "inward" }),
     probe([...silent.filter(answers), ...unreachable], { path: "outward", relayFactor }),
-    // Test the indirect path, on which other members forward both the query and its ack.
-    pingAll(ask, alive, {
-      relayFactor: alive.length <= FULL_RELAY_LIMIT ? alive.length - 1 : relayFactor,
-      only: unreachable,
-    }),
+    pingIndirectly(ask, alive, unreachable),
     probe(absent, { path: "outward" }),
     probe([...silent.filter(answers), ...absent], HANDSHAKE),
   ]);
@@ -125,6 +123,23 @@ export async function probePaths(
     unchecked:
       untested.length === 0 ? [] : [`Large packets from ${formatNameList(untested)}: ${why}.`],
   };
+}
+
+/** Returns the targets that respond when other members forward both the query and its ack. */
+async function pingIndirectly(
+  ask: Ask,
+  alive: readonly string[],
+  targets: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const relayFactor = alive.length <= FULL_RELAY_LIMIT ? alive.length - 1 : RELAY_FACTOR;
+  const acked = new Set<string>();
+  for (let attempt = 0; attempt < INDIRECT_ATTEMPTS; attempt += 1) {
+    const only = targets.filter((name) => !acked.has(name));
+    for (const name of (await pingAll(ask, alive, { relayFactor, only })).keys()) acked.add(name);
+    // If only the local member responds, no peer could forward a retry.
+    if (acked.size <= 1) break;
+  }
+  return acked;
 }
 
 function stateOf({ outward, inward }: Record<"outward" | "inward", boolean>): UdpState {
