@@ -25,8 +25,6 @@ const base = [`-bind=127.0.0.1:${bindPort}`, `-rpc-addr=127.0.0.1:${rpcPort}`, "
 
 interface StartupErrorCase {
   readonly words: readonly string[];
-  /** Marks where comparison should stop for output that varies by release or OS. Unused. */
-  readonly upTo?: string;
 }
 
 const startupErrorCases: readonly StartupErrorCase[] = [

@@ -93,7 +93,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       const words = ["--net", "--mount", "sh", "-c", script, "sh", ours.executable, ...ours.words];
       try {
         const output = await outputOf("unshare", words).catch((error: unknown) => {
-          if (/unshare|permitted/.test(String(error))) return undefined;
+          if (/not permitted|ENOENT/.test(String(error))) return undefined;
           throw error;
         });
         if (output === undefined) {

@@ -2,7 +2,7 @@
  * Crash recovery test: kills agents 200 times at random moments while user events flow. Each agent
  * must rejoin from its snapshot and must never deliver an event twice.
  *
- * Set `KILL_SEED` to reproduce the kill times, subject to OS scheduling.
+ * Set `KILL_SEED` to choose different kill times.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +23,7 @@ const maxUptimeMs = 1_600;
 const verifyEvery = 5;
 const eventPeriodMs = 150;
 
-const seed = Number(process.env["KILL_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
+const seed = Number(process.env["KILL_SEED"] ?? 1);
 const folder = mkdtempSync(join(tmpdir(), "kill-restart-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

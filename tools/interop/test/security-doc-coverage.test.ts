@@ -1,4 +1,4 @@
-/** Every sentence of SECURITY.md about a token names the test that shows it. */
+/** Checks that every statement about tokens in SECURITY.md is backed by a test. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
@@ -29,7 +29,10 @@ const OWN_SERVICES = tokens("registers, reports, drains and reads over RPC");
 const ANY_ADDRESS = tokens("sends the secret of a check to no other address");
 const FILES = inFile("packages/cli/test/agent-connection")("shows the token by flag, file");
 
-/** By the start of the sentence. `undefined` for advice, which promises nothing. */
+/**
+ * The test for each statement, keyed by its opening words. Advice needs no test, and has
+ * `undefined`.
+ */
 const TESTS: Readonly<Record<string, Test | undefined>> = {
   "RPC port": inFile("tools/interop/test/agent-start.long")("takes the RPC token from a file"),
   "HTTP API and dashboard": server("does not listen at %s with the tokens"),
@@ -80,7 +83,9 @@ const TESTS: Readonly<Record<string, Test | undefined>> = {
   ),
 };
 
-/** Under the first heading a paragraph counts as a whole, and so does the list below it. */
+/**
+ * Extracts the statements. In the first section, each paragraph or list counts as one statement.
+ */
 function tokenSentences(): readonly string[] {
   const text = read("SECURITY.md").replaceAll(/\[(.*?)\]\(.*?\)|\*\*/g, "$1");
   const [, first = "", ...others] = text.split(/\n## .*/);
@@ -98,7 +103,7 @@ function tokenSentences(): readonly string[] {
   ];
 }
 
-it("knows every sentence about a token, and no other", () => {
+it("lists exactly the statements about tokens", () => {
   const known = tokenSentences().map(
     (sentence) => Object.keys(TESTS).find((start) => sentence.startsWith(start)) ?? sentence,
   );
@@ -106,7 +111,7 @@ it("knows every sentence about a token, and no other", () => {
   expect(known).toEqual(Object.keys(TESTS));
 });
 
-it("names only tests that exist", () => {
+it("cites only tests that exist", () => {
   const tests = Object.values(TESTS).filter((test) => test !== undefined);
 
   expect(tests.filter(([file, title]) => !read(file).includes(title))).toEqual([]);

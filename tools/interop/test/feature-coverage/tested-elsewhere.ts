@@ -1,6 +1,6 @@
 /**
- * Entries that do their job in a test of another file: `[file from the root, title of the test]`.
- * The walk checks that the test is there.
+ * Features whose end-to-end test is in another file, as `[path, test title]`. The coverage test
+ * checks that each cited test exists.
  */
 const agentStart = "tools/interop/test/agent-start.long.test.ts";
 const encryption = "packages/agent/test/node/encryption-rollout.test.ts";
