@@ -169,7 +169,8 @@ describe("the checksum", () => {
     drainRumours(core);
     ping(core);
 
-    for (const { bytes } of [...withBroadcasts, ...core.takeSent()]) expect(bytes[0]).not.toBe(CHECKSUM);
+    for (const { bytes } of [...withBroadcasts, ...core.takeSent()])
+      expect(bytes[0]).not.toBe(CHECKSUM);
   });
 
   it("is added only for members known to support it", () => {

@@ -11,7 +11,6 @@ import { resolveSwimOptions } from "../../../packages/swim/src/option-defaults.t
 import { defaultWireLimits } from "../../../packages/swim/src/wire/index.ts";
 import { defaultVivaldiOptions } from "../../../packages/vivaldi/src/index.ts";
 import type { Option } from "./option-sets.ts";
-import { UNDOCUMENTED } from "./undocumented-options.ts";
 
 const PROFILES = ["lan", "wan", "local"] as const;
 const advertiseEndpoint = { address: "127.0.0.1", port: 7946 };
@@ -53,7 +52,7 @@ export function defaultText(option: Option): string {
     /^(?:[\d, ]+|true|false)$/,
     (value) => `\`${value.replaceAll(/[, ]/g, "")}\``,
   );
-  return resolvedText(option) ?? stated ?? UNDOCUMENTED[option.name]?.[0] ?? "";
+  return resolvedText(option) ?? stated ?? "";
 }
 
 function resolvedText({ name, owner }: Option): string | undefined {

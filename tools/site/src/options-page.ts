@@ -3,7 +3,6 @@ import { libraries } from "./exported-names.ts";
 import { markdownTable } from "./markdown-table.ts";
 import { defaultText } from "./option-defaults.ts";
 import { type OptionSet, optionSets } from "./option-sets.ts";
-import { UNDOCUMENTED } from "./undocumented-options.ts";
 
 /** The page starts with these packages, and each package with its main call. */
 const FIRST_PACKAGES = ["@x/swim", "@x/serf", "@x/vivaldi", "@x/shards", "@x/gateway"];
@@ -65,11 +64,7 @@ function section({ calls, options }: OptionSet, all: readonly OptionSet[]): read
   const inherited = new Set(base?.options.map((each) => JSON.stringify(each)));
   const rows = options
     .filter((each) => !inherited.has(JSON.stringify(each)))
-    .map((each) => [
-      `\`${each.name}\`<br>\`${each.type}\``,
-      defaultText(each),
-      each.description || (UNDOCUMENTED[each.name]?.[1] ?? ""),
-    ]);
+    .map((each) => [`\`${each.name}\`<br>\`${each.type}\``, defaultText(each), each.description]);
   const table = markdownTable(["Option and type", "Default", "Description"], rows);
   // Padding the columns would triple the size of the page.
   return [`### ${title}`, "", ...notes, "", "<!-- prettier-ignore -->", ...table, ""];

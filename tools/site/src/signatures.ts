@@ -22,7 +22,9 @@ function declarationText(node: ts.Declaration): string {
   if (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) {
     const inner = adaptedDeclaration(node);
     const overridden = new Set([...node.members].map((member) => member.name?.getText()));
-    const inherited = [...(inner?.members ?? [])].filter((member) => !overridden.has(member.name?.getText()));
+    const inherited = [...(inner?.members ?? [])].filter(
+      (member) => !overridden.has(member.name?.getText()),
+    );
     const head = inner ?? node;
     const members = [...node.members, ...inherited].filter(isShown).map((member) => {
       const isDeprecated = ts.getJSDocDeprecatedTag(member) !== undefined;
@@ -51,7 +53,9 @@ function adaptedDeclaration(node: TypeWithMembers): TypeWithMembers | undefined 
   const base = node.heritageClauses?.[0]?.types[0];
   const symbol = base && checker.getTypeAtLocation(base.typeArguments?.[0] ?? base).getSymbol();
   if (symbol?.name !== node.name?.text) return undefined;
-  return symbol?.declarations?.find((each) => ts.isClassDeclaration(each) || ts.isInterfaceDeclaration(each));
+  return symbol?.declarations?.find(
+    (each) => ts.isClassDeclaration(each) || ts.isInterfaceDeclaration(each),
+  );
 }
 
 function parameterText(node: ts.ParameterDeclaration): string {

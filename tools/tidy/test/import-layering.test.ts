@@ -4,12 +4,12 @@ import { describe, expect, it } from "vitest";
 import { packageFolders, root } from "../../run/workspace.mjs";
 
 /**
- * The folders of a package in order: each may import those before it. Files beside the folders are
- * free, but no two files may import each other, not even for their types.
+ * A package's directories, from the lowest layer to the highest. A directory may import only lower
+ * layers. Files directly in `src` are exempt, but import cycles are forbidden even for types.
  */
 interface FolderOrder {
   readonly folders: readonly string[];
-  /** What still points the wrong way, as `from -> to`. Only ever remove lines here. */
+  /** Known violations, as `from -> to`. Do not add any. */
   readonly exceptions?: readonly string[];
 }
 
@@ -123,22 +123,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
   "apps/dashboard": { folders: ["style", "source", "source/http", "model", "map", "view"] },
 };
 
-/** Beside the entries in `package.json`: the files with public calls that take old shapes. */
-const DOORS: Readonly<Record<string, readonly string[]>> = {
-  "packages/serf": ["serf.ts"],
-  "packages/agent": ["backend/agent-backend.ts", "rpc/server/session/rpc-server.ts"],
-  "packages/gateway": [
-    "agent/local-agent.ts",
-    "agent/remote-agent.ts",
-    "consul-api.ts",
-    "dns/dns-server.ts",
-    "http/server/http-server.ts",
-    "templates/template-job.ts",
-    "templates/template-runner.ts",
-  ],
-};
-
-/** Which files each file of a package imports, as paths below its `src`. */
+/** Builds the import graph of a package, with paths relative to `src`. */
 function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   const src = join(root, name, "src");
   const files = readdirSync(src, { recursive: true, encoding: "utf8" })
@@ -155,7 +140,7 @@ function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   );
 }
 
-/** `compat` stands outside the order: see the last test. */
+/** Returns a file's layer, or an empty string for top-level files and `compat/`. */
 function folderOf(path: string): string {
   return dirname(path) === "." || isCompat(path) ? "" : posix.dirname(path);
 }
@@ -164,7 +149,7 @@ function isCompat(path: string): boolean {
   return path.startsWith("compat/");
 }
 
-/** Files that import each other in a circle; empty if there is none. */
+/** Returns the files of an import cycle, or an empty array if there is none. */
 function findCycle(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
   const done = new Set<string>();
   const path: string[] = [];
@@ -188,20 +173,20 @@ function findCycle(imports: ReadonlyMap<string, readonly string[]>): readonly st
 }
 
 describe.each(Object.entries(PACKAGES))(
-  "the folders of %s",
+  "the directories of %s",
   (name, { folders, exceptions = [] }) => {
     const imports = importsOf(name);
 
-    it("are all in the table, and no others", () => {
+    it("match the layer table", () => {
       const found = new Set([...imports.keys()].map(folderOf).filter((folder) => folder !== ""));
 
       expect([...found].toSorted()).toEqual(folders.toSorted());
     });
 
-    it("import each other in one direction", () => {
+    it("import only lower layers", () => {
       const backwards = new Set<string>();
       for (const [file, targets] of imports) {
-        // An entry point only hands on what the folders below it have.
+        // An entry point may re-export from any layer.
         const from = /(^|\/)(index|internal)\.ts$/.test(file) ? "" : folderOf(file);
         for (const to of targets.map(folderOf)) {
           if (from === "" || to === "") continue;
@@ -216,17 +201,16 @@ describe.each(Object.entries(PACKAGES))(
 
 const withSources = packageFolders(["packages", "apps"]);
 
-it.each(withSources)("no files of %s import each other in a circle", (name) => {
+it.each(withSources)("%s has no import cycles", (name) => {
   expect(findCycle(importsOf(name))).toEqual([]);
 });
 
-it.each(withSources)("only the entry points of %s import its folder compat", (name) => {
+it.each(withSources)("only the entry points of %s import compat/", (name) => {
   const manifest = readFileSync(join(root, name, "package.json"), "utf8");
-  const isDoor = (file: string): boolean =>
-    manifest.includes(`"./src/${file}"`) || DOORS[name]?.includes(file) === true;
+  const isEntryPoint = (file: string): boolean => manifest.includes(`"./src/${file}"`);
   const importers = [...importsOf(name)]
     .filter(([file, targets]) => !isCompat(file) && targets.some(isCompat))
     .map(([file]) => file);
 
-  expect(importers.filter((file) => !isDoor(file))).toEqual([]);
+  expect(importers.filter((file) => !isEntryPoint(file))).toEqual([]);
 });

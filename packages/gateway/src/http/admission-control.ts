@@ -19,6 +19,7 @@ export interface AccessRules extends Tokens {
 
 export interface HttpGateOptions extends AccessRules, ServerLogOptions {
   readonly agent: ClusterAgent;
+  /** Overrides for the default limits. */
   readonly limits?: Partial<HttpLimits> | undefined;
 }
 

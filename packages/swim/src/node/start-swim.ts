@@ -55,7 +55,7 @@ export interface StartSwimOptions
   readonly bind?: string;
   /**
    * The address that peers use to reach this member. Set it if that address differs from `bind`,
-   * for example behind NAT. The port defaults to the bound port.
+   * for example behind NAT. The port defaults to the bound port. Default: derived from `bind`.
    */
   readonly advertise?: string;
   /**

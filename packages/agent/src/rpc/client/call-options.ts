@@ -15,9 +15,9 @@ export interface SubscribeOptions extends Cancellable {
 export interface MembersFilter {
   /** Tag → RE2 expression for its value. A missing tag counts as empty. */
   readonly tags?: RpcTags;
-  /** An RE2 expression for the member's status. Default: any status. */
+  /** An RE2 expression for the member's status. Default: all statuses. */
   readonly status?: string;
-  /** An RE2 expression for the member's name. Default: any name. */
+  /** An RE2 expression for the member's name. Default: all names. */
   readonly name?: string;
 }
 

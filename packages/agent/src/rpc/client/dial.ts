@@ -119,7 +119,7 @@ export function toDialError(error: Error, target: DialTarget): RpcError {
 
 /** If a name has several addresses, the error of the first one is reported. */
 function firstError(error: Error): SystemError {
-  // Avoid `instanceof AggregateError`, which fails for Node's built-in errors under Jest.
+  // Avoid `instanceof`, which fails for Node's built-in errors under Jest.
   return (error as Partial<AggregateError>).errors?.[0] ?? error;
 }
 

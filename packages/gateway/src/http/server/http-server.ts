@@ -18,6 +18,7 @@ import { SET_TOKEN_HINT, type Tokens } from "../token-auth.ts";
 
 /** The options shared by the HTTP API and the Consul API servers. */
 export interface ServerOptions extends HttpGateOptions, HttpSecrets {
+  /** The address to listen on. */
   readonly listen: ListenAddress;
 }
 

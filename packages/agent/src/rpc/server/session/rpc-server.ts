@@ -110,6 +110,7 @@ export class RpcServer implements AsyncDisposable {
   /** Records dropped for clients that have disconnected. */
   #droppedRecordCount = 0;
 
+  /** Use `startRpcServer` instead. @internal */
   constructor(listener: Server, options: RpcServerOptions) {
     this.address = addressOf(listener);
     this.#listener = listener;
