@@ -1,13 +1,13 @@
 /**
- * Gathers events that come in bursts and delivers them together.
+ * Event coalescing: debounces a burst of events and delivers them as a batch. The counterpart in
+ * HashiCorp Serf is `coalesce.go`.
  *
- * The first gathered event starts a window. It closes when nothing more came for the quiescent
- * period, or when the coalesce period is over, whichever is first. Events the policy does not
- * gather pass at once, and may overtake gathered ones.
+ * The first buffered event opens a window. The window closes when no event has arrived for the
+ * quiescent period, or at the latest after the coalesce period. Events that the policy does not
+ * accept are delivered immediately, so they may overtake buffered events.
  *
- * Pure: time comes in, events come out. The owner sets a timer for `nextDeadlineMs()`.
- *
- * Read next: `member-coalescer.ts`, `user-event-coalescer.ts`.
+ * The coalescer has no clock or timers. The caller must set a timer for `nextDeadlineMs()`. The
+ * policies are in `member-coalescer.ts` and `user-event-coalescer.ts`.
  *
  * Source: Serf specification §13.
  */
@@ -15,15 +15,15 @@ import { argumentKinds, checkOptions, type ArgumentKind } from "../core/argument
 import type { SerfEvent } from "../serf-event.ts";
 import type { CoalescePeriods } from "../serf-options.ts";
 
-/** What to gather, and what to deliver when a window closes. */
+/** Decides which events are buffered and how they are merged. */
 export interface CoalescePolicy {
-  /** Whether `add` wants this event. */
+  /** Returns whether the policy coalesces this event. */
   accepts(event: SerfEvent): boolean;
-  /** Takes in an accepted event. */
+  /** Buffers an event for which `accepts` returned true. */
   add(event: SerfEvent): void;
-  /** A limit is reached: `take` must be called before the next `add`. */
+  /** Whether the buffer is full. If so, `take` must be called before the next `add`. */
   readonly isFull: boolean;
-  /** Returns what was gathered, and empties the window. */
+  /** Returns the coalesced events and clears the buffer. */
   take(): readonly SerfEvent[];
 }
 
@@ -32,7 +32,7 @@ const PERIOD_KINDS: Readonly<Record<keyof CoalescePeriods, ArgumentKind>> = {
   quiescentPeriodMs: argumentKinds.number,
 };
 
-/** Gathers events as its policy says, and delivers them when one of the two periods is over. */
+/** Buffers events until the quiescent period or the coalesce period expires. */
 export class Coalescer {
   readonly #policy: CoalescePolicy;
   readonly #periods: CoalescePeriods;
@@ -50,14 +50,14 @@ export class Coalescer {
     this.#periods = periods;
   }
 
-  /** Whether this event would be gathered. */
+  /** Returns whether `handle` would buffer this event. */
   accepts(event: SerfEvent): boolean {
     return this.#policy.accepts(event);
   }
 
   /** @returns the events to deliver now, in order. */
   handle(event: SerfEvent, nowMs: number): readonly SerfEvent[] {
-    // If the timer is late, the old window is closed first, so that it does not take in this event.
+    // If the timer is late, flush the expired window first so that this event is not added to it.
     const delivered = [...this.takeDue(nowMs)];
     if (!this.#policy.accepts(event)) return [...delivered, event];
     this.#policy.add(event);
@@ -68,7 +68,7 @@ export class Coalescer {
     return this.#policy.isFull ? [...delivered, ...this.flush()] : delivered;
   }
 
-  /** When to call `takeDue` next; `Infinity` when nothing is gathered. */
+  /** Returns the time at which to call `takeDue`, or `Infinity` if no events are buffered. */
   nextDeadlineMs(): number {
     return Math.min(this.#coalesceDeadlineMs, this.#quiescentDeadlineMs);
   }
@@ -77,7 +77,7 @@ export class Coalescer {
     return nowMs >= this.nextDeadlineMs() ? this.flush() : [];
   }
 
-  /** All gathered events, due or not. */
+  /** Closes the window immediately and returns the coalesced events. */
   flush(): readonly SerfEvent[] {
     this.#coalesceDeadlineMs = Infinity;
     this.#quiescentDeadlineMs = Infinity;

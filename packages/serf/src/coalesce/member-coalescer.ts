@@ -1,17 +1,21 @@
 /**
- * Combines many member events into few: for each member, only what has changed at the end of the
- * window.
+ * Coalesces member events into each member's net change over the window. The counterpart in
+ * HashiCorp Serf is `coalesce_member.go`.
  *
- * Of join, leave, failed and reap, only the last one of each member counts. It is delivered only if
- * it differs from the last one delivered, so a member that failed and came back within one window
- * causes no event. Each event carries the newest record. A member that joined and was updated in
- * one window gets both events, since programs may wait for either. A member that came back at another
- * address gets its departure and its join, since many programs handle only these. For the same reason, a
- * member that is reaped right after it departs (`force-leave -prune`) gets its departure first.
+ * Only a member's latest status change (join, leave, failed or reap) is delivered, and only if it
+ * differs from the previously delivered status. A member that fails and recovers within one window
+ * therefore produces no event. Each event carries the member's latest record.
  *
- * Deviation: in the reference an update hides a join or a failure of the same window, and is
- * delivered again at every later flush; both of its maps grow for ever; and a member that restarts
- * with other tags within one window causes no event at all. A reap also hides a departure there.
+ * Many applications handle only some event kinds, so three cases produce two events:
+ *
+ * - A member joins and is then updated: both the join and the update are delivered.
+ * - A member departs and rejoins at another address: both the departure and the join are delivered.
+ * - A member departs and is reaped (`force-leave -prune`): the departure precedes the reap.
+ *
+ * Deviation: in HashiCorp Serf, an update hides a join or failure in the same window and is
+ * redelivered at every later flush. A reap hides a departure, and a member that restarts with
+ * different tags within one window produces no event. Both of its maps also grow without bound.
+ *
  * Source: Serf specification §13, §20 item 13.
  */
 import { setBounded } from "../core/bounded-map.ts";
@@ -19,20 +23,23 @@ import type { Member } from "../member.ts";
 import type { MemberEvent, MemberEventKind, SerfEvent } from "../serf-event.ts";
 import type { CoalescePolicy } from "./coalescer.ts";
 
-/** Members gathered before a window closes early: enough for the largest known clusters. */
+/** The window closes early at this many members, which covers the largest known clusters. */
 const PENDING_LIMIT = 65_536;
-/** Members whose last delivered event is remembered. For others an event may be delivered twice. */
+/**
+ * The maximum number of members whose last delivered event is remembered. An evicted member may get
+ * a duplicate event.
+ */
 const REMEMBERED_LIMIT = 262_144;
 
 type ChangeKind = Exclude<MemberEventKind, "member-update">;
 
-/** What happened to one member in this window. */
+/** The accumulated changes to one member in the current window. */
 interface PendingMember {
   readonly change: ChangeKind | undefined;
   readonly isUpdated: boolean;
   /** Whether an update came after `change`. */
   readonly isUpdatedSince: boolean;
-  /** Its first failure or leave in this window. */
+  /** The member's first failure or leave event in the current window. */
   readonly departure: MemberEvent | undefined;
   readonly member: Member;
 }
@@ -42,12 +49,12 @@ interface DeliveredMember {
   readonly member: Member;
 }
 
-/** Gathers every member event. */
+/** The coalescing policy for member events. */
 export class MemberCoalescer implements CoalescePolicy {
   readonly #pendingLimit: number;
   readonly #rememberedLimit: number;
   readonly #pending = new Map<string, PendingMember>();
-  /** By name, oldest entry first. Reaped members are not in it. */
+  /** The last delivered status by member name, oldest first. Reaped members are removed. */
   readonly #delivered = new Map<string, DeliveredMember>();
 
   constructor(pendingLimit: number = PENDING_LIMIT, rememberedLimit: number = REMEMBERED_LIMIT) {
@@ -59,7 +66,7 @@ export class MemberCoalescer implements CoalescePolicy {
     return this.#pending.size >= this.#pendingLimit;
   }
 
-  /** For how many members the last delivered event is remembered. */
+  /** The number of members whose last delivered event is remembered. */
   get rememberedCount(): number {
     return this.#delivered.size;
   }
@@ -111,24 +118,28 @@ export class MemberCoalescer implements CoalescePolicy {
     });
   }
 
-  /** Whether users believe the member is present, but it was reaped or has rejoined at another address. */
+  /**
+   * Returns whether coalescing would hide a departure that the application needs to see. This
+   * applies when a member last reported as joined has been reaped or has changed its address.
+   */
   #hidesDeparture(name: string, { change, member: { endpoint } }: PendingMember): boolean {
-    const told = this.#delivered.get(name);
-    if (told?.change !== "member-join") return false;
+    const lastDelivered = this.#delivered.get(name);
+    if (lastDelivered?.change !== "member-join") return false;
     if (change !== "member-join") return change === "member-reap";
-    const { address, port } = told.member.endpoint;
+    const { address, port } = lastDelivered.member.endpoint;
     return address !== endpoint.address || port !== endpoint.port;
   }
 
   /** Decides which event to deliver for a member, if any, and remembers it as delivered. */
   #chooseEvent(name: string, pending: PendingMember): MemberEventKind | undefined {
-    const told = this.#delivered.get(name);
-    const change = pending.change ?? told?.change;
-    const isNewChange = pending.change !== undefined && pending.change !== told?.change;
-    // Only a member that is present can be updated. An update of a member whose departure has been
-    // delivered already is dropped.
+    const lastDelivered = this.#delivered.get(name);
+    const change = pending.change ?? lastDelivered?.change;
+    const isNewChange = pending.change !== undefined && pending.change !== lastDelivered?.change;
+    // A changed record produces an update event, unless the member's departure has already been
+    // delivered.
     const isNewRecord =
-      pending.isUpdated || (told !== undefined && !hasSameRecord(told.member, pending.member));
+      pending.isUpdated ||
+      (lastDelivered !== undefined && !hasSameRecord(lastDelivered.member, pending.member));
     this.#remember(name, change, pending.member);
     if (isNewChange) return pending.change;
     const isPresent = change === undefined || change === "member-join";
@@ -145,7 +156,7 @@ export class MemberCoalescer implements CoalescePolicy {
   }
 }
 
-/** Whether the two records are equal for users, apart from the status. */
+/** Returns whether two member records have the same address, port and tags. */
 function hasSameRecord(left: Member, right: Member): boolean {
   const leftTags = Object.entries(left.tags);
   return (

@@ -1,8 +1,9 @@
 /**
- * Keeps only the newest user event of each name, for events that allow it.
+ * Coalesces user events by keeping only the event with the highest Lamport time for each name. The
+ * counterpart in HashiCorp Serf is `coalesce_user.go`.
  *
- * The newest is the one with the greatest Lamport time. All events of that time are kept, in order.
- * Events without the coalesce flag pass at once.
+ * Events that tie for the highest time are all kept, in arrival order. Events without the coalesce
+ * flag are delivered immediately.
  *
  * Source: Serf specification §13.
  */
@@ -10,7 +11,7 @@ import { eventBytes } from "../core/event-bytes.ts";
 import type { LamportTime, SerfEvent, UserEvent } from "../serf-event.ts";
 import type { CoalescePolicy } from "./coalescer.ts";
 
-/** The window closes early at this many gathered events, or bytes. */
+/** The window closes early when the buffered events reach either of these limits. */
 const PENDING_LIMIT = 8_192;
 const PENDING_BYTES_LIMIT = 8 * 1_048_576;
 
@@ -19,7 +20,7 @@ interface NewestEvents {
   readonly events: UserEvent[];
 }
 
-/** Gathers user events that carry the coalesce flag. */
+/** The coalescing policy for user events that have the coalesce flag. */
 export class UserEventCoalescer implements CoalescePolicy {
   readonly #pendingLimit: number;
   readonly #newestByName = new Map<string, NewestEvents>();

@@ -1,5 +1,6 @@
 /**
- * The path of an event from the core to the user: snapshot, then coalescing.
+ * Delivers events from the core to the application. Each event is first recorded in the snapshot
+ * and then coalesced, if coalescing is enabled.
  *
  * Source: Serf specification §13.
  */
@@ -9,12 +10,12 @@ import { UserEventCoalescer } from "../coalesce/user-event-coalescer.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 
-/** Takes events in the order they happen, and emits them when they are due. */
+/** Emits each event immediately, or when its coalescing window closes. */
 export class DeliveryPipeline {
   readonly #context: SerfContext;
-  /** Each gathers another kind of event, so their order does not matter. */
+  /** The coalescers handle different event kinds, so their order does not matter. */
   readonly #coalescers: Coalescer[] = [];
-  /** The earliest deadline of the coalescers. It is kept, because the driver asks after every input. */
+  /** The earliest coalescer deadline, cached because the driver reads it after every input. */
   #deadlineMs = Infinity;
 
   constructor(context: SerfContext) {
@@ -26,16 +27,16 @@ export class DeliveryPipeline {
 
   raise(event: SerfEvent, nowMs: number): void {
     const { clocks, snapshot } = this.#context;
-    // A time that the clock has not believed must not become the clock of the next start.
-    const isBelieved = event.kind !== "user" || event.lamportTime < clocks.event.time;
-    if (isBelieved) snapshot?.record(event, clocks.member.time);
+    // Do not persist a Lamport time that the clock rejected, or a restart would restore that time.
+    const isTimeAccepted = event.kind !== "user" || event.lamportTime < clocks.event.time;
+    if (isTimeAccepted) snapshot?.record(event, clocks.member.time);
     this.handleTimeout(nowMs);
     const coalescer = this.#coalescers.find((each) => each.accepts(event));
     if (coalescer === undefined) this.#context.outbox.emit(event);
     else this.#emit(coalescer.handle(event, nowMs));
   }
 
-  /** Internal queries are not shown to the user, but they move the clock in the snapshot too. */
+  /** Records the Lamport time of an internal query in the snapshot without emitting an event. */
   recordQuery(lamportTime: bigint): void {
     const { clocks, snapshot } = this.#context;
     snapshot?.record({ kind: "query", lamportTime }, clocks.member.time);
@@ -50,12 +51,12 @@ export class DeliveryPipeline {
     for (const coalescer of this.#coalescers) this.#emit(coalescer.takeDue(nowMs));
   }
 
-  /** On shutdown: gathered events are delivered now. */
+  /** Delivers all buffered events immediately. Called on shutdown. */
   flush(): void {
     for (const coalescer of this.#coalescers) this.#emit(coalescer.flush());
   }
 
-  /** Takes the result of each call of a coalescer. */
+  /** Emits a coalescer's output and refreshes the cached deadline. */
   #emit(events: readonly SerfEvent[]): void {
     this.#deadlineMs = Math.min(...this.#coalescers.map((each) => each.nextDeadlineMs()));
     for (const event of events) this.#context.outbox.emit(event);

@@ -1,18 +1,17 @@
 /**
- * Sends user events that fit into no packet to every member at once.
+ * Delivers user events that are too large for a gossip packet by TCP fan-out.
  *
- * Gossip cannot carry such an event. So the sender opens a TCP connection to each other member,
- * many at a time, and sends a push/pull state that holds only the events. Members of the reference
- * accept it, and do not queue the event for gossip.
+ * The sender connects to every other member, several at a time, and sends a push/pull state that
+ * contains only the events. HashiCorp Serf accepts this state and does not gossip the events.
  *
- * One round sends all events that wait at its start. The first event goes out at once. The next
- * round begins when the last one is over, so that events keep their order, but a slow member delays
- * it by one gossip interval at most. It is also delayed according to the bytes of the last one, so
- * that many large events share connections. A member that a round does not reach gets the events by
- * a repair (`event-repair.ts`) or a push/pull.
+ * Events are batched into rounds, and the first round starts immediately. To preserve event order,
+ * each round waits for the previous round to finish, but waits at most one gossip interval for slow
+ * members. Rounds are also rate-limited by bytes, so a burst of large events shares connections. A
+ * member that misses a round recovers the events through anti-entropy (`event-repair.ts`) or
+ * push/pull.
  *
- * Deviation: in the reference such an event waits for the next push/pull of each member, up to half
- * a minute.
+ * Deviation: in HashiCorp Serf, a large event waits for each member's next push/pull, which takes
+ * up to 30 seconds.
  *
  * Source: Serf specification §3.3, §8.5, §9.
  */
@@ -23,11 +22,11 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 
 /** How many members are contacted at the same time. */
 const PARALLEL_LIMIT = 16;
-/** There is no room while this many bytes of events wait for the next round. */
+/** The queue for the next round is full once it holds this many bytes of events. */
 export const WAITING_BYTES_LIMIT = 262_144;
-/** Average limit for the traffic of all rounds, answers included. */
+/** The limit on average traffic across all rounds, including the peers' responses. */
 const BYTES_PER_SECOND = 4_194_304;
-/** What an exchange costs in addition to its bytes: connection, encryption, work on both sides. */
+/** A fixed charge per push/pull that accounts for connection setup, encryption and CPU time. */
 const EXCHANGE_BYTES = 8_192;
 
 interface Round {
@@ -38,15 +37,15 @@ interface Round {
   runningCount: number;
 }
 
-/** Sends events that fit into no packet. */
+/** Sends user events that do not fit in a packet to every member over TCP. */
 export class LargeEventSender {
   readonly #context: SerfContext;
   /** Events for the next round. */
   #events: RecentUserEvents[] = [];
   #waitingBytes = 0;
-  /** The round that the next one waits for. */
+  /** The round in progress, if any. */
   #round: Round | undefined;
-  /** The next round waits until the last one is paid for. All its bytes count from its start. */
+  /** Rate-limits rounds. All traffic of a round is charged as of the round's start time. */
   readonly #traffic = new TokenBucket(BYTES_PER_SECOND, { burst: 0 });
   #roundStartMs = 0;
 
@@ -59,17 +58,17 @@ export class LargeEventSender {
     return this.#waitingBytes < WAITING_BYTES_LIMIT;
   }
 
-  /** Whether all events are on their way to all members. */
+  /** Whether every transfer has been started. Some transfers may still be in flight. */
   get isIdle(): boolean {
     return this.#events.length === 0 && (this.#round?.targets.length ?? 0) === 0;
   }
 
-  /** Whether the last round is over. */
+  /** Whether the queue is empty and no round is in progress. */
   get isDone(): boolean {
     return this.#events.length === 0 && this.#round === undefined;
   }
 
-  /** Drops the events that wait for the next round. @returns how many that were. */
+  /** Drops the events queued for the next round and returns their count. */
   dropQueued(): number {
     this.#waitingBytes = 0;
     return this.#events.splice(0).length;
@@ -84,14 +83,14 @@ export class LargeEventSender {
     if (this.#context.queues.isAlone) return;
     this.#events.push({ lamportTime, events: [{ name, payload, serial }] });
     this.#waitingBytes += bytes;
-    // If a round is planned or running, this event goes into the next one.
+    // Schedule a round unless one is already scheduled or in progress.
     if (this.#events.length === 1 && this.#round === undefined) this.#scheduleRound(nowMs);
   }
 
   #scheduleRound(nowMs: number): void {
     const dueMs = Math.max(nowMs, this.#traffic.paidMs);
     this.#context.timers.set(dueMs, (atMs) => {
-      // Answers that came meanwhile count as traffic too, and may have moved the start.
+      // Check the rate limit again, because late responses may have been charged in the meantime.
       if (atMs < this.#traffic.paidMs) this.#scheduleRound(atMs);
       else if (this.#events.length > 0) this.#startRound(atMs);
     });
@@ -101,7 +100,7 @@ export class LargeEventSender {
     const { clocks, name, registry } = this.#context;
     const state = encodeSerfMessage({
       kind: "push-pull",
-      // With 0 the state says nothing about a clock.
+      // A Lamport time of 0 leaves the receiver's clock unchanged.
       lamportTime: 0n,
       statusTimes: new Map(),
       leftMembers: [],
@@ -149,7 +148,7 @@ export class LargeEventSender {
     this.#context.swim.sendState({ name, endpoint }, round.state, nowMs, ({ replyBytes }) => {
       round.runningCount -= 1;
       this.#traffic.charge(EXCHANGE_BYTES + round.state.length + replyBytes, this.#roundStartMs);
-      // A shutdown ends every exchange, and no new one may start.
+      // Shutdown aborts each push/pull and runs this callback, which must not start new transfers.
       if (this.#context.state !== "shutdown") this.#sendToNextTargets(round, this.#context.nowMs);
     });
   }

@@ -6,22 +6,28 @@
 import type { RecoveredState, SerfContext } from "../serf-context.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
 
-/** A cluster that starts or restarts may form islands that find each other within this time. That is no merge. */
+/**
+ * Merges within this time of startup are normal: a cluster that starts or restarts may briefly form
+ * separate groups.
+ */
 const FORMATION_GRACE_MS = 30_000;
 /** A single member that joins is not a cluster. */
 const MIN_CLUSTER_SIZE = 2;
 
-/** Raises the report `clusters-merged`. */
+/** Emits the `clusters-merged` report. */
 export class ClusterMergeDetector {
   readonly #context: SerfContext;
-  /** What this member has met just after a restart: the cluster of its snapshot, and the members of another one. */
+  /**
+   * The clusters seen shortly after a restart. `own` is set on contact with the snapshot's cluster,
+   * and `foreign` lists the members of a different cluster.
+   */
   #seenSinceRestart: { own?: true; foreign?: readonly string[] } | undefined = {};
 
   constructor(context: SerfContext) {
     this.#context = context;
   }
 
-  /** Call it after SWIM has merged the members that came with the state. */
+  /** Checks a push/pull state. Must be called after SWIM has merged the peer's member list. */
   observe(state: PushPullStateMessage, nowMs: number): void {
     const { environment, name, registry } = this.#context;
     const startedMs = registry.find(name)?.changedAtMs ?? nowMs;
@@ -33,41 +39,47 @@ export class ClusterMergeDetector {
     }
   }
 
-  /** The state of another cluster lists several live members, including new ones, but not this member. */
+  /**
+   * Reports a merge if the peer's state omits the local member and lists several live members, at
+   * least one of which is new.
+   */
   #observeEstablished(state: PushPullStateMessage, nowMs: number): void {
     const { name, registry } = this.#context;
-    const isRecent = (metMs = -Infinity): boolean => nowMs - metMs < FORMATION_GRACE_MS;
+    const isRecent = (seenMs = -Infinity): boolean => nowMs - seenMs < FORMATION_GRACE_MS;
     if (!isRecent(registry.lastAddedMs)) return;
     const listed = listedNames(state);
     if (listed.includes(name)) return;
     const names = this.#liveAmong(listed);
     const ownCount = registry.presentCount - names.length;
     if (Math.min(names.length, ownCount) < MIN_CLUSTER_SIZE) return;
-    // Members of this cluster that have restarted together do not list this member either.
+    // Require a new member, because known members that restarted together also omit the local
+    // member from their state.
     if (!names.some((other) => isRecent(registry.find(other)?.firstSeenMs))) return;
     this.#context.report({ kind: "clusters-merged", names, ownCount });
   }
 
   /**
-   * A machine that was moved with its snapshot joins both its old and its new cluster, and each of them sees only one
-   * member arrive. Unlike an island of the old cluster, the new one shares no live member and no cluster ID with the snapshot.
+   * Detects a machine that was moved to a new cluster with its old snapshot and has joined both
+   * clusters. Only that machine can detect the merge, because each cluster sees a single member
+   * join. A peer belongs to a different cluster if it shares no live member and no cluster ID with
+   * the snapshot.
    */
   #observeRestarted(state: PushPullStateMessage, { alive, cluster, failed }: RecoveredState): void {
-    const met = this.#seenSinceRestart;
-    if (met === undefined || alive.size + failed.size === 0) return;
+    const seen = this.#seenSinceRestart;
+    if (seen === undefined || alive.size + failed.size === 0) return;
     const isSaved = (name: string): boolean => alive.has(name) || failed.has(name);
     const listed = listedNames(state).filter((name) => name !== this.#context.name);
     const live = this.#liveAmong(listed);
     const hasOwnId = state.standing?.lineage.clusters.some((each) => each.cluster === cluster);
-    if (live.some(isSaved)) met.own = true;
-    else if (hasOwnId !== true && live.length >= MIN_CLUSTER_SIZE) met.foreign ??= live;
-    if (met.own === undefined || met.foreign === undefined) return;
+    if (live.some(isSaved)) seen.own = true;
+    else if (hasOwnId !== true && live.length >= MIN_CLUSTER_SIZE) seen.foreign ??= live;
+    if (seen.own === undefined || seen.foreign === undefined) return;
     this.#seenSinceRestart = undefined;
-    const ownCount = this.#context.registry.presentCount - met.foreign.length;
-    this.#context.report({ kind: "clusters-merged", names: met.foreign, ownCount });
+    const ownCount = this.#context.registry.presentCount - seen.foreign.length;
+    this.#context.report({ kind: "clusters-merged", names: seen.foreign, ownCount });
   }
 
-  /** A state also lists members that have failed or left. */
+  /** Keeps only live members, since a push/pull state also lists failed and left members. */
   #liveAmong(names: readonly string[]): readonly string[] {
     return names.filter((name) => this.#context.registry.find(name)?.status === "alive");
   }

@@ -1,6 +1,7 @@
 /**
- * Decodes user messages of SWIM, passes each to the part of Serf that handles it, and tells SWIM whether to
- * forward it.
+ * Decodes the Serf messages that arrive as SWIM user messages, routes each to its handler, and
+ * tells SWIM whether to forward it. The counterpart in HashiCorp Serf is `NotifyMsg` in
+ * `delegate.go`.
  *
  * Source: Serf specification §3, §8.2.
  */
@@ -27,7 +28,7 @@ export interface MessageHandlers {
   readonly responseSender: ResponseSender;
 }
 
-/** Every user message passes here. Malformed ones are reported and dropped. */
+/** The entry point for all SWIM user messages. Malformed messages are reported and dropped. */
 export class MessageDispatcher {
   readonly #context: SerfContext;
   readonly #handlers: MessageHandlers;
@@ -37,7 +38,7 @@ export class MessageDispatcher {
     this.#handlers = handlers;
   }
 
-  /** Never throws, whatever the bytes contain. */
+  /** Decodes and dispatches a message. Never throws, even on malformed input. */
   handle(bytes: Uint8Array, nowMs: number): NewsVerdict {
     if (bytes.length === 0) return NOT_FORWARDED;
     const message = attempt(() => decodeRepairMessage(bytes) ?? decodeInboundMessage(bytes));
@@ -79,13 +80,16 @@ export class MessageDispatcher {
     return NOT_FORWARDED;
   }
 
-  /** A join can wait for a round: SWIM spreads the same member's arrival quickly. */
+  /**
+   * Handles a join intent. Forwarding can wait for the next gossip round, because SWIM already
+   * spreads the member's alive message quickly.
+   */
   #handleJoin(join: JoinIntentMessage, bytes: Uint8Array, nowMs: number): void {
     const { membership } = this.#handlers;
     const { queues, registry } = this.#context;
     if (membership.handleJoinIntent(join, nowMs))
       membership.forwardJoinIntent(join, unshareBytes(bytes));
-    // Only while it is the last intent about its member, which may have left since.
+    // Count the duplicate only if this is the member's latest intent. It may have left since.
     else if (registry.find(join.node)?.statusTime === join.lamportTime)
       queues.noteDuplicateJoin(join);
   }

@@ -1,5 +1,6 @@
 /**
- * The delegate that SWIM calls. It passes each call to the part of Serf that handles it.
+ * Implements the SWIM delegate by routing each callback to the responsible Serf component. The
+ * counterparts in HashiCorp Serf are `delegate.go` and the `*_delegate.go` files.
  *
  * Source: Serf specification §8.
  */
@@ -18,7 +19,7 @@ import type { PushPullState } from "./push-pull-state.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { SerfOptions } from "../serf-options.ts";
 
-/** The parts of Serf that handle the calls. */
+/** The Serf components that handle SWIM's callbacks. */
 export interface DelegateParts {
   readonly context: SerfContext;
   readonly membership: Membership;
@@ -31,9 +32,14 @@ export interface DelegateParts {
   readonly coordinates: CoordinateExchange | undefined;
 }
 
-/** @param parts - they are created after SWIM, which calls nothing before it is started. */
+/**
+ * Creates the delegate.
+ *
+ * @param parts - a getter, because the components are created after SWIM. SWIM makes no callbacks
+ *   until it is started.
+ */
 export function createSwimDelegate(options: SerfOptions, parts: () => DelegateParts): SwimDelegate {
-  /** After a shutdown all calls are ignored. */
+  /** Updates the current time and returns the components, or `undefined` after shutdown. */
   const enter = (nowMs: number): DelegateParts | undefined => {
     const { context } = parts();
     if (context.state === "shutdown") return undefined;
@@ -81,7 +87,8 @@ export function createSwimDelegate(options: SerfOptions, parts: () => DelegatePa
     ackPayload: () => parts().coordinates?.ackPayload(),
     handlePingCompleted: (member, rttMs, payload, nowMs) =>
       enter(nowMs)?.coordinates?.handlePing(member, rttMs, payload, nowMs),
-    // Only set if the application has a veto, since SWIM then treats members differently.
+    // Install the veto hooks only when needed, because their presence changes how SWIM handles
+    // members.
     ...(options.vetoMembers && {
       vetoMerge: (members: readonly SwimMember[]) => veto(options, members),
       vetoAlive: (member: SwimMember) => veto(options, [member]),
@@ -94,8 +101,8 @@ function veto(options: SerfOptions, members: readonly SwimMember[]): string | un
     const problem = options.validateNames ? validateMemberName(name, true) : undefined;
     if (problem !== undefined) return problem;
   }
-  const shown = members.map((member) =>
+  const serfMembers = members.map((member) =>
     toMember(member, member.state === "left" ? "left" : "none"),
   );
-  return options.vetoMembers?.(shown);
+  return options.vetoMembers?.(serfMembers);
 }

@@ -1,27 +1,29 @@
 /**
- * Keeps a member `failed` for the user while it fails and returns again and again (it flaps).
+ * Flap damping: keeps reporting a member as `failed` while it repeatedly fails and recovers.
  *
- * When the network of a member is unstable, the others declare it dead, it refutes that, and they
- * declare it dead again. SWIM must follow every change; users need not. A member flaps if it failed
- * several times in a short time, or once together with suspicions that it refuted. If such a member
- * comes back by a refutation alone, it stays `failed` for the user until it has been stable for a
- * while: alive for SWIM, and suspected by nobody. A join intent newer than the last failure ends
- * that at once. A process sends one when it starts or is told to join; a flapping member sends
- * none.
+ * A member on an unstable network is declared dead, refutes its death and is declared dead again.
+ * SWIM must track every transition, but applications need not see them all. A member is flapping if
+ * it fails several times in a short period. Refuted suspicions count as partial failures.
  *
- * This is local: nothing changes on the wire, and SWIM treats the member as always.
+ * When a flapping member refutes its death, it is *held*: the application sees it as `failed` until
+ * it has been alive and unsuspected for `flapStableMs`. A join intent newer than the last failure
+ * releases the member immediately, because only a restart or an explicit join produces that intent.
  *
- * A member is not blamed if the cause is the network, or this member itself:
+ * Damping is local and affects neither the wire protocol nor SWIM.
  *
- * - Failures do not count in a partition (`partition-detector.ts`) or an outage (`outage-detector.ts`).
- * - A failure does not count if a refused connection has hastened it, as when a firewall is reloaded.
- * - Suspicions do not count for a while if a third of the others were suspected by mistake.
- * - Nobody is held if a third of the others flap.
+ * These rules avoid penalising a member for problems in the network or on the local machine:
  *
- * Deviation: the reference shows every change.
+ * - Failures are ignored during a partition (`partition-detector.ts`) or an outage
+ *   (`outage-detector.ts`).
+ * - A failure is ignored if a refused connection shortened the suspicion timeout, which can happen
+ *   during a firewall reload.
+ * - Suspicions are ignored for `flapWindowMs` if over a third of the peers were falsely suspected.
+ * - No member is held if over a third of the peers are flapping.
  *
- * Source: damping as in RFC 2439 §4, but with the results of the failure detector instead of a
- * decay.
+ * Deviation: HashiCorp Serf reports every transition.
+ *
+ * Source: route flap damping (RFC 2439 §4), using failure detector results instead of a decaying
+ * penalty.
  */
 import type { RegistryEntry } from "./member-registry.ts";
 import { OutageDetector } from "./outage-detector.ts";
@@ -29,59 +31,60 @@ import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { minSuspicionMs, profileTiming, type Timer } from "@x/swim/core/internal";
 
-/** The greatest share of the other members that may be held. */
+/** The maximum fraction of peers that may be held. */
 const MAX_HELD_SHARE = 1 / 3;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 /**
- * Only some members see the refusal that halves a suspicion. The others know it by the time: the failure comes within
- * this share of the accuser's minimum suspicion timeout.
+ * A failure declared within this fraction of the accuser's minimum suspicion timeout is attributed
+ * to a refused connection, which halves the timeout. The cause is inferred from timing because only
+ * some members observe the refused connection.
  */
 const EARLY_FAILURE_SHARE = 3 / 4;
 
-/** The failures and suspicions of one member that followed each other closely. */
+/** A member's recent failures and refuted suspicions. */
 interface FlapHistory {
   failureCount: number;
   suspicionCount: number;
-  /** Whether it flaps: if it comes back, it is held. */
+  /** Whether the member has reached the flap threshold and will be held when it recovers. */
   isFlapping: boolean;
-  /** Time of its last failure or suspicion, or when it was last shown as alive again. */
+  /** The time of the member's latest failure, refuted suspicion or release from a hold. */
   lastIncidentMs: number;
-  /** Lamport time of the last known intent at the time of the last failure. */
+  /** The Lamport time of the member's latest intent, recorded when the member last failed. */
   statusTime: LamportTime;
-  /** Whether it is alive but shown as failed. */
+  /** Whether the member is alive but reported as failed. */
   isHeld: boolean;
-  /** Runs while it is stable. */
+  /** Releases the held member after `flapStableMs`. A suspicion or failure cancels the timer. */
   timer: Timer | undefined;
 }
 
-/** Counts the recent failures of each member, and decides which are *held*: shown as failed although alive. */
+/** Counts recent failures per member and decides which live members to keep reporting as failed. */
 export class FlapDamping {
   readonly #context: SerfContext;
   readonly #onReleased: (name: string, nowMs: number) => void;
-  /** By name, oldest entry first. */
+  /** Flap histories by member name, oldest first. */
   readonly #histories = new Map<string, FlapHistory>();
   readonly #held = new Set<string>();
-  /** How many of the streaks belong to flapping members. */
+  /** The number of histories with `isFlapping` set. */
   #flappingCount = 0;
-  /** How many of the streaks have suspicions. */
+  /** The number of histories with at least one refuted suspicion. */
   #suspectedCount = 0;
   #ignoresSuspicionsUntilMs = -Infinity;
   readonly #outages: OutageDetector;
 
-  /** @param released - called when a held member counts as alive again. */
-  constructor(context: SerfContext, released: (name: string, nowMs: number) => void) {
+  /** @param onReleased - called when a held member should be reported as alive again. */
+  constructor(context: SerfContext, onReleased: (name: string, nowMs: number) => void) {
     this.#context = context;
     this.#outages = new OutageDetector(context);
-    this.#onReleased = released;
+    this.#onReleased = onReleased;
   }
 
-  /** Members that are alive but shown as failed. */
+  /** The number of members that are alive but reported as failed. */
   get heldCount(): number {
     return this.#held.size;
   }
 
-  /** Members whose failures are remembered; at most `flapMemberLimit`. */
+  /** The number of members with a flap history, at most `flapMemberLimit`. */
   get rememberedCount(): number {
     return this.#histories.size;
   }
@@ -95,9 +98,10 @@ export class FlapDamping {
   }
 
   /**
-   * SWIM has declared the member dead.
+   * Records that SWIM has declared the member dead.
    *
-   * @param accuserMinMs - the accuser's minimum suspicion timeout, if it has announced one.
+   * @param accuserMinMs - the minimum suspicion timeout of the member that declared the failure, if
+   *   that member advertises its timeout.
    */
   noteFailure(entry: RegistryEntry, nowMs: number, accuserMinMs?: number): void {
     const suspectedMs = this.#outages.endSuspicion(entry.name) ?? Infinity;
@@ -105,28 +109,36 @@ export class FlapDamping {
     if (history === undefined) return;
     this.#stopHolding(entry.name, history);
     history.statusTime = entry.statusTime;
-    const isHastened =
+    const isEarlyFailure =
       suspectedMs < EARLY_FAILURE_SHARE * (accuserMinMs ?? this.#assumedMinSuspicionMs);
-    if (isHastened || this.#outages.isOutage(nowMs)) return;
+    if (isEarlyFailure || this.#outages.isOutage(nowMs)) return;
     history.failureCount += 1;
     this.#updateFlapping(history);
     if (!this.#isShareSmall()) this.#releaseAll(nowMs);
   }
 
-  /** An accuser that announces no timeout uses the defaults, or is an earlier release that is tuned like this member. */
+  /**
+   * The minimum suspicion timeout to assume for an accuser that does not advertise its timeout.
+   * Such an accuser either uses the profile defaults or is an older release, presumably configured
+   * like the local member. The lower of those two timeouts is used.
+   */
   get #assumedMinSuspicionMs(): number {
     const { options, swim } = this.#context;
     const timings = [options.swim, profileTiming(options.swim.profile)];
     return Math.min(...timings.map((timing) => minSuspicionMs(swim.estimatedSize, timing)));
   }
 
-  /** SWIM sees a failed member alive again. @returns whether it stays failed for the user. */
+  /**
+   * Called when SWIM sees a failed member alive again. Holds the member if it is flapping.
+   *
+   * @returns whether the application should still see the member as failed.
+   */
   holds(entry: RegistryEntry, nowMs: number): boolean {
     const { flapStableMs, flapWindowMs } = this.#context.options;
     const history = this.#histories.get(entry.name);
     if (history === undefined || !history.isFlapping) return false;
     if (entry.statusTime > history.statusTime || !this.#isShareSmall()) return false;
-    // It was away for a long time, so it does not flap any more.
+    // A member that was down for longer than the flap window is no longer flapping.
     if (nowMs - history.lastIncidentMs > flapWindowMs) return false;
     history.isHeld = true;
     this.#held.add(entry.name);
@@ -137,14 +149,14 @@ export class FlapDamping {
     return true;
   }
 
-  /** Some member suspects it. */
+  /** Records that the member is suspected, and cancels its release timer. */
   noteSuspected(name: string): void {
     this.#outages.beginSuspicion(name);
     const history = this.#histories.get(name);
     if (history !== undefined) this.#stopTimer(history);
   }
 
-  /** It has refuted a suspicion. */
+  /** Records a refuted suspicion, and restarts the release timer if the member is held. */
   noteRefuted(name: string, nowMs: number): void {
     this.#outages.endSuspicion(name);
     const history = this.#recordIncident(name, nowMs);
@@ -162,7 +174,7 @@ export class FlapDamping {
     this.#ignoresSuspicionsUntilMs = nowMs + this.#context.options.flapWindowMs;
   }
 
-  /** From now on it must stay stable. */
+  /** Starts or restarts the timer that releases a held member after `flapStableMs`. */
   #awaitStable(name: string, history: FlapHistory, nowMs: number): void {
     const { options, timers } = this.#context;
     this.#stopTimer(history);
@@ -171,13 +183,13 @@ export class FlapDamping {
     );
   }
 
-  /** A join intent newer than any before: the member was restarted or told to join. */
+  /** Releases a held member on a new join intent, which indicates a restart or an explicit join. */
   noteJoin(name: string, nowMs: number): void {
     const history = this.#histories.get(name);
     if (history?.isHeld === true) this.#release(name, history, nowMs);
   }
 
-  /** The member was erased, or has announced its leave. */
+  /** Discards the history of a member that was erased or has announced that it is leaving. */
   forget(name: string): void {
     this.#outages.endSuspicion(name);
     const history = this.#histories.get(name);
@@ -186,7 +198,7 @@ export class FlapDamping {
     this.#remove(name, history);
   }
 
-  /** Removes old streaks. The owner calls it from time to time. */
+  /** Removes expired flap histories. Must be called periodically. */
   expire(nowMs: number): void {
     for (const [name, history] of this.#histories) {
       if (this.#isExpired(history, nowMs)) this.#remove(name, history);
@@ -197,7 +209,11 @@ export class FlapDamping {
     return !history.isHeld && nowMs - history.lastIncidentMs > this.#context.options.flapWindowMs;
   }
 
-  /** @returns the current streak or a new one; `undefined` if there is no room. */
+  /**
+   * Records the time of an incident in the member's history, creating the history if needed.
+   *
+   * @returns the history, or `undefined` if damping is disabled or the table is full.
+   */
   #recordIncident(name: string, nowMs: number): FlapHistory | undefined {
     const { flapFailureLimit, flapMemberLimit } = this.#context.options;
     if (flapFailureLimit === 0) return undefined;
@@ -222,7 +238,10 @@ export class FlapDamping {
     return history;
   }
 
-  /** Removes the oldest entry that is not held, since nothing else would release a held one. */
+  /**
+   * Evicts the oldest history. Held members are skipped, because they could never be released
+   * without their history.
+   */
   #makeRoom(): void {
     for (const [name, history] of this.#histories) {
       if (!history.isHeld) return this.#remove(name, history);

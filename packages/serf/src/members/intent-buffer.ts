@@ -1,41 +1,45 @@
 /**
- * Remembers the times of intents about members that are not known yet, or not back yet.
+ * Buffers the Lamport times of join and leave intents for members that have not joined or rejoined
+ * yet. The counterpart in HashiCorp Serf is `recentIntents` in `serf.go`.
  *
- * Gossip may deliver an intent before SWIM reports the member it is about. Its time is kept here,
- * and becomes that of the member when it appears. Only a newer intent is `stored`, so such an
- * intent is passed on once and does not circulate for ever.
+ * Gossip may deliver an intent before SWIM reports the member. When the member appears, the
+ * buffered time becomes its status time. The buffer also deduplicates intents, so that each is
+ * forwarded once instead of circulating indefinitely.
  *
- * Deviation: the reference has no limit, and an attacker can choose the names. Here a new name is
- * refused when the buffer is full. Older names are not removed for it: the next copy of a removed
- * intent would look new and be passed on again. Source: Serf specification §20 item 5.
+ * Deviation: HashiCorp Serf's buffer is unbounded, so an attacker can grow it with fake names. This
+ * buffer rejects new names when it is full. It does not evict old names, because a duplicate of an
+ * evicted intent would look new and be forwarded again.
  *
- * Source: Serf specification §5.3.
+ * Source: Serf specification §5.3, §20 item 5.
  */
 import type { LamportTime } from "../serf-event.ts";
 
 /** The newest intent about one member. */
 interface BufferedIntent {
   readonly lamportTime: LamportTime;
-  /** When it arrived, in monotonic milliseconds. */
+  /** The arrival time in milliseconds, on the monotonic clock. */
   readonly receivedMs: number;
 }
 
-/** The newest intent per name. */
+/** Stores the latest intent for each member name. */
 export class IntentBuffer {
   readonly #nameLimit: number;
   readonly #intents = new Map<string, BufferedIntent>();
 
-  /** @param nameLimit - how many names are remembered at most. */
+  /** @param nameLimit - the maximum number of member names to buffer. */
   constructor(nameLimit: number) {
     this.#nameLimit = nameLimit;
   }
 
-  /** How many names are remembered. */
+  /** The number of buffered intents. */
   get size(): number {
     return this.#intents.size;
   }
 
-  /** Keeps an intent if it is newer. @returns only a `stored` one may be passed on. */
+  /**
+   * Stores an intent if it is newer than the member's buffered intent. The caller may forward the
+   * intent only if the result is `stored`.
+   */
   upsert(name: string, lamportTime: LamportTime, nowMs: number): "stored" | "stale" | "full" {
     const known = this.#intents.get(name);
     if (known !== undefined && lamportTime <= known.lamportTime) return "stale";
@@ -44,12 +48,12 @@ export class IntentBuffer {
     return "stored";
   }
 
-  /** The time of the newest intent about a name; 0 without one. Reading does not remove it. */
+  /** Returns the Lamport time of the member's buffered intent, or 0. The intent stays buffered. */
   timeOf(name: string): LamportTime {
     return this.#intents.get(name)?.lamportTime ?? 0n;
   }
 
-  /** Removes intents that came more than `timeoutMs` ago. */
+  /** Removes intents received more than `timeoutMs` ago. */
   expire(nowMs: number, timeoutMs: number): void {
     for (const [name, { receivedMs }] of this.#intents) {
       if (nowMs - receivedMs > timeoutMs) this.#intents.delete(name);

@@ -1,6 +1,9 @@
 /**
- * Leaving the cluster: hand over own events, record the leave, announce it, leave SWIM, wait until the news has spread, stop.
- * Also force-leaves.
+ * Graceful leave and force-leave. The counterparts in HashiCorp Serf are `Leave` and `forceLeave`
+ * in `serf.go`.
+ *
+ * A graceful leave hands off locally sent events, records the leave in the snapshot, broadcasts a
+ * leave intent, leaves SWIM and finally waits for the broadcasts to propagate.
  *
  * Source: Serf specification §5.4, §6.3.
  */
@@ -12,19 +15,22 @@ import type { Membership } from "./membership.ts";
 import type { SerfContext } from "../serf-context.ts";
 
 /**
- * Time for the leave intent before SWIM announces the departure, in gossip intervals. Members of
- * the reference pass it on at their next round, and would report a failure without it. Ours need no
- * such wait.
+ * The delay between the leave intent and the SWIM leave, in gossip intervals. HashiCorp Serf
+ * forwards the intent only in its next gossip round, and reports a failure if the SWIM leave
+ * arrives first. The delay is skipped if all members use eager gossip.
  */
 const INTENT_HEAD_START_INTERVALS = 2.25;
 
-/** Called when news was sent often enough, or not in time. */
+/** Called when a broadcast has completed its transmissions or has timed out. */
 export type AnnouncementSettled = (outcome: { readonly timedOut: boolean }) => void;
 
-/** Receives the number of own events that no other member is known to have when this one leaves; never 0. */
+/**
+ * Called during a leave with the number of locally sent events that no peer is known to have
+ * received. It is not called if that number is 0.
+ */
 export type UnsentListener = (count: number) => void;
 
-/** The graceful leave of this member, and force-leaves of others. */
+/** Runs the local member's graceful leave and force-leaves other members. */
 export class LeaveCoordinator {
   readonly #context: SerfContext;
   readonly #membership: Membership;
@@ -38,8 +44,10 @@ export class LeaveCoordinator {
   }
 
   /**
-   * Once started, a leave always succeeds: if its news could not be sent, that is reported. @throws
-   * {SerfError} `leave-in-progress`, or `not-alive` after shutdown.
+   * Leaves the cluster gracefully. Once started, a leave always completes: a broadcast timeout only
+   * produces a report.
+   *
+   * @throws {SerfError} `leave-in-progress`, or `not-alive` after shutdown.
    */
   leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     const { state } = this.#context;
@@ -49,7 +57,7 @@ export class LeaveCoordinator {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
     this.#leaveSettled = settled;
-    // Until then the member is alive, so that a first join can still succeed.
+    // Stay in the `alive` state during the handoff, so that a pending first join can succeed.
     handOffEvents(this.#context, this.#events, nowMs, (unsentCount) => {
       if (unsentCount > 0) onUnsent?.(unsentCount);
       this.#context.state = "leaving";
@@ -57,7 +65,11 @@ export class LeaveCoordinator {
     });
   }
 
-  /** An unknown name is no error: the intent is sent as well. @throws {SerfError} `not-alive`. */
+  /**
+   * Broadcasts a leave intent on behalf of the named member, even if the name is unknown.
+   *
+   * @throws {SerfError} `not-alive` after shutdown.
+   */
   forceLeave(
     node: string,
     options: { readonly prune: boolean },
@@ -73,14 +85,17 @@ export class LeaveCoordinator {
     this.#announce({ node, prune }, message, nowMs, (timedOut) => settled({ timedOut }));
   }
 
-  /** On shutdown: callers that wait for the leave are released. */
+  /** Completes the pending `leave` call, if any. Called on shutdown and at the end of a leave. */
   abandon(): void {
     const settled = this.#leaveSettled;
     this.#leaveSettled = undefined;
     settled?.();
   }
 
-  /** Recorded, then announced: a member killed in between must not rejoin after its restart. */
+  /**
+   * Writes the leave to the snapshot. This precedes the broadcast, so that a member that is killed
+   * while leaving does not rejoin after a restart.
+   */
   #persistLeave(nowMs: number, recorded: () => void): void {
     const { snapshot, timers, options } = this.#context;
     if (snapshot === undefined) return recorded();
@@ -100,13 +115,13 @@ export class LeaveCoordinator {
       if (!eagerGossip || this.#context.queues.isAlone) this.#leaveSwim();
     });
     if (!eagerGossip || this.#context.queues.isAlone) return;
-    // Deviation: the reference waits until the intent has used up its transmissions. With eager
-    // gossip the intent goes out at once, and only members that send in rounds need time.
+    // Deviation: HashiCorp Serf waits for all retransmissions of the intent. Eager gossip sends the
+    // intent immediately, so a delay is needed only for peers that use standard gossip.
     const headStartMs = this.#context.swim.isEveryonePrompt
       ? 0
       : gossipIntervalMs * INTENT_HEAD_START_INTERVALS;
-    const farewellMs = nowMs + headStartMs;
-    this.#context.timers.set(farewellMs, () => this.#leaveSwim());
+    const swimLeaveMs = nowMs + headStartMs;
+    this.#context.timers.set(swimLeaveMs, () => this.#leaveSwim());
   }
 
   #announce(
@@ -132,7 +147,8 @@ export class LeaveCoordinator {
       if (timedOut) this.#context.report({ kind: "leave-timed-out", stage: "membership" });
       if (!eagerGossip) linger();
     });
-    // The news went along the ring at once, and the members that have it pass it on without us.
+    // Eager gossip has already sent the leave down the broadcast tree, and peers will forward it.
+    // The propagation delay can therefore start without waiting for retransmissions.
     if (eagerGossip) linger();
   }
 

@@ -1,10 +1,11 @@
 /**
- * The table of members and their status.
+ * The member table and its status state machine. The counterpart of an entry in HashiCorp Serf is
+ * `memberState` in `serf.go`.
  *
- * It decides every transition between alive, leaving, left and failed, from the events of SWIM and
- * from intents. It returns what has changed; `membership.ts` takes care of events, rebroadcasts and
- * timers. An entry is small: a record shared with SWIM, a status and a few numbers. The object for
- * users is created when it is read.
+ * SWIM events and intents move members between alive, leaving, left and failed. The registry
+ * returns each transition, and `membership.ts` handles the resulting events, rebroadcasts and
+ * timers. To save memory, an entry shares its record with SWIM, and the public `Member` object is
+ * created on demand.
  *
  * Source: Serf specification §5.
  */
@@ -13,7 +14,7 @@ import type { Member, MemberStatus } from "../member.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 
-/** The result for a member's status; `ignored` and `time-only` leave it unchanged. */
+/** The effect of an update on a member. `ignored` and `time-only` leave the status unchanged. */
 export type Transition =
   | "joined"
   | "failed"
@@ -23,22 +24,25 @@ export type Transition =
   | "time-only"
   | "ignored";
 
-/** One member of the table. Only the registry changes it. */
+/** The registry's state for one member. */
 export class RegistryEntry {
-  /** Shared with the layer below. */
+  /** The member record, shared with the SWIM layer. */
   swimMember: SwimMember;
   status: MemberStatus;
   /** Lamport time of the last accepted intent. */
   statusTime: LamportTime;
-  /** The same for join intents alone. */
+  /** Like `statusTime`, but not advanced when a leave intent is accepted. */
   joinTime: LamportTime;
-  /** Since when it has been leaving, left or failed; monotonic milliseconds. */
+  /** The time of the last status change in milliseconds, on the monotonic clock. */
   changedAtMs: number = 0;
-  /** When it came into the table. */
+  /** The time at which the member was added to the registry. */
   firstSeenMs: number = 0;
-  /** Erase it as soon as it has left. */
+  /** Whether to erase the member as soon as it has left. */
   isPrunePending: boolean = false;
-  /** Others have said during the running suspicion that it has left. If it dies now, that is no failure. */
+  /**
+   * Whether a peer listed the member as left during the current suspicion. If SWIM then declares
+   * the member dead, its status becomes `left` instead of `failed`.
+   */
   isReportedLeft: boolean = false;
   /** Position in the registry's list. */
   index: number = -1;
@@ -53,13 +57,16 @@ export class RegistryEntry {
     return this.swimMember.name;
   }
 
-  /** Created at each call: users read few members, and a stored object takes a lot of memory. */
+  /**
+   * Creates the public `Member` object. It is not cached, because applications read few members and
+   * the objects use a lot of memory.
+   */
   get member(): Member {
     return toMember(this.swimMember, this.status);
   }
 }
 
-/** Converts a member of SWIM to one of Serf. */
+/** Converts a SWIM member record to a Serf `Member`. */
 export function toMember(member: SwimMember, status: MemberStatus): Member {
   return Object.freeze({
     name: member.name,
@@ -71,7 +78,10 @@ export function toMember(member: SwimMember, status: MemberStatus): Member {
   });
 }
 
-/** Told of each change that is visible in a `Member`, and of suspicions. `undefined` = it was erased. */
+/**
+ * Called when a member's public record or suspicion state changes. `member` is `undefined` if the
+ * member was erased.
+ */
 export type MemberWatcher = (
   name: string,
   member: Member | undefined,
@@ -81,7 +91,7 @@ export type MemberWatcher = (
 /** The table of members. */
 export class MemberRegistry {
   readonly #byName = new Map<string, RegistryEntry>();
-  /** An array without gaps, to draw random members in constant time. */
+  /** A dense array of all entries, for picking a random member in constant time. */
   readonly #list: RegistryEntry[] = [];
   readonly #absent = {
     leaving: new Set<RegistryEntry>(),
@@ -94,19 +104,19 @@ export class MemberRegistry {
   #revision = 0;
   #lastAddedMs = -Infinity;
 
-  /** When the last new member came into the table. */
+  /** The time at which the newest member was added. */
   get lastAddedMs(): number {
     return this.#lastAddedMs;
   }
-  /** Counts the changes that are visible in a `Member`. */
+  /** A counter that increases whenever any member's public record changes. */
   get revision(): number {
     return this.#revision;
   }
-  /** Members of every status. */
+  /** The number of members, regardless of status. */
   get size(): number {
     return this.#list.length;
   }
-  /** Members that are alive or leaving. They can still receive news. */
+  /** The number of members that are alive or leaving, and can therefore receive broadcasts. */
   get presentCount(): number {
     return this.#list.length - this.failed.size - this.left.size;
   }
@@ -124,19 +134,23 @@ export class MemberRegistry {
     return this.#byName.get(name);
   }
 
-  /** In no particular order. */
+  /** Returns all entries in no particular order. */
   entries(): readonly RegistryEntry[] {
     return this.#list;
   }
 
-  /** The watcher hears of the present suspects at once. @returns a function that ends this. */
+  /**
+   * Subscribes to member changes, and immediately calls the watcher for each suspected member.
+   *
+   * @returns a function that unsubscribes.
+   */
   watch(watcher: MemberWatcher): () => void {
     this.#watchers.add(watcher);
     for (const name of this.#suspects) watcher(name, this.find(name)?.member, true);
     return () => void this.#watchers.delete(watcher);
   }
 
-  /** Any other change of the member ends a suspicion too. */
+  /** Sets or clears the suspected flag. Any other change to the member also clears the flag. */
   setSuspected(entry: RegistryEntry, isSuspected: boolean): void {
     const { name, status } = entry;
     if (!isSuspected) entry.isReportedLeft = false;
@@ -146,12 +160,14 @@ export class MemberRegistry {
   }
 
   /**
-   * SWIM sees the member alive.
+   * Adds a member, or marks a known member as alive, when SWIM reports a join.
    *
-   * Deviation: after a buffered leave the reference lists a new member as leaving. But that leave is mostly one of
-   * an earlier life, and nobody tells the member of it. If it does leave, SWIM says so.
+   * Deviation: HashiCorp Serf marks a new member as leaving if a leave intent is buffered for it.
+   * That intent usually predates a restart, and the member never receives it and cannot refute it.
+   * Here the member starts as alive, and SWIM reports the departure if the member really leaves.
    *
-   * @param intentTime - that of the buffered intent, so that later copies of it are old; 0 without one.
+   * @param intentTime - the Lamport time of the buffered intent, or 0 if there is none. It is
+   *   stored so that duplicates of the intent are recognised as stale.
    */
   joined(member: SwimMember, intentTime: LamportTime, nowMs: number): RegistryEntry {
     const known = this.#byName.get(member.name);
@@ -173,19 +189,19 @@ export class MemberRegistry {
   }
 
   /**
-   * SWIM reports that the member is gone.
+   * Marks a member as left or failed when SWIM reports its departure.
    *
-   * Deviation: the reference looks only at intents. There, a member whose leave intent was lost
-   * counts as failed for a day, although it announced its departure. Here SWIM's information counts
-   * too, also for a member that is only shown as failed (`flap-damping.ts`).
+   * Deviation: HashiCorp Serf relies on intents alone, so a member whose leave intent was lost
+   * stays failed for a day. Here a graceful leave at the SWIM layer also marks the member as left,
+   * even if flap damping currently holds it as failed (`flap-damping.ts`).
    *
-   * @param isSelfAnnounced - SWIM knows that the member itself announced its departure.
+   * @param isSelfAnnounced - whether the member itself announced its departure through SWIM.
    */
   departed(member: SwimMember, isSelfAnnounced: boolean, nowMs: number): Transition {
     const entry = this.#byName.get(member.name);
     if (entry === undefined || entry.status === "left") return "ignored";
     if (entry.status === "failed" && !isSelfAnnounced) {
-      // SWIM had seen it alive until now, so the time until it is forgotten starts again.
+      // The member was held as failed but was alive until now, so restart its reap timeout.
       entry.swimMember = member;
       entry.changedAtMs = nowMs;
       return "ignored";
@@ -199,7 +215,7 @@ export class MemberRegistry {
     return transition;
   }
 
-  /** Its metadata, address or versions changed. */
+  /** Stores a member's new metadata, address or protocol versions. */
   updated(member: SwimMember): RegistryEntry | undefined {
     const entry = this.#byName.get(member.name);
     if (entry === undefined) return undefined;
@@ -209,9 +225,12 @@ export class MemberRegistry {
   }
 
   /**
-   * A newer leave intent. Its time is always stored, or two different ones would be passed on for
-   * ever. Deviation: failed → left restarts the time until the member is forgotten; the reference
-   * may forget it at once.
+   * Applies a leave intent that is newer than the member's status time. The time is stored even if
+   * the status does not change, because two different intents would otherwise be rebroadcast
+   * indefinitely.
+   *
+   * Deviation: the transition from failed to left restarts the reap timeout. HashiCorp Serf may
+   * reap the member immediately.
    */
   acceptLeave(entry: RegistryEntry, time: LamportTime, nowMs: number): Transition {
     entry.statusTime = time;
@@ -226,13 +245,13 @@ export class MemberRegistry {
     return "time-only";
   }
 
-  /** A newer join intent. */
+  /** Applies a join intent that is newer than the member's status time. */
   acceptJoin(entry: RegistryEntry, time: LamportTime, nowMs: number): Transition {
     entry.statusTime = entry.joinTime = time;
     return entry.status === "leaving" ? this.recover(entry, nowMs) : "time-only";
   }
 
-  /** The member seemed to be leaving, but stays. */
+  /** Reverts a member from `leaving` to `alive`. */
   recover(entry: RegistryEntry, nowMs: number): Transition {
     if (entry.status !== "leaving") return "ignored";
     this.#setStatus(entry, "alive", nowMs);
@@ -252,7 +271,10 @@ export class MemberRegistry {
     entry.index = -1;
   }
 
-  /** Different random members: at most three tries per member of the table, as in the reference. */
+  /**
+   * Picks up to `count` distinct eligible members at random. Like HashiCorp Serf, it gives up after
+   * 3n attempts, where n is the number of members.
+   */
   sample(
     count: number,
     random: () => number,

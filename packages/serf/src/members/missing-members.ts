@@ -1,15 +1,19 @@
 /**
- * The members that the snapshot knew, and of which this member has not heard since its start.
+ * Tracks *missing* members, which are listed in the snapshot but have not been seen since startup.
  *
- * A member that fails while this one is down never enters its table, since the others pass on only
- * living members. Without this list, the cluster would look complete.
+ * A peer that fails while the local member is down never enters the registry, because only live
+ * members are learned from the cluster. Without this list, the cluster would appear complete.
  *
- * Deviation: the reference says nothing about such members, and keeps them in its snapshot for ever.
+ * Deviation: HashiCorp Serf does not report missing members, and keeps them in its snapshot
+ * indefinitely.
  */
 import type { Endpoint, JoinTarget } from "@x/swim";
 import type { TimerTable } from "@x/swim/core/internal";
 
-/** How long a lone member still tries members that expired during its downtime, since its network may come up late. */
+/**
+ * How long after startup an isolated member keeps trying peers whose reconnect timeout expired
+ * while it was down. This allows for a network that comes up late.
+ */
 const START_GRACE_MS = 600_000;
 
 /** A member that was known before the restart and has not been seen since. */
@@ -19,14 +23,17 @@ export interface MissingMember {
   readonly address: string;
 }
 
-/** A member of the snapshot, with its address as a join takes it. */
+/** A member from the snapshot, with its address parsed into a join target. */
 export interface KnownMember extends MissingMember {
   readonly target: JoinTarget;
-  /** Since when the member is known to be failed or missing; `undefined` if it was alive when last seen. */
+  /**
+   * The time at which the member failed or went missing, or `undefined` if it was alive when last
+   * seen.
+   */
   readonly absentSinceMs?: number | undefined;
 }
 
-/** What the list needs of the context that holds it. */
+/** The subset of `SerfContext` that `MissingMembers` uses. */
 interface MissingMembersContext {
   readonly nowMs: number;
   readonly options: { readonly reconnectTimeoutMs: number };
@@ -37,8 +44,9 @@ interface MissingMembersContext {
 }
 
 /**
- * A member stops being missing when it is back, has left, or has been absent for `reconnectTimeoutMs`. The
- * snapshot stores the start of each absence, so a restart does not renew the timeout.
+ * The list of missing members. A member is removed when it rejoins, leaves or has been absent for
+ * `reconnectTimeoutMs`. The snapshot stores the start of each absence, so a restart does not reset
+ * the timeout.
  */
 export class MissingMembers {
   readonly #context: MissingMembersContext;
@@ -54,7 +62,10 @@ export class MissingMembers {
     for (const member of members) this.#byName.set(member.name, member);
   }
 
-  /** Starts the timeout of the members that were alive. Until now, this member may have been the partitioned one. */
+  /**
+   * Starts the expiry timers after the first push/pull. Members last seen alive count as absent
+   * only from this point, because until now the local member may itself have been partitioned.
+   */
   noteFirstExchange(): void {
     const { nowMs, options, snapshot, timers } = this.#context;
     for (const { name, absentSinceMs = nowMs } of this.#byName.values()) {
@@ -65,7 +76,10 @@ export class MissingMembers {
     }
   }
 
-  /** Expires the members that were already absent before the start. Call it only after each has been tried. */
+  /**
+   * Expires members that were already absent before startup. Call this only after attempting to
+   * connect to each missing member.
+   */
   expireWhileAlone(): void {
     const { nowMs, options } = this.#context;
     const graceEndMs = this.#startedMs + Math.min(START_GRACE_MS, options.reconnectTimeoutMs);
@@ -84,17 +98,19 @@ export class MissingMembers {
   }
 
   list(): readonly MissingMember[] {
-    // Old snapshots may have an address without a name, which can never be recognised.
+    // Skip nameless entries from old snapshots, which can never be matched to a member.
     const named = [...this.#byName.values()].filter(({ name }) => name !== "");
     return named.map(({ name, address }) => ({ name, address }));
   }
 
-  /** The member is in the table again. */
+  /** Removes a member that has reappeared in the registry. */
   noteFound(name: string): void {
     this.#byName.delete(name);
   }
 
-  /** The member will not come back, so the next start must not miss it either. */
+  /**
+   * Removes the member from this list and from the snapshot, so that a restart does not restore it.
+   */
   giveUp(name: string): void {
     if (this.#byName.delete(name)) this.#context.snapshot?.recordGone(name);
   }

@@ -1,16 +1,18 @@
-/** Which names a member may have. Source: Serf specification §16 rule 1. */
+/** Member name validation. Source: Serf specification §16 rule 1. */
 import { encodeName } from "@x/swim/wire/internal";
 
-/** Longest name if names are validated. */
+/** The maximum name length in bytes under strict validation. */
 export const NAME_BYTES_LIMIT = 128;
 
 /**
- * Deviation: the empty name is always refused. The reference accepts it without validation, but
- * cannot address such a member. Names with line breaks are accepted as in the reference, but not
- * written to the snapshot.
+ * Validates a member name. As in HashiCorp Serf, non-strict validation accepts line breaks, but
+ * names that contain them are not written to the snapshot.
+ *
+ * Deviation: an empty name is always rejected. HashiCorp Serf accepts it when validation is off,
+ * but cannot address such a member.
  *
  * @param isStrict - allows only letters, digits, `-` and `.`, and at most 128 bytes.
- * @returns the problem, or `undefined` if the name is valid.
+ * @returns an error message, or `undefined` if the name is valid.
  *
  * @example
  * validateMemberName("web-1.eu", true); // => undefined

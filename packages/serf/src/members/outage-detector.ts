@@ -1,21 +1,24 @@
 /**
- * Notices an *outage*: many members are suspected at once, so the network is the cause of their failures.
+ * Detects a network outage from many simultaneous suspicions, so that flap damping can ignore the
+ * resulting failures.
  *
- * `partition-detector.ts` counts failures instead. It misses a partition that ends before many have failed.
+ * This complements `partition-detector.ts`, which counts failures and therefore misses a partition
+ * that heals before many members are declared dead.
  */
 import { gracePeriodMs } from "../core/grace-period.ts";
 import type { SerfContext } from "../serf-context.ts";
 
-/** An outage begins when this share of the others are suspected at once, and at least this many. */
+/** The fraction of peers that must be suspected simultaneously to declare an outage. */
 const OUTAGE_SHARE = 1 / 5;
+/** The minimum number of suspected peers for an outage, regardless of cluster size. */
 const OUTAGE_MEMBERS = 3;
-/** It lasts for this many probe intervals. */
+/** How long an outage is assumed to last, in probe intervals. */
 const OUTAGE_PROBES = 20;
 
 /** Counts the members that are suspected now. */
 export class OutageDetector {
   readonly #context: SerfContext;
-  /** When this member heard of each suspicion. */
+  /** The time at which each current suspicion was observed locally, by member name. */
   readonly #suspects = new Map<string, number>();
   #untilMs = -Infinity;
 
@@ -31,7 +34,10 @@ export class OutageDetector {
     }
   }
 
-  /** @returns for how long the member was suspected; `undefined` if this one had not heard of that. */
+  /**
+   * Ends a suspicion and returns its duration in milliseconds, or `undefined` if its start was not
+   * observed.
+   */
   endSuspicion(name: string): number | undefined {
     const sinceMs = this.#suspects.get(name);
     this.#suspects.delete(name);

@@ -1,51 +1,51 @@
 /**
- * Detects that a large share of the members failed together, probably because the network is split.
+ * Detects a probable network partition from correlated failures of a large fraction of the cluster.
  *
- * Each failure is reported as always. In addition, failures are counted here. A partition is
- * reported once, when no more failures follow, and again when it has healed. It has healed when no
- * large share is missing any more, since some of the members may really be dead. Where machines come
- * and go, each newcomer takes the place of a missing member that has been forgotten.
+ * Individual failures are still reported as usual. A partition is reported once when the failures
+ * stop, and once more when it heals. It counts as healed when the missing fraction drops below
+ * `partitionShare`, because some members may really be dead. To allow for machines being replaced,
+ * each new member cancels out one missing member that has been reaped.
  */
 import type { Timer } from "@x/swim/core/internal";
 import type { Member } from "../member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { MemberEventKind } from "../serf-event.ts";
 
-/** In a small cluster, fewer failures than this are no partition. */
+/** The minimum number of failures for a partition, regardless of cluster size. */
 const MIN_FAILED_MEMBERS = 2;
-/** Two failures belong together if at most this time lies between them. */
+/** Failures at most this far apart are treated as correlated. */
 const CORRELATION_WINDOW_MS = 30_000;
-/** A partition is reported when nothing has changed for this long, … */
+/** The debounce delay: a report waits until the missing members have not changed for this long. */
 const QUIET_MS = 5_000;
-/** … but at the latest this long after it began. */
+/** The maximum time for which debouncing can delay a report. */
 const MAX_REPORT_DELAY_MS = 15_000;
 
-/** Watches failures and returns. */
+/** Emits the `partition-detected` and `partition-healed` reports. */
 export class PartitionDetector {
   readonly #context: SerfContext;
   readonly #onPartitioned: (name: string) => void;
   /** Members that failed together and are still missing, with their last record. */
   readonly #missing = new Map<string, Member>();
-  /** Those of them that have been reaped, oldest first. */
+  /** The missing members that have been reaped, oldest first. */
   readonly #reaped = new Set<string>();
   #lastFailureMs = -Infinity;
-  /** The reported members, while the partition lasts. */
+  /** The members listed in the `partition-detected` report. Cleared when the partition heals. */
   #reported: readonly Member[] = [];
   #reportedMs = 0;
   #timer: Timer | undefined;
   #waitingSinceMs = 0;
 
-  /** @param cutOff - called for each member of a large share that failed together. */
-  constructor(context: SerfContext, cutOff: (name: string) => void) {
+  /** @param onPartitioned - called for each member whose failure is attributed to a partition. */
+  constructor(context: SerfContext, onPartitioned: (name: string) => void) {
     this.#context = context;
-    this.#onPartitioned = cutOff;
+    this.#onPartitioned = onPartitioned;
   }
 
-  /** Called for every change of a member, after the table has changed. */
+  /** Must be called for every member event, after the registry has been updated. */
   noteMemberChange(kind: MemberEventKind, member: Member, nowMs: number): void {
     if (this.#context.options.partitionShare === 0 || kind === "member-update") return;
     if (kind === "member-reap") {
-      // A member that was reaped after a long absence has not come back.
+      // A reaped member has not recovered, so it still counts as missing.
       if (this.#missing.has(member.name)) this.#reaped.add(member.name);
       return;
     }
@@ -68,10 +68,10 @@ export class PartitionDetector {
     else this.#stopWaiting();
   }
 
-  /** Whether so many missing members are a large enough share. */
+  /** Returns whether `missingCount` reaches the partition threshold. */
   #isPartition(missingCount: number = this.#missing.size): boolean {
     const { options, registry } = this.#context;
-    // All members except this one: the present ones and those that failed.
+    // Count both present and missing members, excluding the local member.
     const otherCount = Math.max(1, registry.presentCount - 1 + this.#missing.size);
     return (
       missingCount >= MIN_FAILED_MEMBERS && missingCount / otherCount >= options.partitionShare

@@ -1,10 +1,13 @@
 /**
- * The tombstones of pruned members, which users never see.
+ * Internal tombstones for members removed by `force-leave -prune`.
  *
- * Every state lists them, so that a prune also reaches the members that were away. Only a member that has erased
- * the name itself keeps one. If those that merely read a state did too, newcomers would hand it on for ever.
+ * Every push/pull state includes the tombstones, so that a prune also reaches members that were
+ * offline. A member stores a tombstone only if it erased the pruned member from its own registry.
+ * If every receiver stored tombstones, newly joined members would keep them circulating
+ * indefinitely.
  *
- * Deviation: in the reference a prune leaves no trace, and whoever has missed it keeps the member for a day.
+ * Deviation: HashiCorp Serf keeps no record of a prune, so a peer that misses the broadcast lists
+ * the pruned member for a day.
  */
 import { setBounded } from "../core/bounded-map.ts";
 import type { LamportTime } from "../serf-event.ts";
@@ -15,7 +18,7 @@ interface Tombstone {
   readonly atMs: number;
 }
 
-/** The latest prunes, as many as a state may list. */
+/** The most recent tombstones, limited to the number that a push/pull state can carry. */
 export class PrunedMembers {
   readonly #byName = new Map<string, Tombstone>();
 
@@ -27,18 +30,18 @@ export class PrunedMembers {
     setBounded(this.#byName, name, { lamportTime, atMs: nowMs }, pushPullStateLimits.prunedCount);
   }
 
-  /** The member is back. */
+  /** Removes the tombstone of a member that has rejoined. */
   delete(name: string): void {
     this.#byName.delete(name);
   }
 
-  /** The Lamport time of each prune, by name; `undefined` if there is none. */
+  /** Returns the Lamport time of each prune by member name, or `undefined` if there are none. */
   times(): ReadonlyMap<string, LamportTime> | undefined {
     if (this.#byName.size === 0) return undefined;
     return new Map([...this.#byName].map(([name, { lamportTime }]) => [name, lamportTime]));
   }
 
-  /** Removes those of more than `timeoutMs` ago. */
+  /** Removes tombstones older than `timeoutMs`. */
   expire(nowMs: number, timeoutMs: number): void {
     for (const [name, { atMs }] of this.#byName) {
       if (nowMs - atMs > timeoutMs) this.#byName.delete(name);

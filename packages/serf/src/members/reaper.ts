@@ -1,5 +1,6 @@
 /**
- * Forgets members that failed or left long ago.
+ * Removes failed and left members after their timeout. The counterpart in HashiCorp Serf is
+ * `handleReap` in `serf.go`.
  *
  * Source: Serf specification §15.
  */
@@ -8,7 +9,7 @@ import type { RegistryEntry } from "./member-registry.ts";
 import type { Membership } from "./membership.ts";
 import type { SerfContext } from "../serf-context.ts";
 
-/** Checks failed, left and stuck members and buffered intents once per interval. */
+/** Removes expired membership state and recovers members that are stuck in `leaving`. */
 export class Reaper {
   readonly #context: SerfContext;
   readonly #membership: Membership;
@@ -20,7 +21,7 @@ export class Reaper {
     this.#intents = intents;
   }
 
-  /** One check. The owner calls it every `reapIntervalMs`. */
+  /** Runs one cleanup pass. Must be called every `reapIntervalMs`. */
   reap(nowMs: number): void {
     const { registry, options } = this.#context;
     this.#reapList(registry.failed, options.reconnectTimeoutMs, nowMs);
@@ -34,10 +35,11 @@ export class Reaper {
   #reapList(list: ReadonlySet<RegistryEntry>, timeoutMs: number, nowMs: number): void {
     const { reapTimeoutFor } = this.#context.options;
     const expired = [...list].filter((entry) => {
-      // SWIM sees it alive, and would not report it again.
+      // Never reap a member held by flap damping. SWIM already considers it alive, so no join event
+      // would add it back.
       if (this.#membership.isHeld(entry.name)) return false;
-      const ownTimeoutMs = reapTimeoutFor?.(entry.member, timeoutMs) ?? timeoutMs;
-      return nowMs - entry.changedAtMs > ownTimeoutMs;
+      const memberTimeoutMs = reapTimeoutFor?.(entry.member, timeoutMs) ?? timeoutMs;
+      return nowMs - entry.changedAtMs > memberTimeoutMs;
     });
     for (const entry of expired) this.#membership.erase(entry, nowMs, false);
   }

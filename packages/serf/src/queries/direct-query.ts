@@ -1,16 +1,17 @@
 /**
- * Sends a query that names a few members straight to them, so that it costs the others nothing.
+ * Direct (unicast) queries. A query that targets a few members by name is sent straight to those
+ * members, so that it puts no load on the rest of the cluster.
  *
- * Only its two ends see such a query. If it advanced their query clocks, they would soon take everybody
- * else's queries for too old. So it carries the next Lamport time without using it up, and our members
- * tell direct queries apart by their serial (`direct-query-dedup.ts`).
+ * A direct query carries the next Lamport time but does not advance the query clock. Otherwise the
+ * clocks of the requester and its targets would run ahead of the cluster, and they would soon
+ * reject other members' queries as too old. Receivers deduplicate direct queries by their `serial`
+ * field instead (`direct-query-dedup.ts`).
  *
- * Gossip finds a way around a broken path, and so must this query. If the first datagrams bring no answer, it also
- * goes over TCP, and through other members.
+ * To route around a broken path as gossip does, an unanswered query falls back to TCP and relays.
  *
- * Members of the reference answer it like any query that is not to be passed on.
+ * HashiCorp Serf handles a direct query like any other query with the no-broadcast flag.
  *
- * Deviation: the reference gossips every query to all members.
+ * Deviation: HashiCorp Serf gossips every query to all members.
  */
 import type { Timer } from "@x/swim/core/internal";
 import { randomId } from "../core/random-id.ts";
@@ -27,30 +28,36 @@ import { pickRandomRelays, relayMessage } from "./relays.ts";
 import { retransmissionTo } from "./retransmission.ts";
 import { fitsDatagram, type SendOptions, sendToMember } from "./send-to-member.ts";
 
-/** A query that names more members is gossiped. */
+/** The maximum number of targets of a direct query. A query with more targets is gossiped. */
 export const DIRECT_MEMBER_LIMIT = 8;
 
-/** Both bits of a direct query. */
+/** The two flags that together mark a query as direct. */
 export const DIRECT_FLAGS: number = QueryFlag.noBroadcast | QueryFlag.direct;
 
-/** After this many gossip intervals the repeats also go over TCP and through relays. */
+/** After this many gossip intervals, retransmissions also use TCP and relays. */
 const FALLBACK_STEP = 4;
-/** How many members pass on each such repeat: as many as a probe asks. They are drawn anew each time. */
+/**
+ * The number of relays, picked at random for each retransmission. It matches the number of members
+ * that SWIM uses for an indirect probe.
+ */
 const RELAY_COUNT = 3;
-/** How many members pass on its answer. */
+/** The number of relays for the response to a relayed query. */
 export const RESPONSE_RELAY_COUNT = 2;
-/** Repeats are never further apart, so that a member which has restarted gets the query soon. */
+/** Caps the retransmission backoff, so that a restarted member receives the query soon. */
 const MAX_BACKOFF_STEPS = 16;
 
-/** The shortest time between two steps of the clock for members of the reference. */
+/** The minimum interval between query clock increments made by `noteUsedTime`. */
 const CLOCK_STEP_MS = 10_000;
 
-/** Whether a query has gone straight to the members that it names. */
+/** Returns whether a query was sent straight to its targets instead of being gossiped. */
 export function isDirect({ flags }: Pick<QueryMessage, "flags">): boolean {
   return (flags & DIRECT_FLAGS) === DIRECT_FLAGS;
 }
 
-/** A caller that asks for relays distrusts the direct path, so its query is gossiped. */
+/**
+ * Returns whether the parameters allow a direct query. A query with a `relayFactor` is normally
+ * gossiped, because asking for relays shows that the caller does not trust the direct path.
+ */
 export function targetsFewMembers({
   filterNodes = [],
   relayFactor = 0,
@@ -61,12 +68,12 @@ export function targetsFewMembers({
   return isFew && (relayFactor === 0 || staysDirect) && probe === undefined;
 }
 
-/** Whether this member is in the cluster, and so can answer. */
+/** Returns whether the member is still in the cluster and can therefore respond. */
 export function isPresent(entry: RegistryEntry | undefined): entry is RegistryEntry {
   return entry?.status === "alive" || entry?.status === "leaving";
 }
 
-/** What the asker of direct queries remembers. */
+/** Sends direct queries and retransmits them until their targets respond. */
 export class DirectQueries {
   readonly #context: SerfContext;
   #clockStep: Timer | undefined;
@@ -77,7 +84,10 @@ export class DirectQueries {
     this.#context = context;
   }
 
-  /** The serial of the next direct query. These have a run of their own, apart from that of the events. */
+  /**
+   * Returns the session ID and sequence number for the next direct query. Direct queries and user
+   * events use separate sender sessions.
+   */
   nextSequenceId(): EventId {
     const context = this.#context;
     const { number = SEQUENCE_SPAN, run = 0 } = this.#sequenceId ?? {};
@@ -87,16 +97,20 @@ export class DirectQueries {
         : { run: randomId(context.name, () => context.random()), number: 1 });
   }
 
-  /** Whether a query goes straight to its members. Gossip is better if this member cannot reach one of them. */
+  /**
+   * Returns whether to send a query directly. If any target is unknown, failed or left, the query
+   * is gossiped instead.
+   */
   shouldSendDirectly(parameters: QueryParameters): boolean {
-    const isReached = (name: string): boolean => isPresent(this.#context.registry.find(name));
-    return targetsFewMembers(parameters) && (parameters.filterNodes ?? []).every(isReached);
+    const isReachable = (name: string): boolean => isPresent(this.#context.registry.find(name));
+    return targetsFewMembers(parameters) && (parameters.filterNodes ?? []).every(isReachable);
   }
 
   /**
-   * No gossip makes up for a lost datagram, so the query is repeated soon: after 1, 2, 4, 8, 16, 32, 48, … gossip intervals.
+   * Sends the query and retransmits it with exponential backoff, after 1, 2, 4, 8, 16, 32, 48, …
+   * gossip intervals. Retransmission starts early because unicast lacks the redundancy of gossip.
    *
-   * @param end - called if every member that has not answered is gone.
+   * @param end - called if all targets that have yet to respond have failed or left.
    */
   send(
     query: OutstandingQuery,
@@ -112,22 +126,22 @@ export class DirectQueries {
       (query.deadlineMs - nowMs) / 5,
     );
     let steps = 0;
-    // Others may have asked the same member in the same moment. Their repeats must not come together too.
-    const earlierMs = clusterJitterMs(registry.presentCount, () => context.random(), stepMs / 2);
-    const timer = timers.set(nowMs + stepMs - earlierMs, (atMs) => {
-      const silent = [...query.expected].filter(
+    // Add jitter so that members that query the same target at once do not retransmit in sync.
+    const jitterMs = clusterJitterMs(registry.presentCount, () => context.random(), stepMs / 2);
+    const timer = timers.set(nowMs + stepMs - jitterMs, (atMs) => {
+      const unresponsive = [...query.expected].filter(
         (name) => !hasFullyResponded(query, name) && isPresent(registry.find(name)),
       );
-      if (silent.length === 0)
+      if (unresponsive.length === 0)
         return query.endsEarly && query.expected.size > 0 ? end() : undefined;
       steps += 1;
       timers.move(timer, atMs + stepMs);
       const isDue = Number.isInteger(Math.log2(steps)) || steps % MAX_BACKOFF_STEPS === 0;
       if (!isDue || options.reaskMemberLimit === 0) return;
-      for (const name of silent) {
+      for (const name of unresponsive) {
         const copy = retransmissionTo(name, query);
         const bytes = copy === query.message ? encoded : encodeSerfMessage(copy);
-        // A copy that still waits for its connection is obsolete once the member acks.
+        // If an ack arrives while this copy is waiting for a TCP connection, drop the copy.
         const hadAcked = query.acked.has(name);
         const isWanted = (): boolean => !query.isEnded && query.acked.has(name) === hadAcked;
         this.#transmit(name, bytes, { path: "any", nowMs: atMs, isWanted });
@@ -138,15 +152,18 @@ export class DirectQueries {
       context.report({
         kind: "query-reasked",
         name: query.message.name,
-        memberCount: silent.length,
+        memberCount: unresponsive.length,
       });
     });
     query.timers.push(timer);
   }
 
   /**
-   * A member of the reference has used this time up, and will refuse it after a restart from its snapshot.
-   * So this member goes on to the next time too, but so rarely that push/pulls keep everybody else in step.
+   * Advances the query clock after a HashiCorp Serf member responds to a direct query. That member
+   * has recorded the query's Lamport time, and would reject further queries with the same time
+   * after restarting from its snapshot.
+   *
+   * Increments are rate-limited so that the rest of the cluster can keep up through push/pull.
    */
   noteUsedTime(lamportTime: LamportTime, nowMs: number): void {
     const { clocks, timers } = this.#context;
@@ -157,7 +174,7 @@ export class DirectQueries {
     });
   }
 
-  /** The copy has the serial of the query, so it does not run twice. */
+  /** Sends the query through relays. The copies keep its `serial`, so the target runs it once. */
   #relay(name: string, message: QueryMessage, nowMs: number): void {
     const context = this.#context;
     const member = context.registry.find(name)?.swimMember;
@@ -166,15 +183,15 @@ export class DirectQueries {
       { name, address: member.addressBytes, endpoint: member.endpoint },
       encodeSerfMessage({ ...message, relayFactor: RESPONSE_RELAY_COUNT }),
     );
-    for (const responseSender of pickRandomRelays(context, name, RELAY_COUNT)) {
-      sendToMember(context, responseSender, relay, { path: "any", nowMs, failed: () => {} });
+    for (const relayMember of pickRandomRelays(context, name, RELAY_COUNT)) {
+      sendToMember(context, relayMember, relay, { path: "any", nowMs, failed: () => {} });
     }
   }
 
   #transmit(name: string, encoded: Uint8Array, sending: Omit<SendOptions, "failed">): void {
     const endpoint = this.#context.registry.find(name)?.swimMember.endpoint;
     if (endpoint === undefined || name === this.#context.name) return;
-    // A failure shows as a missing answer.
+    // Ignore send errors: the caller sees them as a missing response.
     sendToMember(this.#context, { name, endpoint }, encoded, { ...sending, failed: () => {} });
   }
 }

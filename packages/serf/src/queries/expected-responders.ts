@@ -1,4 +1,7 @@
-/** Finds the members that should answer a query. */
+/**
+ * Predicts which members will respond to a query, so that the requester can end the query early and
+ * retransmit it to members whose response is missing.
+ */
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
 import { encodeFilters } from "../wire/filter-codec.ts";
@@ -7,13 +10,13 @@ import { FilterBudgetExhausted, chargeTo, type ChargeWork } from "./filter-cpu-b
 import { QueryFilterMatcher } from "./query-filter.ts";
 import type { QueryParameters } from "./query-parameters.ts";
 
-/** The member that this query is about does not answer it. */
+/** The name conflict vote. The member whose name is disputed does not respond to it. */
 const CONFLICT_QUERY = "_serf_conflict";
 
-/** The most work for finding the members that pass a query's filters: half a second at worst. */
+/** The CPU budget for matching one query against all members: half a second at worst. */
 const EXPECTED_WORK_LIMIT = 6_000_000;
 
-/** Applies the filters of own queries to the table of members. */
+/** Evaluates the filters of outgoing queries against the member registry. */
 export class ExpectedResponders {
   readonly #context: SerfContext;
   readonly #matcher = new QueryFilterMatcher();
@@ -22,7 +25,10 @@ export class ExpectedResponders {
     this.#context = context;
   }
 
-  /** Empty if finding them is too much work, which is reported. */
+  /**
+   * Returns the names of the members that should respond. If evaluating the filters exceeds the CPU
+   * budget, emits a report and returns an empty set.
+   */
   forQuery(query: string, parameters: QueryParameters): ReadonlySet<string> {
     if (parameters.probe !== undefined) return new Set(parameters.probe.names);
     try {

@@ -1,4 +1,7 @@
-/** Remembers something about each query until its deadline, within limits that no asker can raise. */
+/**
+ * A TTL cache for per-query state. It is bounded by entry count and size, so that remote queries
+ * cannot exhaust memory.
+ */
 
 interface Entry<Key, Value> {
   readonly key: Key;
@@ -8,13 +11,14 @@ interface Entry<Key, Value> {
   next: Entry<Key, Value> | undefined;
 }
 
-/** What an entry needs besides the bytes that its user names, roughly. */
+/** The approximate overhead of an entry, on top of the size passed to `addBytes`. */
 const ENTRY_BYTES = 192;
 
 /**
- * A map whose entries end at a deadline. When it is full, the oldest entry is forgotten.
+ * A map with a deadline for each entry and FIFO eviction when it is full.
  *
- * The entries are linked in their order, since a `Map` finds its first key slowly after many deletions.
+ * A linked list tracks insertion order, because finding the first key of a `Map` becomes slow after
+ * many deletions.
  *
  * @internal
  */
@@ -36,7 +40,7 @@ export class ExpiringMap<Key, Value> {
     return this.#entries.size;
   }
 
-  /** @returns `undefined` after the deadline. */
+  /** Returns the value, or `undefined` if the key is absent or has expired. */
   find(key: Key, nowMs: number): Value | undefined {
     const entry = this.#entries.get(key);
     return entry !== undefined && nowMs <= entry.deadlineMs ? entry.value : undefined;
@@ -53,7 +57,7 @@ export class ExpiringMap<Key, Value> {
     this.addBytes(key, ENTRY_BYTES);
   }
 
-  /** Counts more bytes for an entry, if it is still there. */
+  /** Increases an entry's recorded size, and evicts the oldest entries if the map is overfull. */
   addBytes(key: Key, bytes: number): void {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;
@@ -71,7 +75,7 @@ export class ExpiringMap<Key, Value> {
   }
 
   #drop(oldest: Entry<Key, Value>): void {
-    // Its key may have been added again since.
+    // Keep the key if it has since been reused for a newer entry.
     if (this.#entries.get(oldest.key) === oldest) this.#entries.delete(oldest.key);
     this.#count -= 1;
     this.#bytes -= oldest.bytes;

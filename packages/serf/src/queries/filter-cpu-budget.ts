@@ -1,19 +1,27 @@
 /**
- * Limits the work for the filters of all queries together, so that a stream of expensive ones does
- * not keep a member from answering pings. Work is counted as in `query-filter.ts`.
+ * A token bucket that limits the total CPU time spent on query filters, so that a flood of
+ * expensive filters cannot stop a member from answering pings. `query-filter.ts` defines the unit
+ * of work.
  */
 import type { TokenBucket } from "@x/swim/core/internal";
 
-/** The work of one second: about 80 ms at worst. Unused work is not saved up beyond this. */
+/** The refill rate and capacity of the bucket. This much work takes about 80 ms at worst. */
 export const FILTER_WORK_PER_SECOND = 1_000_000;
 
-/** There is not enough work left. */
+/** Thrown when the remaining CPU budget is too small to evaluate a filter. */
 export class FilterBudgetExhausted extends Error {}
 
-/** Pays for one step of work. @throws {FilterBudgetExhausted} if it cannot. Then nothing is taken. */
+/**
+ * Deducts the cost of one operation from the budget.
+ *
+ * @throws {FilterBudgetExhausted} if the cost is too high. The budget is then left unchanged.
+ */
 export type ChargeWork = (work: number) => void;
 
-/** One step may take half of what is left. So expensive filters leave enough for ordinary ones. */
+/**
+ * Returns a function that charges work to `budget`. A single charge may use at most half of the
+ * remaining budget, so that expensive filters cannot starve cheap filters.
+ */
 export function chargeTo(budget: TokenBucket, nowMs: number): ChargeWork {
   return (work) => {
     if (work > budget.left(nowMs) / 2) throw new FilterBudgetExhausted();

@@ -1,31 +1,33 @@
 /**
- * Sends the long answers that every member gives by itself, such as its document, within a budget of bytes.
+ * Rate-limits large responses to built-in queries, such as requests for a service document.
  *
- * A short query brings such an answer, whatever the operator has configured. Honest readers may ask all at once, so an
- * answer beyond the budget waits for its turn, until the deadline of its query.
+ * A small query can trigger a large response regardless of the configuration, so the bytes sent
+ * must be limited. Legitimate requests can also arrive in bursts, so a response that exceeds the
+ * limit is queued. It is dropped only if the queue is full or the query's deadline passes.
  */
 import type { Timer } from "@x/swim/core/internal";
 import { ResponseByteBudget } from "../core/response-byte-budget.ts";
 import type { SerfContext } from "../serf-context.ts";
 
-/** The most answers that wait for one member, and the most bytes that wait for all. */
+/** The maximum number of queued responses per requester. */
 export const WAITING_RESPONSE_LIMIT = 64;
+/** The maximum total size of queued responses across all requesters. */
 export const WAITING_BYTES_LIMIT: number = 32 * 1_048_576;
-/** How often waiting answers look at the budget. */
+/** How often the rate limit is checked again while responses are queued. */
 const POLL_INTERVAL_MS = 20;
 
-/** An answer that may have to wait. */
+/** A response that is subject to the rate limit. */
 export interface LargeResponse {
   readonly encoded: Uint8Array;
   readonly deadlineMs: number;
   readonly send: (nowMs: number) => void;
 }
 
-/** Lets the members take turns. */
+/** Queues large responses per requester and serves the queues in round-robin order. */
 export class LargeResponseThrottle {
   readonly #context: SerfContext;
   readonly #budget = new ResponseByteBudget();
-  /** By asker, the one whose turn is next first. */
+  /** The response queue of each requester, in round-robin order. */
   readonly #waiting = new Map<string, LargeResponse[]>();
   #bytes = 0;
   #timer: Timer | undefined;
@@ -34,30 +36,30 @@ export class LargeResponseThrottle {
     this.#context = context;
   }
 
-  /** An answer that waits already is not added again. @returns false if there is no room. */
+  /** Queues a response unless it is already queued. Returns false if the queue is full. */
   offer(requester: string, response: LargeResponse, nowMs: number): boolean {
-    const line = this.#waiting.get(requester) ?? [];
-    if (line.some(({ encoded }) => encoded === response.encoded)) return true;
+    const queue = this.#waiting.get(requester) ?? [];
+    if (queue.some(({ encoded }) => encoded === response.encoded)) return true;
     const bytes = this.#bytes + response.encoded.length;
-    if (line.length >= WAITING_RESPONSE_LIMIT || bytes > WAITING_BYTES_LIMIT) return false;
+    if (queue.length >= WAITING_RESPONSE_LIMIT || bytes > WAITING_BYTES_LIMIT) return false;
     this.#bytes = bytes;
-    line.push(response);
-    this.#waiting.set(requester, line);
+    queue.push(response);
+    this.#waiting.set(requester, queue);
     if (this.#timer?.isWaiting !== true) this.#sendDue(nowMs);
     return true;
   }
 
   #sendDue(nowMs: number): void {
-    // An asker that has had its turn goes to the end, where this loop meets it again.
-    for (const [requester, line] of this.#waiting) {
-      const [response] = line;
-      const isLate = response === undefined || nowMs > response.deadlineMs;
-      if (!isLate && nowMs < this.#budget.paidMs(requester)) continue;
-      line.shift();
+    // Reinserting a requester moves it to the end of the map, so this loop visits it again.
+    for (const [requester, queue] of this.#waiting) {
+      const [response] = queue;
+      const isExpired = response === undefined || nowMs > response.deadlineMs;
+      if (!isExpired && nowMs < this.#budget.paidMs(requester)) continue;
+      queue.shift();
       this.#bytes -= response?.encoded.length ?? 0;
       this.#waiting.delete(requester);
-      if (line.length > 0) this.#waiting.set(requester, line);
-      if (isLate) continue;
+      if (queue.length > 0) this.#waiting.set(requester, queue);
+      if (isExpired) continue;
       this.#budget.charge(requester, response.encoded.length, nowMs);
       response.send(nowMs);
     }

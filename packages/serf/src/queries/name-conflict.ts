@@ -1,13 +1,18 @@
 /**
- * If two members have the same name, the other members vote on which one keeps it.
+ * Name conflict resolution. If two members claim the same name, the rest of the cluster votes on
+ * which member keeps it. The counterpart in HashiCorp Serf is `resolveNodeConflict` in `serf.go`.
  *
- * Before it asks for a vote, a member pings its rival. A silent one is probably this member's own earlier run
- * at another address. Then it stays up, and the others accept it when the old record has failed
- * (`pending-address-changes.ts` of SWIM). Deviation: the reference asks at once, loses against its own past, and shuts down.
+ * Before starting a vote, the local member pings the other claimant, called the rival. A rival that
+ * does not respond is probably a stale record of the local member at a previous address. In that
+ * case the local member keeps running, and peers accept its new address once they have declared the
+ * old address dead (`pending-address-changes.ts` in the SWIM package).
  *
- * Deviation: there is one vote at a time. Only members that know the name have a vote. Without any
- * vote nobody leaves. If both have equally many votes, the member with the lower address stays; in
- * the reference both leave.
+ * Deviation: HashiCorp Serf starts the vote immediately, loses to its own stale record and shuts
+ * down.
+ *
+ * Deviation: only one vote runs at a time, and only members that know the name can vote. If no
+ * votes arrive, both claimants stay. In a tie, the member with the lower address stays, whereas in
+ * HashiCorp Serf both shut down.
  *
  * Source: Serf specification §11.1; its weakness 8.
  */
@@ -21,48 +26,49 @@ import type { Queries } from "./query-sender.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf } from "../wire/message-codec.ts";
 
-/** A rival is silent if this many pings get no answer. */
+/** The number of unanswered pings after which a rival is considered unresponsive. */
 const PING_COUNT = 3;
 /**
- * A silent rival that the others still list as alive after this many probe intervals is alive, and only
- * this member cannot reach it. The longest suspicion among 1,000 members takes 96.
+ * How long to postpone the vote for an unresponsive rival, in probe intervals. If peers still list
+ * the rival as alive after this time, it is running but unreachable from the local member. For
+ * comparison, the maximum suspicion timeout with 1,000 members is 96 probe intervals.
  */
 const SILENT_RIVAL_GRACE_PROBES = 150;
 
-/** An address, and how many members think that it owns the name. */
+/** An address that claims the name, and the votes it has received. */
 interface Candidate {
   readonly address: string;
   votes: number;
 }
 
-/** Reports name conflicts, and runs the vote about this member's own name. */
+/** Reports name conflicts, and starts a vote if the local member's name is disputed. */
 export class NameConflicts {
   readonly #context: SerfContext;
   readonly #queries: Queries;
   readonly #onLost: (nowMs: number) => void;
   #isVoting = false;
   #isPinging = false;
-  /** The last rival that did not answer. */
+  /** The most recent rival that did not respond to pings. */
   #silentRival: { readonly address: string; readonly sinceMs: number } | undefined;
 
-  /** @param lose - called when this member has lost its name and must stop. */
-  constructor(context: SerfContext, queries: Queries, lose: (nowMs: number) => void) {
+  /** @param onLost - called when the local member has lost the vote and must shut down. */
+  constructor(context: SerfContext, queries: Queries, onLost: (nowMs: number) => void) {
     this.#context = context;
     this.#queries = queries;
-    this.#onLost = lose;
+    this.#onLost = onLost;
   }
 
   handle(existing: SwimMember, other: SwimMember, nowMs: number): void {
     const { name, options, state } = this.#context;
     if (existing.name !== name || !options.resolveNameConflicts || state === "shutdown") {
-      return this.#settle(existing, other, nowMs);
+      return this.#reportAndResolve(existing, other, nowMs);
     }
     if (this.#isPinging) return;
     this.#isPinging = true;
     this.#ping(other, PING_COUNT, (hasAnswered) => {
       this.#isPinging = false;
       if (hasAnswered || this.#hasGraceExpired(other))
-        this.#settle(existing, other, this.#context.nowMs);
+        this.#reportAndResolve(existing, other, this.#context.nowMs);
     });
   }
 
@@ -74,7 +80,7 @@ export class NameConflicts {
     });
   }
 
-  /** Notes that the rival is silent. @returns whether it has been so for too long. */
+  /** Starts the grace period for a new unresponsive rival, and returns whether it has expired. */
   #hasGraceExpired({ endpoint }: SwimMember): boolean {
     const { nowMs, options } = this.#context;
     const address = endpointText(endpoint);
@@ -87,7 +93,7 @@ export class NameConflicts {
     );
   }
 
-  #settle(existing: SwimMember, other: SwimMember, nowMs: number): void {
+  #reportAndResolve(existing: SwimMember, other: SwimMember, nowMs: number): void {
     const { name, options, state } = this.#context;
     const isOwn = existing.name === name;
     this.#context.report({
@@ -118,14 +124,14 @@ export class NameConflicts {
     try {
       this.#queries.ask("_serf_conflict", payload, {}, listener, nowMs);
     } catch (error) {
-      // Too many queries are running, or the protocol version allows none. The next conflict tries
-      // again.
+      // The query limit was reached, or the protocol version does not support queries. The vote is
+      // retried at the next conflict notification.
       this.#isVoting = false;
       if (!(error instanceof SerfError)) throw error;
     }
   }
 
-  /** Otherwise anybody who receives the query could vote many times under invented names. */
+  /** Only known live members may vote, so that nobody can cast extra votes under fake names. */
   #mayVote(name: string): boolean {
     const status = this.#context.registry.find(name)?.status;
     return status === "alive" || status === "leaving";
@@ -133,15 +139,15 @@ export class NameConflicts {
 
   #decide(ballots: readonly Candidate[]): void {
     const { addressBytes, endpoint } = this.#context.swim.localMember;
-    const own = candidateKey(addressBytes, endpoint.port);
+    const localKey = candidateKey(addressBytes, endpoint.port);
     const voteCount = ballots.reduce((sum, { votes }) => sum + votes, 0);
-    const agreeingCount = ballots.find(({ address }) => address === own)?.votes ?? 0;
+    const agreeingCount = ballots.find(({ address }) => address === localKey)?.votes ?? 0;
     const hasWon =
       voteCount === 0 ||
       agreeingCount > voteCount / 2 ||
       (agreeingCount === voteCount / 2 &&
         ballots.length === 2 &&
-        ballots.every(({ address }) => own <= address));
+        ballots.every(({ address }) => localKey <= address));
     this.#context.report({ kind: "name-conflict-voted", agreeingCount, voteCount, hasWon });
     if (!hasWon) this.#onLost(this.#context.nowMs);
   }
@@ -159,7 +165,10 @@ function countBallot(ballots: Candidate[], payload: Uint8Array): void {
   else known.votes += 1;
 }
 
-/** Equal for both forms of an IPv4 address. The texts sort in the order of the bytes. */
+/**
+ * Returns a string key that sorts by address bytes and then by port. The 4-byte and 16-byte forms
+ * of an IPv4 address produce the same key.
+ */
 function candidateKey(address: Uint8Array, port: number): string {
   const hex = [...canonicalAddress(address)].map((byte) => byte.toString(16).padStart(2, "0"));
   return `${hex.join("")}:${port.toString().padStart(5, "0")}`;

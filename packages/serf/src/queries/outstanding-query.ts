@@ -1,52 +1,67 @@
-/** A query of this member that waits for answers, and who has sent what. */
+/**
+ * The requester's state for a query in flight, including which members have acked or responded. The
+ * counterpart in HashiCorp Serf is `QueryResponse` in `query.go`.
+ */
 import type { Timer } from "@x/swim/core/internal";
 import type { QueryMessage } from "../wire/message.ts";
 
-/** This query has no answers, only acks. */
+/** The built-in ping query. Members ack it but send no response. */
 export const PING_QUERY = "_serf_ping";
 
-/** Why a query has ended. `all-answered` also ends a direct query whose silent members are all gone. */
+/**
+ * The reason why a query ended. A direct query also ends with `all-answered` if all targets that
+ * have yet to respond have failed or left.
+ */
 export type QueryEnd = "deadline" | "all-answered" | "closed" | "shut-down";
 
-/** Receives the answers to a query. It is called inside the core and must not throw. */
+/** Callbacks for the results of a query. They run inside the protocol core and must not throw. */
 export interface QueryListener {
   handleAck?(from: string): void;
   handleResponse?(from: string, payload: Uint8Array): void;
   handleEnd?(reason: QueryEnd): void;
 }
 
-/** `message` and `expected` are final only when the query has been sent. */
+/** A query in flight. `message` and `expected` can change until the query has been sent. */
 export interface OutstandingQuery {
   message: QueryMessage;
   expected: ReadonlySet<string>;
   readonly deadlineMs: number;
   readonly acked: Set<string>;
   readonly answered: Set<string>;
-  /** Total bytes of the accepted answers and of their senders' names. */
+  /** The total size of the accepted responses, including their senders' names. */
   answerBytes: number;
   readonly listener: QueryListener;
   readonly endsEarly: boolean;
-  /** Whether the caller asked for acks. A query that `runsOnce` may request them on the wire anyway. */
+  /**
+   * Whether the caller asked for acks. If `runsOnce` is set, the wire message may request acks even
+   * when this is false.
+   */
   readonly wantsAcks: boolean;
-  /** Whether retransmissions must not run the query on a restarted member (`retransmission.ts`). */
+  /**
+   * Prevents retransmissions from rerunning the query on a restarted member. See
+   * `retransmission.ts`.
+   */
   readonly runsOnce: boolean;
   readonly wantsFailures: boolean;
   isEnded: boolean;
-  /** They are cancelled at its end. */
+  /** Timers to cancel when the query ends. */
   readonly timers: Timer[];
 }
 
-/** Whether this member has sent everything that is expected of it. */
+/** Returns whether the named member has sent the ack and response that the query requires. */
 export function hasFullyResponded(query: OutstandingQuery, name: string): boolean {
   if (query.wantsAcks && !query.acked.has(name)) return false;
   return query.message.name === PING_QUERY || query.answered.has(name);
 }
 
-/** Never true if no members are expected: members unknown here may still answer. */
+/**
+ * Returns whether all expected members have responded. Returns false if no members are expected,
+ * because members that the requester does not know yet may still respond.
+ */
 export function isComplete(query: OutstandingQuery): boolean {
   const { expected, acked, answered } = query;
   if (expected.size === 0) return false;
-  // Comparing the counts first avoids a search through a large cluster at every answer.
+  // Compare the counts first to avoid scanning all members on every response.
   if (query.wantsAcks && acked.size < expected.size) return false;
   if (query.message.name !== PING_QUERY && answered.size < expected.size) return false;
   for (const name of expected) if (!hasFullyResponded(query, name)) return false;

@@ -1,9 +1,10 @@
 /**
- * Tests the network between this member and others, in one direction and with one size of packet.
+ * Connectivity and path MTU probes. Each probe tests one direction and one packet size between the
+ * local member and its peers.
  *
- * A gossiped query finds its way around a broken path, so it cannot show one. A probe is a ping query
- * that goes to each member directly, once, and that nobody passes on. It uses only messages that the
- * reference knows.
+ * Gossip routes around a broken path and therefore hides it. A probe is a ping query that is sent
+ * once, directly to each member, and is never forwarded. It uses only messages that HashiCorp Serf
+ * understands.
  *
  * Source: Serf specification §3.5 (no broadcast), §10.4 (relays).
  */
@@ -17,38 +18,49 @@ import {
 } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 
-/** What to test. Each member that passes gives an ack. */
+/** The parameters of a probe. The query receives an ack for each member that passes the test. */
 export interface PathProbe {
   /**
-   * - `outward`: the query goes out in a datagram, and a small one brings the ack.
-   * - `inward`: over TCP, the member is asked to relay an ack to this one. It sends a datagram. If
-   *   that would be too long for its settings, one of our members opens a TCP connection instead.
-   * - `stream`: the query goes out over TCP, as long as the request of `inward` would be.
-   * - `handshake`: an exchange of state without content, over TCP. If it fails, a response with the
-   *   reason comes before the ack.
+   * The network path to test.
+   *
+   * - `outward`: sends the query over UDP. The ack returns in a small datagram.
+   * - `inward`: asks the peer over TCP to relay an ack back over UDP. A peer that runs this
+   *   implementation uses TCP instead if the ack exceeds its datagram size limit.
+   * - `stream`: sends the query over TCP, padded to the size of an `inward` request.
+   * - `handshake`: performs an empty push/pull over TCP. If the push/pull fails, the ack is
+   *   preceded by a response that contains the error.
    */
   readonly path: "outward" | "inward" | "stream" | "handshake";
-  /** In any status, or missing. Unknown names are skipped. */
+  /**
+   * The members to probe. They can have any status, or be known only from the snapshot. Unknown
+   * names are skipped.
+   */
   readonly names: readonly string[];
-  /** The size of the datagram that is tested, with label and encryption. Absent = small. */
+  /**
+   * The datagram size to test in bytes, including label and encryption overhead. If omitted, the
+   * probe is not padded.
+   */
   readonly packetBytes?: number;
 }
 
 /**
- * A message that is sent alone needs this much less than the same message among others: two bytes
- * for the compound message, and two for its own length.
+ * The compound message overhead, which a message sent on its own does not incur: a two-byte header
+ * and a two-byte length.
  */
 const COMPOUND_BYTES = 4;
 
 /**
- * @param query - has its flags for an ack and against broadcast.
- * @param answered - receives the results of handshakes. All other acks come from the network.
+ * Sends a probe to each of the named members.
+ *
+ * @param query - must have the ack and no-broadcast flags set.
+ * @param onResponse - receives the results of `handshake` probes. For other paths, the acks arrive
+ *   over the network.
  */
 export function sendProbe(
   context: SerfContext,
   { path, names, packetBytes }: PathProbe,
   query: QueryMessage,
-  answered: (answer: QueryResponseMessage) => void,
+  onResponse: (response: QueryResponseMessage) => void,
   nowMs: number,
 ): void {
   const { missing, options, queues, registry, swim } = context;
@@ -62,37 +74,44 @@ export function sendProbe(
     return { kind: "query-response", lamportTime, id, from, flags, payload: undefined };
   };
   const { addressBytes: address, endpoint } = swim.localMember;
-  const back = { address, port: endpoint.port, zone: "", node: context.name };
+  const returnAddress = { address, port: endpoint.port, zone: "", node: context.name };
   for (const name of names) {
-    const place = registry.find(name)?.swimMember?.endpoint ?? missing.endpointOf(name);
-    if (place === undefined) continue;
-    const recipient: Recipient = { name, endpoint: place };
+    const targetEndpoint = registry.find(name)?.swimMember?.endpoint ?? missing.endpointOf(name);
+    if (targetEndpoint === undefined) continue;
+    const recipient: Recipient = { name, endpoint: targetEndpoint };
     if (path === "outward") swim.sendBestEffort(recipient, padded(query), nowMs);
     else if (path === "inward" || path === "stream") {
-      const relay = encodeSerfMessage({ kind: "relay", ...back, inner: padded(ackOf(name)) });
+      const relay = encodeSerfMessage({
+        kind: "relay",
+        ...returnAddress,
+        inner: padded(ackOf(name)),
+      });
       const request = path === "inward" ? relay : encodePadded(query, relay.length, random);
-      // A failure shows as a missing ack.
+      // Ignore send errors: the caller sees them as a missing ack.
       swim.sendReliable(recipient, request, nowMs, () => {});
     } else {
       swim.sendState(recipient, new Uint8Array(0), nowMs, ({ failure }) => {
         if (failure !== undefined) {
           const payload = encodeName(`${failure.code}: ${failure.message}`);
-          answered({ ...ackOf(name), flags: 0, payload });
+          onResponse({ ...ackOf(name), flags: 0, payload });
         }
-        answered(ackOf(name));
+        onResponse(ackOf(name));
       });
     }
   }
 }
 
-/** Encodes a message with a payload that fills it up. That is random, since packets are compressed. */
+/**
+ * Encodes a message, padded to `wantedBytes`. The padding is random so that compression cannot
+ * shrink the packet.
+ */
 function encodePadded(
   message: QueryMessage | QueryResponseMessage,
   wantedBytes: number,
   random: () => number,
 ): Uint8Array {
-  const plain = encodeSerfMessage(message);
-  if (wantedBytes <= plain.length) return plain;
+  const unpadded = encodeSerfMessage(message);
+  if (wantedBytes <= unpadded.length) return unpadded;
   const padding = Uint8Array.from({ length: wantedBytes }, () => random() * 256);
   const excessBytes = encodeSerfMessage({ ...message, payload: padding }).length - wantedBytes;
   return encodeSerfMessage({ ...message, payload: padding.subarray(excessBytes) });

@@ -1,26 +1,29 @@
 /**
- * Notices that this member has not run for a while, as when its process was stopped.
+ * Detects process pauses, such as SIGSTOP, so that expired queries are not run after resuming.
  *
- * A query says how long its asker waits, but not when it was sent. What a member reads right after a pause
- * may have waited in its sockets for the whole pause. If that is longer than a query's timeout, the query
- * is not run, unless its asker shows that it still waits, by asking again.
+ * A query carries a timeout but no send time. A query that is read just after a pause may have been
+ * in the socket buffer for the whole pause. If the pause exceeded the query's timeout, the query
+ * runs only if it is retransmitted, which shows that the requester is still waiting.
  *
- * Deviation: the reference runs every query, however old.
+ * Deviation: HashiCorp Serf runs every query, regardless of its age.
  */
 
-/** A program that is only busy is late by less. */
+/** Delays shorter than this are attributed to a busy process rather than a pause. */
 const MIN_PAUSE_MS = 1_000;
 
-/** How long it takes to read what has waited in the sockets. */
+/** The time allowed for draining the socket buffers after a pause. */
 const BACKLOG_MS = 150;
 
-/** Says whether a query may have waited too long because this member was paused. */
+/** Detects a pause by measuring how overdue the core's next timer is. */
 export class ProcessPauseDetector {
   #lastCallMs = -Infinity;
   #pauseMs = 0;
   #resumedMs = -Infinity;
 
-  /** Called whenever the core is entered, before it does anything. A core that is idle is not late. */
+  /**
+   * Checks for a pause. Must be called first on every entry into the core. A long gap between calls
+   * counts as a pause only if a timer is overdue, because the core may simply have been idle.
+   */
   observe(core: { nextDeadlineMs(): number }, nowMs: number): void {
     const silenceMs = nowMs - this.#lastCallMs;
     this.#lastCallMs = nowMs;
@@ -31,7 +34,7 @@ export class ProcessPauseDetector {
     this.#resumedMs = nowMs;
   }
 
-  /** Whether a message that is read now may have waited for longer than this. */
+  /** Returns whether a pause may have delayed a message read now by more than `durationMs`. */
   mayHaveWaited(durationMs: number, nowMs: number): boolean {
     return nowMs - this.#resumedMs < BACKLOG_MS && this.#pauseMs > durationMs;
   }

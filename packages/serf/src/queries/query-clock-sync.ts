@@ -1,12 +1,14 @@
 /**
- * Brings a cluster's query clock up to that of this member, with one gossiped no-op query.
+ * Advances the cluster's query clock to the local Lamport time by gossiping a no-op query.
  *
- * Replay protection makes a member reject queries that are older than its deduplication window or its snapshot. A
- * push/pull advances only the partner's clock. So when a member or cluster with a later clock joins, members that
- * have caught up would reject the queries of all others for a push/pull interval or more.
+ * For replay protection, a member rejects queries that are older than its deduplication window or
+ * its snapshot. When a member or cluster with a higher clock joins, a push/pull advances only one
+ * peer's clock. Without this broadcast, members with the higher clock would reject queries from the
+ * remaining members for a push/pull interval or more.
  *
- * Lowering the saved time for a younger cluster is not safe: a freshly started member of the old cluster looks the
- * same, and recorded queries could then be replayed.
+ * Lowering the snapshot's time on joining a younger cluster would be unsafe. A freshly started
+ * member of the old cluster is indistinguishable from a younger cluster, so recorded queries could
+ * be replayed.
  *
  * Deviation: HashiCorp Serf resets the query clock on a leave, and loses queries after a merge.
  */
@@ -16,10 +18,10 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { PING_QUERY } from "./outstanding-query.ts";
 import { nanoseconds } from "./query-parameters.ts";
 
-/** The minimum time between two broadcasts, and their timeout. */
+/** The minimum interval between broadcasts. Also used as the timeout of the no-op query. */
 const SYNC_INTERVAL_MS = 5_000;
 
-/** Watches the query clock in push/pull states. */
+/** Detects lagging query clocks in the push/pull states of peers. */
 export class QueryClockSync {
   readonly #context: SerfContext;
   #nextSyncMs = -Infinity;
@@ -28,10 +30,10 @@ export class QueryClockSync {
     this.#context = context;
   }
 
-  /** Broadcasts the clock if this member would reject the next query of the state's cluster. */
+  /** Broadcasts the local clock if the peer lags so far that its next query would be rejected. */
   observe({ queryLamportTime, statusTimes }: PushPullStateMessage, nowMs: number): void {
     const { clocks, environment, options } = this.#context;
-    // A partner that is alone learns the time from the exchange itself.
+    // A peer that knows no other members needs no broadcast: this push/pull updates its clock.
     if ((statusTimes?.size ?? 0) < 2 || nowMs < this.#nextSyncMs) return;
     const lag = clocks.query.time - queryLamportTime;
     const isBeforeSnapshot = queryLamportTime <= (environment.recovered?.queryLamportTime ?? -1n);
@@ -40,12 +42,15 @@ export class QueryClockSync {
     this.#broadcast();
   }
 
-  /** Without the ack flag, a ping runs no handler and gets no reply, in HashiCorp Serf too. */
+  /**
+   * Gossips a ping without the ack flag. In both this implementation and HashiCorp Serf, such a
+   * query runs no handler and triggers no reply.
+   */
   #broadcast(): void {
     const { clocks, name, queues, swim } = this.#context;
     const lamportTime = clocks.query.time;
     clocks.query.increment();
-    // The fixed ID makes simultaneous broadcasts of several members duplicates of each other.
+    // Use a fixed ID so that simultaneous broadcasts from several members are deduplicated.
     const id = 0;
     const encoded = encodeSerfMessage({
       kind: "query",

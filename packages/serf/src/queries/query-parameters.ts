@@ -1,4 +1,9 @@
-/** The parameters of a query, and their checks. Source: Serf specification §10.1. */
+/**
+ * Query parameters and their validation. The counterpart in HashiCorp Serf is `QueryParam` in
+ * `query.go`.
+ *
+ * Source: Serf specification §10.1.
+ */
 import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
 import type { Tags } from "../member.ts";
 import type { PathProbe } from "./path-probe.ts";
@@ -6,32 +11,43 @@ import type { PathProbe } from "./path-probe.ts";
 /** Queries whose names have this prefix do not reach the application. */
 export const INTERNAL_QUERY_PREFIX = "_serf_";
 
-/** Whether members answer this query themselves, without a handler from the user. */
+/** Returns whether members respond to the query automatically, without an application handler. */
 export function isBuiltInQuery(name: string): boolean {
   return name.startsWith(INTERNAL_QUERY_PREFIX) || name.startsWith("serf.");
 }
 
 /** The parameters of a query. */
 export interface QueryParameters {
+  /** The names of the members to query. If omitted, members are not filtered by name. */
   readonly filterNodes?: readonly string[];
-  /** Tag name → RE2 expression. */
+  /** Maps tag names to RE2 expressions, each of which must match somewhere in the tag's value. */
   readonly filterTags?: Tags;
   /**
    * The query timeout in milliseconds. 0 selects the default. Default: scales with the cluster
    * size.
    */
   readonly timeoutMs?: number;
+  /**
+   * The number of extra copies of each response that other members relay, from 0 to 255. Default 0.
+   */
   readonly relayFactor?: number;
+  /** Request a delivery acknowledgement from each matching member. Default false. */
   readonly ack?: boolean;
-  /** Default true. */
+  /** End the query as soon as all expected members have responded. Default true. */
   readonly endEarly?: boolean;
-  /** @internal Sends this in place of the query. For the doctor of the agent. */
+  /** @internal Sends a connectivity probe instead of a normal query. Used by `serf doctor`. */
   readonly probe?: PathProbe;
-  /** @internal A typed handler's failure counts as its response. For typed queries, which can read it. */
+  /**
+   * @internal Delivers the errors of typed handlers as responses. Used by typed queries, which can
+   *   decode these errors.
+   */
   readonly wantsFailures?: boolean;
-  /** @internal A `relayFactor` does not make it a gossiped query. For documents, which every member may ask for. */
+  /**
+   * @internal Keeps the query direct even with a `relayFactor`. Used to fetch service documents,
+   *   which every member may request.
+   */
   readonly staysDirect?: boolean;
-  /** @internal Runs again on a member that restarts before it responds. For `askMember`. */
+  /** @internal Reruns the query if the target restarts before responding. Used by `askMember`. */
   readonly rerunsAfterRestart?: boolean;
 }
 
@@ -50,10 +66,14 @@ const PARAMETER_KINDS: Readonly<Record<keyof QueryParameters, ArgumentKind>> = {
   rerunsAfterRestart: flag,
 };
 
-/** The field is a signed 64-bit number. Source: Serf specification §3.5. */
+/** The timeout is a signed 64-bit integer on the wire. Source: Serf specification §3.5. */
 const MAX_TIMEOUT_NS = 2n ** 63n - 1n;
 
-/** @throws {RangeError | TypeError} naming the parameter, its value and the allowed range. */
+/**
+ * Validates query parameters.
+ *
+ * @throws {RangeError | TypeError} with the parameter's name, value and allowed range.
+ */
 export function checkParameters(parameters: QueryParameters): void {
   checkOptions("query", parameters, PARAMETER_KINDS);
   const { relayFactor = 0, timeoutMs = 0 } = parameters;
@@ -63,18 +83,21 @@ export function checkParameters(parameters: QueryParameters): void {
   checkRelayFactor(relayFactor);
 }
 
-/** In nanoseconds, exact to a microsecond, and at most what the field can hold: 292 years. */
+/**
+ * Converts a timeout to nanoseconds with microsecond precision. The result is capped at the wire
+ * format's maximum of 292 years.
+ */
 export function nanoseconds(timeoutMs: number): bigint {
   const wanted = BigInt(Math.round(timeoutMs * 1_000)) * 1_000n;
   return wanted < MAX_TIMEOUT_NS ? wanted : MAX_TIMEOUT_NS;
 }
 
-/** The timeout of a query as it is on the wire, in milliseconds. */
+/** Returns the timeout of a query message in milliseconds. */
 export function timeoutMsOf({ timeoutNs }: { readonly timeoutNs: bigint }): number {
   return Number(timeoutNs) / 1_000_000;
 }
 
-/** @throws {RangeError} if it does not fit into one byte. */
+/** @throws {RangeError} if the relay factor does not fit in one byte. */
 export function checkRelayFactor(relayFactor: number): void {
   if (Number.isInteger(relayFactor) && relayFactor >= 0 && relayFactor <= 255) return;
   throw new RangeError(`relayFactor must be an integer from 0 to 255, got ${relayFactor}`);

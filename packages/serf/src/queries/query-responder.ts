@@ -1,10 +1,10 @@
 /**
- * Receives queries and sends the answers.
+ * The receiving side of queries: deduplication, filtering, acks and responses. The counterpart in
+ * HashiCorp Serf is `handleQuery` in `serf.go`.
  *
- * Each query is handled once, even if several copies arrive. Its ack and answer are kept for a
- * while. If an answer was lost, the asker sends the query again, directly to this member, and gets
- * the same answer again, at most {@link RETRANSMIT_LIMIT} times. If many members reply, each waits a little
- * (`jitter.ts`).
+ * Each query is handled once, and its ack and response are cached until its deadline. If the
+ * requester retransmits the query, the cached response is resent, up to {@link RETRANSMIT_LIMIT}
+ * times. When many members respond to a query, each adds jitter to its reply (`jitter.ts`).
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
@@ -32,56 +32,60 @@ import { JITTER_THRESHOLD_MEMBERS, clusterJitterMs } from "@x/swim/core/internal
 import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
-/** How often the answer to one query is sent again: directly, and through relays. */
+/** The maximum number of times that a response is resent directly to the requester. */
 export const RETRANSMIT_LIMIT = 3;
+/** The maximum number of times that a response is resent through relays. */
 export const RELAYED_RETRANSMIT_LIMIT = 6;
 
-/** The most bytes of answers that are kept for this. */
+/** The maximum total size of the responses cached for retransmission. */
 const RESPONSE_CACHE_BYTES = 8 * 1_048_576;
 
-/** A direct query without a serial is remembered this much longer than its timeout, since a copy may be slow. */
+/**
+ * How long after its timeout a direct query is remembered, to catch delayed duplicates. Applies
+ * only to queries without a `serial`.
+ */
 const LATE_DUPLICATE_MS = 2_000;
 
-/** How many queries get another try, after a pause or when the budget for filters was spent. */
-const UNDECIDED_LIMIT = 256;
+/** The maximum number of queries deferred by a process pause or an exhausted filter budget. */
+const DEFERRED_LIMIT = 256;
 
-/** A reply waits for at most this share of the time that its query has left. */
+/** The maximum reply jitter, as a fraction of the time left until the query's deadline. */
 const MAX_JITTER_SHARE = 1 / 5;
 
-/** The type byte of a filter that names members. Source: Serf specification §3.6. */
+/** The type byte of a node name filter. Source: Serf specification §3.6. */
 const NAMES_FILTER = 0;
 
 const NO_PAYLOAD = new Uint8Array(0);
 
-/** How long a reply waits if it is ready at this time. */
+/** Returns the delay in milliseconds for a reply that is ready at `nowMs`. */
 type Jitter = (nowMs: number) => number;
 
-/** What an answer needs of its query. */
+/** The details of a query that are needed to send its response. */
 interface ResponseTarget {
   readonly requester: Requester;
   readonly deadlineMs: number;
   readonly isBuiltIn: boolean;
 }
 
-/** The ack and answer to one query, kept while the asker may ask again. */
+/** The ack and response to a query, cached in case the requester retransmits the query. */
 interface CachedResponse {
-  readonly call: ResponseTarget;
+  readonly target: ResponseTarget;
   ack: Uint8Array | undefined;
   answer: Uint8Array | undefined;
   readonly retransmitsLeft: { direct: number; relayed: number };
 }
 
-/** A query that this member received and that passed its filters. */
+/** A received query whose filters match the local member. */
 export interface DeliveredQuery {
   readonly message: QueryMessage;
   readonly payload: Uint8Array;
   readonly reply: Reply;
 }
 
-/** Receives a query that this member should answer. */
+/** Handles a query whose filters match the local member. */
 export type QueryReceiver = (query: DeliveredQuery, nowMs: number) => void;
 
-/** Checks received queries, sends acks, and passes the queries on to the handler. */
+/** Deduplicates and filters incoming queries, sends acks and calls the query handler. */
 export class QueryResponder {
   readonly pauses: ProcessPauseDetector = new ProcessPauseDetector();
   readonly #context: SerfContext;
@@ -90,10 +94,11 @@ export class QueryResponder {
   readonly #window: DedupWindow<number>;
   readonly #matcher = new QueryFilterMatcher();
   readonly #budget = new TokenBucket(FILTER_WORK_PER_SECOND);
-  /** Queries that are handled as new when the asker sends them again, oldest first. */
-  readonly #undecided = new Map<string, true>();
-  /** The direct queries that were handled, with and without a serial. They have no place in the window of times. */
+  /** Queries that were skipped and will be processed if they are retransmitted, oldest first. */
+  readonly #deferred = new Map<string, true>();
+  /** Deduplicates direct queries by `serial`, since they bypass the Lamport time window. */
   readonly #directDedup: DirectQueryDedup;
+  /** Deduplicates direct queries that have no `serial`. */
   readonly #seenDirect: ExpiringMap<string, true>;
   readonly #largeResponses: LargeResponseThrottle;
   readonly #responseCache: ExpiringMap<string, CachedResponse>;
@@ -118,44 +123,44 @@ export class QueryResponder {
     );
   }
 
-  /** Queries with earlier times are no longer answered. */
+  /** Ignores gossiped queries with a Lamport time below `time` from now on. */
   raiseMinimumTime(time: LamportTime): void {
     this.#window.raiseMinimumTime(time);
   }
 
-  /** @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
+  /** @param encoded - the received bytes, which are forwarded as is to preserve unknown fields. */
   handle(message: QueryMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
     const { queues } = this.#context;
     const key = keyOf(message);
     const isGossip = (message.flags & QueryFlag.noBroadcast) === 0;
     const source = isGossip ? "message" : "private";
-    const isBelieved =
+    const isTimeAccepted =
       isDirect(message) || this.#context.witness("query", message.lamportTime, source);
-    if (!isBelieved) return NOT_FORWARDED;
+    if (!isTimeAccepted) return NOT_FORWARDED;
     const verdict = this.#admit(message, key, nowMs);
     this.#reportRejection(message, verdict);
     if (verdict === "duplicate" && !isGossip) {
-      if (this.#undecided.delete(key)) this.#decide(message, key, nowMs);
+      if (this.#deferred.delete(key)) this.#processOrDefer(message, key, nowMs);
       else this.#retransmitResponse(message, key, nowMs);
       return NOT_FORWARDED;
     }
     if (verdict === "duplicate") return queues.noteDuplicate("query", key);
     if (verdict !== "new") return NOT_FORWARDED;
     this.#context.measure("query", 1, message.name);
-    const isNews = isGossip && !this.#mayBeExpired(message, nowMs);
-    const forwarding = isNews ? queues.forward("query", encoded, key) : NOT_FORWARDED;
-    this.#decide(message, key, nowMs);
+    const shouldForward = isGossip && !this.#mayBeExpired(message, nowMs);
+    const forwarding = shouldForward ? queues.forward("query", encoded, key) : NOT_FORWARDED;
+    this.#processOrDefer(message, key, nowMs);
     return forwarding;
   }
 
-  #decide(message: QueryMessage, key: string, nowMs: number): void {
-    if (this.#mayBeExpired(message, nowMs)) setBounded(this.#undecided, key, true, UNDECIDED_LIMIT);
+  #processOrDefer(message: QueryMessage, key: string, nowMs: number): void {
+    if (this.#mayBeExpired(message, nowMs)) setBounded(this.#deferred, key, true, DEFERRED_LIMIT);
     else if (this.#matchesFilters(message, nowMs)) this.#accept(message, key, nowMs);
   }
 
   #mayBeExpired(message: QueryMessage, nowMs: number): boolean {
-    const isOwn = message.sourceNode === this.#context.name;
-    return !isOwn && this.pauses.mayHaveWaited(timeoutMsOf(message), nowMs);
+    const isLocal = message.sourceNode === this.#context.name;
+    return !isLocal && this.pauses.mayHaveWaited(timeoutMsOf(message), nowMs);
   }
 
   #admit(message: QueryMessage, key: string, nowMs: number): DedupVerdict {
@@ -191,13 +196,13 @@ export class QueryResponder {
     if (serial && isDirect(message)) this.#context.snapshot?.recordCall(serial);
     const deadlineMs = nowMs + timeoutMsOf(message);
     const requester = this.#copyRequester(message);
-    const call = requester && { requester, deadlineMs, isBuiltIn: isBuiltInQuery(name) };
+    const target = requester && { requester, deadlineMs, isBuiltIn: isBuiltInQuery(name) };
     const retransmitsLeft = { direct: RETRANSMIT_LIMIT, relayed: RELAYED_RETRANSMIT_LIMIT };
-    const kept = call && { call, ack: undefined, answer: undefined, retransmitsLeft };
-    if (kept !== undefined) this.#responseCache.add(key, kept, deadlineMs, nowMs);
-    const send = this.#sender(
+    const cached = target && { target, ack: undefined, answer: undefined, retransmitsLeft };
+    if (cached !== undefined) this.#responseCache.add(key, cached, deadlineMs, nowMs);
+    const send = this.#createSender(
       key,
-      call,
+      target,
       message.relayFactor,
       this.#drawJitter(message, deadlineMs),
     );
@@ -207,7 +212,10 @@ export class QueryResponder {
     this.#receiver({ message, payload, reply }, nowMs);
   }
 
-  /** Keeps nothing of the message: a stranger's name may be as long as a query, and an answer needs none. */
+  /**
+   * Copies the requester's details so that the cache does not retain the message buffer. An
+   * oversized name from a non-member is dropped, because the address is enough to respond.
+   */
   #copyRequester(message: QueryMessage): Requester | undefined {
     const requester = requesterOf(message);
     if (requester === undefined) return undefined;
@@ -216,14 +224,14 @@ export class QueryResponder {
     return { name, address: unshareBytes(requester.address), endpoint: requester.endpoint };
   }
 
-  #sender(
+  #createSender(
     key: string,
-    call: ResponseTarget | undefined,
+    target: ResponseTarget | undefined,
     relayFactor: number,
     waitMs: Jitter,
   ): SendReply {
     return (kind, encoded, nowMs) => {
-      if (call === undefined) {
+      if (target === undefined) {
         const message = "the query has no reply address";
         return this.#context.report({
           kind: "answer-failed",
@@ -232,18 +240,21 @@ export class QueryResponder {
           message,
         });
       }
-      const kept = this.#responseCache.find(key, nowMs);
-      if (kept !== undefined) {
-        kept[kind] = encoded;
+      const cached = this.#responseCache.find(key, nowMs);
+      if (cached !== undefined) {
+        cached[kind] = encoded;
         this.#responseCache.addBytes(key, encoded.length);
       }
       const send = (atMs: number): void =>
-        this.#responseSender.send(call.requester, encoded, relayFactor, atMs);
-      this.#sendWithinLimits(call, encoded, this.#delayed(send, waitMs), nowMs);
+        this.#responseSender.send(target.requester, encoded, relayFactor, atMs);
+      this.#sendWithinLimits(target, encoded, this.#delayed(send, waitMs), nowMs);
     };
   }
 
-  /** An ack and its answer get the same random number, so that the ack leaves first. */
+  /**
+   * Creates the jitter function for a query. The ack and the response share one random value, so
+   * that the ack is sent first.
+   */
   #drawJitter(message: QueryMessage, deadlineMs: number): Jitter {
     const context = this.#context;
     if (!reachesMany(message) || message.sourceNode === context.name) return () => 0;
@@ -259,10 +270,13 @@ export class QueryResponder {
   }
 
   /**
-   * An answer is *long* if only a direct query allows it. It goes only to a living member, since the address in a query
-   * may be a victim's. An asker that is refused asks again, and may be known by then.
+   * Sends a response, with protection against amplification attacks. A response is large if it
+   * exceeds both `queryResponseSizeLimit` and the datagram size, which only direct queries allow.
    *
-   * @returns whether the answer is sent, now or later.
+   * Large responses go only to live members, because the reply address may be spoofed. A new member
+   * that is rejected for this reason can succeed on a retransmission, once its join is known here.
+   *
+   * @returns whether the response was sent or queued.
    */
   #sendWithinLimits(
     { requester, deadlineMs, isBuiltIn }: ResponseTarget,
@@ -271,28 +285,28 @@ export class QueryResponder {
     nowMs: number,
   ): boolean {
     const context = this.#context;
-    const isLong =
+    const isLarge =
       encoded.length > context.options.queryResponseSizeLimit && !fitsDatagram(context, encoded);
-    const refuse = (message: string): false => {
+    const reject = (message: string): false => {
       context.report({ kind: "answer-failed", query: "", asker: requester.endpoint, message });
       return false;
     };
-    if (isLong && !this.#responseSender.isAlive(requester)) {
-      return refuse("a large response can only be sent to a live member");
+    if (isLarge && !this.#responseSender.isAlive(requester)) {
+      return reject("a large response can only be sent to a live member");
     }
-    if (isLong && isBuiltIn && requester.name !== context.name) {
-      const isTaken = this.#largeResponses.offer(
+    if (isLarge && isBuiltIn && requester.name !== context.name) {
+      const isQueued = this.#largeResponses.offer(
         requester.name,
         { encoded, deadlineMs, send },
         nowMs,
       );
-      return isTaken || refuse("too many large responses are queued");
+      return isQueued || reject("too many large responses are queued");
     }
     send(nowMs);
     return true;
   }
 
-  /** Reads the tags from SWIM's metadata, so that a changed tag counts at once. */
+  /** Matches the filters against the local member's name and its current tags in SWIM metadata. */
   #matchesFilters(message: QueryMessage, nowMs: number): boolean {
     if (message.filters === undefined) return true;
     const { name, registry, options } = this.#context;
@@ -304,52 +318,58 @@ export class QueryResponder {
         message: problem,
       });
     try {
-      const pay = chargeTo(this.#budget, nowMs);
-      return this.#matcher.matches(message.filters, name, tags, report, pay);
+      const charge = chargeTo(this.#budget, nowMs);
+      return this.#matcher.matches(message.filters, name, tags, report, charge);
     } catch (error) {
       if (!(error instanceof FilterBudgetExhausted)) throw error;
-      // Without an ack the asker sees this member as missing, and asks it again.
-      setBounded(this.#undecided, keyOf(message), true, UNDECIDED_LIMIT);
+      // Defer the query. The requester receives no ack, so it will retransmit.
+      setBounded(this.#deferred, keyOf(message), true, DEFERRED_LIMIT);
       report("query ignored: the filters of recent queries were too expensive to evaluate");
       return false;
     }
   }
 
   #retransmitResponse(message: QueryMessage, key: string, nowMs: number): void {
-    const kept = this.#responseCache.find(key, nowMs);
-    // The asker of a direct query asks for relays when the direct path has brought no answer.
-    const way = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
-    if (kept === undefined || kept.retransmitsLeft[way] === 0) return;
-    const { requester, deadlineMs } = kept.call;
+    const cached = this.#responseCache.find(key, nowMs);
+    // A requester sets `relayFactor` on a direct query when the direct path has not worked.
+    const route = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
+    if (cached === undefined || cached.retransmitsLeft[route] === 0) return;
+    const { requester, deadlineMs } = cached.target;
     const waitMs = this.#drawJitter(message, deadlineMs);
-    const ways = (message.flags & QueryFlag.notLast) === 0 ? "both" : "one";
-    const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
-    // The answer goes to the asker of the first copy, whatever address this copy contains.
+    const transports = (message.flags & QueryFlag.notLast) === 0 ? "both" : "one";
+    const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : cached.ack;
+    // Respond to the address in the original query, and ignore the address in the retransmission.
     let isSent = false;
-    for (const encoded of [ack, kept.answer]) {
+    for (const encoded of [ack, cached.answer]) {
       if (encoded === undefined) continue;
       const send = this.#delayed(
-        (atMs) => this.#responseSender.retransmit(requester, encoded, atMs, ways),
+        (atMs) => this.#responseSender.retransmit(requester, encoded, atMs, transports),
         waitMs,
       );
-      if (way === "relayed")
+      if (route === "relayed")
         this.#responseSender.relay(requester, encoded, RESPONSE_RELAY_COUNT, nowMs);
-      if (way === "relayed" || this.#sendWithinLimits(kept.call, encoded, send, nowMs))
+      if (route === "relayed" || this.#sendWithinLimits(cached.target, encoded, send, nowMs))
         isSent = true;
     }
     if (!isSent) return;
-    kept.retransmitsLeft[way] -= 1;
+    cached.retransmitsLeft[route] -= 1;
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }
 }
 
-/** Whether many members may have this message. A query has room for the names of only a few. */
+/**
+ * Returns whether many members may respond to this message. A node name filter implies few
+ * responders, because only a few names fit in a query.
+ */
 function reachesMany({ filters = [], flags }: QueryMessage): boolean {
   if ((flags & QueryFlag.noBroadcast) !== 0) return (flags & QueryFlag.askedMany) !== 0;
   return filters.every((filter) => filter[0] !== NAMES_FILTER);
 }
 
-/** Each asker counts its direct queries for itself. */
+/**
+ * Returns the deduplication key. Each requester numbers its direct queries independently, so their
+ * keys include the requester's session or address.
+ */
 function keyOf(message: QueryMessage): string {
   if (!isDirect(message)) return `${message.lamportTime}:${message.id}`;
   if (message.serial !== undefined) return `${message.serial.run}/${message.serial.number}`;

@@ -1,30 +1,30 @@
 /**
- * Estimates the cost of compiling an expression before it is compiled.
+ * Estimates the cost of compiling a regular expression, to protect against denial of service.
  *
- * Matching is linear, but compiling can be expensive. A thousand bytes such as `a{1000}b{1000}…`
- * become a hundred thousand instructions, and each `\pL` stands for hundreds of ranges, so one
- * short expression could block a member for a second. This scan is no parser and does not check the
- * syntax. It only adds up costs, and estimates too much rather than too little.
+ * RE2 matches in linear time, but compilation can be expensive. A 1,000-byte pattern such as
+ * `a{1000}b{1000}…` expands to 100,000 instructions, and each `\pL` expands to hundreds of ranges.
+ * One short pattern could therefore block a member for a second. The estimator adds up token costs
+ * without validating the syntax, and errs on the high side.
  *
- * One unit is about ten microseconds, on a machine of 2026, for an expression that is not cached.
+ * One cost unit is about 10 microseconds on 2026 hardware, for an expression that is not cached.
  */
 
-/** Costs in units, for parts that are no plain characters; see `bench/query-filter.bench.ts`. */
+/** The parsing cost of each kind of character class. See `bench/query-filter.bench.ts`. */
 const UNICODE_CLASS_COST = 100;
 const SHORTHAND_CLASS_COST = 10;
 const BRACKET_CLASS_COST = 10;
 const ANY_CHARACTER_COST = 4;
 
-/** When case is ignored, the compiler visits each character of a range: this many in one unit, … */
+/** Case folding visits every character in a range. Visiting this many costs one unit. */
 const FOLDED_CHARACTERS_PER_UNIT = 200;
-/** … up to the last one that has another case. Source: `MAX_FOLD` in re2js. */
+/** The highest code point affected by case folding. Source: `MAX_FOLD` in re2js. */
 const LAST_FOLDED_CHARACTER = 0x1e943;
 
 const IGNORES_CASE = /\(\?[a-zA-Z]*i/;
-/** One character, however it is written. */
+/** Matches one literal or escaped character. */
 const CHARACTER = /\\x\{(?<hex>[\da-fA-F]+)\}|\\?[^]/gu;
 
-/** The greatest repetition count that RE2 allows. The compiler refuses greater ones quickly. */
+/** The maximum repetition count in RE2. The compiler rejects higher counts cheaply. */
 const MAX_REPETITIONS = 1000;
 
 const UNICODE_CLASS = /\\[pP](?:\{[^}]*\}|.)/;
@@ -33,10 +33,10 @@ const SHORTHAND_CLASS = /\\[dDwWsS]/;
 /** One item of a class such as `[a-z]`. */
 const CLASS_ITEM = new RegExp(`\\[:[^\\]]*:\\]|${UNICODE_CLASS.source}|\\\\[^]?|[^\\]\\\\]`, "g");
 
-/** One part of an expression. A closing bracket in the first position of a class is a character. */
+/** Matches one token of a pattern. A `]` at the start of a character class is a literal. */
 const PART = new RegExp(
   [
-    // A repetition after one of these applies to the part before it.
+    // A repetition count that follows a transparent token applies to the preceding token.
     String.raw`(?<transparent>[*+?]|\\Q\\E|\(\?[a-zA-Z-]*\))`,
     String.raw`(?<quoted>\\Q[^]*?(?:\\E|$))`,
     `(?<unicode>${UNICODE_CLASS.source})`,
@@ -52,31 +52,31 @@ const PART = new RegExp(
   "g",
 );
 
-/** For reading a part once, and for its instructions, which a repetition multiplies. */
+/** The cost of a subexpression. A repetition multiplies `instructions` but not `parsing`. */
 interface Cost {
-  reading: number;
+  parsing: number;
   instructions: number;
 }
 
 /**
- * The greatest cost of compiling `pattern`, in units; an estimate.
+ * Estimates the worst-case cost of compiling `pattern`, in units of about 10 microseconds.
  *
  * @example
  * estimateRe2Cost("^web[0-9]+$"); // => 20
  */
 export function estimateRe2Cost(pattern: string): number {
-  /** The sums of the open groups, the whole expression first. */
-  const groups: Cost[] = [{ reading: 0, instructions: 0 }];
-  /** The part that a following repetition applies to. */
-  let last: Cost = { reading: 0, instructions: 0 };
+  /** A stack of running totals, one per open group. Index 0 is the whole expression. */
+  const groups: Cost[] = [{ parsing: 0, instructions: 0 }];
+  /** The cost of the latest token or group, which a repetition count may still multiply. */
+  let last: Cost = { parsing: 0, instructions: 0 };
   const next = (part: Cost): void => {
     const group = groups.at(-1) as Cost;
-    group.reading += last.reading;
+    group.parsing += last.parsing;
     group.instructions += last.instructions;
     last = part;
   };
   const close = (): void => {
-    next({ reading: 0, instructions: 0 });
+    next({ parsing: 0, instructions: 0 });
     if (groups.length > 1) last = groups.pop() as Cost;
   };
   for (const { groups: found = {} } of pattern.matchAll(PART)) {
@@ -86,26 +86,29 @@ export function estimateRe2Cost(pattern: string): number {
       const count = Math.max(1, Number(least), Number(most ?? 0));
       last.instructions *= Math.min(count, MAX_REPETITIONS) + 1;
     } else if (opening !== undefined) {
-      next({ reading: 0, instructions: 0 });
-      groups.push({ reading: 2, instructions: 2 });
+      next({ parsing: 0, instructions: 0 });
+      groups.push({ parsing: 2, instructions: 2 });
     } else if (closing !== undefined) close();
-    else if (quoted !== undefined) next({ reading: 0, instructions: quoted.length });
+    else if (quoted !== undefined) next({ parsing: 0, instructions: quoted.length });
     else {
-      let reading = 0;
-      if (unicode !== undefined) reading = UNICODE_CLASS_COST;
-      if (shorthand !== undefined) reading = SHORTHAND_CLASS_COST;
-      if (any !== undefined) reading = ANY_CHARACTER_COST;
-      if (items !== undefined) reading = classCost(items);
-      next({ reading, instructions: 1 });
+      let parsing = 0;
+      if (unicode !== undefined) parsing = UNICODE_CLASS_COST;
+      if (shorthand !== undefined) parsing = SHORTHAND_CLASS_COST;
+      if (any !== undefined) parsing = ANY_CHARACTER_COST;
+      if (items !== undefined) parsing = classCost(items);
+      next({ parsing, instructions: 1 });
     }
   }
   while (groups.length > 1) close();
   close();
-  const [{ reading, instructions }] = groups as [Cost];
-  return reading + instructions + foldingCost(pattern);
+  const [{ parsing, instructions }] = groups as [Cost];
+  return parsing + instructions + foldingCost(pattern);
 }
 
-/** Takes every hyphen for a range, and the flag `i` for the whole expression. */
+/**
+ * Estimates the cost of case folding. Conservatively assumes that every hyphen forms a range and
+ * that an `i` flag applies to the whole expression.
+ */
 function foldingCost(pattern: string): number {
   if (!IGNORES_CASE.test(pattern)) return 0;
   const characters = Array.from(pattern.matchAll(CHARACTER), ({ 0: text, groups }) => {

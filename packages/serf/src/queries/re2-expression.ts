@@ -1,8 +1,8 @@
 /**
- * Regular expressions from other members: RE2 syntax, matched in time linear in the text.
+ * Compiles untrusted regular expressions with a port of RE2, which matches in linear time.
  *
- * The reference matches tags with Go's `regexp`, which is RE2. JavaScript's engine has another
- * syntax, and a few characters can make it run for ever. So this file uses a port of RE2.
+ * HashiCorp Serf matches tags with Go's `regexp`, which uses RE2 syntax. JavaScript's built-in
+ * engine has a different syntax and is vulnerable to catastrophic backtracking (ReDoS).
  *
  * Source: Serf specification §3.6, §20 item 22.
  */
@@ -10,37 +10,43 @@ import { encodeName } from "@x/swim/wire/internal";
 import { RE2JS } from "re2js";
 import { estimateRe2Cost } from "./re2-cost.ts";
 
-/** Longest expression by default, in bytes of UTF-8: as long as a whole query may be by default. */
+/** The default maximum pattern length in UTF-8 bytes, equal to the default query size limit. */
 export const DEFAULT_EXPRESSION_BYTES_LIMIT = 1024;
 
 /**
- * Greatest compile cost by default, in the units of `estimateRe2Cost`: a tenth of a second. This is
- * for local callers; expressions from other members have a lower limit (`query-filter.ts`).
+ * The default maximum compile cost in `estimateRe2Cost` units, about 100 ms. It applies to local
+ * callers. Patterns received from other members have a lower limit (`query-filter.ts`).
  */
 export const DEFAULT_EXPRESSION_COST_LIMIT = 10_000;
 
 /** A compiled expression. */
 export interface Re2Expression {
   readonly pattern: string;
-  /** Estimated cost of compiling it, in the units of `estimateRe2Cost`. */
+  /** The estimated compile cost, in `estimateRe2Cost` units. */
   readonly compileCost: number;
-  /** Size of the compiled program. Matching takes at most this times the text's length. */
+  /** The size of the compiled program. Matching takes O(`programSize` × input length) time. */
   readonly programSize: number;
-  /** Whether the expression matches anywhere in `text`. @throws {Re2Error} if the engine gives up. */
+  /**
+   * Returns whether the expression matches anywhere in `text`.
+   *
+   * @throws {Re2Error} if the RE2 engine fails.
+   */
   test(text: string): boolean;
 }
 
 /** Options of `compileRe2`. */
 export interface Re2Options {
-  /** Default `DEFAULT_EXPRESSION_BYTES_LIMIT`. */
+  /** The maximum pattern length in UTF-8 bytes. Default `DEFAULT_EXPRESSION_BYTES_LIMIT`. */
   readonly bytesLimit?: number;
-  /** Default `DEFAULT_EXPRESSION_COST_LIMIT`. */
+  /**
+   * The maximum compile cost, in `estimateRe2Cost` units. Default `DEFAULT_EXPRESSION_COST_LIMIT`.
+   */
   readonly costLimit?: number;
-  /** Called with the estimated cost before the engine compiles. It may throw to prevent that. */
+  /** Called with the estimated cost before compilation. Throw to cancel the compilation. */
   readonly beforeCompile?: (cost: number) => void;
 }
 
-/** The pattern is not a valid RE2 expression, or is too long or too expensive. */
+/** Thrown when a pattern is invalid, too long or too expensive to compile. */
 export class Re2Error extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);
@@ -48,41 +54,41 @@ export class Re2Error extends Error {
   }
 }
 
-/** A surrogate without its partner: the bytes were not UTF-8, or the text is not valid Unicode. */
+/** Matches an unpaired surrogate, which indicates invalid UTF-8 input or an ill-formed string. */
 const LONE_SURROGATE = /\p{Surrogate}/u;
 const LONE_SURROGATES = /\p{Surrogate}/gu;
 
-/** Only plain characters, perhaps with anchors. */
+/** Matches a pattern that consists of literal characters and optional anchors. */
 const LITERAL_PATTERN = /^(\^?)([\w !"#%&',/:;<=>@`~-]*)(\$?)$/;
 
 /**
- * Compiles an RE2 expression. It may match anywhere in a text: write `^(?:…)$` to match the whole
- * text.
+ * Compiles an RE2 expression. Matching is unanchored, so use `^(?:…)$` to match a whole string.
  *
- * In a text, a byte that is not valid UTF-8 counts as the character U+FFFD, as in Go.
+ * As in Go, invalid UTF-8 bytes in the input string are treated as U+FFFD.
  *
- * @throws {Re2Error} with Go's text, e.g. `error parsing regexp: missing closing ): \`(\``.
+ * @throws {Re2Error} with Go's message, e.g. `error parsing regexp: missing closing ): \`(\``.
  *
  * @example
  * compileRe2("^web").test("webserver"); // => true
  */
 export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expression {
   const bytesLimit = options.bytesLimit ?? DEFAULT_EXPRESSION_BYTES_LIMIT;
-  // A byte makes at most one UTF-16 unit, so a very long pattern is refused without encoding it.
+  // Check the string length first to avoid encoding a huge pattern. Each UTF-16 code unit encodes
+  // to at least one byte.
   if (pattern.length > bytesLimit || encodeName(pattern).length > bytesLimit) {
     throw new Re2Error(`error parsing regexp: expression longer than ${bytesLimit} bytes`);
   }
   if (LONE_SURROGATE.test(pattern)) {
     throw new Re2Error("error parsing regexp: invalid UTF-8");
   }
-  const testPlain = literalMatcher(pattern);
-  // The estimate has the same result for a plain pattern, but its first use takes a millisecond.
-  const compileCost = testPlain === undefined ? estimateRe2Cost(pattern) : pattern.length;
+  const testLiteral = literalMatcher(pattern);
+  // A literal's cost equals its length, so skip the estimator, whose first call takes 1 ms.
+  const compileCost = testLiteral === undefined ? estimateRe2Cost(pattern) : pattern.length;
   if (compileCost > (options.costLimit ?? DEFAULT_EXPRESSION_COST_LIMIT)) {
     throw new Re2Error("error parsing regexp: expression too large");
   }
-  if (testPlain !== undefined) {
-    return { pattern, compileCost, programSize: pattern.length + 1, test: testPlain };
+  if (testLiteral !== undefined) {
+    return { pattern, compileCost, programSize: pattern.length + 1, test: testLiteral };
   }
   options.beforeCompile?.(compileCost);
   const compiled = runEngine(() => RE2JS.compile(pattern));
@@ -94,12 +100,15 @@ export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expres
   };
 }
 
-/** Whether `pattern` is a word, which is compared without the engine and costs next to nothing. */
+/** Returns whether `pattern` is a literal, which is matched cheaply without the RE2 engine. */
 export function isLiteralPattern(pattern: string): boolean {
   return LITERAL_PATTERN.test(pattern);
 }
 
-/** Most expressions are a word with or without anchors. They need no engine (20 ms to load). */
+/**
+ * A fast path for the common case of a literal with optional anchors. It avoids the RE2 engine,
+ * which takes 20 ms to load.
+ */
 function literalMatcher(pattern: string): ((text: string) => boolean) | undefined {
   const [whole, start, word = "", end] = LITERAL_PATTERN.exec(pattern) ?? [];
   if (whole === undefined) return undefined;
@@ -113,7 +122,7 @@ function runEngine<Result>(run: () => Result): Result {
   try {
     return run();
   } catch (error) {
-    // The pattern is the only input, so every error of the engine is an error in the pattern.
+    // Any engine error is caused by the pattern, so report it as a `Re2Error`.
     throw new Re2Error(error instanceof Error ? error.message : String(error), { cause: error });
   }
 }

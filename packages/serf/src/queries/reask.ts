@@ -1,9 +1,10 @@
 /**
- * Sends a gossiped query again, directly to the members whose ack or answer is missing.
+ * Retransmits a gossiped query by unicast to the members whose ack or response is missing.
  *
- * A member that has received the query before ignores the copy (same time, same number), or sends its lost
- * answer again (`query-responder.ts`). If many are asked, the copy says so. Their answers then wait, as the first
- * ones did, and use TCP only the last time.
+ * A member that has already seen the query recognises it by its Lamport time and ID, and either
+ * ignores it or resends the cached response (`query-responder.ts`). A retransmission to many
+ * members carries the `askedMany` flag. Those members add jitter to their responses, and fall back
+ * to TCP only on the final attempt.
  */
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -14,36 +15,41 @@ import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
 import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts";
 import { retransmissionTo } from "./retransmission.ts";
 
-/** How many members are asked again, to learn whether a query has no handlers or its answers are lost. */
+/** The number of members to retry as a sample, to distinguish packet loss from missing handlers. */
 const SAMPLE_COUNT = 4;
 
-/** `reaskMemberLimit` holds for every so many members that should answer. */
+/**
+ * The retransmission limit grows by `reaskMemberLimit` for each group of this many expected
+ * responders.
+ */
 const MEMBERS_PER_LIMIT = 256;
 
-/** Sets the timers for a query that is sent now. */
+/** Schedules the retransmissions of a query that has just been sent. */
 export function scheduleReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
   const { options, timers } = context;
   if (options.reaskMemberLimit === 0) return;
   const sampled: string[] = [];
   const limit = options.reaskMemberLimit * Math.ceil(query.expected.size / MEMBERS_PER_LIMIT);
-  for (const part of options.reaskAt) {
-    const isLast = options.reaskAt.every((other) => other <= part);
-    const dueMs = nowMs + part * (query.deadlineMs - nowMs);
+  for (const fraction of options.reaskAt) {
+    const isLast = options.reaskAt.every((other) => other <= fraction);
+    const dueMs = nowMs + fraction * (query.deadlineMs - nowMs);
     const timer = timers.set(dueMs, (atMs) => {
-      const isLoss = !mayBeUnhandled(query) || sampled.some((name) => query.answered.has(name));
+      const isPacketLoss =
+        !mayBeUnhandled(query) || sampled.some((name) => query.answered.has(name));
       const silent = silentMembers(context, query);
-      const asked = isLoss ? silent : sample(context, silent);
-      if (!isLoss) sampled.push(...asked.map(({ name }) => name));
-      reask(context, query, { members: asked.slice(0, limit), isLast }, atMs);
+      const targets = isPacketLoss ? silent : sample(context, silent);
+      if (!isPacketLoss) sampled.push(...targets.map(({ name }) => name));
+      reask(context, query, { members: targets.slice(0, limit), isLast }, atMs);
     });
     query.timers.push(timer);
   }
 }
 
 /**
- * A lost answer looks like a member that has no answer. If most of many members are silent, they may
- * have no handler for this query, and asking them all again would double the traffic. So only a few are asked, until
- * one of these answers. Every member answers an internal query, such as a key operation.
+ * Returns whether responses may be missing because most members have no handler for the query.
+ * Retransmitting to all of them would double the traffic for nothing, so the caller retries only a
+ * sample until a sampled member responds. Internal queries, such as key operations, always have a
+ * handler.
  */
 function mayBeUnhandled(query: OutstandingQuery): boolean {
   const { expected, answered, message } = query;
@@ -51,7 +57,10 @@ function mayBeUnhandled(query: OutstandingQuery): boolean {
   return expected.size > 2 * SAMPLE_COUNT && answered.size * 2 < expected.size;
 }
 
-/** Members that have acked may only lack a handler, so they come last. */
+/**
+ * Returns the live members that have yet to respond. Members that have acked are sorted last,
+ * because they may simply have no handler.
+ */
 function silentMembers(
   { name, registry }: SerfContext,
   query: OutstandingQuery,
@@ -65,8 +74,9 @@ function silentMembers(
 }
 
 function sample(context: SerfContext, silent: readonly RegistryEntry[]): readonly RegistryEntry[] {
-  const left = [...silent];
-  const take = (): RegistryEntry[] => left.splice(Math.floor(context.random() * left.length), 1);
+  const remaining = [...silent];
+  const take = (): RegistryEntry[] =>
+    remaining.splice(Math.floor(context.random() * remaining.length), 1);
   return Array.from({ length: SAMPLE_COUNT }, take).flat();
 }
 
@@ -77,8 +87,9 @@ function reask(
   nowMs: number,
 ): void {
   if (members.length === 0) return;
-  const many = QueryFlag.askedMany | (isLast ? 0 : QueryFlag.notLast);
-  const flags = QueryFlag.noBroadcast | (members.length > JITTER_THRESHOLD_MEMBERS ? many : 0);
+  const fanOutFlags = QueryFlag.askedMany | (isLast ? 0 : QueryFlag.notLast);
+  const flags =
+    QueryFlag.noBroadcast | (members.length > JITTER_THRESHOLD_MEMBERS ? fanOutFlags : 0);
   for (const { name, swimMember } of members) {
     const recipient = { name, endpoint: swimMember.endpoint };
     const copy = retransmissionTo(name, query);

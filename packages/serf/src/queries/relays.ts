@@ -1,5 +1,6 @@
 /**
- * Sends a message to a member through others, in case the direct path is broken.
+ * Relays a message through other members in case the direct path is broken. The counterpart in
+ * HashiCorp Serf is `relayResponse` in `query.go`.
  *
  * Source: Serf specification §10.4, §3.10.
  */
@@ -7,17 +8,17 @@ import type { Endpoint, Recipient } from "@x/swim";
 import type { SerfContext } from "../serf-context.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 
-/** Members with this SWIM version understand relays. */
+/** The lowest SWIM protocol version that indicates support for relaying. */
 const RELAY_SWIM_MIN = 5;
 
-/** The member that a relayed message is for. */
+/** The final destination of a relayed message. */
 export interface RelayTarget {
   readonly name: string;
   readonly address: Uint8Array;
   readonly endpoint: Endpoint;
 }
 
-/** The message that asks another member to pass `inner` on. */
+/** Encodes a message that asks a relay to forward `inner` to the target. */
 export function relayMessage(
   { address, endpoint, name }: RelayTarget,
   inner: Uint8Array,
@@ -32,7 +33,7 @@ export function relayMessage(
   });
 }
 
-/** Draws up to `count` alive members other than this one and the target. */
+/** Picks up to `count` random live members, excluding the local member and the target. */
 export function pickRandomRelays(
   context: SerfContext,
   target: string,

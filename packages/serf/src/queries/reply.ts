@@ -1,8 +1,9 @@
 /**
- * The ack and the answer to one received query.
+ * The handle used to ack and respond to a received query.
  *
- * Handlers and RPC clients keep a query for as long as its asker says. So this object has only what an
- * answer needs, a few hundred bytes, and nothing of the query's name or payload.
+ * Handlers and RPC clients can retain a query until its deadline, which the requester chooses. To
+ * limit memory use, the handle takes only a few hundred bytes and does not reference the query's
+ * name or payload.
  *
  * Source: Serf specification §10.3.
  */
@@ -16,10 +17,10 @@ import { isDirect } from "./direct-query.ts";
 
 const NO_PAYLOAD = new Uint8Array(0);
 
-/** Sends an encoded ack or answer to the asker. */
+/** Sends an encoded ack or response to the requester. */
 export type SendReply = (kind: "ack" | "answer", encoded: Uint8Array, nowMs: number) => void;
 
-/** Answers one query, once. */
+/** Sends the ack and at most one response to a query. */
 export class Reply {
   readonly deadlineMs: number;
   readonly #context: SerfContext;
@@ -38,7 +39,7 @@ export class Reply {
     this.#send = send;
   }
 
-  /** `QueryEvent.respond`: as `answer`, for a caller outside the core. */
+  /** Implements `QueryEvent.respond`. Unlike `answer`, it can be called from outside the core. */
   readonly respond = (payload: Payload): void => {
     const bytes = payloadBytes(payload) ?? NO_PAYLOAD;
     const { environment, nowMs } = this.#context;
@@ -57,7 +58,7 @@ export class Reply {
     this.answerEncoded(this.#encode(0, payload), nowMs, bytesLimit);
   }
 
-  /** As `answer`, with a complete encoded response. */
+  /** Like `answer`, but takes a response message that is already encoded. */
   answerEncoded(encoded: Uint8Array, nowMs: number, bytesLimit: number): void {
     if (encoded.length > bytesLimit) {
       throw new SerfError(

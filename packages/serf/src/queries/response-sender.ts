@@ -1,17 +1,17 @@
 /**
- * Sends answers to the asker: directly, through relays, or, if this member asked, without the
- * network.
+ * Sends query responses directly or through relays. Responses to the local member's own queries
+ * bypass the network.
  *
- * Nobody can make this member send without limit. Three kinds of traffic share the budget
- * `relaysPerSecond`: relayed messages of others, relayed copies of own answers, and answers to
- * askers that are no members.
+ * To limit reflection attacks, three kinds of traffic share the `relaysPerSecond` rate limit:
+ * messages relayed for other members, relayed copies of local responses, and responses to
+ * non-members.
  *
- * Deviation: the reference relays any bytes to any address, and also relays within relays. Here
- * only answers and direct queries are relayed, and only to known members. The reference also answers any address
- * without limit.
+ * Deviation: HashiCorp Serf relays any bytes to any address, including nested relay messages, and
+ * responds to any address without a rate limit. This implementation relays only responses and
+ * direct queries, and only to known members.
  *
- * Deviation: an answer that is longer than a datagram goes over a stream, which the reference
- * accepts. An answer whose relayed copies would be too long is still sent directly.
+ * Deviation: a response that does not fit in a datagram is sent over TCP, which HashiCorp Serf
+ * accepts. A response that is too large to relay is still sent directly.
  *
  * Source: Serf specification §10.3, §10.4, §3.10; its weaknesses 16 and 21.
  */
@@ -27,13 +27,13 @@ import { isDirect } from "./direct-query.ts";
 import { pickRandomRelays, relayMessage, type RelayTarget } from "./relays.ts";
 import { fitsDatagram, sendToMember, type SendOptions } from "./send-to-member.ts";
 
-/** Handles an answer that is for this member itself. */
+/** Delivers the local member's response to its own query. */
 export type SelfDelivery = (message: QueryResponseMessage, nowMs: number) => void;
 
-/** The asker of a query, as named in the message. */
+/** The name and reply address that a query gives for its sender. */
 export type Requester = RelayTarget;
 
-/** @returns `undefined` if the message contains no valid address for the answer. */
+/** Returns the sender of a query, or `undefined` if the query has no valid reply address. */
 export function requesterOf(message: QueryMessage): Requester | undefined {
   const { address, port, sourceNode } = message;
   if (address === undefined || (address.length !== 4 && address.length !== 16)) return undefined;
@@ -41,7 +41,7 @@ export function requesterOf(message: QueryMessage): Requester | undefined {
   return { name: sourceNode, address, endpoint: { address: addressText(address), port } };
 }
 
-/** Sends acks and answers, and relays those of others. */
+/** Sends local acks and responses, and acts as a relay for other members. */
 export class ResponseSender {
   readonly #context: SerfContext;
   readonly #deliverToSelf: SelfDelivery;
@@ -54,51 +54,56 @@ export class ResponseSender {
   }
 
   /** @param relayFactor - how many extra copies of the response go through other members. */
-  send(asker: Requester, encoded: Uint8Array, relayFactor: number, nowMs: number): void {
-    if (this.#isSelf(asker)) {
-      // Delayed, so that the caller has the query handle before the first answer arrives.
+  send(requester: Requester, encoded: Uint8Array, relayFactor: number, nowMs: number): void {
+    if (this.#isSelf(requester)) {
+      // Defer delivery so that the caller has the query handle before the first response arrives.
       this.#context.timers.set(nowMs, (atMs) => {
         this.#deliverToSelf(decodeMessageOf("query-response", encoded), atMs);
       });
       return;
     }
-    if (!this.#mayRespond(asker, nowMs)) return this.#reportRejection("rate-limited");
-    this.#transmit(recipientOf(asker.name, asker.endpoint), encoded, { nowMs });
-    this.relay(asker, encoded, relayFactor, nowMs);
+    if (!this.#mayRespond(requester, nowMs)) return this.#reportRejection("rate-limited");
+    this.#transmit(recipientOf(requester.name, requester.endpoint), encoded, { nowMs });
+    this.relay(requester, encoded, relayFactor, nowMs);
   }
 
   /**
-   * Repeats a lost answer: as a datagram, which is fast, and over a stream, which is reliable. Only
-   * members of this implementation ask again, and they accept both.
+   * Resends a lost response over both UDP, for latency, and TCP, for reliability. Only this
+   * implementation retransmits queries, so the requester is known to accept both transports.
    *
-   * @param ways - `one`: only as the first time, since a connection from each of many members is too much.
+   * @param transports - `one` uses only the original transport, to avoid flooding the requester
+   *   with TCP connections when many members respond.
    */
   retransmit(
-    asker: Requester,
+    requester: Requester,
     encoded: Uint8Array,
     nowMs: number,
-    ways: "one" | "both" = "both",
+    transports: "one" | "both" = "both",
   ): void {
-    if (this.#isSelf(asker)) return;
-    if (!this.#mayRespond(asker, nowMs)) return this.#reportRejection("rate-limited");
-    const recipient = recipientOf(asker.name, asker.endpoint);
-    if (ways === "one") return this.#transmit(recipient, encoded, { nowMs });
+    if (this.#isSelf(requester)) return;
+    if (!this.#mayRespond(requester, nowMs)) return this.#reportRejection("rate-limited");
+    const recipient = recipientOf(requester.name, requester.endpoint);
+    if (transports === "one") return this.#transmit(recipient, encoded, { nowMs });
     if (fitsDatagram(this.#context, encoded)) this.#transmit(recipient, encoded, { nowMs });
     this.#transmit(recipient, encoded, { path: "stream", nowMs });
   }
 
-  /** Whether the asker is this member, or one that is alive at that address. Flap damping does not count here. */
-  isAlive(asker: Requester): boolean {
-    const state = this.#context.swim.member(asker.name)?.state;
+  /**
+   * Returns whether the requester is the local member or a live member at the claimed address. Uses
+   * the SWIM state, so a member held as failed by flap damping counts as alive.
+   */
+  isAlive(requester: Requester): boolean {
+    const state = this.#context.swim.member(requester.name)?.state;
     return (
-      this.#isSelf(asker) || (this.#isMember(asker) && (state === "alive" || state === "suspect"))
+      this.#isSelf(requester) ||
+      (this.#isMember(requester) && (state === "alive" || state === "suspect"))
     );
   }
 
-  /** Another member asks this one to relay an answer or a direct query. */
+  /** Forwards a response or a direct query on behalf of another member. */
   forwardRelayed(message: RelayMessage, nowMs: number): void {
-    // The budget is checked first, so that a flood costs little: finding a target without a name
-    // searches the whole table.
+    // Check the rate limit first to keep floods cheap: looking up a target that has no name
+    // requires a scan of all members.
     if (!this.#budget.take(nowMs)) return this.#reportRejection("rate-limited");
     const target = this.#relayTarget(message);
     if (target === undefined) return this.#reportRejection("unknown-member");
@@ -109,15 +114,15 @@ export class ResponseSender {
     this.#transmit({ name: target.name, endpoint }, message.inner.slice(), { nowMs });
   }
 
-  /** Sends copies of an ack or an answer through other members. */
-  relay(asker: Requester, inner: Uint8Array, relayFactor: number, nowMs: number): void {
+  /** Sends copies of an ack or response through up to `relayFactor` random members. */
+  relay(requester: Requester, inner: Uint8Array, relayFactor: number, nowMs: number): void {
     const { registry, options } = this.#context;
     if (relayFactor === 0 || registry.size < relayFactor + 1) return;
-    const relay = relayMessage(asker, inner);
+    const relay = relayMessage(requester, inner);
     if (relay.length > options.queryResponseSizeLimit) return this.#reportRejection("too-long");
-    for (const responseSender of pickRandomRelays(this.#context, asker.name, relayFactor)) {
+    for (const relayMember of pickRandomRelays(this.#context, requester.name, relayFactor)) {
       if (!this.#budget.take(nowMs)) return this.#reportRejection("rate-limited");
-      this.#transmit(responseSender, relay, { nowMs });
+      this.#transmit(relayMember, relay, { nowMs });
     }
   }
 
@@ -127,18 +132,22 @@ export class ResponseSender {
     { nowMs, path = "any" }: { readonly nowMs: number; readonly path?: SendOptions["path"] },
   ): void {
     const failed = (message: string): void => {
-      const asker = recipient.endpoint;
-      this.#context.report({ kind: "answer-failed", query: "", asker, message });
+      this.#context.report({
+        kind: "answer-failed",
+        query: "",
+        asker: recipient.endpoint,
+        message,
+      });
     };
     sendToMember(this.#context, recipient, payload, { path, nowMs, failed });
   }
 
-  #isSelf(asker: Requester): boolean {
+  #isSelf(requester: Requester): boolean {
     const { addressBytes, endpoint } = this.#context.swim.localMember;
     return (
-      asker.name === this.#context.name &&
-      asker.endpoint.port === endpoint.port &&
-      sameAddress(asker.address, addressBytes)
+      requester.name === this.#context.name &&
+      requester.endpoint.port === endpoint.port &&
+      sameAddress(requester.address, addressBytes)
     );
   }
 
@@ -146,21 +155,21 @@ export class ResponseSender {
     const { address, port, node } = message;
     if (address === undefined || (address.length !== 4 && address.length !== 16)) return undefined;
     const { registry } = this.#context;
-    const isMeant = (entry: RegistryEntry): boolean =>
+    const matchesAddress = (entry: RegistryEntry): boolean =>
       entry.swimMember.endpoint.port === port &&
       sameAddress(entry.swimMember.addressBytes, address);
     const named = registry.find(node);
-    if (named !== undefined) return isMeant(named) ? named : undefined;
-    // Members older than 2020 send no name.
-    return node === "" ? registry.entries().find(isMeant) : undefined;
+    if (named !== undefined) return matchesAddress(named) ? named : undefined;
+    // HashiCorp Serf releases from before 2020 omit the name, so search by address.
+    return node === "" ? registry.entries().find(matchesAddress) : undefined;
   }
 
   /**
-   * If no member has the address in a query, the answer counts against the budget: it may be a
-   * victim that an attacker wants to flood.
+   * Rate-limits responses to non-members, because an attacker may have spoofed the reply address to
+   * flood a victim.
    */
-  #mayRespond(asker: Requester, nowMs: number): boolean {
-    return this.#isMember(asker) || this.#budget.take(nowMs);
+  #mayRespond(requester: Requester, nowMs: number): boolean {
+    return this.#isMember(requester) || this.#budget.take(nowMs);
   }
 
   #isMember({ name, address, endpoint }: Requester): boolean {
@@ -177,7 +186,10 @@ function recipientOf(name: string, endpoint: Endpoint): Recipient {
   return name === "" ? { endpoint } : { name, endpoint };
 }
 
-/** The receiver passes neither on, so a relayed message causes no gossip. */
+/**
+ * Allows only responses and direct queries. Neither is rebroadcast, so a relayed message cannot
+ * trigger gossip.
+ */
 function mayBeRelayed(bytes: Uint8Array): boolean {
   const message = attempt(() => decodeSerfMessage(bytes));
   if (message instanceof WireError) return false;

@@ -1,20 +1,27 @@
 /**
  * Builds retransmissions that do not run a query's handler a second time.
  *
- * A member deduplicates queries in memory. If it restarts without a snapshot, for example because the handler
- * upgrades the agent, the new process treats a retransmission as a new query. The sender therefore requests
- * acks. Once a member has acked or responded, its retransmissions have no payload, and a node filter that names only
- * the sender. The process that ran the query recognises the duplicate before it applies filters, and resends its
- * response. A new process filters the query out. A second run remains possible if the ack is lost.
+ * A member deduplicates queries in memory. If it restarts without a snapshot, for example because
+ * the handler upgrades the agent, the new process treats a retransmission as a new query.
  *
- * Deviation: HashiCorp Serf never retransmits a query to a specific member, and requests acks only if the caller does.
+ * To prevent this, the requester asks for acks. Once a member has acked or responded,
+ * retransmissions to that member carry no payload and a node filter that matches only the
+ * requester. The process that ran the query detects the duplicate before applying filters, and
+ * resends its response. A new process filters the query out. The handler can still run twice if the
+ * ack is lost.
+ *
+ * Deviation: HashiCorp Serf never retransmits a query to a specific member, and requests acks only
+ * if the caller does.
  */
 import { encodeFilters } from "../wire/filter-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 import type { OutstandingQuery } from "./outstanding-query.ts";
 import { isBuiltInQuery, type QueryParameters } from "./query-parameters.ts";
 
-/** Built-in queries are idempotent, and their callers need the response of a restarted member. */
+/**
+ * Returns whether the query must not run again on a restarted member. Built-in queries may run
+ * again, because they are idempotent and their callers need the restarted member's response.
+ */
 export function runsOnce(name: string, { rerunsAfterRestart }: QueryParameters): boolean {
   return rerunsAfterRestart !== true && !isBuiltInQuery(name);
 }

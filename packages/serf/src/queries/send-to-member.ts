@@ -1,27 +1,33 @@
-/** Sends a query or an answer to one member: in a datagram if it fits, and otherwise over TCP. */
+/** Sends a query or response to one member, over UDP if it fits and otherwise over TCP. */
 import { SwimError, type Recipient } from "@x/swim";
 import type { SerfContext } from "../serf-context.ts";
 
 /** The type byte of a user message that is sent alone in a datagram. */
 const USER_TYPE_BYTES = 1;
 
-/** How to send. */
+/** Options of `sendToMember`. */
 export interface SendOptions {
-  /** `stream`: over TCP even if it is short. */
+  /** `stream` forces TCP even if the message fits in a datagram. */
   readonly path: "any" | "stream";
   readonly nowMs: number;
-  /** A message that waits for its connection is dropped if this says no. */
+  /** Return false to drop a message that is still waiting for its TCP connection. */
   readonly isWanted?: (() => boolean) | undefined;
-  /** Receives the reason if the message is known not to have left. */
+  /** Called with the error message if sending is known to have failed. */
   readonly failed: (reason: string) => void;
 }
 
-/** A single message needs two bytes less than a part of a compound, so this is safe. */
+/**
+ * Returns whether a message fits in a datagram. The check is conservative, because the limit
+ * reserves a two-byte length prefix that only compound messages need.
+ */
 export function fitsDatagram({ queues }: SerfContext, message: Uint8Array): boolean {
   return message.length + USER_TYPE_BYTES <= queues.payloadBytesLimit;
 }
 
-/** Never throws: the address may come from a foreign message, and SWIM may refuse it. */
+/**
+ * Sends a message. SWIM errors are passed to `failed` instead of being thrown, because the address
+ * may come from an untrusted message.
+ */
 export function sendToMember(
   context: SerfContext,
   recipient: Recipient,

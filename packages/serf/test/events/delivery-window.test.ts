@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DeliveryWindow } from "../../src/events/delivery-window.ts";
 
-/** Event 1 is delivered; 4, 9 and 10 wait. */
+/** Creates a window in which event 1 is delivered and events 4, 9 and 10 are buffered. */
 function windowWithGaps(): DeliveryWindow {
   const window = new DeliveryWindow();
   for (const number of [10, 1, 4, 9]) window.add(number);
@@ -17,7 +17,7 @@ function gapsOf(window: DeliveryWindow, before: number, limit = 9): string {
 }
 
 describe("DeliveryWindow", () => {
-  it("hands out a number only when all earlier ones are done", () => {
+  it("releases a sequence number only after all earlier numbers", () => {
     const window = windowWithGaps();
     expect(window.takeNext()).toBeUndefined();
 
@@ -27,7 +27,7 @@ describe("DeliveryWindow", () => {
     expect([window.next, window.end, [...window.buffered]]).toEqual([5, 11, [9, 10]]);
   });
 
-  it("names the first gaps before a number", () => {
+  it("lists the gaps below a sequence number, up to a limit", () => {
     const window = windowWithGaps();
 
     expect(gapsOf(window, 12)).toBe("2-4 5-9 11-12");
@@ -38,14 +38,14 @@ describe("DeliveryWindow", () => {
     ]);
   });
 
-  it("gives up a gap only as far as it is told, and never an event that waits", () => {
+  it("skips a gap only up to the given number, and never skips a buffered event", () => {
     const window = windowWithGaps();
 
     expect([1, 3, 99, 99].map((before) => window.skipGap(before))).toEqual([0, 1, 1, 0]);
     expect(window.takeNext()).toBe(4);
   });
 
-  it("has an end that never goes back", () => {
+  it("never moves its end backwards", () => {
     const window = new DeliveryWindow(5);
 
     window.extendTo(3);

@@ -14,15 +14,15 @@ function delivered(parts: SerfParts): readonly string[] {
   return parts.story().filter((line) => line.startsWith("user"));
 }
 
-describe("the log of events", () => {
+describe("EventLog", () => {
   it.each([
-    ["the same", event(1n, "ab", Uint8Array.of(0x63)), 1],
-    ["another payload", event(1n, "ab", Uint8Array.of(0x64)), 2],
-    ["another name", event(1n, "ba", Uint8Array.of(0x63)), 2],
-    ["another time", event(2n, "ab", Uint8Array.of(0x63)), 2],
-    ["the same bytes, divided in another way", event(1n, "a", Uint8Array.of(0x62, 0x63)), 2],
+    ["identical event", event(1n, "ab", Uint8Array.of(0x63)), 1],
+    ["different payload", event(1n, "ab", Uint8Array.of(0x64)), 2],
+    ["different name", event(1n, "ba", Uint8Array.of(0x63)), 2],
+    ["different time", event(2n, "ab", Uint8Array.of(0x63)), 2],
+    ["same bytes, split differently", event(1n, "a", Uint8Array.of(0x62, 0x63)), 2],
   ])(
-    "compares plain events by time, name and payload: %s (Serf specification §9)",
+    "deduplicates events without an ID by time, name and payload: %s (Serf specification §9)",
     (_, other, count) => {
       const parts = new SerfParts().receive(event(1n, "ab", Uint8Array.of(0x63))).receive(other);
 
@@ -30,7 +30,7 @@ describe("the log of events", () => {
     },
   );
 
-  it("takes a nil payload for an empty one, as the reference compares", () => {
+  it("treats nil and empty payloads as equal, like HashiCorp Serf", () => {
     const parts = new SerfParts()
       .receive(event(1n, "a"))
       .receive(event(1n, "a", new Uint8Array(0)));
@@ -38,7 +38,7 @@ describe("the log of events", () => {
     expect(delivered(parts)).toEqual(["user a"]);
   });
 
-  it("remembers every event for a minute, and those of the last times for ever", () => {
+  it("retains all events for a minute, and events with the latest Lamport times indefinitely", () => {
     const parts = new SerfParts({ options: { eventBufferSlots: 2 } }).joined("bar");
     const names = (): string[] => parts.userEvents.log.events.map(({ name }) => name);
     parts.advance(10 * EVENT_RETENTION_MS);
@@ -53,18 +53,18 @@ describe("the log of events", () => {
   });
 
   it.each([
-    { hasMet: false, count: 3 },
-    { hasMet: true, count: 1 },
-  ])("of a lone member forgets nothing before its first meeting: %j", ({ count, hasMet }) => {
+    { hasSynced: false, count: 3 },
+    { hasSynced: true, count: 1 },
+  ])("expires no events on an isolated member until its first sync: %j", ({ count, hasSynced }) => {
     const parts = new SerfParts({ options: { eventBufferSlots: 1 } });
-    if (hasMet) parts.context.firstSync.markSynced(0);
+    if (hasSynced) parts.context.firstSync.markSynced(0);
 
     for (const time of [1n, 2n, 3n]) parts.receive(event(time, "a"));
 
     expect(parts.advance(2 * EVENT_RETENTION_MS).userEvents.log.events).toHaveLength(count);
   });
 
-  it("fills its bytes, and then frees a sixteenth of them, the oldest first", () => {
+  it("evicts the oldest sixteenth of the log when the byte limit is exceeded", () => {
     const { bytes } = loggedEvent(event(1n, "a"), 0);
     const parts = new SerfParts({ options: { eventBufferBytesLimit: 32 * bytes } });
     const { log } = parts.userEvents;
@@ -76,14 +76,14 @@ describe("the log of events", () => {
     expect([log.bytes, log.events[0]?.lamportTime]).toEqual([30 * bytes, 4n]);
   });
 
-  it("keeps no event for a time that the clock has not believed, nor refuses others for it", () => {
+  it("expires an event with an implausible Lamport time and still accepts lower times", () => {
     const parts = new Listener().hear(numbered(A, 1, 2n ** 63n)).advance(2 * EVENT_RETENTION_MS);
     expect(parts.userEvents.log.events).toEqual([]);
 
     expect(parts.hear(event(1n, "plain")).delivered).toBe("a1,plain");
   });
 
-  it("knows a plain copy for as long as it has any event like it", () => {
+  it("detects a duplicate without an ID while any event with the same content is retained", () => {
     const { bytes } = loggedEvent(event(1n, "a1"), 0);
     const parts = new Listener({ options: { eventBufferBytesLimit: 2.5 * bytes } });
     parts.hear(numbered(A, 1), { ...numbered(A, 2, 1n), name: "a1" }, numbered(A, 3));
@@ -93,11 +93,11 @@ describe("the log of events", () => {
     expect([parts.delivered, parts.reported("message-outdated")]).toEqual(["a1,a1,a3", []]);
   });
 
-  describe("that has room for two events", () => {
+  describe("with capacity for two events", () => {
     const { bytes } = loggedEvent(numbered(A, 1), 0);
     const options = { eventBufferBytesLimit: 2.5 * bytes };
 
-    it("gives up a gap before it forgets an event that waits", () => {
+    it("skips a gap rather than evicting an undelivered event", () => {
       const parts = new Listener({ options }).hear(numbered(A, 1), ...series(3, 5)).advance(0);
 
       expect([parts.delivered, parts.losses]).toEqual(["a1,a3,a4,a5", "missed 1"]);
@@ -107,7 +107,7 @@ describe("the log of events", () => {
       [1_000, 1],
       [20_000, 3],
     ])(
-      "tells others to give up only what is old: after %i ms, all before %i",
+      "tells peers to skip evicted events only if they are old: after %i ms, goneBelow is %i",
       (ageMs, goneBelow) => {
         const parts = new Listener({ options }).hear(numbered(A, 1)).advance(10);
         parts.hear(numbered(A, 2)).advance(ageMs);
@@ -123,7 +123,7 @@ describe("the log of events", () => {
       },
     );
 
-    it("knows how old a forgotten event was, if it has the whole run", () => {
+    it("remembers the age of an evicted event if it received the session from the start", () => {
       const parts = new Listener({ options }).learn({ end: 4, beganAgeMs: 9_000 });
       parts.userEvents.admit(numbered(A, 1), { way: "fetched", ageMs: 9_000 }, parts.nowMs);
 
@@ -132,7 +132,7 @@ describe("the log of events", () => {
       expect(parts.tell(5_000)).toMatchObject({ begin: 2, hasUncountedLoss: false });
     });
 
-    it("refuses what a state brings with a forgotten time without a report", () => {
+    it("silently drops evicted events that arrive again by push/pull", () => {
       const events = [1n, 2n, 3n].map((time) => event(time, `e${time}`));
 
       const parts = new Listener({ options }).hear(...events).mergeEvents(events);
@@ -141,7 +141,7 @@ describe("the log of events", () => {
     });
   });
 
-  it("law: gives back every event as it came", () => {
+  it("round-trips any event", () => {
     const payloads = fc.option(fc.uint8Array(), { nil: undefined });
     fc.assert(
       fc.property(
@@ -157,7 +157,7 @@ describe("the log of events", () => {
     );
   });
 
-  it("law: delivers nothing twice, and keeps its limit, in any order, at any age, with and without serials", () => {
+  it("never delivers duplicates or exceeds its byte limit, for any arrival order and timing", () => {
     const arrivals = fc.array(
       fc.tuple(fc.integer({ min: 1, max: 20 }), fc.nat(EVENT_RETENTION_MS)),
       {

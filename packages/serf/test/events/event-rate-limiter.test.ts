@@ -8,20 +8,20 @@ import {
 } from "../../src/events/event-rate-limiter.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** An event that counts as so many bytes. Unless its length is given, it fits into no packet. */
+/** Creates an event that is charged as `bytes` bytes. By default it is too large for a packet. */
 function sized(bytes: number, encodedBytes = 9_000): OutgoingEvent {
   const payload = new Uint8Array(bytes - eventBytes({}));
   return { name: "", payload, coalesce: false, encodedBytes };
 }
 
-/** 96 of these are the bytes of one second, and 24 are a burst. */
+/** At this event size, the limit is 96 events per second with a burst of 24. */
 const BYTES = 16_384;
 
-class Paced extends SerfParts {
-  isFree = true;
+class RateLimitedMember extends SerfParts {
+  isAccepting = true;
   readonly sent: OutgoingEvent[] = [];
-  readonly pace = new EventRateLimiter(this.context, {
-    accepts: () => this.isFree,
+  readonly limiter = new EventRateLimiter(this.context, {
+    accepts: () => this.isAccepting,
     send: (event) => void this.sent.push(event),
   });
 
@@ -31,17 +31,17 @@ class Paced extends SerfParts {
   }
 
   send(count: number, event = sized(BYTES)): this {
-    for (let index = 0; index < count; index += 1) this.pace.send({ ...event }, this.nowMs);
+    for (let index = 0; index < count; index += 1) this.limiter.send({ ...event }, this.nowMs);
     return this;
   }
 }
 
-describe("own events", () => {
-  it("leave in a burst of a quarter second, and then at 1.5 MiB a second", () => {
-    const member = new Paced().send(200, sized(BYTES + 1));
-    expect([member.sent.length, member.pace.waitingCount]).toEqual([24, 176]);
+describe("EventRateLimiter", () => {
+  it("allows a burst worth 250 ms of traffic, then sends 1.5 MiB per second", () => {
+    const member = new RateLimitedMember().send(200, sized(BYTES + 1));
+    expect([member.sent.length, member.limiter.waitingCount]).toEqual([24, 176]);
 
-    expect(member.advance(1_000).pace.sentCount).toBe(24 + 96);
+    expect(member.advance(1_000).limiter.sentCount).toBe(24 + 96);
     expect(member.advance(1_000).context.timers.size).toBe(0);
   });
 
@@ -49,9 +49,9 @@ describe("own events", () => {
     { memberCount: 2, perPacket: 1, perSecond: 1_800 },
     { memberCount: 8, perPacket: 1, perSecond: 600 },
     { memberCount: 8, perPacket: 2, perSecond: 1_200 },
-  ])("take nine tenths of the datagrams at most: %j", ({ memberCount, perPacket, perSecond }) => {
-    const member = new Paced(memberCount);
-    // With what a packet adds to each, one more does not fit.
+  ])("uses at most 9/10 of the datagram budget: %j", ({ memberCount, perPacket, perSecond }) => {
+    const member = new RateLimitedMember(memberCount);
+    // Choose a length at which, with framing overhead, exactly `perPacket` events fit in a packet.
     const length = Math.floor(member.context.queues.payloadBytesLimit / (perPacket + 1)) - 1;
 
     member.send(500, sized(200, length));
@@ -59,25 +59,25 @@ describe("own events", () => {
     expect(member.sent.length).toBeCloseTo(perSecond / 4, -0.5);
   });
 
-  it("get their n-th part of the rate beside a flood, and make up for 5 s of it at most", () => {
-    const member = new Paced(8);
+  it("keeps a 1/n share of the rate during a remote flood, and recovers the full rate after 5 s", () => {
+    const member = new RateLimitedMember(8);
     for (let index = 0; index < 2_000; index += 1)
-      member.pace.chargeRemoteEvent(sized(BYTES), member.nowMs);
+      member.limiter.chargeRemoteEvent(sized(BYTES), member.nowMs);
 
     member.send(100, sized(BYTES + 1));
 
-    // A turn comes after 83 ms, which the next try sees after 90 ms.
+    // The fair share allows one event every 83 ms, which polling rounds up to 90 ms.
     expect(member.advance(900).sent.length).toBe(11);
     expect(member.advance(4_000).sent.length).toBe(55);
     expect(member.advance(700).sent.length).toBeGreaterThan(75);
   });
 
-  it("of a lone member leave at any rate", () => {
-    expect(new Paced(1).send(100).sent).toHaveLength(100);
+  it("does not limit a member that has no peers", () => {
+    expect(new RateLimitedMember(1).send(100).sent).toHaveLength(100);
   });
 
-  it("wait for the first meeting, but not for ever", () => {
-    const member = new Paced();
+  it("holds events until the first sync, for at most MAX_HOLD_MS", () => {
+    const member = new RateLimitedMember();
     member.context.firstSync.expectJoin(member.nowMs);
 
     member.send(1);
@@ -85,11 +85,11 @@ describe("own events", () => {
     expect([MAX_HOLD_MS - 1, 1].map((ms) => member.advance(ms).sent.length)).toEqual([0, 1]);
   });
 
-  it("do not overtake those that wait, and share one timer", () => {
-    const member = new Paced();
-    member.isFree = false;
+  it("sends queued events in FIFO order using a single timer", () => {
+    const member = new RateLimitedMember();
+    member.isAccepting = false;
     member.send(1, sized(200, 1));
-    member.isFree = true;
+    member.isAccepting = true;
 
     member.send(1, sized(200, 2));
 
@@ -97,9 +97,9 @@ describe("own events", () => {
     expect(member.advance(10).sent).toMatchObject([{ encodedBytes: 1 }, { encodedBytes: 2 }]);
   });
 
-  it("are refused beyond 32 MiB that wait", () => {
-    const member = new Paced();
-    member.isFree = false;
+  it("rejects events once the backlog reaches 32 MiB", () => {
+    const member = new RateLimitedMember();
+    member.isAccepting = false;
 
     member.send(32, sized(BACKLOG_BYTES_LIMIT / 32));
 
@@ -108,19 +108,19 @@ describe("own events", () => {
   });
 });
 
-it.each(["sent", "dropped"])("a caller gets room when the events that wait are %s", (fate) => {
-  const member = new Paced();
+it.each(["sent", "dropped"])("waitForRoom calls back once the queued events are %s", (outcome) => {
+  const member = new RateLimitedMember();
   let calls = 0;
-  const wait = (): void => member.pace.waitForRoom(() => (calls += 1));
-  member.isFree = false;
+  const wait = (): void => member.limiter.waitForRoom(() => (calls += 1));
+  member.isAccepting = false;
   member.send(3);
   wait();
   member.send(1);
   wait();
-  expect([member.advance(100).pace.hasRoom, calls]).toEqual([false, 1]);
+  expect([member.advance(100).limiter.hasRoom, calls]).toEqual([false, 1]);
 
-  member.isFree = true;
-  if (fate === "dropped") expect([member.pace.dropBacklog(), calls]).toEqual([4, 2]);
+  member.isAccepting = true;
+  if (outcome === "dropped") expect([member.limiter.dropBacklog(), calls]).toEqual([4, 2]);
 
-  expect([member.advance(100).sent.length, calls]).toEqual([fate === "sent" ? 4 : 0, 2]);
+  expect([member.advance(100).sent.length, calls]).toEqual([outcome === "sent" ? 4 : 0, 2]);
 });

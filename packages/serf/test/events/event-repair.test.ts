@@ -5,15 +5,15 @@ import { RESPONSE_BYTES, decodeRepairMessage } from "../../src/wire/repair-codec
 import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** Two members of one cluster. No gossip passes between them. */
+/** Creates two members of one cluster that do not gossip with each other. */
 function pair(): readonly [SerfParts, SerfParts] {
   const member = (name: string, other: string): SerfParts =>
     new SerfParts({ options: { name, userEventSizeLimit: 9_216 } }).joined(name).joined(other);
   const [a, b] = [member("a", "b"), member("b", "a")];
-  const [request, answer] = [a.pushPull.encode(false, "b"), b.pushPull.encode()];
+  const [request, response] = [a.pushPull.encode(false, "b"), b.pushPull.encode()];
   b.pushPull.merge(request, false, 0);
-  a.pushPull.merge(answer, false, 0);
-  talk(a, b);
+  a.pushPull.merge(response, false, 0);
+  exchangeMessages(a, b);
   return [a, b];
 }
 
@@ -21,8 +21,8 @@ function sent(from: SerfParts): Uint8Array[] {
   return from.swim.sent.splice(0).map(({ payload }) => payload);
 }
 
-/** Carries direct messages for a second. @returns all of them. */
-function talk(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
+/** Delivers unicast messages in both directions for one second, and returns the messages. */
+function exchangeMessages(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
   const all: Uint8Array[] = [];
   for (let step = 0; step < 20; step += 1) {
     const [from, to] = step % 2 === 0 ? [a, b] : [b, a];
@@ -34,22 +34,22 @@ function talk(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
   return all;
 }
 
-/** `a` pings `b`. @returns the messages that follow, the summary first. */
+/** Simulates `a` pinging `b`. Returns the digest from `b`, followed by the resulting messages. */
 function ping(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
-  const summary = b.userEvents.repair.digestForAck(b.nowMs) as Uint8Array;
-  a.dispatcher.handle(summary, a.nowMs);
-  return [summary, ...talk(a, b)];
+  const digest = b.userEvents.repair.digestForAck(b.nowMs) as Uint8Array;
+  a.dispatcher.handle(digest, a.nowMs);
+  return [digest, ...exchangeMessages(a, b)];
 }
 
-function hear(parts: SerfParts, runCount: number, firstRun = 1): void {
-  for (let run = firstRun; run < firstRun + runCount; run += 1) {
+function receiveSessions(parts: SerfParts, sessionCount: number, firstSession = 1): void {
+  for (let run = firstSession; run < firstSession + sessionCount; run += 1) {
     const event = { lamportTime: 1n, name: `run ${run}`, payload: undefined, coalesce: false };
     parts.receive({ kind: "user-event", ...event, serial: { run, number: 1 } });
   }
 }
 
-describe("a comparison of events", () => {
-  it("gives a member what it lacks, with the flag for coalescing", () => {
+describe("event anti-entropy", () => {
+  it("recovers a missed event, including its coalesce flag", () => {
     const [a, b] = pair();
     b.userEvents.send("deploy", "v1", true, b.nowMs);
 
@@ -58,18 +58,18 @@ describe("a comparison of events", () => {
     expect(a.settle().events.at(-1)).toMatchObject({ name: "deploy", coalesce: true });
   });
 
-  it("needs only a summary of about 100 bytes at rest, with 1,000 senders, and none after a quiet minute", () => {
+  it("sends only a digest of about 100 bytes for 1,000 synced senders, and none after an idle minute", () => {
     const [a, b] = pair();
-    for (const parts of [a, b]) hear(parts, 1_000);
+    for (const parts of [a, b]) receiveSessions(parts, 1_000);
 
     expect(ping(a, b).map(({ length }) => length < 110)).toEqual([true]);
     expect(b.advance(60_000).userEvents.repair.digestForAck(b.nowMs)).toBeUndefined();
   });
 
-  it("finds one new sender among those of an hour without listing them all", () => {
+  it("finds one new sender among 3,600 without listing them all", () => {
     const [a, b] = pair();
-    for (const parts of [a, b]) hear(parts, 3_600);
-    hear(b, 1, 9_999);
+    for (const parts of [a, b]) receiveSessions(parts, 3_600);
+    receiveSessions(b, 1, 9_999);
 
     const bytes = ping(a, b).reduce((sum, { length }) => sum + length, 0);
 
@@ -77,19 +77,19 @@ describe("a comparison of events", () => {
     expect(bytes).toBeLessThan(3_600);
   });
 
-  it("lists a limited number of runs", () => {
+  it("limits the number of active sessions", () => {
     const [a] = pair();
 
-    hear(a, SESSION_LIMIT + 1);
+    receiveSessions(a, SESSION_LIMIT + 1);
 
     expect(a.userEvents.runs.active(a.nowMs)).toHaveLength(SESSION_LIMIT);
   });
 
-  it("comes to rest although both members have retired other runs to make room", () => {
+  it("converges even if the two members have evicted different sessions", () => {
     const [a, b] = pair();
-    hear(a, SESSION_LIMIT + 100);
-    hear(b, SESSION_LIMIT, 101);
-    hear(b, 100);
+    receiveSessions(a, SESSION_LIMIT + 100);
+    receiveSessions(b, SESSION_LIMIT, 101);
+    receiveSessions(b, 100);
 
     const changedMs = [a, b].map(({ userEvents }) => userEvents.runs.changedMs);
     ping(a.advance(1_000), b.advance(1_000));
@@ -99,7 +99,7 @@ describe("a comparison of events", () => {
     expect(a.advance(60_000).userEvents.repair.digestForAck(a.nowMs)).toBeUndefined();
   });
 
-  it("answers a flood of questions within a budget for each member, and a failed member not at all", () => {
+  it("rate-limits responses per member and ignores requests from a failed member", () => {
     const [a, b] = pair();
     for (let count = 0; count < 200; count += 1) {
       const event = {
@@ -110,13 +110,13 @@ describe("a comparison of events", () => {
       };
       b.receive({ kind: "user-event", ...event, serial: { run: 7, number: count + 1 } });
     }
-    const question = ping(a, b).find((one) => {
-      const message = decodeRepairMessage(one);
+    const request = ping(a, b).find((bytes) => {
+      const message = decodeRepairMessage(bytes);
       return message?.kind === "question" && message.wanted.length > 0;
     }) as Uint8Array;
     const bytesOfTenSeconds = (): number => {
       for (let count = 0; count < 200; count += 1)
-        b.advance(50).dispatcher.handle(question, b.nowMs);
+        b.advance(50).dispatcher.handle(request, b.nowMs);
       return sent(b).reduce((sum, { length }) => sum + length, 0);
     };
 
@@ -125,7 +125,7 @@ describe("a comparison of events", () => {
     expect(bytesOfTenSeconds()).toBe(0);
   });
 
-  it("refuses a message that is longer than any answer", () => {
+  it("rejects a message that exceeds the maximum response size", () => {
     const [a] = pair();
 
     a.dispatcher.handle(new Uint8Array(3 * RESPONSE_BYTES).fill(0xe4), a.nowMs);
@@ -133,7 +133,7 @@ describe("a comparison of events", () => {
     expect(a.settle().reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
   });
 
-  it("law: with a changed byte its messages make no member throw", () => {
+  it("never throws on a message with a corrupted byte", () => {
     const [a, b] = pair();
     b.userEvents.send("deploy", "v1", true, b.nowMs);
     const messages = fc.constantFrom(...ping(a, b));

@@ -6,17 +6,17 @@ import { SerfParts } from "../support/serf-parts.ts";
 const LARGE = new Uint8Array(3_000);
 
 function parts(memberCount: number): SerfParts {
-  const made = new SerfParts({ options: { userEventSizeLimit: 9_216 } });
-  for (let index = 0; index < memberCount; index += 1) made.joined(`m${index}`);
-  return made;
+  const sender = new SerfParts({ options: { userEventSizeLimit: 9_216 } });
+  for (let index = 0; index < memberCount; index += 1) sender.joined(`m${index}`);
+  return sender;
 }
 
 function send(sender: SerfParts, name: string): void {
   sender.userEvents.send(name, LARGE, false, sender.nowMs);
 }
 
-/** Names of the events in each state that was handed over since the last call. */
-function handed(sender: SerfParts): string[] {
+/** Completes the pending push/pulls and returns the recipient and event names of each. */
+function completeTransfers(sender: SerfParts): string[] {
   return sender.swim.states.splice(0).map(({ recipient, state, settled }) => {
     settled({ replyBytes: 200 });
     const message = decodeSerfMessage(state);
@@ -26,8 +26,8 @@ function handed(sender: SerfParts): string[] {
   });
 }
 
-describe("an event that fits into no packet", () => {
-  it("is sent to every live member over TCP, to some at a time, and not by gossip", () => {
+describe("an event that is too large for a packet", () => {
+  it("is sent to every live member over TCP, 16 at a time, instead of being gossiped", () => {
     const sender = parts(40).departed("m5");
 
     send(sender, "deploy");
@@ -36,24 +36,28 @@ describe("an event that fits into no packet", () => {
     expect(sender.events.at(-1)).toMatchObject({ name: "deploy" });
     expect(sender.packet(60_000)).toEqual([]);
     expect(sender.swim.states).toHaveLength(16);
-    const told = [...handed(sender), ...handed(sender), ...handed(sender)];
-    expect(new Set(told).size).toBe(39);
-    expect(told).not.toContain("m5: deploy");
+    const transfers = [
+      ...completeTransfers(sender),
+      ...completeTransfers(sender),
+      ...completeTransfers(sender),
+    ];
+    expect(new Set(transfers).size).toBe(39);
+    expect(transfers).not.toContain("m5: deploy");
   });
 
-  it("shares a round with others that come soon after", () => {
+  it("is batched with events sent shortly afterwards", () => {
     const sender = parts(2);
     for (const name of ["a", "b"]) send(sender, name);
     sender.advance(0);
-    expect(handed(sender)).toEqual(["m1: a b", "m0: a b"]);
+    expect(completeTransfers(sender)).toEqual(["m1: a b", "m0: a b"]);
 
     for (const name of ["c", "d"]) send(sender, name);
 
-    expect(handed(sender.advance(1))).toEqual([]);
-    expect(handed(sender.advance(1_000))).toEqual(["m1: c d", "m0: c d"]);
+    expect(completeTransfers(sender.advance(1))).toEqual([]);
+    expect(completeTransfers(sender.advance(1_000))).toEqual(["m1: c d", "m0: c d"]);
   });
 
-  it("waits for slow members of the round before, but only for a gossip interval", () => {
+  it("waits at most one gossip interval for slow members in the previous round", () => {
     const sender = parts(2);
     send(sender, "a");
     sender.advance(0);
@@ -64,7 +68,7 @@ describe("an event that fits into no packet", () => {
     expect(sender.advance(100).swim.states).toHaveLength(4);
   });
 
-  it("is held back when too much waits, and sent later", () => {
+  it("is delayed while the queue is full, and sent later", () => {
     const sender = parts(1);
     const names = Array.from(
       { length: (3 * WAITING_BYTES_LIMIT) / LARGE.length },
@@ -73,36 +77,36 @@ describe("an event that fits into no packet", () => {
 
     for (const name of names) send(sender, name);
 
-    const rounds = Array.from({ length: 10 }, () => handed(sender.advance(100))).flat();
+    const rounds = Array.from({ length: 10 }, () => completeTransfers(sender.advance(100))).flat();
     expect(rounds.length).toBeGreaterThan(2);
     expect(rounds.flatMap((round) => round.split(" ").slice(1))).toEqual(names);
   });
 
-  it("is not overtaken by a small one", () => {
+  it("is not overtaken by a small event", () => {
     const sender = parts(1);
     send(sender, "large");
 
     sender.userEvents.send("small", undefined, false, sender.nowMs);
 
     expect(sender.packet()).toEqual([]);
-    expect(handed(sender.advance(50))).toEqual(["m0: large"]);
+    expect(completeTransfers(sender.advance(50))).toEqual(["m0: large"]);
     expect(sender.packet()).toMatchObject([{ name: "small" }]);
   });
 
-  it("ends with the member that sends it", () => {
+  it("is not sent to further members after the sender shuts down", () => {
     const sender = parts(40);
     send(sender, "deploy");
     sender.advance(0);
 
     sender.context.state = "shutdown";
 
-    expect(handed(sender)).toHaveLength(16);
-    expect(handed(sender)).toEqual([]);
+    expect(completeTransfers(sender)).toHaveLength(16);
+    expect(completeTransfers(sender)).toEqual([]);
   });
 });
 
 describe("a round of large events", () => {
-  it("is idle when all members are called, and done when they have answered", () => {
+  it("is idle once all transfers have started, and done once they have completed", () => {
     const sender = parts(17);
     const { largeEventSender: large } = sender.userEvents;
     const states = [[large.isIdle, large.isDone]];
@@ -111,8 +115,8 @@ describe("a round of large events", () => {
       () => send(sender, "a"),
       () => sender.advance(0),
       () => sender.advance(1_000),
-      () => handed(sender),
-      () => handed(sender),
+      () => completeTransfers(sender),
+      () => completeTransfers(sender),
     ]) {
       step();
       states.push([large.isIdle, large.isDone]);
@@ -123,19 +127,19 @@ describe("a round of large events", () => {
     );
   });
 
-  it("does not begin for a lone member, nor for events that were dropped", () => {
+  it("does not start if there are no peers or the events were dropped", () => {
     const [lone, stopped] = [parts(0), parts(1)];
     for (const sender of [lone, stopped]) send(sender, "a");
 
     stopped.userEvents.largeEventSender.dropQueued();
 
-    expect([lone.userEvents.largeEventSender.isDone, handed(stopped.advance(0))]).toEqual([
-      true,
-      [],
-    ]);
+    expect([
+      lone.userEvents.largeEventSender.isDone,
+      completeTransfers(stopped.advance(0)),
+    ]).toEqual([true, []]);
   });
 
-  it("has room for 256 KiB of events, which share one timer", () => {
+  it("queues up to 256 KiB of events using a single timer", () => {
     const { context, userEvents } = parts(1);
     const timerCount = context.timers.size;
     const message = {
@@ -154,24 +158,24 @@ describe("a round of large events", () => {
     expect([rooms, context.timers.size - timerCount]).toEqual([[true, false], 1]);
   });
 
-  it("reaches members that are leaving, skips those erased meanwhile, and names nobody as left", () => {
+  it("includes leaving members, skips members erased mid-round, and sends no left members", () => {
     const sender = parts(18).leaveIntent("m1", 5n);
     send(sender, "a");
     const [first] = sender.advance(0).swim.states;
     expect(first && decodeSerfMessage(first.state)).toMatchObject({ leftMembers: [] });
 
     sender.departed("m0").leaveIntent("m0", 9n, true);
-    handed(sender);
+    completeTransfers(sender);
 
-    expect(handed(sender)).toEqual(["m1: a"]);
+    expect(completeTransfers(sender)).toEqual(["m1: a"]);
   });
 
-  it("waits until a late answer to the last one is paid for, which does not end it", () => {
+  it("is delayed, but not ended, by late responses from the previous round", () => {
     const sender = parts(2);
     send(sender, "a");
     const [first, second] = sender.advance(200).swim.states.splice(0);
     send(sender, "b");
-    // With the exchange and the event, these are the bytes of a little more than a second.
+    // This response, the event and the fixed overhead use just over one second of the rate limit.
     first?.settled({ replyBytes: 2 ** 22 });
 
     expect([802, 2].map((ms) => sender.advance(ms).swim.states.length)).toEqual([0, 2]);

@@ -3,9 +3,9 @@ import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
 import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { A, event, Listener } from "../support/sequenced-events.ts";
 
-// If each gap cost a look at all others, this would take minutes.
+// This test would take minutes if gap handling were quadratic.
 it.each(["rising", "falling"])(
-  "a faulty member cannot stall another with 30,000 gaps in %s order",
+  "a faulty peer cannot stall a member by creating 30,000 sequence gaps in %s order",
   (order) => {
     const parts = new Listener().hear(event(A, 1));
     const numbers = Array.from({ length: 30_000 }, (_, index) => 3 + 2 * index);

@@ -23,7 +23,7 @@ function failure(action: () => void): SerfError {
 }
 
 describe("UserEvents, sending (Serf specification §9)", () => {
-  it("delivers to the sender as well, moves the clock and queues the event", () => {
+  it("delivers the event locally, advances the clock and queues a broadcast", () => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
 
@@ -47,7 +47,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
     [511, 512, "encoded user event exceeds configured limit of 512 bytes after encoding"],
     [500, 512, "encoded user event exceeds configured limit of 512 bytes after encoding"],
     [9_200, 9_216, "encoded user event exceeds configured limit of 9216 bytes after encoding"],
-  ])("refuses %d bytes at a limit of %d before anything happens", (bytes, limit, text) => {
+  ])("rejects %d bytes at a limit of %d without side effects", (bytes, limit, text) => {
     const parts = new SerfParts({ options: { userEventSizeLimit: limit } }).joined("bar");
     parts.events.length = 0;
 
@@ -60,7 +60,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
     expect(parts.packet()).toEqual([]);
   });
 
-  it("keeps the payload although the caller changes its Buffer", () => {
+  it("preserves the payload if the caller later modifies its Buffer", () => {
     const parts = new SerfParts();
     const payload = Buffer.from([1]);
 
@@ -70,7 +70,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
     expect(parts.settle().events.at(-1)).toMatchObject({ payload: Uint8Array.of(1) });
   });
 
-  it("sends what just fits a packet", () => {
+  it("gossips an event that exactly fills a packet", () => {
     const parts = new SerfParts({ options: { userEventSizeLimit: 9_216 } }).joined("bar");
     const largest = parts.context.queues.payloadBytesLimit;
     const empty = 31 + 18;
@@ -80,7 +80,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
     expect(parts.packet(largest + 3)).toHaveLength(1);
   });
 
-  it("sends an event of exactly the limit, and none of a byte more", () => {
+  it("accepts an event at the size limit and rejects an event one byte over it", () => {
     const send = (userEventSizeLimit: number): void =>
       new SerfParts({ options: { userEventSizeLimit } }).userEvents.send(
         "n",
@@ -93,7 +93,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
     expect(() => send(199)).toThrow("exceeds configured limit of 199 bytes after encoding");
   });
 
-  it("sends no payload as none, and nothing after shutdown", () => {
+  it("sends an absent payload as nil, and throws after shutdown", () => {
     const parts = new SerfParts().joined("bar");
 
     parts.userEvents.send("n", undefined, false, 0);
@@ -116,7 +116,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
 });
 
 describe("UserEvents, receiving (Serf specification §9)", () => {
-  it("delivers in order, with payload, and passes the received bytes on", () => {
+  it("delivers events in order with their payloads, and forwards them", () => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
 
@@ -131,7 +131,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     ]);
   });
 
-  it("delivers a copy once and does not pass it on", () => {
+  it("neither delivers nor forwards a duplicate", () => {
     const parts = new SerfParts().joined("bar").receive(event("one", 5n));
     parts.context.queues.clear();
     parts.events.length = 0;
@@ -142,7 +142,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect(parts.packet()).toEqual([]);
   });
 
-  it("sends an event less often if copies come back by gossip, but not by push/pull", () => {
+  it("retransmits an event less often when duplicates arrive by gossip, but not by push/pull", () => {
     const parts = new SerfParts().joined("bar");
     const other = event("other", 5n);
     parts.receive(event("one", 5n)).receive(other);
@@ -155,33 +155,37 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     }
     const counts = new Map<string, number>();
     for (let round = 0; round < 9; round += 1) {
-      for (const told of parts.packet()) {
-        if (told.kind !== "user-event") continue;
-        const key = `${told.name} of ${told.lamportTime}`;
+      for (const message of parts.packet()) {
+        if (message.kind !== "user-event") continue;
+        const key = `${message.name} of ${message.lamportTime}`;
         counts.set(key, (counts.get(key) ?? 0) + 1);
       }
     }
 
-    // Three members tell everything four times.
+    // At this cluster size, a broadcast is normally transmitted four times.
     expect(Object.fromEntries(counts)).toEqual({ "one of 5": 2, "other of 5": 3, "one of 6": 4 });
   });
 
   it.each([
     [10, ["new", "duplicate"]],
     [5_000, ["duplicate", "duplicate"]],
-  ])("passes on an event that a push/pull brought %i ms before gossip: %j", (pauseMs, verdicts) => {
-    const parts = new SerfParts().joined("bar");
-    const one = event("one", 5n);
-    parts.mergeEvents([one]);
-    parts.advance(pauseMs);
+  ])(
+    "forwards a gossiped event known from push/pull only if it is recent (%i ms): %j",
+    (pauseMs, verdicts) => {
+      const parts = new SerfParts().joined("bar");
+      const one = event("one", 5n);
+      parts.mergeEvents([one]);
+      parts.advance(pauseMs);
 
-    const judge = (): string => parts.dispatcher.handle(encodeSerfMessage(one), parts.nowMs).kind;
+      const receiveGossip = (): string =>
+        parts.dispatcher.handle(encodeSerfMessage(one), parts.nowMs).kind;
 
-    expect([judge(), judge()]).toEqual(verdicts);
-    expect(parts.settle().story()).toEqual(["member-join bar", "user one"]);
-  });
+      expect([receiveGossip(), receiveGossip()]).toEqual(verdicts);
+      expect(parts.settle().story()).toEqual(["member-join bar", "user one"]);
+    },
+  );
 
-  it("delivers different names and payloads of one time", () => {
+  it("delivers events that share a Lamport time but differ in name or payload", () => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
 
@@ -193,7 +197,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect(parts.story()).toEqual(["user a", "user b", "user a"]);
   });
 
-  it("drops events that it has forgotten, without passing them on, and reports them", () => {
+  it("reports events older than the deduplication window without delivering or forwarding them", () => {
     const parts = new SerfParts({ options: { eventBufferSlots: 8 } }).joined("bar");
     parts.receive(event("old", 92n)).receive(event("new", 100n)).advance(70_000);
     parts.context.queues.clear();
@@ -214,7 +218,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     ]);
   });
 
-  it.each(["gossip", "state"])("refuses an event above 9,216 bytes from %s", (way) => {
+  it.each(["gossip", "state"])("rejects an event over 9,216 bytes from %s", (way) => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
 
@@ -230,7 +234,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
   it.each([
     { eagerGossip: true, delivered: "a1", ageMs: 700 },
     { eagerGossip: false, delivered: "", ageMs: undefined },
-  ])("takes fetched events with their age, unless it behaves as the reference: %j", (row) => {
+  ])("accepts anti-entropy events and their ages only if eager gossip is enabled: %j", (row) => {
     const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
     const swim = { advertiseEndpoint, eagerGossip: row.eagerGossip };
     const parts = new Listener({ options: { swim } });
@@ -247,7 +251,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect([parts.delivered, parts.tell()?.lastAgeMs]).toEqual([row.delivered, row.ageMs]);
   });
 
-  it("ignores times before the minimum, as after a restart", () => {
+  it("ignores events below the minimum Lamport time, as after a restart", () => {
     const parts = new SerfParts().joined("bar");
     parts.userEvents.raiseMinimumTime(10n);
     parts.events.length = 0;
@@ -269,7 +273,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect(parts.reported("message-rejected")).toMatchObject([{ code: "clock-jump" }]);
   });
 
-  it("reports bytes that are not a message", () => {
+  it("reports malformed messages", () => {
     const parts = new SerfParts();
     const garbage = [
       new Uint8Array([]),
@@ -298,7 +302,7 @@ describe("UserEvents, old events", () => {
     return parts;
   }
 
-  it("are those before a snapshot's positions, and plain ones up to its time", () => {
+  it("skips events covered by the snapshot, by sequence number or else by Lamport time", () => {
     const parts = restored({ cluster: 5 });
     parts.userEvents.raiseMinimumTime(2n);
     expect(parts.tell(1)).toMatchObject({ originCluster: 5, begin: 3, end: 3, lastTime: 9n });
@@ -317,11 +321,14 @@ describe("UserEvents, old events", () => {
   it.each([
     [2n ** 63n - 9n, ""],
     [2n ** 64n - 1n, "1"],
-  ])("depend on any time in a snapshot that can be true: %s", (eventLamportTime, delivered) => {
-    expect(restored({ eventLamportTime }).hear(event("1", 1n)).delivered).toBe(delivered);
-  });
+  ])(
+    "applies the snapshot's Lamport time only if it is plausible: %s",
+    (eventLamportTime, delivered) => {
+      expect(restored({ eventLamportTime }).hear(event("1", 1n)).delivered).toBe(delivered);
+    },
+  );
 
-  it("are only remembered if they come as old, and begin no run", () => {
+  it("records an old event for deduplication without delivering it or creating a session", () => {
     const parts = new Listener();
 
     parts.userEvents.admit(numbered(A, 1), { way: "old", ageMs: 0 }, parts.nowMs);
@@ -330,7 +337,7 @@ describe("UserEvents, old events", () => {
     expect([parts.delivered, parts.tell()]).toEqual(["", undefined]);
   });
 
-  it("may be any while the answer to a join is awaited, so gossip is not taken", () => {
+  it("ignores gossiped events while waiting for the join response, since they may be old", () => {
     const parts = new Listener();
     parts.context.firstSync.expectJoin(parts.nowMs);
 
@@ -345,13 +352,16 @@ describe("UserEvents, old events", () => {
 });
 
 it.each([
-  { way: "gossip", isBelieved: true },
-  { way: "fetched", isBelieved: false },
-] as const)("a very high clock takes a long step only if all hear of it: %j", (row) => {
-  const { context, userEvents } = new SerfParts();
-  context.clocks.event.restore(MAX_UNCHECKED_TIME);
+  { way: "gossip", isAccepted: true },
+  { way: "fetched", isAccepted: false },
+] as const)(
+  "above MAX_UNCHECKED_TIME, only a gossiped event can advance the clock by a large step: %j",
+  (row) => {
+    const { context, userEvents } = new SerfParts();
+    context.clocks.event.restore(MAX_UNCHECKED_TIME);
 
-  userEvents.admit(event("far", MAX_UNCHECKED_TIME + 1_000n), { way: row.way, ageMs: 0 }, 0);
+    userEvents.admit(event("far", MAX_UNCHECKED_TIME + 1_000n), { way: row.way, ageMs: 0 }, 0);
 
-  expect(context.clocks.event.time > MAX_UNCHECKED_TIME + 1_000n).toBe(row.isBelieved);
-});
+    expect(context.clocks.event.time > MAX_UNCHECKED_TIME + 1_000n).toBe(row.isAccepted);
+  },
+);
