@@ -1,4 +1,4 @@
-/** Makes the dashboard in `dist/`: static files with relative paths, for any folder of any server. */
+/** Builds the dashboard into `dist/`. Its URLs are relative, so it can be served under any path. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -7,10 +7,10 @@ const folder = fileURLToPath(new URL(".", import.meta.url));
 const copied = { "src/page.html": "index.html", "src/icon.svg": "icon.svg" };
 
 /**
- * Makes the files.
+ * Builds the dashboard in memory.
  *
- * @param plugins - for esbuild, where nothing links the packages of this project.
- * @returns the text of each by its name.
+ * @param plugins - esbuild plugins that resolve the workspace packages when they are not linked.
+ * @returns the file contents, keyed by file name.
  */
 export async function dashboardFiles(plugins = []) {
   const { build } = await import("esbuild");
@@ -26,7 +26,7 @@ export async function dashboardFiles(plugins = []) {
     conditions: ["@x/source"],
     jsx: "automatic",
     jsxImportSource: "preact",
-    // Installed from its git URL the project comes without its compiler options.
+    // Inlined because the tsconfig files are missing when the project is installed from a git URL.
     tsconfigRaw: { compilerOptions: { target: "ES2023", verbatimModuleSyntax: true } },
     plugins,
     minify: true,

@@ -1,2 +1,2 @@
-/** Makes the page. @returns its path. */
+/** Builds the lab and returns the path of its HTML file. */
 export function buildLab(): Promise<string>;

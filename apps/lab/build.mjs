@@ -1,6 +1,4 @@
-/**
- * Makes `dist/lab.html`: one page with everything in it, to be opened from the disk.
- */
+/** Builds `dist/lab.html`, a self-contained page that works without a server. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -24,7 +22,7 @@ const options = {
   logLevel: "warning",
 };
 
-/** The simulation travels as text, and the page starts a worker from it. */
+/** An esbuild plugin that embeds the worker's bundle as a string, from which the page starts it. */
 function workerProgram(text) {
   return {
     name: "worker-program",
@@ -41,7 +39,7 @@ function workerProgram(text) {
   };
 }
 
-/** @returns the path of the page. */
+/** Builds the lab and returns the path of its HTML file. */
 export async function buildLab() {
   const worker = await build({ ...options, entryPoints: ["src/simulation-worker.ts"] });
   const { outputFiles } = await build({
@@ -50,7 +48,7 @@ export async function buildLab() {
     plugins: [workerProgram(worker.outputFiles[0].text)],
   });
   const textOf = (ending) => outputFiles.find(({ path }) => path.endsWith(ending))?.text ?? "";
-  // A closing tag inside a text of the program would end the script.
+  // Escape closing tags in string literals, which would otherwise end the inline script.
   const script = textOf(".js").replaceAll("</script", "<\\/script");
   const page = readFileSync(join(folder, "src", "page.html"), "utf8")
     .replace("<!-- style -->", () => `<style>${textOf(".css")}</style>`)

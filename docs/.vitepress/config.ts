@@ -1,8 +1,8 @@
 /**
- * The documentation as a searchable site: `npm run docs` writes it to `docs/.vitepress/dist`.
+ * VitePress configuration. `npm run docs` builds the site into `docs/.vitepress/dist`.
  *
- * The pages are those of the repository, so that they read the same there. Links to source files
- * lead to `REPOSITORY_URL` if it is set, and are plain text otherwise.
+ * The site uses the repository's Markdown files unchanged. Links to source files point to
+ * `REPOSITORY_URL` if it is set, and become plain text otherwise.
  */
 import { existsSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -32,7 +32,7 @@ interface Token {
   attrSet(name: string, value: string): void;
 }
 
-/** What VitePress hands to `markdown.config`, as far as it is used here. */
+/** The subset of the markdown-it API that this file uses. */
 interface MarkdownIt {
   readonly core: {
     readonly ruler: {
@@ -47,20 +47,17 @@ interface MarkdownIt {
   };
 }
 
-/** @returns the link to a folder's page if `target` is that folder or its README. */
+/** Returns the URL of a directory's index page if `target` is that directory or its README. */
 function folderPage(folder: string, target: string): string | undefined {
   const [, path = "", anchor = ""] = /^([^#]*?)(?:README\.md)?(#.*)?$/.exec(target) ?? [];
   const page = posix.join(folder, path, "README.md");
-  // The READMEs of tools are no pages.
+  // The site excludes all READMEs under `tools/` except for scenarios and simulator.
   if (/^tools\/(?!scenarios|simulator)/.test(page) || !existsSync(posix.join(root, page)))
     return undefined;
   return `${path === "" || path.endsWith("/") ? path || "./" : `${path}/`}${anchor}`;
 }
 
-/**
- * Makes links to folders lead to their pages, and links to files that are no pages to the
- * repository, or to nowhere.
- */
+/** Rewrites directory links to index pages, and source links to repository URLs or plain text. */
 function linkSources(markdown: MarkdownIt): void {
   markdown.core.ruler.push("link-sources", ({ env, tokens }) => {
     const folder = posix.dirname(env.relativePath ?? "");
@@ -93,7 +90,7 @@ function linkSources(markdown: MarkdownIt): void {
   });
 }
 
-/** Keeps Vue from running a template's `{{ … }}` in inline code, which would leave the page empty. */
+/** Stops Vue from evaluating `{{ … }}` in inline code, which would leave the page blank. */
 function keepBraces(markdown: MarkdownIt): void {
   markdown.core.ruler.push("keep-braces", ({ tokens }) => {
     for (const token of tokens.flatMap(({ children }) => children ?? [])) {
@@ -158,7 +155,7 @@ export default {
         miniSearch: {
           searchOptions: {
             combineWith: "AND",
-            // What a user looks for is seldom in the pages about the inside.
+            // Rank pages about internals lower, because users rarely search for them.
             boostDocument: (id: string) =>
               /\/(?:reference|decisions|bench|tools)\/|DEVIATIONS|CONTRIBUTING|evidence/.test(id)
                 ? 0.2

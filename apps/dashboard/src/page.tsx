@@ -1,8 +1,6 @@
 /**
- * The dashboard: one page for every cluster that has a `ClusterSource`.
- *
- * Read next: `source/cluster-source.ts` (the input), `model/cluster-model.ts` (the data), `view/`
- * (the output).
+ * The dashboard's root component. Data flows from a `ClusterSource` into the `ClusterModel`, which
+ * the components in `view/` render.
  */
 import { render, type ComponentChild, type FunctionComponent } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
@@ -35,11 +33,11 @@ import { TokenForm } from "./view/token-form.tsx";
 export type { ClusterModel } from "./model/cluster-model.ts";
 export type { MemberView } from "./model/member-view.ts";
 
-/** What the lab adds to the page. */
+/** Extension points for the lab's controls. */
 export interface PageExtras {
   /** A bar at the top. */
   readonly Bar: FunctionComponent;
-  /** Actions on all members that a search has found, beside the search. */
+  /** Bulk actions on the search results, shown next to the search box. */
   readonly FoundActions: FunctionComponent<{ readonly found: readonly MemberView[] }>;
   /** Further actions for one member, in its panel. */
   readonly MemberActions: FunctionComponent<{ readonly member: MemberView }>;

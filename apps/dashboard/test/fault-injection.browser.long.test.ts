@@ -1,4 +1,4 @@
-/** An operator watches seven real agents while a service breaks, a machine dies and an agent restarts. */
+/** Browser test with seven real agents: a health check fails, members die and an agent restarts. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -14,12 +14,12 @@ import { chromiumPath, closePanel, headline, TestBrowser } from "./support/brows
 import { takeScreenshot } from "./support/screenshots.ts";
 
 const SERVICES = ["web", "web", "web", "db", "db", "cache", "cache"];
-/** "500" alone may also be a part of the service's port. */
+/** Includes the message because "500" alone could match the service's port. */
 const CHECK_OUTPUT = /500.*no connection to the database/;
 const host = (index: number): string => `ip-10-0-1-${185 + index}`;
 const hostName = (index: number): string => `${host(index)}.eu-west-1.compute.internal`;
 
-describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => {
+describe.skipIf(chromiumPath === undefined)("the dashboard under fault injection", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-dashboard-"));
   const agents = new AgentGroup();
   const members: AgentProcess[] = [];
@@ -75,7 +75,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     rmSync(folder, { recursive: true });
   });
 
-  it("shows services first, and the map of one network only when it is asked for", async () => {
+  it("shows services first, and hides the map of a single LAN until requested", async () => {
     await headline(page, "All 3 services are up.");
     await headline(page, "All 7 members are alive.");
     await page.getByRole("heading", { name: "web 3/3 usable" }).waitFor();
@@ -86,7 +86,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await page.getByRole("button", { name: "Hide the map" }).click();
   });
 
-  it("shows why a service does not pass while its agent lives", async () => {
+  it("shows the output of a failing health check on a live member", async () => {
     brokenPath = "/1";
     await headline(page, "web is degraded: 2 of 3 instances usable.");
 
@@ -104,7 +104,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await takeScreenshot(page, "dashboard.png");
   });
 
-  it("cuts no tag off, however many a member has", async () => {
+  it("does not truncate long tags", async () => {
     const rule = `rule=${"Host(shop.example.com)||".repeat(6)}`;
     await members[2]?.command(ourProgram(), ["tags", "-set", rule, "-set", "team=checkout"]);
     await page.getByRole("row").getByText("team=checkout").waitFor();
@@ -115,7 +115,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await members[2]?.command(ourProgram(), ["tags", "-delete", "rule"]);
   });
 
-  it("drains its own member, and ends the drain", async () => {
+  it("drains the local member and ends the drain", async () => {
     await page
       .getByRole("row")
       .getByRole("button", { name: host(0) })
@@ -133,7 +133,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await closePanel(page);
   });
 
-  it("shows an instance that only a document lists, and the age of its drain, as serf top does", async () => {
+  it("shows an instance without a port tag and the age of its drain, like serf top", async () => {
     const { port } = service.address() as AddressInfo;
     const serf = (name: string, ...words: string[]) =>
       members[0]?.command(ourProgram(), [name, "-rpc-auth=all", ...words]);
@@ -166,7 +166,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     expect(timeline).not.toContain("serf.");
   });
 
-  it("shows the same with the read token, without actions", async () => {
+  it("shows the same data but no actions with a read-only token", async () => {
     const reader = await openWith("look");
     await headline(reader, "web is degraded: 2 of 3 instances usable.");
     await reader.getByRole("region", { name: "Services" }).getByText(CHECK_OUTPUT).waitFor();
@@ -182,7 +182,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await reader.close();
   });
 
-  it("keeps its charts when it is loaded again", async () => {
+  it("preserves the charts across a reload", async () => {
     const firstSecond = async (): Promise<unknown> => {
       await page.reload();
       await headline(page, "web is degraded: 2 of 3 instances usable.");
@@ -192,7 +192,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     expect(await firstSecond()).toBe(await firstSecond());
   });
 
-  it("shows a member as missing that died while its own agent was down", async () => {
+  it("shows a member as missing if it died while the local agent was down", async () => {
     await members[0]?.kill();
     await headline(page, "Disconnected since");
     await members[4]?.kill();
@@ -212,10 +212,10 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await closePanel(page);
   });
 
-  it("puts the service first whose failed members still get traffic", async () => {
+  it("headlines a service that falls back to failed members", async () => {
     await Promise.all([members[5]?.kill(), members[6]?.kill()]);
 
-    // Members and services come on two streams, so the page may know of either first.
+    // Members and services are fetched separately, so either update may arrive first.
     await headline(page, "2 of 6 members have failed");
     const name = "cache has no usable instance, so requests go to failed members.";
     await page.getByRole("heading", { level: 1, name, exact: true }).waitFor();
@@ -226,7 +226,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     expect(await seriousFindings(page)).toEqual([]);
   });
 
-  it("fits on a phone, in the dark", async () => {
+  it("fits on a phone and is accessible in dark mode", async () => {
     await page.emulateMedia({ colorScheme: "dark" });
     await page.setViewportSize({ width: 390, height: 844 });
     await takeScreenshot(page, "dashboard-phone.png");
@@ -235,7 +235,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     expect(await seriousFindings(page)).toEqual([]);
   });
 
-  it("runs without an error", () => {
+  it("logs no browser errors", () => {
     expect(browser.faults).toEqual([]);
   });
 });

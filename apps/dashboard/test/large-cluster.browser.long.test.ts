@@ -1,4 +1,4 @@
-/** Two thousand members: the page stays quick, and hostile texts stay texts. */
+/** Browser test with 2,000 members, covering responsiveness and the escaping of hostile strings. */
 import { until } from "@x/test-support";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -16,7 +16,7 @@ const HOSTILE = [
   "__proto__",
 ];
 
-describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => {
+describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", () => {
   const members = [
     ...crowd(1_995),
     ...HOSTILE.map((name) => ({ name, tags: { [name]: name }, status: "alive" })),
@@ -29,7 +29,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     [server, browser] = await Promise.all([FakeGateway.start(members), TestBrowser.start()]);
     page = await browser.open(server.url);
     await headline(page, "All 2,000 members are alive.");
-    // This server keeps no events for later readers.
+    // The fake gateway does not replay events, so wait until the page has subscribed.
     await until("the page follows the events", () => server.hasReader("/v1/events"));
   });
 
@@ -38,7 +38,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await server?.close();
   });
 
-  it("goes on drawing while a hundred fail at once, with time to spare", async () => {
+  it("does not saturate the main thread when 100 members fail at once", async () => {
     server.sendEvent("deploy", "v42");
     await page.getByRole("region", { name: "Timeline" }).getByText("v42").waitFor();
     const failing = members.filter(({ tags }) => tags["dc"] === "virginia").slice(0, 100);
@@ -56,13 +56,13 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await takeScreenshot(page, "dashboard-map.png");
   });
 
-  it("tells that the network may be split", async () => {
+  it("reports a possible network partition", async () => {
     server.tellPartition(members.filter(({ status }) => status === "failed"));
     const timeline = page.getByRole("region", { name: "Timeline" });
     await timeline.getByText("100 members failed together: possible network partition").waitFor();
   });
 
-  it("fits on a phone, in the dark", async () => {
+  it("fits on a phone and is accessible in dark mode", async () => {
     await page.emulateMedia({ colorScheme: "dark" });
     await page.setViewportSize({ width: 390, height: 844 });
 
@@ -75,7 +75,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await page.setViewportSize({ width: 1440, height: 900 });
   });
 
-  it("shows the problems that the agent finds, in the dark too", async () => {
+  it("shows the doctor's findings accessibly in dark mode", async () => {
     await page.emulateMedia({ colorScheme: "dark" });
     await page.getByRole("button", { name: "Doctor" }).click();
     await page.getByRole("dialog").getByText("serf force-leave node-1").waitFor();
@@ -84,14 +84,14 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await page.emulateMedia({ colorScheme: "light" });
   });
 
-  it("finds members as fast as somebody types", async () => {
+  it("filters members as the user types", async () => {
     await page.keyboard.press("/");
     await page.keyboard.type("role:db dc:sydney");
     await page.getByText("100 members found").waitFor();
     await page.keyboard.press("Escape");
   });
 
-  it("reaches the last of all rows by keyboard", async () => {
+  it("reaches the last row by keyboard", async () => {
     await page.keyboard.press("l");
     await page.keyboard.press("End");
     await page.locator('[data-row="1999"]:focus').waitFor();
@@ -100,7 +100,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await page.keyboard.press("Escape");
   });
 
-  it.each(HOSTILE)("shows a member called %j as text", async (name) => {
+  it.each(HOSTILE)("renders the member name %j as plain text", async (name) => {
     await page.getByRole("searchbox").fill(name.slice(0, 12));
     await page.getByRole("row").getByRole("button", { name, exact: true }).click();
     const panel = page.getByRole("dialog");
@@ -110,7 +110,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await page.keyboard.press("Escape");
   });
 
-  it("asks for a token, and keeps it for this tab", async () => {
+  it("prompts for a token and remembers it across a reload", async () => {
     const locked = await FakeGateway.start(crowd(3), "secret");
     const tab = await browser.open(locked.url);
     await tab.getByLabel("Token").fill("wrong");
@@ -126,7 +126,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await locked.close();
   });
 
-  it("runs without an error", async () => {
+  it("logs no browser errors", async () => {
     expect(await page.title()).toContain("100 failed");
     expect(browser.faults).toEqual([]);
   });

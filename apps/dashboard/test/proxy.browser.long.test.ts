@@ -1,4 +1,4 @@
-/** The dashboard in Chromium behind nginx with its defaults, and HAProxy's health requests. */
+/** Tests the dashboard behind a default nginx configuration, and HAProxy's health checks. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,7 +55,7 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it.each(["/", "/serf/"])("shows the dashboard under %s, live and able to act", async (path) => {
+  it.each(["/", "/serf/"])("serves a live, working dashboard under %s", async (path) => {
     const page = await browser.newPage();
     const base = `http://ops.example.com:${port}${path}`;
     const refused: string[] = [];
@@ -76,12 +76,12 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
     await page.close();
   });
 
-  it("refuses the image and the form of another site, and lets its link through", async () => {
+  it("rejects cross-site images and POSTs but allows cross-site navigation", async () => {
     const page = await browser.newPage();
     const session = await page.context().newCDPSession(page);
     const statuses: number[] = [];
     await page.goto(`http://other.example.com:${port}/page`);
-    // The page is not told of answers that the browser keeps from it.
+    // Use the DevTools protocol, because the browser hides cross-origin responses from the page.
     session.on("Network.responseReceivedExtraInfo", ({ statusCode, headers }) => {
       if ("x-content-type-options" in headers) statuses.push(statusCode);
     });
@@ -100,14 +100,14 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
     await page.close();
   });
 
-  it("passes HAProxy's health requests as it sends them by default", async () => {
+  it("passes HAProxy's default health checks", async () => {
     const backends = ["", "/readyz", "GET /healthz"].map(
       (request, index) => `backend b${index}
          option httpchk ${request}
          option log-health-checks
          server serf ${gateway} check inter 30s`,
     );
-    // `inter` is also the time limit of a check. The first checks begin at once.
+    // A long `inter` is also a long check timeout. The first checks still start immediately.
     const config = `global\n log stdout local0\n max-spread-checks 1ms\ndefaults\n mode http\n log global
        frontend unused\n bind 127.0.0.1:${await freePort()}\n${backends.join("\n")}\n`;
 

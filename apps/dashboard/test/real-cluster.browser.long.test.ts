@@ -1,4 +1,4 @@
-/** What a person does with the page, on real agents and the real gateway. */
+/** End-to-end browser tests against real agents and the real gateway. */
 import { randomBytes } from "node:crypto";
 import { freePort } from "@x/test-support";
 import type { Page } from "playwright-core";
@@ -46,13 +46,13 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await agents.close();
   });
 
-  it("says at once that all is well, and since when each member is there", async () => {
+  it("shows a healthy cluster and its members' join times on load", async () => {
     await headline(page, "All 3 members are alive.");
     await page.getByText("No member has failed since").waitFor();
     await page.getByRole("row", { name: /beta alive .* ago 127\.0\.0\.1/ }).waitFor();
   });
 
-  it("sends an event to every member, by keyboard alone", async () => {
+  it("sends an event to every member using only the keyboard", async () => {
     await page.keyboard.press("e");
     await page.keyboard.type("deploy");
     await page.keyboard.press("Tab");
@@ -67,7 +67,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await page.getByRole("region", { name: "Timeline" }).getByText(HOSTILE).waitFor();
   });
 
-  it("shows answers as they come, and who is missing", async () => {
+  it("shows a query's responses and ack count", async () => {
     await page.keyboard.press("q");
     await page.keyboard.type("where");
     await page.keyboard.press("Enter");
@@ -79,7 +79,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await closePanel(page);
   });
 
-  it("replaces the encryption key on all members", async () => {
+  it("rotates the encryption key on all members", async () => {
     await page.keyboard.press("k");
     const panel = page.getByRole("dialog", { name: "Encryption keys" });
     await panel.getByText("all 3 members").waitFor();
@@ -98,7 +98,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
       .waitFor();
   });
 
-  it("shows the log, and finds lines in it", async () => {
+  it("shows and filters the log", async () => {
     await page.keyboard.press("g");
     await page.keyboard.type("user-event");
     await page.getByRole("dialog", { name: "Log" }).getByText("user-event: deploy").waitFor();
@@ -106,7 +106,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await closePanel(page);
   });
 
-  it("has nothing serious for the checker of accessibility, with a panel open and without", async () => {
+  it("has no serious accessibility violations, with or without an open drawer", async () => {
     expect(await seriousFindings(page)).toEqual([]);
     await page.getByRole("button", { name: "gamma" }).first().click();
     await page.getByRole("dialog", { name: "gamma" }).getByText("version=2.1").waitFor();
@@ -114,7 +114,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await closePanel(page);
   });
 
-  it("shows a member that fails within the detection time, and what came before", async () => {
+  it("shows a failed member and the event that preceded the failure", async () => {
     await members[1]?.kill();
     await headline(page, /1 of 3 members has failed: beta/);
 
@@ -122,7 +122,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await page.getByRole("row", { name: /beta failed/ }).waitFor();
   });
 
-  it("marks it as left, after it has said what that means", async () => {
+  it("force-leaves a failed member after confirmation", async () => {
     await page.locator(".headline").getByRole("button", { name: "beta" }).click();
     await page.getByRole("button", { name: /Mark as left/ }).click();
     await page.getByText("2 members will list beta as left").waitFor();
@@ -131,7 +131,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await closePanel(page);
   });
 
-  it("says that it is not live while the agent is away, and goes on when it is back", async () => {
+  it("shows that it is disconnected while the agent is down, then reconnects", async () => {
     const [first, , third] = members;
     await first?.kill();
     await headline(page, /Disconnected since/);
@@ -149,7 +149,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await headline(page, "Both members are alive.");
   });
 
-  it("runs without an error", () => {
+  it("logs no browser errors", () => {
     expect(browser.faults).toEqual([]);
   });
 });

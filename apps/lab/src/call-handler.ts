@@ -4,18 +4,18 @@ import type { KeyChange, KeyResult } from "@x/dashboard/source";
 import { textOf, type LabCluster } from "./lab-cluster.ts";
 import type { Call, WorkerUpdate } from "./worker-messages.ts";
 
-/** @param tell - called with each answer, and once with the result or the error. */
+/** Executes a call. Reports each query ack or response, followed by one result or error. */
 export function handleCall(
   lab: LabCluster,
   id: number,
   call: Call,
-  tell: (news: WorkerUpdate) => void,
+  post: (update: WorkerUpdate) => void,
 ): void {
   try {
-    perform(lab, id, call, tell);
+    perform(lab, id, call, post);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    tell({ kind: "refused", id, reason });
+    post({ kind: "refused", id, reason });
   }
 }
 
@@ -23,9 +23,9 @@ function perform(
   lab: LabCluster,
   id: number,
   call: Call,
-  tell: (news: WorkerUpdate) => void,
+  post: (update: WorkerUpdate) => void,
 ): void {
-  const done = (): void => tell({ kind: "result", id });
+  const done = (): void => post({ kind: "result", id });
   switch (call.kind) {
     case "event":
       lab.call((core, nowMs) => {
@@ -38,15 +38,15 @@ function perform(
         core.forceLeave(call.name, { prune: call.prune }, nowMs, done);
       });
     case "ask":
-      return ask(lab, id, call, tell);
+      return ask(lab, id, call, post);
     case "list-keys":
       return lab.call((core, nowMs) =>
         core.keys.list({}, nowMs, (outcome) =>
-          tell({ kind: "result", id, keys: keyResult(outcome) }),
+          post({ kind: "result", id, keys: keyResult(outcome) }),
         ),
       );
     case "change-key":
-      return changeKey(lab, call.change, call.key, (keys) => tell({ kind: "result", id, keys }));
+      return changeKey(lab, call.change, call.key, (keys) => post({ kind: "result", id, keys }));
   }
 }
 
@@ -54,7 +54,7 @@ function ask(
   lab: LabCluster,
   id: number,
   { question }: Extract<Call, { kind: "ask" }>,
-  tell: (news: WorkerUpdate) => void,
+  post: (update: WorkerUpdate) => void,
 ): void {
   const { name, nodes, payload, tags, timeoutMs } = question;
   const heard = new Set<string>();
@@ -72,17 +72,17 @@ function ask(
       {
         handleAck: (from) => {
           heard.add(from);
-          tell({ kind: "answer", id, answer: { kind: "ack", from } });
+          post({ kind: "answer", id, answer: { kind: "ack", from } });
         },
         handleResponse: (from, bytes) => {
           heard.add(from);
           const answer = { kind: "response", from, payload: textOf(bytes) } as const;
-          tell({ kind: "answer", id, answer });
+          post({ kind: "answer", id, answer });
         },
         handleEnd: () => {
           const missing = expected.filter((member) => !heard.has(member));
-          tell({ kind: "answer", id, answer: { kind: "done", missing } });
-          tell({ kind: "result", id });
+          post({ kind: "answer", id, answer: { kind: "done", missing } });
+          post({ kind: "result", id });
         },
       },
       nowMs,
@@ -95,9 +95,9 @@ function changeKey(
   lab: LabCluster,
   change: KeyChange,
   key: string,
-  told: (result: KeyResult) => void,
+  onResult: (result: KeyResult) => void,
 ): void {
-  const settled = (outcome: KeyOutcome): void => told(keyResult(outcome));
+  const settled = (outcome: KeyOutcome): void => onResult(keyResult(outcome));
   lab.call(({ keys }, nowMs) => {
     if (change === "install") keys.install(key, {}, nowMs, settled);
     if (change === "use") keys.use(key, {}, nowMs, settled);

@@ -1,8 +1,8 @@
 /**
- * The simulated cluster of the lab: real Serf cores in virtual time. It reports what one of them
- * sees, and carries out the user's actions.
+ * The lab's simulated cluster: real Serf cores running in virtual time, with fault injection.
  *
- * It does not depend on the page or the worker. Read next: `simulation-worker.ts`.
+ * The dashboard shows the view of the first member, called the observed member. This class has no
+ * browser dependencies, and `simulation-worker.ts` drives it.
  */
 import { Serf, type Member, type SerfEvent } from "@x/serf";
 import { Cluster, type CoreEvent, type SwimKnobs } from "@x/scenarios/cluster";
@@ -17,7 +17,7 @@ import { knownTo, knowsAll } from "./partial-membership.ts";
 import { plannedMember, roundTrips } from "./network-topology.ts";
 import type { LabSetup } from "./worker-messages.ts";
 
-/** At first all datagrams are lost: members would announce themselves to others that know them already. */
+/** Datagrams are dropped for this long at startup, to suppress redundant join broadcasts. */
 const SILENCE_MS = 1_500;
 const SETTLE_MS = 3_000;
 const KEY_BYTES = 32;
@@ -26,7 +26,7 @@ export class LabCluster {
   readonly #cluster: Cluster;
   readonly #names: readonly string[];
   readonly #startMs: number;
-  readonly #told: (happening: Happening) => void;
+  readonly #onEvent: (happening: Happening) => void;
   readonly #encryption: { readonly aead: Aead; readonly keyring: Keyring };
   readonly #paused = new Map<string, Outage>();
   readonly #suspects = new Set<string>();
@@ -34,16 +34,16 @@ export class LabCluster {
   #partition: Outage | undefined;
 
   /**
-   * @param startMs - the members' time at the start.
-   * @param told - called with everything that the first member sees.
+   * @param startMs - the initial simulated time, in milliseconds since 1970.
+   * @param onEvent - called with each event that the observed member sees.
    */
   constructor(
     { memberCount, seed }: LabSetup,
     startMs: number,
-    told: (happening: Happening) => void,
+    onEvent: (happening: Happening) => void,
   ) {
     this.#startMs = startMs;
-    this.#told = told;
+    this.#onEvent = onEvent;
     const members = Array.from({ length: memberCount }, (_, index) => plannedMember(index));
     this.#names = members.map(({ name }) => name);
     const key = Uint8Array.from({ length: KEY_BYTES }, (_, index) => (index * 37 + seed) & 255);
@@ -60,7 +60,8 @@ export class LabCluster {
       onEvent: (name, event) => this.#observe(name, event),
     });
     for (const { name, tags, coordinate } of members) {
-      // As after a restart: otherwise a large cluster would need minutes to measure its distances.
+      // Preload the coordinate through the snapshot, since a large cluster takes minutes to
+      // converge.
       this.#cluster.snapshot(name).open().recordCoordinate(coordinate);
       this.#cluster.add(name);
       this.#cluster.setTags(name, tags);
@@ -72,12 +73,12 @@ export class LabCluster {
     simulation.after(SILENCE_MS, () => silence.heal());
   }
 
-  /** The member whose view the page shows. */
+  /** The name of the observed member, whose view the dashboard shows. */
   get watched(): string {
     return this.#names[0] ?? "";
   }
 
-  /** The members' time, in milliseconds since 1970. */
+  /** The simulated time, in milliseconds since 1970. */
   get nowMs(): number {
     return this.#startMs + this.#cluster.nowMs;
   }
@@ -104,7 +105,7 @@ export class LabCluster {
     return this.#cutOff;
   }
 
-  /** The coordinate of each member. For members that were killed, their last one. */
+  /** Returns every member's latest coordinate, including members that were killed. */
   coordinates(): ReadonlyMap<string, Coordinate> {
     const { simulation } = this.#cluster;
     const known = simulation.names.flatMap((name) => {
@@ -115,7 +116,7 @@ export class LabCluster {
     return new Map(known);
   }
 
-  /** The core of the member whose view the page shows. If it was killed, its last state. */
+  /** The observed member's core, which retains its last state if the member is killed. */
   get core(): Serf | undefined {
     const core = this.#cluster.core(this.watched);
     return core instanceof Serf ? core : undefined;
@@ -125,7 +126,7 @@ export class LabCluster {
     this.#cluster.simulation.runFor(ms);
   }
 
-  /** Calls the core of this member, as its own program would. */
+  /** Runs an action on the observed member's core. Throws if that member is killed or paused. */
   call<Result>(action: (core: Serf, nowMs: number) => Result): Result {
     if (!this.isWatching) throw new Error(`${this.watched} is not running: restart it first.`);
     return this.#cluster.simulation.call(this.watched, (core, nowMs) => {
@@ -142,7 +143,9 @@ export class LabCluster {
     }
   }
 
-  /** They find their group again, as from a snapshot, and hear from it that they are thought dead. */
+  /**
+   * Restarts killed members. Each reconnects to its group and learns that it must refute its death.
+   */
   revive(names: readonly string[]): void {
     const gone = names.filter((name) => !this.#isRunning(name));
     for (const name of gone) {
@@ -164,14 +167,14 @@ export class LabCluster {
     for (const name of names) this.#resume(name);
   }
 
-  /** Disconnects these members from all others. An empty list reconnects all. */
+  /** Partitions these members from the rest of the cluster. An empty array heals the partition. */
   cut(names: readonly string[]): void {
     this.#partition?.heal();
     this.#partition = names.length === 0 ? undefined : this.#cluster.simulation.partition([names]);
     this.#cutOff = names;
   }
 
-  /** Reports new suspicions, and those that are over. */
+  /** Polls the observed member and reports suspicions that have started or ended. */
   checkSuspicions(): void {
     if (!this.isWatching) return;
     const now = new Set<string>();
@@ -183,11 +186,11 @@ export class LabCluster {
     for (const name of added) this.#suspects.add(name);
     for (const name of cleared) this.#suspects.delete(name);
     const atMs = this.nowMs;
-    if (added.length > 0) this.#told({ kind: "member-suspected", atMs, names: added });
-    if (cleared.length > 0) this.#told({ kind: "suspicion-refuted", atMs, names: cleared });
+    if (added.length > 0) this.#onEvent({ kind: "member-suspected", atMs, names: added });
+    if (cleared.length > 0) this.#onEvent({ kind: "suspicion-refuted", atMs, names: cleared });
   }
 
-  /** Tells a member whom it knows, without a join that all would hear of. */
+  /** Populates a member's peer list directly, avoiding a cluster-wide join broadcast. */
   #introduce(name: string): void {
     const known = this.#knownTo(name).filter((other) => this.#isRunning(other));
     introduce(this.#cluster, name, known, this.#encryption);
@@ -198,7 +201,7 @@ export class LabCluster {
     return known.map((index) => this.#names[index] ?? "");
   }
 
-  /** A member of a group must not learn of everybody, and has no use for regular exchanges of state. */
+  /** Keeps a partial view partial by capping the member list and disabling periodic push/pull. */
   #limitsOf(name: string): SwimKnobs {
     if (knowsAll(this.#names.indexOf(name), this.#names.length)) return {};
     return { memberLimit: this.#knownTo(name).length, pushPullIntervalMs: 0 };
@@ -216,19 +219,19 @@ export class LabCluster {
   #observe(name: string, event: CoreEvent): void {
     if (event.kind === "query") this.#answer(name, event);
     if (name !== this.watched) return;
-    // Its own tags, which it gets as it starts.
+    // Ignore the update caused by setting the observed member's initial tags.
     if (event.kind === "member-update" && this.#cluster.nowMs === 0) return;
     const atMs = this.nowMs;
     if ("members" in event) {
       const members = event.members.map(recordOf);
       const names = members.map((member) => member.name);
-      this.#told({ kind: event.kind, atMs, names, members });
+      this.#onEvent({ kind: event.kind, atMs, names, members });
     } else if (event.kind === "user" || event.kind === "query") {
-      this.#told({ kind: event.kind, atMs, name: event.name, payload: textOf(event.payload) });
+      this.#onEvent({ kind: event.kind, atMs, name: event.name, payload: textOf(event.payload) });
     }
   }
 
-  /** Answers the queries `uptime` and `load`, as agents with handlers for them would. */
+  /** Simulates handlers for the `uptime` and `load` queries. */
   #answer(name: string, event: Extract<SerfEvent, { kind: "query" }>): void {
     const index = this.#names.indexOf(name);
     const answers: Readonly<Record<string, string>> = {
@@ -240,7 +243,7 @@ export class LabCluster {
   }
 }
 
-/** A member, as an agent would list it. */
+/** Converts a Serf member to the dashboard's format. */
 export function recordOf(member: Member): SourceMember {
   const { endpoint, name, status, tags, versions } = member;
   return {

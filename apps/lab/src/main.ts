@@ -8,7 +8,7 @@ import type { LabSetup } from "./worker-messages.ts";
 
 const FIRST: LabSetup = { memberCount: 100, seed: 1 };
 
-/** The settings are in the page's address, so that users can share and reload them. */
+/** Reads the settings from the URL fragment, where they survive reloads and can be shared. */
 function readSetup(): LabSetup {
   const words = new URLSearchParams(location.hash.slice(1));
   const read = (name: string, least: number, most: number, otherwise: number): number => {
@@ -29,7 +29,7 @@ function restart({ memberCount, seed }: LabSetup): void {
 const root = document.getElementById("page");
 if (root === null) throw new Error("the page has no element #page");
 const setup = readSetup();
-// A page from the disk cannot load a worker from another file, but it can create one from a text.
+// Use a blob URL, because a `file:` page cannot load a worker from another file.
 const url = URL.createObjectURL(new Blob([workerProgram], { type: "text/javascript" }));
 const source = new SimulatedSource(url, setup);
 showPage(root, source, simulationExtras(source, setup, restart));

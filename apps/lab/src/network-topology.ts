@@ -9,21 +9,21 @@ import type { Coordinate } from "@x/vivaldi";
 export interface PlannedMember {
   readonly name: string;
   readonly tags: Readonly<Record<string, string>>;
-  /** Where the member has found itself before: these clusters have been running for a while. */
+  /** A converged Vivaldi coordinate, as if the cluster had been running for a while. */
   readonly coordinate: Coordinate;
 }
 
-/** In milliseconds of round trip: 89, 158 and 222 from each other, as in public clouds. */
+/** Data centre positions in milliseconds. The RTTs of 89, 158 and 222 ms resemble public clouds. */
 const CENTRES = [
   { dc: "frankfurt", x: 92, y: 0 },
   { dc: "virginia", x: 181, y: 0 },
   { dc: "singapore", x: 0, y: 128 },
 ] as const;
 const ROLES = ["web", "web", "db", "cache", "web", "worker"] as const;
-/** How many members have distances of their own. Further members repeat them. */
+/** Size of the RTT matrix. Larger clusters reuse its rows. */
 const ROWS = 60;
 
-/** The member with this number, counted from 0. */
+/** Returns the name, tags and coordinate of the member at a zero-based index. */
 export function plannedMember(index: number): PlannedMember {
   const { dc, x, y } = centreOf(index);
   const role = ROLES[Math.floor(index / CENTRES.length) % ROLES.length] ?? "web";
@@ -50,7 +50,7 @@ function centreOf(index: number): (typeof CENTRES)[number] {
   return CENTRES[index % CENTRES.length] ?? CENTRES[0];
 }
 
-/** The part of each round trip inside the member's data centre. Members are connected to different switches. */
+/** The latency that a member adds within its data centre, varied to imitate different switches. */
 function accessMs(index: number): number {
   return 0.2 + (((index % ROWS) * 7) % 11) / 10;
 }

@@ -1,4 +1,4 @@
-/** Makes the simulation in the worker available to the page. */
+/** The `ClusterSource` that connects the dashboard to the simulation worker. */
 import type {
   Answer,
   ClusterSource,
@@ -18,7 +18,7 @@ interface PendingCall {
   readonly answered: ((answer: Answer) => void) | undefined;
 }
 
-const NOTHING_YET: LabState = {
+const INITIAL_STATE: LabState = {
   nowMs: Date.now(),
   speed: 1,
   isStarting: true,
@@ -29,7 +29,7 @@ const NOTHING_YET: LabState = {
 };
 
 export class SimulatedSource implements ClusterSource {
-  state: LabState = NOTHING_YET;
+  state: LabState = INITIAL_STATE;
   readonly #worker: Worker;
   readonly #calls = new Map<number, PendingCall>();
   readonly #listeners = new Set<() => void>();
@@ -38,16 +38,14 @@ export class SimulatedSource implements ClusterSource {
   #lostMs = 0;
   #nextId = 1;
 
-  /** @param workerUrl - the address of the worker's program. */
+  /** @param workerUrl - the URL of the worker script. */
   constructor(workerUrl: string, setup: LabSetup) {
     this.#worker = new Worker(workerUrl);
-    this.#worker.onmessage = ({ data }: MessageEvent<WorkerUpdate>) => this.#hear(data);
+    this.#worker.onmessage = ({ data }: MessageEvent<WorkerUpdate>) => this.#handleUpdate(data);
     this.command({ kind: "start", setup });
   }
 
-  /**
-   * Estimates the time between two messages of the worker, but is never far ahead of the next one.
-   */
+  /** Extrapolates simulated time from the worker's last update, for up to 300 ms of real time. */
   nowMs(): number {
     const { isStarting, nowMs, speed } = this.state;
     const passedMs = Math.min(300, performance.now() - this.#stateMs);
@@ -82,11 +80,11 @@ export class SimulatedSource implements ClusterSource {
 
   async ask(
     question: Question,
-    told: (answer: Answer) => void,
+    onAnswer: (answer: Answer) => void,
     signal: AbortSignal,
   ): Promise<void> {
     await this.#call({ kind: "ask", question }, (answer) => {
-      if (!signal.aborted) told(answer);
+      if (!signal.aborted) onAnswer(answer);
     });
   }
 
@@ -117,30 +115,30 @@ export class SimulatedSource implements ClusterSource {
     });
   }
 
-  #hear(news: WorkerUpdate): void {
+  #handleUpdate(update: WorkerUpdate): void {
     const observer = this.#observer;
-    switch (news.kind) {
+    switch (update.kind) {
       case "state":
-        return this.#changeState(news.state);
+        return this.#changeState(update.state);
       case "members":
-        observer?.servicesListed(servicesOn(news.members), news.atMs);
-        return observer?.membersListed(news.members, news.atMs);
+        observer?.servicesListed(servicesOn(update.members), update.atMs);
+        return observer?.membersListed(update.members, update.atMs);
       case "happened":
-        return observer?.happened(news.happening, false);
+        return observer?.happened(update.happening, false);
       case "coordinates":
-        return observer?.coordinatesKnown(news.coordinates);
+        return observer?.coordinatesKnown(update.coordinates);
       case "figures":
-        return observer?.figuresRead(news.figures, news.atMs);
+        return observer?.figuresRead(update.figures, update.atMs);
       case "answer":
-        return this.#calls.get(news.id)?.answered?.(news.answer);
+        return this.#calls.get(update.id)?.answered?.(update.answer);
       case "result":
-        this.#calls.get(news.id)?.resolve(news.keys);
+        this.#calls.get(update.id)?.resolve(update.keys);
         break;
       case "refused":
-        this.#calls.get(news.id)?.reject(new Error(news.reason));
+        this.#calls.get(update.id)?.reject(new Error(update.reason));
         break;
     }
-    this.#calls.delete(news.id);
+    this.#calls.delete(update.id);
   }
 
   #changeState(state: LabState): void {
@@ -159,7 +157,7 @@ export class SimulatedSource implements ClusterSource {
   }
 }
 
-/** What a gateway would list. A record has its port in its address. */
+/** Builds the service list as a gateway would, after stripping the port from each address. */
 function servicesOn(members: readonly SourceMember[]): readonly ServiceJson[] {
   const catalogue = portTagCatalogue(
     members.map((member) => ({ ...member, address: member.address.replace(/:\d+$/, "") })),

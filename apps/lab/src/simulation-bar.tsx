@@ -1,6 +1,4 @@
-/**
- * The controls of the simulation: its speed, its size, its network, and actions on many members.
- */
+/** Controls for the simulation's speed, cluster size and fault injection. */
 import type { ComponentChild, FunctionComponent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { MemberView, PageExtras } from "@x/dashboard/page";
@@ -10,7 +8,7 @@ import type { Command, LabSetup, LabState } from "./worker-messages.ts";
 const SPEEDS = [0.1, 1, 5, 20];
 const SIZES = [10, 30, 100, 300, 1_000, 2_000];
 
-/** @param restart - starts another cluster. */
+/** Builds the lab's dashboard extensions. `restart` replaces the cluster with a new one. */
 export function simulationExtras(
   source: SimulatedSource,
   setup: LabSetup,
@@ -41,7 +39,7 @@ interface SimulationBarProps {
 function SimulationBar({ source, setup, restart }: SimulationBarProps): ComponentChild {
   const state = useLabState(source);
   const [runSpeed, setRunSpeed] = useState(1);
-  // Only the button starts anew: with the arrow keys one passes other sizes on the way.
+  // Apply the size only on Reset, because the arrow keys select each intermediate size too.
   const [memberCount, setMemberCount] = useState(setup.memberCount);
   const isStopped = state.speed === 0;
   const setSpeed = (factor: number): void => source.command({ kind: "speed", factor });
@@ -103,13 +101,13 @@ interface RepairsProps {
   readonly state: LabState;
 }
 
-/** Undoes what was done to members. */
+/** Buttons that undo the injected faults. */
 function Repairs({ source, state }: RepairsProps): ComponentChild {
   const { cutOff, killed, paused } = state;
   const group = useRef<HTMLSpanElement>(null);
   const repair = (command: Command) => (): void => {
     source.command(command);
-    // The button disappears, and the focus must not go with it.
+    // Move focus to the group, because the clicked button is about to disappear.
     group.current?.focus();
   };
   return (

@@ -21,11 +21,11 @@ export type Command =
   /** The speed relative to real time; 0 stops the simulation. */
   | { readonly kind: "speed"; readonly factor: number }
   | { readonly kind: "kill" | "revive" | "pause" | "resume"; readonly names: readonly string[] }
-  /** Disconnects these members from all others. An empty list reconnects all. */
+  /** Partitions these members from the rest of the cluster. An empty array heals the partition. */
   | { readonly kind: "cut-off"; readonly names: readonly string[] }
   | { readonly kind: "call"; readonly id: number; readonly call: Call };
 
-/** Calls that a real agent also has. Each gets a result. */
+/** Requests that mirror a real agent's API. Each receives a result or an error. */
 export type Call =
   | {
       readonly kind: "event";
@@ -38,11 +38,11 @@ export type Call =
   | { readonly kind: "list-keys" }
   | { readonly kind: "change-key"; readonly change: KeyChange; readonly key: string };
 
-/** The real state of the cluster, whatever the members believe. */
+/** The simulation's ground truth, which may differ from what the members have detected. */
 export interface LabState {
   readonly nowMs: number;
   readonly speed: number;
-  /** Whether members are still starting. This happens at full speed. */
+  /** Whether members are still starting. Startup is simulated as fast as possible. */
   readonly isStarting: boolean;
   /** Whether the member whose view the page shows is running. */
   readonly isWatching: boolean;

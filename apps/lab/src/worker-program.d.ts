@@ -1,4 +1,4 @@
-/** The bundled program of `simulation-worker.ts`. `build.mjs` inserts it. */
+/** The bundled source of `simulation-worker.ts`, which `build.mjs` embeds. */
 declare module "worker-program" {
   const text: string;
   // The bundler exports the text of the file.

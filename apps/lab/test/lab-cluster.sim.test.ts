@@ -2,17 +2,17 @@ import { estimatedRttSeconds } from "@x/vivaldi";
 import { describe, expect, it } from "vitest";
 import { LabCluster } from "../src/lab-cluster.ts";
 
-describe("a simulated cluster too large for everybody to know everybody", () => {
+describe("a simulated cluster with partial membership views", () => {
   const lab = new LabCluster({ memberCount: 120, seed: 1 }, 0, () => {});
   const count = (status: string): number =>
     lab.core?.members().filter((member) => member.status === status).length ?? 0;
 
-  it("is complete after a moment", () => {
+  it("lists every member within 200 ms", () => {
     lab.advance(200);
     expect(count("alive")).toBe(120);
   });
 
-  it("learns of many failures at once within the detection time, and of their return", () => {
+  it("detects a mass failure and the subsequent restarts", () => {
     lab.advance(2_000);
     const some = lab.core?.members().filter(({ tags }) => tags["role"] === "db") ?? [];
     lab.kill(some.map(({ name }) => name));
@@ -24,13 +24,13 @@ describe("a simulated cluster too large for everybody to know everybody", () => 
     expect(count("alive")).toBe(120);
   });
 
-  it("knows its distances from the start", () => {
+  it("has coordinates that match the simulated RTTs", () => {
     const [one, other] = ["web-1", "web-2"].map((name) => lab.coordinates().get(name));
     if (one === undefined || other === undefined) throw new Error("a member has no coordinate");
     expect(estimatedRttSeconds(one, other)).toBeCloseTo(0.09, 2);
   });
 
-  it("answers a question with every member", () => {
+  it("gets a query response from every member", () => {
     const heard = new Set<string>();
     lab.call((core, nowMs) =>
       core.query(

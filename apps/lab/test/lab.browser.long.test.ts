@@ -1,15 +1,15 @@
-/** A person with a keyboard and no mouse breaks a simulated cluster, and repairs it. */
+/** Browser test that injects and undoes faults in the lab using only the keyboard. */
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { chromiumPath, headline, TestBrowser } from "../../dashboard/test/support/browser.ts";
 import { buildLab } from "../build.mjs";
 
-/** More than the page has places for the focus. */
+/** An upper bound on the number of tab stops on the page. */
 const TABS_LIMIT = 80;
 const FOCUS = `(() => {
   const element = document.activeElement;
-  // Between the last place and the first one the focus is outside the page.
+  // Focus leaves the page when it wraps around from the last tab stop to the first.
   if (element === document.body) return { name: "", isVisible: true };
   const { outlineStyle } = getComputedStyle(element);
   const name = element.getAttribute("aria-label") ?? element.labels?.[0]?.firstChild.data;
@@ -34,7 +34,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     for (const key of keys) await page.keyboard.press(key);
   };
 
-  /** Presses Tab until the focus is there. Everything on the way must show that it has the focus. */
+  /** Tabs to an element, asserting that every tab stop on the way has a visible focus ring. */
   const tabTo = async (wanted: string | RegExp, key = "Tab"): Promise<void> => {
     const passed: string[] = [];
     while (passed.length < TABS_LIMIT) {
@@ -47,7 +47,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     throw new Error(`no way to ${String(wanted)}, only to ${passed.join(", ")}`);
   };
 
-  it("forms a cluster without a server, and makes time run faster", async () => {
+  it("forms a cluster without a server and changes the simulation speed", async () => {
     await headline(page, "All 10 members are alive.");
     await tabTo("Speed");
     await press("ArrowDown", "ArrowDown");
@@ -55,7 +55,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await tabTo("Reset");
   });
 
-  it("opens a member, kills it, starts it again, and returns to the list", async () => {
+  it("kills and restarts a member from its drawer, then returns focus to the list", async () => {
     await press("l", "End", "Enter");
     const panel = page.getByRole("dialog", { name: "web-6" });
     await panel.waitFor();
@@ -70,7 +70,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await page.locator("[data-row]:focus").waitFor();
   });
 
-  it("cuts all members off that a search finds, and connects them again", async () => {
+  it("partitions the members that match a search, then reconnects them", async () => {
     await press("/");
     await page.keyboard.type("dc:virginia");
     await tabTo("Partition");
@@ -85,7 +85,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await headline(page, "All 10 members are alive.");
   });
 
-  it("pauses members and lets them go on", async () => {
+  it("pauses and resumes a member", async () => {
     await press("/");
     await page.keyboard.type("web-2");
     await tabTo("Pause");
@@ -97,7 +97,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await press("Escape");
   });
 
-  it("pauses the timeline, and stops time", async () => {
+  it("pauses the timeline and stops the clock", async () => {
     const held = page.getByRole("region", { name: "Timeline" }).locator("[aria-pressed=true]");
     await press("p");
     await held.waitFor();
@@ -116,7 +116,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await headline(page, "All 30 members are alive.");
   });
 
-  it("runs without an error", () => {
+  it("logs no browser errors", () => {
     expect(browser.faults).toEqual([]);
   });
 });

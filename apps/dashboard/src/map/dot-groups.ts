@@ -1,8 +1,7 @@
 /**
- * Groups of members that are close together on the map. So data centres are visible without
- * configuration.
+ * Grid-based clustering of nearby dots, which reveals data centres without any configuration.
  *
- * The name of a group is a tag that nearly all of its members have, and few others.
+ * A group is labelled with a tag that nearly all of its members have and that is rare elsewhere.
  */
 import type { MemberDot } from "./member-dot.ts";
 
@@ -23,27 +22,28 @@ export interface DotGroup {
   readonly isWaiting?: boolean;
 }
 
-const LEAST_COUNT = 5;
+const MIN_GROUP_SIZE = 5;
 const NEARLY_ALL = 0.95;
 
 /**
- * @param reach - members that are closer than this, in pixels, belong together.
- * @returns the largest group first.
+ * Finds and labels the groups, largest first.
+ *
+ * @param reach - the distance in pixels within which members are grouped together.
  */
 export function groupsOf(dots: readonly MemberDot[], reach: number): readonly DotGroup[] {
   const groups = nearDots(dots, reach)
-    .filter((group) => group.length >= LEAST_COUNT)
+    .filter((group) => group.length >= MIN_GROUP_SIZE)
     .toSorted((one, other) => other.length - one.length);
   if (groups.length < 2) return [];
   const totals = countTags(dots);
   return groups.map((group) => ({
     area: areaOf(group),
     count: group.length,
-    tag: nameOf(group, totals),
+    tag: distinguishingTag(group, totals),
   }));
 }
 
-/** The members whose distances were not measured yet. They are shown beside the others. */
+/** Builds the separate group for members whose RTTs are not known yet. */
 export function waitingGroup(dots: readonly MemberDot[]): DotGroup {
   return { area: areaOf(dots), count: dots.length, tag: undefined, isWaiting: true };
 }
@@ -59,7 +59,7 @@ function areaOf(group: readonly MemberDot[]): Box {
   return { left, right, top, bottom };
 }
 
-/** Members whose places are connected by steps of about `reach` pixels. */
+/** Finds the connected components of dots that are within about `reach` pixels of a neighbour. */
 export function nearDots(
   dots: readonly MemberDot[],
   reach: number,
@@ -106,17 +106,17 @@ function countTags(dots: readonly MemberDot[]): ReadonlyMap<string, number> {
   return counts;
 }
 
-function nameOf(
+function distinguishingTag(
   group: readonly MemberDot[],
   totals: ReadonlyMap<string, number>,
 ): string | undefined {
-  const own = countTags(group);
+  const groupCounts = countTags(group);
   let best: string | undefined;
   let bestCount = 0;
-  for (const [tag, count] of own) {
+  for (const [tag, count] of groupCounts) {
     const isShared = count >= group.length * NEARLY_ALL;
-    const isOwn = count >= (totals.get(tag) ?? 0) * NEARLY_ALL;
-    if (!isShared || !isOwn || count <= bestCount) continue;
+    const isDistinctive = count >= (totals.get(tag) ?? 0) * NEARLY_ALL;
+    if (!isShared || !isDistinctive || count <= bestCount) continue;
     best = tag;
     bestCount = count;
   }

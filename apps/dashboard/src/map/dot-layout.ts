@@ -1,8 +1,6 @@
 /**
- * The dots of all members: their current position, their target, and their condition.
- *
- * Positions are pixels from the centre of the plane. Read next: `member-map.ts`, which draws the
- * dots.
+ * Lays out and animates the dots that `member-map.ts` draws. Positions are in pixels from the
+ * centre of the plane.
  */
 import type { Condition, MemberView } from "../model/member-view.ts";
 import { nearDots } from "./dot-groups.ts";
@@ -11,15 +9,15 @@ import type { Place } from "./latency-plane.ts";
 import type { Size } from "./map-viewport.ts";
 import type { MemberDot } from "./member-dot.ts";
 
-/** The share of the distance to the target that remains after a sixtieth of a second. */
-const REST_PER_FRAME = 0.84;
+/** Easing factor: the fraction of the distance to the target that remains after 1/60 s. */
+const EASING_PER_FRAME = 0.84;
 const ARRIVED_PX = 0.3;
 const COVERED_SHARE = 0.14;
 const SPACING_PX = { least: 1.8, most: 15 };
-const RADIUS_PX_LEAST = 1.2;
-/** Smaller groups have enough room anyway. */
-const CROWD = 10;
-/** Between the discs of two groups. */
+const MIN_RADIUS_PX = 1.2;
+/** Only groups with at least this many dots affect the spacing. Smaller groups fit anyway. */
+const LARGE_GROUP_SIZE = 10;
+/** Minimum gap between two groups. */
 const GROUP_GAP_PX = 14;
 
 export class DotLayout {
@@ -31,9 +29,9 @@ export class DotLayout {
     return this.#dots;
   }
 
-  /** In pixels. Dots are smaller in large clusters. The smallest ones cover a part of each other. */
+  /** Dot radius in pixels. Dots shrink as the cluster grows, and overlap at the minimum size. */
   get radius(): number {
-    return Math.max(RADIUS_PX_LEAST, this.#spacing * 0.39);
+    return Math.max(MIN_RADIUS_PX, this.#spacing * 0.39);
   }
 
   /**
@@ -62,10 +60,9 @@ export class DotLayout {
   }
 
   /**
-   * Calculates the target of every dot for this scale. A dot belongs at its member's place, or in a
-   * free cell beside it.
+   * Computes each dot's target: its member's position at this scale, or the nearest free cell.
    *
-   * @param reach - members that are closer than this, in pixels, are a group.
+   * @param reach - the distance in pixels within which members are grouped together.
    */
   arrange(placeOf: (name: string) => Place, scale: number, size: Size, reach: number): void {
     const ratio = scale / this.#scale;
@@ -88,7 +85,7 @@ export class DotLayout {
     });
   }
 
-  /** How much wider and higher the dots together are than their members' places, in pixels. */
+  /** Returns the width and height in pixels that overlap removal adds to the bounding box. */
   roomBeside(): Size {
     const dots = [...this.#dots.values()];
     const beside = (targets: readonly number[], places: readonly number[]): number =>
@@ -110,17 +107,17 @@ export class DotLayout {
    *
    * @returns whether a dot is still moving.
    */
-  advance(passedMs: number, isStill: boolean): boolean {
-    const rest = isStill ? 0 : REST_PER_FRAME ** (passedMs / 16.7);
+  advance(passedMs: number, skipAnimation: boolean): boolean {
+    const rest = skipAnimation ? 0 : EASING_PER_FRAME ** (passedMs / 16.7);
     let isMoving = false;
     for (const dot of this.#dots.values()) {
       const dx = dot.x - dot.targetX;
       const dy = dot.y - dot.targetY;
       if (dx === 0 && dy === 0) continue;
-      const isThere = Math.abs(dx) < ARRIVED_PX && Math.abs(dy) < ARRIVED_PX;
-      dot.x = dot.targetX + (isThere ? 0 : dx * rest);
-      dot.y = dot.targetY + (isThere ? 0 : dy * rest);
-      isMoving ||= !isThere;
+      const hasArrived = Math.abs(dx) < ARRIVED_PX && Math.abs(dy) < ARRIVED_PX;
+      dot.x = dot.targetX + (hasArrived ? 0 : dx * rest);
+      dot.y = dot.targetY + (hasArrived ? 0 : dy * rest);
+      isMoving ||= !hasArrived;
     }
     return isMoving;
   }
@@ -171,25 +168,23 @@ export const drawOrder: readonly Condition[] = [
   "failed",
 ];
 
-/**
- * The distance between dots for which they cover about the same part of the map in every cluster.
- */
+/** Returns the dot spacing that fills about the same fraction of the map at any cluster size. */
 function spacingFor(memberCount: number, { width, height }: Size): number {
   const wanted = Math.sqrt((COVERED_SHARE * width * height) / Math.max(1, memberCount));
   return Math.min(SPACING_PX.most, Math.max(SPACING_PX.least, wanted));
 }
 
 /**
- * The distance between dots for which groups do not touch each other. Groups that would touch even
- * with the smallest dots do not count: they are apart only after the user has zoomed in.
+ * Returns the largest dot spacing that keeps groups from touching. Groups that would touch even at
+ * the minimum spacing are ignored, because only zooming in can separate them.
  */
 function spacingBetween(groups: readonly (readonly MemberDot[])[]): number {
   const discs = groups
-    .filter(({ length }) => length >= CROWD)
+    .filter(({ length }) => length >= LARGE_GROUP_SIZE)
     .map((group) => ({
       x: mean(group.map(({ placeX }) => placeX)),
       y: mean(group.map(({ placeY }) => placeY)),
-      // The radius of a disc with so many cells, for a spacing of one pixel.
+      // Radius of the group's disc on a hexagonal grid with a spacing of one pixel.
       radius: Math.sqrt((group.length * Math.sqrt(3)) / 2 / Math.PI),
     }));
   let spacing = Infinity;

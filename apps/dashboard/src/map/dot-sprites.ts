@@ -1,7 +1,8 @@
 /**
- * The symbols of the map: a filled dot is alive, a ring suspect, a cross failed, a small dot left.
+ * Sprites for the map: a filled dot for alive members, a ring for suspect members, a cross for
+ * failed members and a small dot for members that have left.
  *
- * Each symbol is drawn once for each size and colour scheme, and then copied, which is fast.
+ * For speed, each sprite is rendered once per size and colour scheme and then copied.
  */
 import type { Condition } from "../model/member-view.ts";
 
@@ -71,11 +72,11 @@ export function makeSprites(
     context.stroke();
   };
   const cross = (context: CanvasRenderingContext2D): void => {
-    // A single failure must be visible among a thousand small dots.
+    // The minimum size keeps a single failure visible among a thousand small dots.
     const reach = Math.max(2.4, radius * 0.95);
     context.lineCap = "round";
     const strokes = [
-      // An edge separates the symbol from its neighbours, if it is large enough.
+      // Large crosses get an outline that separates them from neighbouring dots.
       ...(radius > 3 ? [[colours.surface, radius * 1.1] as const] : []),
       [colours.failed, Math.max(1.3, radius * 0.5)] as const,
     ];

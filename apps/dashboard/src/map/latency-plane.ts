@@ -1,11 +1,10 @@
 /**
- * Gives members places on a plane, so that the distance between two is their round-trip time in
- * milliseconds.
+ * Multidimensional scaling by stress majorization (SMACOF). Positions members on a plane so that
+ * their distances approximate their RTTs in milliseconds.
  *
- * Coordinates have eight dimensions and a height, so two dimensions can only approximate the round
- * trips (stress majorization, SMACOF). First a few dozen landmarks are placed, then all others
- * relative to them. So thousands of members take only milliseconds. Members keep their places while
- * their coordinates change little, and new members do not move others.
+ * The result is approximate because Vivaldi coordinates have eight dimensions and a height. A few
+ * dozen landmarks are placed first and the remaining members relative to them, so thousands of
+ * members take only milliseconds. Joins and small coordinate changes do not move existing members.
  *
  * Source: de Leeuw, "Applications of convex analysis to multidimensional scaling", 1977.
  */
@@ -24,8 +23,8 @@ const MEMBER_ROUNDS = 200;
 /** Shorter round trips are treated as noise. */
 const NOISE_MS = 0.05;
 /**
- * Members are placed again if one distance in ten has changed by this share of the typical distance
- * (median). In a new cluster most coordinates are good long before the last ones.
+ * The layout is recomputed when 10% of the distances have changed by this fraction of the median
+ * distance. Only 10% are required because a few coordinates converge much later than the rest.
  */
 const DRIFT_RATIO = 0.2;
 
@@ -34,17 +33,16 @@ interface Placed extends Place {
 }
 
 /**
- * How long members keep their places at least. In a new cluster many distances are new, so the time
- * is shorter at first.
+ * Minimum interval between layouts. It starts short because a new cluster's RTTs change quickly.
  */
-const REST_MS = { first: 5_000, most: 60_000 };
+const LAYOUT_INTERVAL_MS = { first: 5_000, most: 60_000 };
 
 export class LatencyPlane {
   readonly #places = new Map<string, Placed>();
-  #restMs = REST_MS.first;
+  #layoutIntervalMs = LAYOUT_INTERVAL_MS.first;
   #nextMoveMs = 0;
 
-  /** The places of all members that have a usable coordinate. */
+  /** The positions of all members that have a usable coordinate. */
   get places(): ReadonlyMap<string, Place> {
     return this.#places;
   }
@@ -65,8 +63,8 @@ export class LatencyPlane {
     const mayMove = nowMs >= this.#nextMoveMs;
     if (this.#places.size < names.length / 2 || (mayMove && this.#hasDrifted(coordinates))) {
       this.#placeAll(coordinates);
-      this.#nextMoveMs = nowMs + this.#restMs;
-      this.#restMs = Math.min(REST_MS.most, this.#restMs * 2);
+      this.#nextMoveMs = nowMs + this.#layoutIntervalMs;
+      this.#layoutIntervalMs = Math.min(LAYOUT_INTERVAL_MS.most, this.#layoutIntervalMs * 2);
       return true;
     }
     if (!isNew) return hasChanged;
@@ -95,7 +93,7 @@ export class LatencyPlane {
     return quantile(changes, 0.9) > DRIFT_RATIO * Math.max(quantile(distances, 0.5), NOISE_MS);
   }
 
-  /** The new plane is rotated and mirrored so that members stay near their old places. */
+  /** Recomputes the layout, then rotates and mirrors it to match the previous layout. */
   #placeAll(coordinates: ReadonlyMap<string, Coordinate>): void {
     const all = [...coordinates.values()];
     const starts = projectOntoPlane(
@@ -105,15 +103,15 @@ export class LatencyPlane {
       const [x, y] = starts[index] ?? [0, 0];
       return { x, y, coordinate };
     });
-    const landmarks = settle(chooseLandmarks(placed));
+    const landmarks = placeLandmarks(chooseLandmarks(placed));
     const names = [...coordinates.keys()];
     const next = placed.map((member) => placeAmong(member.coordinate, landmarks, member));
-    const turn = turnTowards(
+    const align = procrustesAlignment(
       next,
       names.map((name) => this.#places.get(name)),
     );
     next.forEach((member, index) => {
-      this.#places.set(names[index] ?? "", { ...member, ...turn(member) });
+      this.#places.set(names[index] ?? "", { ...member, ...align(member) });
     });
   }
 }
@@ -124,7 +122,7 @@ export class LatencyPlane {
  *
  * Source: the orthogonal Procrustes problem in two dimensions.
  */
-function turnTowards(
+function procrustesAlignment(
   points: readonly Place[],
   olds: readonly (Place | undefined)[],
 ): (place: Place) => Place {
@@ -147,10 +145,7 @@ function turnTowards(
   };
 }
 
-/**
- * Chooses members that are far from each other: each next one is the farthest from those already
- * chosen.
- */
+/** Chooses well-separated landmarks by farthest-point sampling. */
 function chooseLandmarks(members: readonly Placed[]): readonly Placed[] {
   const [first] = members;
   if (first === undefined || members.length <= LANDMARK_LIMIT) return members;
@@ -170,13 +165,13 @@ function chooseLandmarks(members: readonly Placed[]): readonly Placed[] {
   return chosen;
 }
 
-function settle(landmarks: readonly Placed[]): readonly Placed[] {
+function placeLandmarks(landmarks: readonly Placed[]): readonly Placed[] {
   const wanted = landmarks.map(({ coordinate }) => distancesMs(coordinate, landmarks));
   let current = landmarks;
   for (let round = 0; round < LANDMARK_ROUNDS; round += 1) {
     current = current.map((placed, index) => ({
       ...placed,
-      ...pulled(placed, current, wanted[index] ?? []),
+      ...majorizationStep(placed, current, wanted[index] ?? []),
     }));
   }
   return current;
@@ -186,19 +181,24 @@ function placeAmong(coordinate: Coordinate, landmarks: readonly Placed[], start?
   const wanted = distancesMs(coordinate, landmarks);
   const nearest = wanted.indexOf(wanted.reduce((one, other) => Math.min(one, other), Infinity));
   const { x, y } = landmarks[nearest] ?? { x: 0, y: 0 };
-  // Not straight at the landmark: if all landmarks are on a line, nothing would pull the place off it.
+  // Start diagonally off the nearest landmark, to avoid being stuck on a line of collinear
+  // landmarks.
   const awayMs = (wanted[nearest] ?? 0) * Math.SQRT1_2;
   let place: Place = start ?? { x: x + awayMs, y: y + awayMs };
   for (let round = 0; round < MEMBER_ROUNDS; round += 1) {
     const before = place;
-    place = pulled(before, landmarks, wanted);
+    place = majorizationStep(before, landmarks, wanted);
     if (Math.hypot(place.x - before.x, place.y - before.y) < NOISE_MS) break;
   }
   return { x: place.x, y: place.y, coordinate };
 }
 
-/** Moves a place one step towards the position that fits the round trips to all others. */
-function pulled(place: Place, others: readonly Place[], wanted: readonly number[]): Place {
+/** Performs one SMACOF step, moving `place` towards the `wanted` distances from `others`. */
+function majorizationStep(
+  place: Place,
+  others: readonly Place[],
+  wanted: readonly number[],
+): Place {
   let x = 0;
   let y = 0;
   let sum = 0;

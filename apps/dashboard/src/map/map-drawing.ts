@@ -1,7 +1,4 @@
-/**
- * Draws everything on the map except dots: names, groups, circles of equal distance, the scale and
- * waves.
- */
+/** Draws the map's overlays: member and group labels, RTT rings, the scale bar and pulses. */
 import type { Box, DotGroup } from "./dot-groups.ts";
 import type { MemberDot } from "./member-dot.ts";
 import type { MapColours } from "./dot-sprites.ts";
@@ -10,8 +7,8 @@ import { countText, rttText } from "../model/format-time.ts";
 
 const FONT = "12px system-ui, sans-serif";
 const LABEL_LIMIT = 40;
-const NAME_LETTERS = 24;
-/** In larger clusters names may cover dots without problems. */
+const MAX_LABEL_LENGTH = 24;
+/** Labels avoid every dot up to this cluster size. Above it, they avoid only labelled dots. */
 const DOTS_AVOIDED = 150;
 const PULSE_MS = 900;
 
@@ -22,7 +19,7 @@ export interface Picture {
   readonly size: Size;
 }
 
-/** A wave that starts at a member that has failed or sent an event. */
+/** An expanding ring that highlights a member failure or a user event. */
 export interface Pulse {
   readonly x: number;
   readonly y: number;
@@ -31,7 +28,7 @@ export interface Pulse {
   readonly startMs: number;
 }
 
-/** @returns whether the wave has not ended yet. */
+/** Draws one frame of a pulse. Returns false once the animation has finished. */
 export function drawPulse(
   { context, colours, view }: Picture,
   pulse: Pulse,
@@ -89,8 +86,8 @@ export function drawScale({ context, colours, view, size }: Picture): void {
 }
 
 /**
- * Names the groups, the largest first: above their dots, or below if another group is there. Names
- * that would cover others are left out.
+ * Labels the groups, largest first. A label goes above its group, or below if that space is taken.
+ * Labels that would overlap another label are omitted.
  */
 export function drawGroups(
   { context, colours, view, size }: Picture,
@@ -114,11 +111,11 @@ export function drawGroups(
     const x = Math.max(half + 4, Math.min(size.width - half - 4, middle));
     const free = [area.top - 10, area.bottom + 20]
       .map((y) => ({ y, left: x - half, right: x + half, top: y - 12, bottom: y + 4 }))
-      .filter((place) => !taken.some((box) => isOver(place, box)));
-    const place = free.find((each) => !areas.some((box) => isOver(each, box))) ?? free[0];
+      .filter((place) => !taken.some((box) => overlaps(place, box)));
+    const place = free.find((each) => !areas.some((box) => overlaps(each, box))) ?? free[0];
     if (place === undefined) continue;
     taken.push(place);
-    writeOver(context, colours, text, x, place.y, colours.soft);
+    drawOutlinedText(context, colours, text, x, place.y, colours.soft);
   }
 }
 
@@ -127,10 +124,7 @@ function groupText({ count, isWaiting, tag }: DotGroup): string {
   return tag === undefined ? countText(count, "member") : `${short(tag)}, ${count}`;
 }
 
-/**
- * Draws names beside their dots, the most important first, so that they do not cover each other or
- * dots.
- */
+/** Labels the dots in priority order, skipping labels that would overlap a dot or another label. */
 export function drawNames(
   { context, colours, view, size }: Picture,
   named: readonly MemberDot[],
@@ -159,7 +153,7 @@ export function drawNames(
     const { condition } = dot.member;
     const colour =
       condition === "failed" || condition === "suspect" ? colours[condition] : colours.soft;
-    writeOver(context, colours, text, place.left, place.bottom - 3, colour);
+    drawOutlinedText(context, colours, text, place.left, place.bottom - 3, colour);
   }
 }
 
@@ -185,11 +179,11 @@ function freePlace(
         top > 2 &&
         right < size.width - 2 &&
         bottom < size.height - 36 &&
-        !taken.some((box) => isOver({ left, top, right, bottom }, box)),
+        !taken.some((box) => overlaps({ left, top, right, bottom }, box)),
     );
 }
 
-function isOver(one: Box, other: Box): boolean {
+function overlaps(one: Box, other: Box): boolean {
   return (
     one.left <= other.right &&
     one.right >= other.left &&
@@ -199,7 +193,7 @@ function isOver(one: Box, other: Box): boolean {
 }
 
 /** Draws text that is readable on top of dots and lines. */
-function writeOver(
+function drawOutlinedText(
   context: CanvasRenderingContext2D,
   colours: MapColours,
   text: string,
@@ -215,13 +209,10 @@ function writeOver(
   context.fillText(text, x, y);
 }
 
-/**
- * Shortens a text from a member, and removes marks that change the writing direction of the text
- * around it.
- */
+/** Truncates an untrusted string and strips control characters, including bidi overrides. */
 function short(text: string): string {
   const letters = [...text.replaceAll(/[\p{Cc}\p{Cf}]/gu, "")];
-  return letters.length <= NAME_LETTERS
+  return letters.length <= MAX_LABEL_LENGTH
     ? letters.join("")
-    : `${letters.slice(0, NAME_LETTERS - 1).join("")}…`;
+    : `${letters.slice(0, MAX_LABEL_LENGTH - 1).join("")}…`;
 }

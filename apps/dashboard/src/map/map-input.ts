@@ -7,9 +7,9 @@
 import type { MemberMap } from "./member-map.ts";
 
 export interface MapEvents {
-  /** Called when the user opens a member; `undefined`: closes it. */
+  /** Called when the user selects a member, or with `undefined` to clear the selection. */
   readonly opened: (name: string | undefined) => void;
-  /** Called when the pointer or the arrow keys are on a member. */
+  /** Called when the user hovers over a member or moves to it with the arrow keys. */
   readonly pointed: (name: string | undefined) => void;
 }
 
@@ -23,7 +23,7 @@ const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [0, 1],
 };
 
-/** @returns a function that removes the listeners. */
+/** Attaches the map's input listeners and returns a function that removes them. */
 export function listenToMap(
   canvas: HTMLCanvasElement,
   map: MemberMap,
@@ -79,7 +79,7 @@ export function listenToMap(
   canvas.addEventListener(
     "wheel",
     (event) => {
-      // Without Ctrl or Cmd the wheel scrolls the page as usual.
+      // Let the wheel scroll the page unless Ctrl or Cmd is held or the map has focus.
       if (!event.ctrlKey && !event.metaKey && document.activeElement !== canvas) return;
       event.preventDefault();
       map.view.zoom(Math.exp(-event.deltaY / 300), event.offsetX, event.offsetY);

@@ -12,7 +12,7 @@ export interface Size {
 }
 
 const ZOOM_LIMITS = { least: 0.2, most: 4_000 };
-/** Free pixels around the members when all are shown, for their names. Narrow on phones. */
+/** Margin in pixels that leaves room for labels. `xShare` reduces it on narrow screens. */
 const MARGIN = { x: 70, xShare: 0.08, y: 42 };
 
 export class MapViewport {
@@ -21,13 +21,13 @@ export class MapViewport {
   /** The position of the plane's centre on the map. */
   offsetX = 0;
   offsetY = 0;
-  /** Whether the map always shows all members. False after the user has moved it. */
+  /** Whether the map zooms to fit all members. False once the user has panned or zoomed. */
   isFitted = true;
 
   /**
-   * Shows all members.
+   * Zooms and pans to fit all members.
    *
-   * @param room - how many more pixels the dots need than the places of their members.
+   * @param room - the extra width and height in pixels that overlap removal needs.
    */
   fit(
     places: Iterable<Place>,
@@ -69,7 +69,7 @@ export class MapViewport {
   }
 }
 
-/** The longest round number of milliseconds that needs at most this many pixels. */
+/** Returns the largest round duration (1, 2 or 5 times a power of ten) that fits the width. */
 export function scaleBarMs(pixelsPerMs: number, widthLimit: number): number {
   const limitMs = widthLimit / pixelsPerMs;
   const power = 10 ** Math.floor(Math.log10(limitMs));

@@ -4,13 +4,13 @@ import type { MemberView } from "../model/member-view.ts";
 export interface MemberDot {
   readonly name: string;
   member: MemberView;
-  /** Its member's place. The dot itself may be beside it. */
+  /** The member's exact position, before overlap removal. */
   placeX: number;
   placeY: number;
   x: number;
   y: number;
   targetX: number;
   targetY: number;
-  /** When the dot appeared, in the time of the animation. */
+  /** When the dot appeared, on the `performance.now()` clock. */
   readonly bornMs: number;
 }

@@ -1,9 +1,8 @@
 /**
- * The map: a canvas on which distance means round-trip time. It is drawn only while something moves
- * or has changed.
+ * The latency map: a canvas on which distance represents RTT. It is redrawn only after a change or
+ * during an animation.
  *
- * Read next: `latency-plane.ts` (the places of members), `overlap-removal.ts` (how dots avoid each
- * other).
+ * `latency-plane.ts` positions the members and `overlap-removal.ts` separates their dots.
  */
 import type { Coordinate } from "@x/vivaldi";
 import type { MemberView } from "../model/member-view.ts";
@@ -24,26 +23,28 @@ import { MapViewport, type Size } from "./map-viewport.ts";
 import type { MemberDot } from "./member-dot.ts";
 
 const FADE_IN_MS = 400;
-/** In clusters up to this size all dots have names. */
+/** Every dot is labelled in clusters up to this size. */
 const NAMED_MEMBERS_LIMIT = 40;
 const PULSE_LIMIT = 60;
-/** A member whose estimates are wrong by a larger share, and more than those of others, is not shown yet. */
+/** A new member is not positioned while its relative error exceeds this and twice the median. */
 const SETTLED_ERROR = 0.5;
-/** Members that are closer to each other belong to one group. */
+/** Members within this distance of each other form a group. */
 const GROUP_REACH_PX = 8;
 
 export class MemberMap {
   /** Whether members are shown in a circle, because no distances are known yet. */
   isCircle = true;
-  /** The labels of members that are not labelled with their whole name. */
+  /** Abbreviated labels, keyed by full member name. */
   shortNames: ReadonlyMap<string, string> = new Map();
   readonly view = new MapViewport();
   readonly field = new DotLayout();
   readonly #canvas: HTMLCanvasElement;
-  /** Everything but the waves. It is drawn again only after a change, because it may have thousands of dots. */
-  readonly #still = document.createElement("canvas");
+  /**
+   * Offscreen cache of everything except pulses, to avoid redrawing thousands of dots per frame.
+   */
+  readonly #cachedLayer = document.createElement("canvas");
   readonly #plane = new LatencyPlane();
-  readonly #motion = matchMedia("(prefers-reduced-motion: reduce)");
+  readonly #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   #members: ReadonlyMap<string, MemberView> = new Map();
   #places: ReadonlyMap<string, Place> = new Map();
   #groups: readonly DotGroup[] = [];
@@ -52,10 +53,10 @@ export class MemberMap {
   #spriteRadius = 0;
   #pulses: Pulse[] = [];
   #chosen: string | undefined;
-  #own: string | undefined;
+  #localName: string | undefined;
   #size: Size = { width: 0, height: 0 };
   #isArranged = false;
-  #isStillCurrent = false;
+  #isCacheValid = false;
   #arrangedCount = 0;
   #frame: number | undefined;
   #lastFrameMs = 0;
@@ -75,14 +76,14 @@ export class MemberMap {
   }
 
   /**
-   * Call it after each change of a member, even if the object `members` is the same.
+   * Updates the map. Call this after every member change, even if `members` is the same object.
    *
-   * @param clusterMs - the time of the cluster, which decides when members may move.
+   * @param clusterMs - the source's clock, used to limit how often the layout is recomputed.
    */
   show(members: ReadonlyMap<string, MemberView>, own: string | undefined, clusterMs: number): void {
     const nowMs = performance.now();
     this.#members = members;
-    this.#own = own;
+    this.#localName = own;
     const failed = this.field.update(members, nowMs);
     for (const dot of failed.slice(0, PULSE_LIMIT)) {
       this.#pulse({ x: dot.x, y: dot.y, reach: 26, colour: "failed", startMs: nowMs });
@@ -98,9 +99,9 @@ export class MemberMap {
     this.redraw();
   }
 
-  /** Starts a wave at the agent's own member. */
+  /** Starts a pulse at the local member. */
   spreadFromOwn(): void {
-    const dot = this.field.dots.get(this.#own ?? "");
+    const dot = this.field.dots.get(this.#localName ?? "");
     if (dot === undefined) return;
     const { height, width } = this.size;
     const reach = Math.hypot(width, height) * 0.6;
@@ -113,19 +114,19 @@ export class MemberMap {
     this.rearrange();
   }
 
-  /** Call it after a change of the canvas's size. Reading the size in every frame would be slow. */
+  /** Caches the canvas size after a resize, because reading it in every frame would be slow. */
   resize(): void {
     this.#size = { width: this.#canvas.clientWidth, height: this.#canvas.clientHeight };
     this.rearrange();
   }
 
-  /** Call it after a change of the view. */
+  /** Schedules a new dot layout after the viewport has changed. */
   rearrange(): void {
     this.#isArranged = false;
     this.redraw();
   }
 
-  /** Call it after a change of the colour scheme or of the screen's resolution. */
+  /** Refreshes colours and sprites after the colour scheme or screen resolution has changed. */
   recolour(): void {
     this.#colours = readColours(this.#canvas);
     this.#sprites = undefined;
@@ -133,7 +134,7 @@ export class MemberMap {
   }
 
   redraw(): void {
-    this.#isStillCurrent = false;
+    this.#isCacheValid = false;
     this.#nextFrame();
   }
 
@@ -147,14 +148,14 @@ export class MemberMap {
     return this.field.nearest(x - offsetX, y - offsetY, Math.max(12, this.field.radius * 2));
   }
 
-  /** Where the arrow keys start: at the agent's own member, or at any other. */
+  /** Returns the starting dot for keyboard navigation, preferring the local member. */
   first(): MemberDot | undefined {
     const { dots } = this.field;
-    return dots.get(this.#own ?? "") ?? dots.values().next().value;
+    return dots.get(this.#localName ?? "") ?? dots.values().next().value;
   }
 
   #pulse(pulse: Pulse): void {
-    if (this.#motion.matches || this.#pulses.length >= PULSE_LIMIT) return;
+    if (this.#reducedMotion.matches || this.#pulses.length >= PULSE_LIMIT) return;
     this.#pulses.push(pulse);
     this.#nextFrame();
   }
@@ -163,7 +164,7 @@ export class MemberMap {
     this.#frame ??= requestAnimationFrame((nowMs) => this.#draw(nowMs));
   }
 
-  /** @returns whether a place has changed. */
+  /** Updates the members' positions and returns whether any changed. */
   #place(clusterMs: number): boolean {
     const coordinates = this.#usableCoordinates();
     const wasCircle = this.isCircle;
@@ -178,7 +179,7 @@ export class MemberMap {
     return hasMoved || wasCircle;
   }
 
-  /** Without members that still search for their place: they would wander across the map. */
+  /** Excludes coordinates that have not converged, whose dots would wander across the map. */
   #usableCoordinates(): ReadonlyMap<string, Coordinate> {
     const measured = [...this.#members].flatMap(([name, { coordinate }]) =>
       coordinate !== undefined && isMeasured(coordinate) ? [[name, coordinate] as const] : [],
@@ -205,7 +206,7 @@ export class MemberMap {
     if (this.view.isFitted) this.view.fit(places, this.size);
     arrange();
     if (this.view.isFitted) {
-      // If hundreds of members share a place, their dots need more room than the place itself.
+      // Fit again, because overlap removal spreads large groups beyond their exact positions.
       this.view.fit(places, this.size, this.field.roomBeside());
       arrange();
     }
@@ -224,42 +225,42 @@ export class MemberMap {
     const ratio = devicePixelRatio;
     const size = { width: Math.round(width * ratio), height: Math.round(height * ratio) };
     const context = this.#canvas.getContext("2d");
-    const still = this.#still.getContext("2d");
+    const still = this.#cachedLayer.getContext("2d");
     if (context === null || still === null) return;
     if (this.#canvas.width !== size.width || this.#canvas.height !== size.height) {
       Object.assign(this.#canvas, size);
-      Object.assign(this.#still, size);
-      this.#isStillCurrent = false;
+      Object.assign(this.#cachedLayer, size);
+      this.#isCacheValid = false;
     }
     const { view } = this;
     const picture: Picture = { context, colours: this.#colours, view, size: this.size };
-    if (!this.#isStillCurrent) {
+    if (!this.#isCacheValid) {
       still.setTransform(ratio, 0, 0, ratio, 0, 0);
       still.clearRect(0, 0, width, height);
-      this.#isStillCurrent = !this.#drawStill({ ...picture, context: still }, passedMs, nowMs);
+      this.#isCacheValid = !this.#drawCachedLayer({ ...picture, context: still }, passedMs, nowMs);
     }
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     context.clearRect(0, 0, width, height);
-    context.drawImage(this.#still, 0, 0, width, height);
+    context.drawImage(this.#cachedLayer, 0, 0, width, height);
     this.#pulses = this.#pulses.filter((pulse) => drawPulse(picture, pulse, nowMs));
-    if (!this.#isStillCurrent || this.#pulses.length > 0) this.#nextFrame();
+    if (!this.#isCacheValid || this.#pulses.length > 0) this.#nextFrame();
   }
 
-  /** @returns whether something moves, and must be drawn again in the next frame. */
-  #drawStill(picture: Picture, passedMs: number, nowMs: number): boolean {
+  /** Draws the cached layer. Returns true if an animation needs another frame. */
+  #drawCachedLayer(picture: Picture, passedMs: number, nowMs: number): boolean {
     if (!this.#isArranged) this.#arrange();
-    const isMoving = this.field.advance(passedMs, this.#motion.matches);
+    const isMoving = this.field.advance(passedMs, this.#reducedMotion.matches);
     const chosen = this.field.dots.get(this.#chosen ?? "");
     if (chosen !== undefined && !this.isCircle) drawRings(picture, chosen);
     const isFading = this.#drawDots(picture, nowMs);
-    // The circles around a selected member have labels of their own.
+    // Hide the group labels while the RTT rings, which are also labelled, are visible.
     if (chosen === undefined || this.isCircle) drawGroups(picture, this.#groups);
     this.#drawMarks(picture, chosen);
     if (!this.isCircle) drawScale(picture);
     return isMoving || isFading;
   }
 
-  /** @returns whether a new dot is still appearing. */
+  /** Draws the dots and returns whether any is still fading in. */
   #drawDots({ context, view, size }: Picture, nowMs: number): boolean {
     const { radius } = this.field;
     if (this.#sprites === undefined || this.#spriteRadius !== radius) {
@@ -274,7 +275,7 @@ export class MemberMap {
         const x = dot.x + view.offsetX;
         const y = dot.y + view.offsetY;
         if (x < -half || y < -half || x > size.width + half || y > size.height + half) continue;
-        const age = this.#motion.matches ? 1 : (nowMs - dot.bornMs) / FADE_IN_MS;
+        const age = this.#reducedMotion.matches ? 1 : (nowMs - dot.bornMs) / FADE_IN_MS;
         if (age < 1) {
           context.globalAlpha = Math.max(0, age);
           isFading = true;
@@ -289,7 +290,7 @@ export class MemberMap {
   #drawMarks(picture: Picture, chosen: MemberDot | undefined): void {
     const { context, colours, view } = picture;
     const { radius, dots } = this.field;
-    const own = dots.get(this.#own ?? "");
+    const own = dots.get(this.#localName ?? "");
     const circle = (dot: MemberDot, distance: number, width: number, colour: string): void => {
       context.strokeStyle = colour;
       context.lineWidth = width;
@@ -323,7 +324,7 @@ function inCircle(names: readonly string[]): ReadonlyMap<string, Place> {
   );
 }
 
-/** The place for members without a known distance: to the right of all others. */
+/** Returns a position to the right of the cluster, for members whose RTTs are unknown. */
 function besideAll(places: ReadonlyMap<string, Place>): Place {
   let [left, right, top, bottom] = [Infinity, -Infinity, Infinity, -Infinity];
   for (const { x, y } of places.values()) {

@@ -1,9 +1,8 @@
 /**
- * Moves dots apart that would cover each other. Each gets the free cell of a hexagonal grid that is
- * nearest to its place.
+ * Greedy overlap removal: each dot snaps to the nearest free cell of a hexagonal grid.
  *
- * Earlier dots keep their cells, so a new member does not move others. Members of one data centre
- * are only a fraction of a millisecond apart; their dots form a disc.
+ * Older dots are placed first, so a join does not move existing members. Members in one data centre
+ * are a fraction of a millisecond apart, so their dots form a disc.
  */
 
 /** The cells around a cell, nearest first, as columns and rows of a hexagonal grid. */
@@ -16,9 +15,10 @@ export interface Dot {
 }
 
 /**
- * @param dots - their places; the oldest dot first, because it may choose first.
+ * Returns non-overlapping positions for the dots, in the same order.
+ *
+ * @param dots - exact positions, oldest first. Earlier dots have priority.
  * @param spacing - distance between the centres of neighbouring cells, in pixels.
- * @returns the positions at which they are drawn, in the same order.
  */
 export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly Dot[] {
   const rowHeight = (spacing * Math.sqrt(3)) / 2;
@@ -47,7 +47,7 @@ export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly 
       if (taken.has(key)) continue;
       taken.add(key);
       searched.set(start, index + 1);
-      // A dot that is alone in its cell stays exactly at its place.
+      // An isolated dot keeps its exact position.
       if (index === 0 && wanted.get(start) === 1 && !hasNeighbour(wanted, column, row)) return dot;
       return { x: (cellColumn + (cellRow & 1) / 2) * spacing, y: cellRow * rowHeight };
     }

@@ -1,9 +1,6 @@
 /**
- * Projects points with many dimensions on a plane, along the two directions in which they differ
- * most.
- *
- * It calculates the principal components by power iteration, which is sufficient for eight
- * dimensions.
+ * Principal component analysis (PCA): projects points onto their two directions of greatest
+ * variance. It uses power iteration, which is sufficient for eight dimensions.
  */
 
 const ROUNDS = 60;
@@ -25,15 +22,15 @@ export function projectOntoPlane(
 }
 
 function direction(points: readonly (readonly number[])[], dimensions: number): readonly number[] {
-  // The matrix for all iterations.
-  const spread = Array.from({ length: dimensions }, (_, row) =>
+  // The unnormalised covariance matrix.
+  const covariance = Array.from({ length: dimensions }, (_, row) =>
     Array.from({ length: dimensions }, (__, column) =>
       points.reduce((sum, point) => sum + (point[row] ?? 0) * (point[column] ?? 0), 0),
     ),
   );
   let current: readonly number[] = Array.from({ length: dimensions }, (_, axis) => 1 / (axis + 1));
   for (let round = 0; round < ROUNDS; round += 1) {
-    const next = spread.map((row) => dot(row, current));
+    const next = covariance.map((row) => dot(row, current));
     const length = Math.sqrt(dot(next, next));
     if (length === 0) return current;
     current = next.map((value) => value / length);

@@ -1,8 +1,6 @@
 /**
- * All data that the page shows: members and their conditions, distances, events, and statistics
- * over time.
- *
- * A source updates it, and the views read it. Read next: `timeline.ts`, `cluster-summary.ts`.
+ * The dashboard's state store: members, services, coordinates, events and statistics. A
+ * `ClusterSource` updates the store and the views read from it.
  */
 import type { ServiceJson } from "@x/serf/services";
 import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi";
@@ -33,12 +31,12 @@ const CONDITION_AFTER: Partial<Record<MemberHappeningKind, Condition>> = {
   "suspicion-refuted": "alive",
 };
 
-/** The queries with which agents, commands and this page fetch what they show. */
-const OWN_QUERY = /^(?:serf\.(?:check|confirm|document|instance|version)|_serf_ping)$/;
+/** Internal queries sent by agents, the CLI and the dashboard. The timeline hides them. */
+const INTERNAL_QUERY = /^(?:serf\.(?:check|confirm|document|instance|version)|_serf_ping)$/;
 
 const NO_PROTOCOL = { min: 0, max: 0, version: 0 };
 
-/** What a list says about a member, or the status about one that is missing. */
+/** An entry of the member list, or a missing member from the agent's status. */
 type Listed = Omit<SourceMember, "status"> & {
   readonly status: SourceMember["status"] | "missing";
 };
@@ -74,12 +72,12 @@ export class ClusterModel implements SourceObserver {
     alive: 0,
     left: 0,
   };
-  /** The sorted names, stored because sorting thousands takes longer than drawing them. */
+  /** Cached because sorting thousands of names takes longer than rendering them. */
   #names: readonly string[] | undefined;
   #shortNames: ReadonlyMap<string, string> | undefined;
   #sorted: readonly MemberView[] | undefined;
   #coordinates: ReadonlyMap<string, Coordinate> = new Map();
-  /** The last list of services, if the next one follows it without a gap. */
+  /** The baseline for diffing the next service list. Unset while disconnected or incomplete. */
   #comparedServices: readonly ServiceJson[] | undefined;
 
   /** All members by name. */
@@ -87,14 +85,14 @@ export class ClusterModel implements SourceObserver {
     return this.#members;
   }
 
-  /** All members, sorted by name. The same array until a member changes. */
+  /** All members, sorted by name. The array is cached until a member changes. */
   get memberList(): readonly MemberView[] {
     this.#names ??= [...this.#members.keys()].toSorted(byName);
     this.#sorted ??= this.#names.flatMap((name) => this.#members.get(name) ?? []);
     return this.#sorted;
   }
 
-  /** The members that are shown without their domain. The same map until one comes or goes. */
+  /** Host names without their domain, keyed by full name. Cached until the set of names changes. */
   get shortNames(): ReadonlyMap<string, string> {
     this.#shortNames ??= shortNamesOf([...this.#members.keys()]);
     return this.#shortNames;
@@ -104,7 +102,7 @@ export class ClusterModel implements SourceObserver {
     return this.#counts;
   }
 
-  /** The name of the agent's own member; `undefined` until it is known. */
+  /** The local member's name, or `undefined` until it is known. */
   get ownName(): string | undefined {
     return this.figures["agent"]?.["name"];
   }
@@ -129,7 +127,7 @@ export class ClusterModel implements SourceObserver {
     for (const record of members) {
       listed.add(record.name);
       this.#tagChanges.listed(record);
-      this.#take(record, atMs, this.isLoaded);
+      this.#mergeListed(record, atMs, this.isLoaded);
     }
     for (const { name, condition } of this.#members.values()) {
       if (!listed.has(name) && condition !== "missing") this.#remove(name);
@@ -147,7 +145,7 @@ export class ClusterModel implements SourceObserver {
     }
     for (const { name, address } of status.missing) {
       if (this.#members.has(name)) continue;
-      this.#take(
+      this.#mergeListed(
         { name, address, status: "missing", tags: {}, protocol: NO_PROTOCOL },
         atMs,
         false,
@@ -162,9 +160,9 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
-  happened(told: Happening, isPast: boolean): void {
-    if (told.kind === "query" && OWN_QUERY.test(told.name)) return;
-    const happening = isPast ? told : this.#asNews(told);
+  happened(received: Happening, isPast: boolean): void {
+    if (received.kind === "query" && INTERNAL_QUERY.test(received.name)) return;
+    const happening = isPast ? received : this.#withoutStaleSuspicions(received);
     if (happening === undefined) return;
     if (!("names" in happening)) {
       this.timeline.add(happening);
@@ -179,7 +177,7 @@ export class ClusterModel implements SourceObserver {
     }
     if (!isPast) {
       for (const record of happening.members ?? []) {
-        if (happening.kind !== "member-reap") this.#take(record, happening.atMs, true);
+        if (happening.kind !== "member-reap") this.#mergeListed(record, happening.atMs, true);
       }
       this.figureHistory.countMembers(this.#counts, happening.atMs);
     }
@@ -187,16 +185,16 @@ export class ClusterModel implements SourceObserver {
   }
 
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void {
-    // Members that are away keep their places on the map.
+    // Retain the last coordinate of failed and left members, so that they stay put on the map.
     const kept = [...this.#coordinates].filter(([name]) => this.#members.has(name));
     this.#coordinates = new Map([...kept, ...coordinates]);
-    for (const member of this.#members.values()) this.#put(this.#placed(member));
+    for (const member of this.#members.values()) this.#put(this.#withCoordinate(member));
     this.#changed();
   }
 
   servicesListed(services: readonly ServiceJson[], atMs: number): void {
     const before = this.#comparedServices;
-    // An agent that has not found its cluster knows only its own services.
+    // Do not diff an incomplete list: an agent that has not joined knows only its local services.
     this.#comparedServices = this.status.doubt === "" ? services : undefined;
     if (before !== undefined && this.#comparedServices !== undefined) {
       for (const change of instanceChanges(before, services, atMs)) this.timeline.add(change);
@@ -214,22 +212,21 @@ export class ClusterModel implements SourceObserver {
     const isRenamed = figures["agent"]?.["name"] !== this.ownName;
     this.figures = figures;
     this.figureHistory.read(figures, atMs);
-    if (isRenamed) for (const member of this.#members.values()) this.#put(this.#placed(member));
+    if (isRenamed)
+      for (const member of this.#members.values()) this.#put(this.#withCoordinate(member));
     this.#changed();
   }
 
-  /**
-   * The estimated round-trip time between two members in ms; `undefined` if one has no coordinate.
-   */
+  /** Estimates the RTT in milliseconds. Returns `undefined` if either member has no coordinate. */
   rttMs(from: string, to: string): number | undefined {
     return rttBetween(this.#coordinates.get(from), this.#coordinates.get(to));
   }
 
   /**
-   * Removes changes that are no news: suspicions of members that have failed, and refutations of
-   * suspicions that are not known.
+   * Drops suspicions of members that are not alive, and refutations by members that are not
+   * suspect.
    */
-  #asNews(happening: Happening): Happening | undefined {
+  #withoutStaleSuspicions(happening: Happening): Happening | undefined {
     const { kind } = happening;
     if (kind !== "member-suspected" && kind !== "suspicion-refuted") return happening;
     const before = kind === "member-suspected" ? "alive" : "suspect";
@@ -243,10 +240,10 @@ export class ClusterModel implements SourceObserver {
   }
 
   /**
-   * Takes over a member from the agent's list. The list does not contain suspicions, so a suspicion
-   * continues while the status is alive.
+   * Merges an entry of the agent's member list. The list reports suspect members as alive, so an
+   * alive status does not clear a suspicion.
    */
-  #take(record: Listed, atMs: number, isExact: boolean): void {
+  #mergeListed(record: Listed, atMs: number, isExact: boolean): void {
     const { name, address, tags, protocol, status } = record;
     const before = this.#members.get(name);
     const last = this.#lastChanges.get(name);
@@ -260,7 +257,7 @@ export class ClusterModel implements SourceObserver {
     ) {
       return;
     }
-    // The list has overtaken the events, so the last one no longer dates anything.
+    // The list is newer than the last event, so that event's timestamp no longer applies.
     if (isExact && last?.condition !== condition) this.#lastChanges.delete(name);
     const isKnown = before?.condition === condition;
     const since =
@@ -270,7 +267,7 @@ export class ClusterModel implements SourceObserver {
           ? { sinceMs: before.sinceMs, isSinceExact: before.isSinceExact }
           : { sinceMs: atMs, isSinceExact: isExact };
     const view = { name, address, tags, protocol, condition, ...since };
-    this.#put(this.#placed({ ...view, coordinate: undefined, rttMs: undefined }));
+    this.#put(this.#withCoordinate({ ...view, coordinate: undefined, rttMs: undefined }));
   }
 
   #setCondition(name: string, { kind, atMs }: MemberHappening, isPast: boolean): void {
@@ -280,20 +277,20 @@ export class ClusterModel implements SourceObserver {
     if (last !== undefined && last.atMs > atMs) return;
     // A suspicion from before the page was opened is over by now.
     if (condition === "suspect" && isPast) return;
-    // A member that joins was away before, even if nobody has noticed it.
+    // A join always resets the timestamp, because the member was away even if that went undetected.
     const isNew = last?.condition !== condition || kind === "member-join";
     if (isNew) this.#lastChanges.set(name, { condition, atMs });
     const member = this.#members.get(name);
     if (member === undefined) return;
     if (!isPast && (isNew || member.condition !== condition)) {
-      this.#put(this.#placed({ ...member, condition, sinceMs: atMs, isSinceExact: true }));
+      this.#put(this.#withCoordinate({ ...member, condition, sinceMs: atMs, isSinceExact: true }));
     } else if (isPast && isNew && member.condition === condition) {
-      // The past comes oldest first, so the last change to this condition stays.
+      // History is replayed oldest first, so the latest matching event sets the timestamp.
       this.#put({ ...member, sinceMs: atMs, isSinceExact: true });
     }
   }
 
-  #placed(member: MemberView): MemberView {
+  #withCoordinate(member: MemberView): MemberView {
     const coordinate = this.#coordinates.get(member.name);
     const own = this.ownName === undefined ? undefined : this.#coordinates.get(this.ownName);
     const estimateMs = member.name === this.ownName ? 0 : rttBetween(own, coordinate);

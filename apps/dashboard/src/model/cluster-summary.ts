@@ -15,26 +15,28 @@ export interface Summary {
   readonly tone: "calm" | "warning" | "failure" | "unknown";
   /** Ends with a colon if names follow. */
   readonly sentence: string;
-  /** The condition of the members that it names. */
+  /** The condition of the members in `named`. */
   readonly condition: MemberView["condition"] | undefined;
-  /** The members that the sentence is about, the most recent last; at most `NAMED_LIMIT`. */
+  /** The first few affected members, oldest change first. */
   readonly named: readonly MemberView[];
-  /** How many further members there are. */
+  /** The number of affected members omitted from `named`. */
   readonly unnamedCount: number;
-  /** Whether all of them changed at about the same time. Then the time is shown only once. */
+  /**
+   * Whether the affected members changed at about the same time, so that one timestamp is shown.
+   */
   readonly isTogether: boolean;
   readonly sharedTag: SharedTag | undefined;
-  /** The last event, query or change before the first failure. */
+  /** A possible cause: the last user event or member change before the first failure. */
   readonly before: TimelineEntry | undefined;
-  /** If there is no problem: the last failure, or since when there was none. */
+  /** For a healthy cluster, the last failure or the start of the failure-free period. */
   readonly quiet: Quiet | undefined;
 }
 
-/** A tag that the affected members share, and few others have. */
+/** A tag that all affected members have and most healthy members lack. */
 export interface SharedTag {
   /** The tag, such as `dc=paris`. */
   readonly text: string;
-  /** How many healthy members have it as well. */
+  /** The number of healthy members that also have the tag. */
   readonly healthyCount: number;
 }
 
@@ -44,8 +46,8 @@ export type Quiet =
 
 const NAMED_LIMIT = 3;
 const TOGETHER_MS = 15_000;
-/** Older events are not shown as a possible cause. */
-const BEFORE_MS = 10 * 60_000;
+/** How long before a failure an event still counts as a possible cause. */
+const CAUSE_WINDOW_MS = 10 * 60_000;
 const POSSIBLE_CAUSES: readonly TimelineEntry["kind"][] = [
   "user",
   "member-update",
@@ -54,8 +56,8 @@ const POSSIBLE_CAUSES: readonly TimelineEntry["kind"][] = [
   "instances-changed",
 ];
 
-/** What the sentence says about members in each condition that needs attention, the worst first. */
-const TROUBLES = [
+/** Headline wording for each unhealthy condition, most severe first. */
+const UNHEALTHY_CONDITIONS = [
   { condition: "failed", tone: "failure", one: "has failed", many: "have failed" },
   { condition: "missing", tone: "failure", one: "is missing", many: "are missing" },
   { condition: "suspect", tone: "warning", one: "is not responding", many: "are not responding" },
@@ -63,7 +65,7 @@ const TROUBLES = [
 
 const TONE_ORDER: readonly Summary["tone"][] = ["failure", "warning", "unknown", "calm"];
 
-const NOBODY = {
+const NONE_AFFECTED = {
   condition: undefined,
   named: [],
   unnamedCount: 0,
@@ -73,12 +75,12 @@ const NOBODY = {
   quiet: undefined,
 } as const;
 
-/** The state of the members. */
+/** Summarises the health of the members. */
 export function summaryOf(model: ClusterModel): Summary {
   const { counts, isLoaded, memberList } = model;
-  if (!isLoaded) return { tone: "unknown", sentence: "Connecting …", ...NOBODY };
+  if (!isLoaded) return { tone: "unknown", sentence: "Connecting …", ...NONE_AFFECTED };
   const total = memberList.length - counts.left;
-  const trouble = TROUBLES.find(({ condition }) => counts[condition] > 0);
+  const trouble = UNHEALTHY_CONDITIONS.find(({ condition }) => counts[condition] > 0);
   if (trouble !== undefined) {
     const { condition, many, one, tone } = trouble;
     const affected = inCondition(memberList, condition);
@@ -93,9 +95,13 @@ export function summaryOf(model: ClusterModel): Summary {
       quiet: undefined,
     };
   }
-  if (total === 0) return { tone: "unknown", sentence: "There are no members.", ...NOBODY };
+  if (total === 0) return { tone: "unknown", sentence: "There are no members.", ...NONE_AFFECTED };
   if (model.status.doubt !== "") {
-    return { tone: "warning", sentence: "This agent has not joined its cluster.", ...NOBODY };
+    return {
+      tone: "warning",
+      sentence: "This agent has not joined its cluster.",
+      ...NONE_AFFECTED,
+    };
   }
   const sentence =
     total === 1
@@ -103,14 +109,14 @@ export function summaryOf(model: ClusterModel): Summary {
       : total === 2
         ? "Both members are alive."
         : `All ${numberText(total)} members are alive.`;
-  return { tone: "calm", sentence, ...NOBODY, quiet: quietOf(model) };
+  return { tone: "calm", sentence, ...NONE_AFFECTED, quiet: quietOf(model) };
 }
 
-/** Why the page may not show everything, in sentences. */
+/** Returns warnings that explain why the dashboard's view may be incomplete. */
 export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
   const [{ missing }, { doubt }] = [counts, status];
   const caveats: string[] = [];
-  if (mayBeCutOff(counts)) {
+  if (mayBePartitioned(counts)) {
     caveats.push(
       "This agent can reach so few members that it may be partitioned. " +
         "Compare with another agent's dashboard to confirm.",
@@ -129,20 +135,20 @@ export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
   return caveats;
 }
 
-/** A sentence about services. */
+/** A status sentence about service health, for the headline. */
 export interface ServiceFact extends Pick<Summary, "tone" | "sentence"> {
-  /** A service has no usable instance. That is worse than any failure of members. */
+  /** Whether a service has no usable instance. Outages rank above member failures. */
   readonly isOutage: boolean;
 }
 
-/** The state of the services, the worst first; nothing if there are none, or it is not known. */
+/** Summarises service health, most severe first. Empty if no services are known. */
 export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
   const { counts, status } = model;
   const services = knownServices(model);
   const [worst] = services;
   if (worst === undefined) return [];
-  const facts = [...outagesOf(services), ...lossesOf(services)];
-  // A missing member may have had the only instance of another service.
+  const facts = [...outagesOf(services), ...degradationsOf(services)];
+  // Do not report "all up" from an incomplete list, which could lack an entire service.
   if (facts.length > 0 || counts.missing > 0 || status.doubt !== "") return facts;
   const { length } = services;
   const all = length === 2 ? "Both services are" : `All ${numberText(length)} services are`;
@@ -151,8 +157,8 @@ export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
 }
 
 /**
- * All facts of the top of the page, the worst first. Only that one is the headline. Good news is left
- * out under a warning, where it would read as "all is well".
+ * Returns the status sentences, most severe first. The first becomes the headline. If there is a
+ * problem, healthy statuses are omitted so that they are not mistaken for an all-clear.
  */
 export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[] {
   const rank = (fact: Summary | ServiceFact): number =>
@@ -162,7 +168,7 @@ export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[]
   return troubles.length === 0 ? facts : troubles.sort((one, other) => rank(one) - rank(other));
 }
 
-/** The title of the browser's tab, which shows trouble while the page is hidden. */
+/** Returns the document title, which makes problems visible in a background tab. */
 export function titleOf(model: ClusterModel): string {
   const { connection, counts, status } = model;
   if (connection.kind === "lost") return "Disconnected – Serf";
@@ -170,7 +176,7 @@ export function titleOf(model: ClusterModel): string {
   if (worst?.health === "down") return `${worst.name} is down – Serf`;
   if (worst?.health === "last-resort") return `${worst.name} has no usable instance – Serf`;
   if (status.doubt !== "") return "No cluster found – Serf";
-  if (mayBeCutOff(counts)) return "Possible partition – Serf";
+  if (mayBePartitioned(counts)) return "Possible partition – Serf";
   if (counts.failed > 0) return `${counts.failed} failed – Serf`;
   if (counts.missing > 0) return `${counts.missing} missing – Serf`;
   if (worst !== undefined && worst.health !== "healthy") {
@@ -179,12 +185,12 @@ export function titleOf(model: ClusterModel): string {
   return counts.alive > 0 ? `${counts.alive} alive – Serf` : "Serf";
 }
 
-/** An unknown list may lack all instances but the agent's own, so it shows no outage. */
+/** Ignores a list in the `unknown` state, whose missing instances would look like an outage. */
 function knownServices({ services, status }: ClusterModel): readonly ServiceView[] {
   return status.isListUnknown === true ? [] : services.all;
 }
 
-/** One sentence for each thing that happens to the requests of services without a usable instance. */
+/** Describes the services that have no usable instance, with one sentence per kind of fallback. */
 function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   return [undefined, ...LAST_RESORTS].flatMap((lastResort) => {
     const affected = services.filter(
@@ -202,7 +208,7 @@ function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   });
 }
 
-function lossesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
+function degradationsOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   const affected = services.filter(({ health }) => health === "degraded");
   const [only] = affected;
   if (only === undefined) return [];
@@ -214,12 +220,12 @@ function lossesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   return [{ tone: "warning", isOutage: false, sentence }];
 }
 
-/** An agent that reaches most of the members is not the one that is cut off. */
-function mayBeCutOff({ alive, failed, suspect }: ClusterModel["counts"]): boolean {
+/** Whether this agent may be partitioned, because it cannot reach a majority of the members. */
+function mayBePartitioned({ alive, failed, suspect }: ClusterModel["counts"]): boolean {
   return failed > 0 && failed + suspect >= alive;
 }
 
-/** Such as "web has", "db and web have" or "5 services have". */
+/** Builds a subject and verb, such as "web has", "db and web have" or "5 services have". */
 function subjectOf(services: readonly ServiceView[], verb: Record<"one" | "many", string>): string {
   if (services.length > 2) return `${countText(services.length, "service")} ${verb.many}`;
   const names = services
@@ -230,7 +236,7 @@ function subjectOf(services: readonly ServiceView[], verb: Record<"one" | "many"
 }
 
 function quietOf({ timeline }: ClusterModel): Quiet | undefined {
-  // A member may have failed in a gap.
+  // Use only entries after the last gap, because the lost events may have included a failure.
   const entries = timeline.entries.slice(
     timeline.entries.findLastIndex(({ kind }) => kind === "gap") + 1,
   );
@@ -264,8 +270,8 @@ function someOf(
 }
 
 /**
- * Only for three or more members, because two may share a tag by chance. A tag that most others
- * have too does not count.
+ * Finds a tag that distinguishes the affected members from most healthy members. Requires at least
+ * three affected members, because two may share a tag by chance.
  */
 function sharedTag(
   affected: readonly MemberView[],
@@ -294,7 +300,7 @@ function entryBefore(
   return timeline.entries.findLast(
     (entry) =>
       entry.atMs < first.sinceMs &&
-      entry.atMs > first.sinceMs - BEFORE_MS &&
+      entry.atMs > first.sinceMs - CAUSE_WINDOW_MS &&
       POSSIBLE_CAUSES.includes(entry.kind),
   );
 }

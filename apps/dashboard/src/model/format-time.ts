@@ -24,7 +24,7 @@ export function agoText(atMs: number, nowMs: number): string {
   return passedMs < 2 * SECOND_MS ? "just now" : `${durationText(passedMs)} ago`;
 }
 
-/** Date and time in the reader's time zone, with seconds. */
+/** Formats a date and time in the browser's time zone, with seconds. */
 export function clockText(atMs: number): string {
   const date = new Date(atMs);
   const two = (value: number): string => String(value).padStart(2, "0");
@@ -43,14 +43,14 @@ export function countText(count: number, noun: string): string {
   return `${numberText(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** Made once, because it takes longer than all else that a number needs. */
+/** Reused because constructing a formatter costs more than formatting a number. */
 const numberFormat = new Intl.NumberFormat("en-US");
 
 export function numberText(value: number): string {
   return numberFormat.format(value);
 }
 
-/** A round-trip time with its unit, and at most three digits. */
+/** Formats an RTT in microseconds or milliseconds. */
 export function rttText(ms: number): string {
   if (ms < 0.095) return `${Math.max(1, Math.round(ms * 1_000))} µs`;
   if (ms < 9.95) return `${ms.toFixed(1)} ms`;

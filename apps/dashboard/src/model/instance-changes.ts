@@ -1,23 +1,23 @@
 /**
- * Tells a deploy as the gateway's lists show it: which instances of which service came, changed and
- * went. An event has only tags, and those do not name the ids.
+ * Diffs consecutive service lists to show deployments in the timeline. Member events are not enough
+ * for this, because their tags do not contain instance IDs.
  */
 import { type ServiceJson, shownState } from "@x/serf/services";
 import type { MemberHappening } from "../source/cluster-source.ts";
 import { instanceLabel, type InstanceView } from "./services.ts";
 import { numberText } from "./format-time.ts";
 
-/** An entry names at most so many instances of one member. */
+/** Maximum number of instances listed per member in a timeline entry. */
 const NAMED_LIMIT = 4;
 
-/** What has happened to one instance: a member's deed, or the state that it reports. */
+/** An operation on an instance (`instances-changed`) or a health change (`member-update`). */
 interface Change {
   readonly kind: "instances-changed" | "member-update";
   readonly member: string;
   readonly text: string;
 }
 
-/** @returns one event for all members to which the same has happened. */
+/** Diffs two service lists. Members with identical changes share one event. */
 export function instanceChanges(
   before: readonly ServiceJson[],
   after: readonly ServiceJson[],
@@ -27,11 +27,11 @@ export function instanceChanges(
   const changes = [...new Set([...now.keys(), ...old.keys()])].flatMap(
     (key) => changeOf(old.get(key), now.get(key)) ?? [],
   );
-  const ofMembers = grouped(changes, ({ kind, member }) => [kind, member]).map((own) => {
-    const texts = own.slice(0, NAMED_LIMIT).map(({ text }) => text);
-    const restCount = own.length - texts.length;
+  const ofMembers = grouped(changes, ({ kind, member }) => [kind, member]).map((memberChanges) => {
+    const texts = memberChanges.slice(0, NAMED_LIMIT).map(({ text }) => text);
+    const restCount = memberChanges.length - texts.length;
     const rest = restCount > 0 ? ` and ${numberText(restCount)} more` : "";
-    return { ...own[0], text: texts.join(", ") + rest };
+    return { ...memberChanges[0], text: texts.join(", ") + rest };
   });
   return grouped(ofMembers, ({ kind, text }) => [kind, text]).map((alike) => ({
     kind: alike[0].kind,
@@ -41,7 +41,7 @@ export function instanceChanges(
   }));
 }
 
-/** What follows from the failure, the leave or the return of a member is told by that event. */
+/** Ignores changes caused by a member failing, leaving or rejoining, which have separate events. */
 function changeOf(
   old: InstanceView | undefined,
   now: InstanceView | undefined,
@@ -49,19 +49,20 @@ function changeOf(
   const instance = now ?? old;
   if (instance === undefined || isAway(old) || isAway(now)) return undefined;
   const label = instanceLabel(instance);
-  const deed = (text: string): Change => ({
+  const operation = (text: string): Change => ({
     kind: "instances-changed",
     member: instance.name,
     text,
   });
-  if (now === undefined) return deed(`removed ${label}`);
+  if (now === undefined) return operation(`removed ${label}`);
   const state = shownState(now);
   const unlessPassing = state === "passing" ? "" : `, which is ${state}`;
-  if (old === undefined) return deed(`added ${label}${unlessPassing}`);
-  if (old.address !== now.address) return deed(`moved ${label} to ${now.address}${unlessPassing}`);
+  if (old === undefined) return operation(`added ${label}${unlessPassing}`);
+  if (old.address !== now.address)
+    return operation(`moved ${label} to ${now.address}${unlessPassing}`);
   if (state === shownState(old)) return undefined;
-  if (state === "draining") return deed(`drained ${label}`);
-  if (old.state === "draining") return deed(`ended the drain of ${label}${unlessPassing}`);
+  if (state === "draining") return operation(`drained ${label}`);
+  if (old.state === "draining") return operation(`ended the drain of ${label}${unlessPassing}`);
   return { kind: "member-update", member: now.name, text: `${label} is ${state}` };
 }
 

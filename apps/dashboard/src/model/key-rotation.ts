@@ -1,9 +1,8 @@
 /**
- * Replaces the encryption key of the cluster, so that no member loses its connection.
+ * Zero-downtime key rotation: install the new key, make it primary, then remove the old keys.
  *
- * There are three steps: all members get the new key, all use it for encryption, and the old keys
- * are removed. After each step all members must have succeeded. Otherwise the rotation stops, and
- * the cluster continues to work, because members can read messages with all their keys.
+ * The rotation stops if any member fails a step. Stopping is safe because members can decrypt with
+ * any key in their keyring.
  */
 import type { ClusterSource, KeyChange, KeyResult } from "../source/cluster-source.ts";
 import { countText } from "./format-time.ts";
@@ -17,16 +16,16 @@ export interface RotationStep {
 
 export interface Rotation {
   readonly steps: readonly RotationStep[];
-  /** Why the rotation has stopped, and what to do; absent if there is no problem. */
+  /** Why the rotation stopped, if it did. */
   readonly fault?: string;
-  /** The messages of members at the step that failed, by name. */
+  /** Error messages from the failed step, keyed by member name. */
   readonly messages?: Readonly<Record<string, string>>;
 }
 
 const CHANGES: readonly KeyChange[] = ["install", "use", "remove"];
 
-/** How often members that do not answer are asked. */
-const ASK_LIMIT = 3;
+/** Maximum number of attempts when some members do not respond. */
+const MAX_ATTEMPTS = 3;
 
 export const newRotation: Rotation = {
   steps: CHANGES.map((change) => ({ change, state: "waiting" })),
@@ -35,35 +34,35 @@ export const newRotation: Rotation = {
 /**
  * Carries out the remaining steps. To continue after a stop, call it again with the last state.
  *
- * @param told - called with each new state.
+ * @param onProgress - called with each new state.
  */
 export async function rotateKey(
   source: ClusterSource,
   keys: { readonly newKey: string; readonly oldKeys: readonly string[] },
   from: Rotation,
-  told: (rotation: Rotation) => void,
+  onProgress: (rotation: Rotation) => void,
 ): Promise<void> {
   let { steps } = from;
-  const tell = (change: KeyChange, state: StepState, more: Partial<Rotation> = {}): void => {
+  const reportStep = (change: KeyChange, state: StepState, more: Partial<Rotation> = {}): void => {
     steps = steps.map((step) => (step.change === change ? { change, state } : step));
-    told({ steps, ...more });
+    onProgress({ steps, ...more });
   };
   for (const { change, state } of from.steps) {
     if (state === "done") continue;
-    tell(change, "running");
+    reportStep(change, "running");
     const stopped = await runStep(source, change, keys);
     if (stopped !== undefined) {
-      tell(change, "stopped", stopped);
+      reportStep(change, "stopped", stopped);
       return;
     }
-    tell(change, "done");
+    reportStep(change, "done");
   }
 }
 
-/** Asks again if answers are missing. Repeating a step has no further effect. */
-async function askPatiently(ask: () => Promise<KeyResult>): Promise<KeyResult> {
+/** Retries while responses are missing, which is safe because key operations are idempotent. */
+async function withRetries(ask: () => Promise<KeyResult>): Promise<KeyResult> {
   let result = await ask();
-  for (let count = 1; count < ASK_LIMIT; count += 1) {
+  for (let count = 1; count < MAX_ATTEMPTS; count += 1) {
     const { errorCount, memberCount, responseCount } = result;
     if (errorCount > 0 || responseCount >= memberCount) return result;
     result = await ask();
@@ -80,11 +79,11 @@ async function runStep(
 ): Promise<Stop | undefined> {
   try {
     for (const key of change === "remove" ? oldKeys : [newKey]) {
-      const stop = stopFor(await askPatiently(() => source.changeKey(change, key)));
+      const stop = stopFor(await withRetries(() => source.changeKey(change, key)));
       if (stop !== undefined) return stop;
     }
     if (change === "remove") return undefined;
-    return missingKey(await askPatiently(() => source.listKeys()), change, newKey);
+    return missingKey(await withRetries(() => source.listKeys()), change, newKey);
   } catch (error) {
     return { fault: error instanceof Error ? error.message : String(error) };
   }
@@ -108,7 +107,7 @@ function stopFor({
   return { fault: `${fault}.`, messages };
 }
 
-/** Checks that all members really have the key, whatever they have answered. */
+/** Verifies a step against the key listing instead of trusting the members' responses. */
 function missingKey(listed: KeyResult, change: KeyChange, key: string): Stop | undefined {
   const stop = stopFor(listed);
   if (stop !== undefined) return stop;
@@ -125,7 +124,7 @@ export function generateKey(): string {
   return btoa(String.fromCharCode(...bytes));
 }
 
-/** Whether a text is a valid key: base64 of 16, 24 or 32 bytes. */
+/** Checks that a string is the base64 encoding of 16, 24 or 32 bytes. */
 export function isKey(text: string): boolean {
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || text.length % 4 !== 0) return false;
   return [16, 24, 32].includes(atob(text).length);

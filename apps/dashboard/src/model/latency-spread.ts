@@ -1,16 +1,16 @@
-/** Decides whether the distances between members say anything. */
+/** Decides whether RTTs vary enough for the latency map to be useful. */
 import type { MemberView } from "./member-view.ts";
 
-/** Within one network, differences below this are noise. Two data centres are further apart. */
+/** Smaller RTT differences are treated as noise within a single data centre. */
 const FAR_MS = 5;
-/** A coordinate that is wrong by a larger share has not found its place yet. */
+/** A coordinate counts as converged when its relative error is below this value. */
 const SETTLED_ERROR = 0.5;
-/** One busy machine, or a few among many, seem far away too. */
+/** This fraction of the highest RTTs is ignored, because overloaded machines also look distant. */
 const OUTLIER_SHARE = 0.05;
 
 /**
- * Whether some members are clearly further from this agent than others. It is not enough that all are
- * far: that is how it looks to an agent that has just started.
+ * Checks whether the RTTs from this agent vary significantly. Uniformly high RTTs do not count,
+ * because every member looks distant to an agent that has just started.
  */
 export function areSpreadOut(members: readonly MemberView[]): boolean {
   const distances = members

@@ -17,7 +17,7 @@ export class LogBuffer {
   #nextId = 1;
 
   add(text: string): void {
-    // Only the first brackets are the level. Later ones may come from a member.
+    // Match only the first bracketed word, since later brackets may be member-supplied text.
     const [, word] = /^[^[]*\[(\w+)\]/.exec(text) ?? [];
     const level = word === "ERR" || word === "ERROR" ? "ERR" : word === "WARN" ? "WARN" : "INFO";
     this.#lines.push({ id: this.#nextId, level, text });
@@ -31,7 +31,7 @@ export class LogBuffer {
   }
 }
 
-/** The lines of this level and above that contain the text, in any case. */
+/** Filters lines by minimum level and case-insensitive substring. */
 export function linesWith(
   lines: readonly LogLine[],
   filter: { readonly level: LogLevel; readonly text: string },

@@ -1,7 +1,7 @@
-/** The members of the list as text, to paste elsewhere. */
+/** Formats the member list for the clipboard. */
 import type { MemberView } from "./member-view.ts";
 
-/** As `serf members -format=json` lists them. */
+/** Formats members with the field names of `serf members -format=json`. */
 export function asJson(members: readonly MemberView[]): string {
   const list = members.map(({ name, address, condition, tags }) => {
     return { name, addr: address, status: condition === "suspect" ? "alive" : condition, tags };
@@ -10,10 +10,10 @@ export function asJson(members: readonly MemberView[]): string {
 }
 
 /**
- * The command that lists the same members.
+ * Builds a `serf members` command that selects these members.
  *
- * Anybody in the cluster chooses its own name. So every character that could mean something to a
- * shell, a terminal or an expression becomes a dot, which matches any character.
+ * Member names are untrusted, so any character that could be special to a shell, terminal or
+ * regular expression is replaced with the `.` wildcard.
  *
  * @example
  * asCommand([web1, db2], 40); // => "serf members -name='(web-1|db-2)'"

@@ -12,7 +12,7 @@ import type { ServiceList } from "./services.ts";
 
 type Test = (member: MemberView) => boolean;
 
-/** Returns a function that says whether a member matches. An empty text matches all members. */
+/** Compiles a search string into a predicate. An empty string matches every member. */
 export function memberFilter(text: string, services: ServiceList): (member: MemberView) => boolean {
   const tests = text
     .toLowerCase()
@@ -40,7 +40,7 @@ function testOf(word: string, services: ServiceList): Test {
           (text) => text.toLowerCase() === value,
         ),
       );
-  // An address with a port looks like a tag, so both are tried.
+  // `host:port` looks like `key:value`, so also try the term as free text.
   return (member) =>
     hasService(member) ||
     Object.entries(member.tags).some(

@@ -13,14 +13,14 @@ type Compare = (one: MemberView, other: MemberView) => number;
 const COMPARE: Readonly<Record<SortKey, Compare>> = {
   condition: (one, other) =>
     CONDITIONS.indexOf(one.condition) - CONDITIONS.indexOf(other.condition),
-  // They are already sorted by name.
+  // The input is already sorted by name.
   name: () => 0,
   since: (one, other) => other.sinceMs - one.sinceMs,
   address: (one, other) => byName(one.address, other.address),
   rtt: (one, other) => (one.rttMs ?? Infinity) - (other.rttMs ?? Infinity) || 0,
 };
 
-/** @param members - sorted by name. Equal members keep this order. */
+/** Stably sorts members. The input must be sorted by name, which then breaks ties. */
 export function sortMembers(members: readonly MemberView[], order: Order): readonly MemberView[] {
   const compare = COMPARE[order.key];
   if (!order.isReversed) return members.toSorted(compare);

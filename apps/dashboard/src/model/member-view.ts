@@ -2,7 +2,9 @@
 import type { Coordinate } from "@x/vivaldi";
 import type { SourceMember } from "../source/cluster-source.ts";
 
-/** `missing`: the agent knew the member before its own restart, and has not heard of it since. */
+/**
+ * A member's displayed status. `missing` means that it has not been seen since the agent restarted.
+ */
 export type Condition = "failed" | "missing" | "suspect" | "leaving" | "alive" | "left";
 
 /** All conditions, the most urgent first. */
@@ -15,7 +17,7 @@ export const CONDITIONS: readonly Condition[] = [
   "left",
 ];
 
-/** Immutable: after a change there is a new object. */
+/** An immutable snapshot of a member. */
 export interface MemberView {
   readonly name: string;
   readonly address: string;
@@ -26,10 +28,7 @@ export interface MemberView {
   /** False if the member was already in this condition when the page was opened. */
   readonly isSinceExact: boolean;
   readonly coordinate: Coordinate | undefined;
-  /**
-   * The estimated round-trip time from the agent's own member, in milliseconds. A member that is
-   * gone has none.
-   */
+  /** Estimated RTT from the local member in milliseconds. Unset if failed, missing or left. */
   readonly rttMs: number | undefined;
 }
 

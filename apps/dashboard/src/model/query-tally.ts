@@ -1,7 +1,6 @@
 /**
- * The results of a query: who has acked, who has answered what, and who is missing.
- *
- * Equal answers share one line, so that two thousand answers fit on a phone.
+ * Aggregates the acks and responses of a query and tracks which members have not replied. Identical
+ * responses are grouped so that 2,000 of them fit on a phone.
  */
 import type { Answer, Question } from "../source/cluster-source.ts";
 import { byName, type MemberView } from "./member-view.ts";
@@ -35,7 +34,7 @@ export class QueryTally {
     return this.#answered.size;
   }
 
-  /** The members that were asked but sent neither an ack nor an answer. */
+  /** The targeted members that sent neither an ack nor a response. */
   get missing(): readonly string[] {
     if (this.#missing !== undefined) return this.#missing;
     return [...this.#expected]
@@ -43,7 +42,7 @@ export class QueryTally {
       .toSorted(byName);
   }
 
-  /** The most frequent answer first. */
+  /** Responses grouped by payload, most frequent first. */
   get groups(): readonly AnswerGroup[] {
     return [...this.#groups]
       .map(([payload, names]) => ({ payload, names }))
@@ -68,8 +67,8 @@ export class QueryTally {
 }
 
 /**
- * If only the agent understands an expression, nobody is expected here. The agent sends its own
- * list at the end.
+ * Predicts which members the query targets. Returns an empty array if JavaScript cannot compile a
+ * tag filter. The agent still reports the missing members when the query ends.
  */
 function expectedNames(question: Question, members: Iterable<MemberView>): readonly string[] {
   const names = new Set(question.nodes);

@@ -1,6 +1,6 @@
 /**
- * The services of the cluster, as the gateway's catalogue lists them. The page only sorts them: which
- * instances exist, and which get traffic, is decided there.
+ * View models for services. The gateway's catalogue decides which instances exist and receive
+ * traffic, and the dashboard only sorts and groups them.
  */
 import { type InstanceJson, type LastResort, type ServiceJson, shownState } from "@x/serf/services";
 import { isDrainTag, isStateTag, readServiceTag } from "@x/services/internal";
@@ -9,28 +9,28 @@ import { byName, type MemberView } from "./member-view.ts";
 /** An instance, with the name of its service. */
 export type InstanceView = InstanceJson & { readonly service: string };
 
-/** The word that the page shows for an instance. */
+/** An instance's state as the dashboard displays it. */
 export type DisplayState = ReturnType<typeof shownState>;
 
 /**
- * - `down`: no instance gets traffic.
- * - `last-resort`: only instances that are not usable do.
- * - `degraded`: some are not usable, and not on purpose.
+ * - `down`: no instance receives traffic.
+ * - `last-resort`: traffic falls back to instances that are not usable.
+ * - `degraded`: some instances are critical, held or failed.
  */
 export type ServiceHealth = "down" | "last-resort" | "degraded" | "healthy";
 
 export interface ServiceView {
   readonly name: string;
-  /** Members that have left do not count. */
+  /** Excludes the instances of members that have left. */
   readonly instances: readonly InstanceView[];
   readonly usableCount: number;
   readonly lastResort: LastResort | undefined;
   readonly health: ServiceHealth;
-  /** The instances that do not pass, the worst first. */
+  /** The non-passing instances, most severe state first. */
   readonly notPassing: readonly InstanceView[];
 }
 
-/** Where the requests of a service without a usable instance go, and why that may work. */
+/** Wording for each fallback: which instances receive the traffic, and why they may still work. */
 export const requestTargets: Readonly<
   Record<LastResort, { readonly who: string; readonly why: string }>
 > = {
@@ -48,18 +48,18 @@ export const requestTargets: Readonly<
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "last-resort", "degraded", "healthy"];
 const FAULTS: readonly DisplayState[] = ["critical", "held", "failed"];
 const STATE_ORDER: readonly DisplayState[] = [...FAULTS, "warning", "draining", "standby"];
-/** Up to this number a card names each instance. */
+/** Maximum number of instances that a service card lists in full. */
 export const NAMED_LIMIT = 4;
 
-/** Immutable: after a change there is a new object. */
+/** An immutable snapshot of the services. */
 export class ServiceList {
-  /** The worst off first. */
+  /** All services, least healthy first. */
   readonly all: readonly ServiceView[];
   readonly #listed: readonly ServiceJson[];
   readonly #detailed: ReadonlyMap<string, ServiceJson>;
   readonly #byMember = new Map<string, InstanceView[]>();
 
-  /** @param detailed - by name, the services for which outputs and drains were fetched. */
+  /** @param detailed - fetched check outputs and drain details, keyed by service name. */
   constructor(listed: readonly ServiceJson[], detailed: ReadonlyMap<string, ServiceJson>) {
     this.#listed = listed;
     this.#detailed = detailed;
@@ -80,7 +80,7 @@ export class ServiceList {
     return this.#byMember.get(member) ?? [];
   }
 
-  /** Takes a new list. The details of a service stay while any of its instances does not pass. */
+  /** Returns a copy with a new list, dropping fetched details that no instance needs any more. */
   withList(listed: readonly ServiceJson[]): ServiceList {
     const kept = listed.filter(({ instances }) => instances.some(hasDetails));
     const names = new Set(kept.map(({ name }) => name));
@@ -92,21 +92,21 @@ export class ServiceList {
   }
 }
 
-/** Whether the member of this instance can be asked why it does not pass, or since when. */
+/** Whether the instance's state has a check output or drain details to fetch. */
 export function hasDetails({ state }: InstanceJson): boolean {
   return state === "warning" || state === "critical" || state === "draining";
 }
 
-/** What a service's card says about the instances that do not pass. */
+/** The non-passing instances that a service card displays. */
 export interface ServiceProblems {
   readonly named: readonly InstanceView[];
-  /** How many others there are in each state, the worst first. */
+  /** Counts of the instances omitted from `named`, most severe state first. */
   readonly unnamed: readonly { readonly state: DisplayState; readonly count: number }[];
 }
 
 /**
- * Names all instances that do not pass if they are few, and otherwise the first in each state. So
- * many failures never hide a drain, nor the output of a check.
+ * Selects the non-passing instances for a card. If there are too many, one is chosen per state, so
+ * that a mass failure cannot hide a drain or a check's output.
  */
 export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
   if (notPassing.length <= NAMED_LIMIT) return { named: notPassing, unnamed: [] };
@@ -114,7 +114,7 @@ export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
     notPassing.filter((each) => shownState(each) === state),
   );
   return {
-    // The second of two needs no more room than "and 1 more".
+    // List both instances of a pair, since "and 1 more" would take the same space.
     named: groups.flatMap((group) => (group.length === 2 ? group : group.slice(0, 1))),
     unnamed: groups.flatMap(([first, ...others]) =>
       first !== undefined && others.length > 1
@@ -124,7 +124,7 @@ export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
   };
 }
 
-/** The tags of a member that say more than its instances do. */
+/** Returns a member's tags, except for tags that are already displayed as service instances. */
 export function otherTags(
   { tags }: MemberView,
   instances: readonly InstanceView[],
@@ -140,17 +140,17 @@ export function isServiceTag(key: string, value: string): boolean {
   return isStateTag(key) || readServiceTag(key, value) !== undefined;
 }
 
-/** Such as "web (green)"; only "web" if that is its id too. */
+/** Formats an instance as "web (green)", or as "web" if its ID equals the service name. */
 export function instanceLabel({ id, service }: InstanceView): string {
   return id === service ? service : `${service} (${id})`;
 }
 
-/** Tells an instance apart from the others of its service. */
+/** Returns a key that is unique among the instances of a service. */
 export function instanceKey({ name, id }: InstanceJson): string {
   return JSON.stringify([name, id]);
 }
 
-/** Details count only while the instance has the state for which they were fetched. */
+/** Merges fetched details into each instance, unless its state has changed since the fetch. */
 function withDetails(listed: ServiceJson, detailed: ServiceJson | undefined): InstanceView[] {
   const details = new Map(detailed?.instances.map((each) => [instanceKey(each), each]));
   return listed.instances.map((instance) => {

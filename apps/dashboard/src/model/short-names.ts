@@ -1,15 +1,11 @@
-/** Shortens host names, whose domains would fill the page with the same words. */
+/** Strips the repetitive domain from long host names to save space. */
 
-/** Shorter names fit everywhere as they are. */
+/** Names up to this length are never shortened. */
 const LONG_NAME = 24;
 /** A host and its domain. The last label begins with a letter, unlike that of an IP address. */
 const HOST_NAME = /^([\w-]+)\.(?:[\w-]+\.)*[a-z][\w-]*$/i;
 
-/**
- * The first label of each long host name that no other member begins with.
- *
- * @returns short names by full names; other members are not in it.
- */
+/** Maps each long host name to its first label, provided that the label is unique. */
 export function shortNamesOf(names: readonly string[]): ReadonlyMap<string, string> {
   const hosts = new Map(names.map((name) => [name, HOST_NAME.exec(name)?.[1] ?? name]));
   const counts = new Map<string, number>();

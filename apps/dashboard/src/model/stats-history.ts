@@ -1,12 +1,11 @@
 /**
- * Statistics over time, since the page was opened in this tab. An agent does not store past values.
- *
- * The samples are stored in columns, as the charts need them. `null` stands for a time without data.
+ * Time series for the charts. The browser tab collects them because the agent keeps no history. A
+ * `null` in a series marks a period without data.
  */
 import type { AgentFigures } from "../source/cluster-source.ts";
 import type { Condition } from "./member-view.ts";
 
-/** How many samples are kept. At the limit, every second one of the older half is dropped. */
+/** Maximum number of samples. At the limit, the older half is downsampled by a factor of two. */
 const SAMPLE_LIMIT = 2_000;
 const RATE_WINDOW_MS = 60_000;
 
@@ -39,7 +38,7 @@ const FROM_AGENT: Partial<Record<StatName, string>> = {
 interface Sample {
   /** Seconds since 1970. */
   readonly second: number;
-  /** Empty where an interruption begins. */
+  /** An empty object marks the start of a gap in the data. */
   readonly figures: Partial<Record<StatName, number>>;
 }
 
@@ -89,7 +88,7 @@ export class StatsHistory {
     this.#sample(atMs);
   }
 
-  /** Ends the lines of the charts until there is data again. */
+  /** Inserts a gap, so that the charts draw no line until the next sample. */
   interrupt(): void {
     this.#latest = {};
     const last = this.#samples.at(-1);
@@ -97,12 +96,12 @@ export class StatsHistory {
     this.#samples.push({ second: last.second + 0.5, figures: {} });
   }
 
-  /** The samples as text for {@link restore}. */
+  /** Serialises the samples for {@link restore}. */
   save(): string {
     return JSON.stringify(this.#samples);
   }
 
-  /** Continues from samples that an earlier page has saved. Ignores what it cannot read. */
+  /** Restores the samples saved before a page reload. Invalid input is ignored. */
   restore(text: string): void {
     let saved: unknown;
     try {

@@ -1,8 +1,8 @@
 /**
- * Says what a change of tags means. Its event has only the new tags.
+ * Diffs tags to describe member-update events, which carry only the new tags.
  *
- * While the page is open, `instance-changes.ts` tells of services. For the time before, their tags are
- * all that is left.
+ * Live service changes come from `instance-changes.ts`. Service changes from before the page was
+ * opened can only be reconstructed from tags.
  */
 import { instancesOf, shownState } from "@x/serf/services";
 import { isDrainTag, readDocumentTag } from "@x/services/internal";
@@ -13,8 +13,10 @@ type Tags = SourceMember["tags"];
 
 export class TagChanges {
   /** The tags of each member at its last event. */
-  readonly #told = new Map<string, Tags>();
-  /** Its tags in the first list. Later lists may already show what the next event will tell. */
+  readonly #lastEventTags = new Map<string, Tags>();
+  /**
+   * Each member's tags when first listed. Later lists are ignored, as they can be ahead of events.
+   */
   readonly #listed = new Map<string, Tags>();
 
   listed({ name, tags }: SourceMember): void {
@@ -22,22 +24,22 @@ export class TagChanges {
   }
 
   forget(name: string): void {
-    this.#told.delete(name);
+    this.#lastEventTags.delete(name);
     this.#listed.delete(name);
   }
 
   /**
-   * Must be called for every event about members, the oldest first.
+   * Splits a member-update into one event per distinct change, and returns other events as is. Must
+   * be called for every member event, oldest first.
    *
-   * @param isPast - whether the event is older than the first list.
-   * @returns an update as one event for each meaning; other events unchanged.
+   * @param isPast - whether the event is older than the first member list.
    */
   explain(happening: MemberHappening, isPast: boolean): readonly MemberHappening[] {
     const { atMs, kind, members = [] } = happening;
     const byDetail = new Map<string | undefined, string[]>();
     for (const { name, tags } of members) {
-      const before = this.#told.get(name) ?? (isPast ? undefined : this.#listed.get(name));
-      this.#told.set(name, tags);
+      const before = this.#lastEventTags.get(name) ?? (isPast ? undefined : this.#listed.get(name));
+      this.#lastEventTags.set(name, tags);
       if (kind !== "member-update") continue;
       const detail = before && updateText(before, tags, isPast);
       if (detail === "") continue;
@@ -55,24 +57,24 @@ export function mentionsCritical(detail: string | undefined): boolean {
   return detail?.includes(" is critical") === true;
 }
 
-/** @returns an empty text if there is nothing to tell, and `undefined` if no tag has changed. */
+/** Describes a tag change. Returns "" to hide the change, or `undefined` if the tags are equal. */
 function updateText(before: Tags, after: Tags, isPast: boolean): string | undefined {
   const all = { ...before, ...after };
   const changed = Object.entries(all).filter(([key]) => before[key] !== after[key]);
   if (changed.length === 0) return undefined;
   const hasServices = Object.entries(all).some(([key, value]) => isServiceTag(key, value));
-  // Without the values, so that one change of many members stays one entry.
+  // Omit the values, so that changing the same tag on many members yields one timeline entry.
   const keys = changed
     .filter(([key, value]) => !isServiceTag(key, value) && !(hasServices && isDrainTag(key)))
     .map(([key]) => key);
   const tagText = `a change of the tag${keys.length === 1 ? "" : "s"} ${keys.join(", ")}`;
   const serviceText = serviceChange(before, after);
-  // The gateway's list does not show the checks of a drained member.
-  const isNews = isPast || serviceText.includes(" and draining");
-  return (isNews && serviceText) || (keys.length === 0 ? "" : tagText);
+  // Also report live check changes during a drain, because the service list does not show them.
+  const shouldReport = isPast || serviceText.includes(" and draining");
+  return (shouldReport && serviceText) || (keys.length === 0 ? "" : tagText);
 }
 
-/** Such as "web is critical"; empty if no service has changed. */
+/** Describes service changes, such as "web is critical". Returns "" if there are none. */
 function serviceChange(before: Tags, after: Tags): string {
   const [old, now] = [statesOf(before), statesOf(after)];
   const services = [...new Set([...now.keys(), ...old.keys()])];
@@ -82,13 +84,13 @@ function serviceChange(before: Tags, after: Tags): string {
   return changes.join(", ") || documentChange(before, after, services);
 }
 
-/** Port tags show one instance of each name. Of the others, an event tells the states only. */
+/** Describes changes to instances without a port tag, for which tags reveal only the state. */
 function documentChange(before: Tags, after: Tags, services: readonly string[]): string {
   const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
-  // The instance may also belong to a service that has no port tag.
+  // The names are only a hint, since the instance's service may have no port tag.
   const hint =
     services.length === 0 || services.length > 3 ? "" : ` (services: ${services.join(", ")})`;
-  // The letters of two documents cannot be compared.
+  // States are encoded by position, so they are comparable only within the same document.
   if (old?.hash !== now?.hash) return `added or removed instances${hint}`;
   const states = new Set(now?.states.filter((state, index) => state !== old?.states[index]));
   const changes = [...states].map((state) => `an instance is ${state ?? "gone"}`);

@@ -1,10 +1,10 @@
 /**
- * The events of the cluster, the newest last, with one entry for what has one cause.
+ * The cluster's event history, oldest first, with related events coalesced into one entry.
  *
- * An agent reports an incident in pieces: each member is suspected, fails some seconds later, and
- * may then turn out to be cut off with others. Each later piece takes the place of the earlier ones.
+ * An agent reports an incident in stages: suspicion, failure and possibly a partition. Each stage
+ * replaces the entry for the previous stage.
  *
- * Entries are immutable. When one changes it is replaced, so that a paused view does not change.
+ * Entries are immutable, so that a paused view does not change.
  */
 import type {
   Happening,
@@ -13,13 +13,13 @@ import type {
   MemberHappeningKind,
 } from "../source/cluster-source.ts";
 
-/** A change of members. */
+/** A timeline entry for a member event. */
 export interface MemberEntry {
   readonly id: number;
   readonly kind: MemberHappeningKind;
   readonly atMs: number;
   readonly names: readonly string[];
-  /** What has changed, if it is known better than `kind` says. */
+  /** A more specific description than `kind`, if available. */
   readonly detail?: string | undefined;
 }
 
@@ -31,26 +31,26 @@ export type TimelineEntry =
       readonly atMs: number;
       readonly name: string;
       readonly payload: string;
-      /** How many equal events there were within the second. */
+      /** The number of identical events within one second. */
       readonly count: number;
     }
   | {
       readonly id: number;
       readonly kind: "key";
       readonly atMs: number;
-      /** The steps of a change of keys, in order. */
+      /** The steps of a key rotation, in order. */
       readonly steps: readonly KeyHappening["step"][];
     }
   | { readonly id: number; readonly kind: "gap"; readonly atMs: number; readonly count: number };
 
 /** How many entries are kept. The oldest are dropped first. */
 export const TIMELINE_LIMIT = 1_000;
-/** How many of the last entries are searched for one that a new event belongs to. */
+/** The number of recent entries that a new event may be coalesced with. */
 const LOOK_BACK = 16;
-/** Members that are lost together are found one by one, within about this time. */
+/** Approximate time needed to detect all members of a simultaneous failure. */
 const INCIDENT_MS = 30_000;
-/** For how long an entry takes in further events of its kind; a second for those not named. */
-const TOGETHER_MS: Partial<Record<TimelineEntry["kind"], number>> = {
+/** Coalescing window for each kind of entry. Other kinds use one second. */
+const COALESCE_MS: Partial<Record<TimelineEntry["kind"], number>> = {
   "member-suspected": INCIDENT_MS,
   "suspicion-refuted": INCIDENT_MS,
   "member-failed": INCIDENT_MS,
@@ -58,35 +58,37 @@ const TOGETHER_MS: Partial<Record<TimelineEntry["kind"], number>> = {
   "member-partition-healed": 2 * INCIDENT_MS,
   key: 60_000,
 };
-/** The kind of entry that an event makes needless for its members. */
+/** Maps each kind of event to the kind of earlier entry that it supersedes. */
 const REPLACES: Partial<Record<MemberHappeningKind, MemberHappeningKind>> = {
   "member-failed": "member-suspected",
   "suspicion-refuted": "member-suspected",
   "member-partition": "member-failed",
   "member-partition-healed": "member-join",
 };
-/** A suspicion lasts at most this long, and a split is reported sooner after its failures. */
+/**
+ * Maximum age of a superseded entry. It covers a suspicion and the delay in reporting a partition.
+ */
 const REPLACES_MS = 120_000;
 
 export class Timeline {
   #entries: TimelineEntry[] = [];
   #nextId = 1;
 
-  /** The oldest first. After a change there is a new array. */
+  /** The entries, oldest first. Every change creates a new array. */
   get entries(): readonly TimelineEntry[] {
     return this.#entries;
   }
 
-  add(told: Happening): void {
+  add(received: Happening): void {
     const entries = [...this.#entries];
-    const happening = "names" in told ? replaceEarlier(entries, told) : told;
-    const at = placeOf(entries, happening.atMs);
-    const index = partnerOf(entries, at, happening);
-    const partner = entries[index];
-    if (partner === undefined) {
+    const happening = "names" in received ? replaceEarlier(entries, received) : received;
+    const at = insertionIndex(entries, happening.atMs);
+    const index = mergeTargetIndex(entries, at, happening);
+    const mergeTarget = entries[index];
+    if (mergeTarget === undefined) {
       entries.splice(at, 0, entryOf(happening, this.#nextId));
       this.#nextId += 1;
-    } else entries[index] = joined(partner, happening);
+    } else entries[index] = joined(mergeTarget, happening);
     if (entries.length > TIMELINE_LIMIT) entries.shift();
     this.#entries = entries;
   }
@@ -98,47 +100,49 @@ export class Timeline {
 }
 
 /**
- * Takes the members of an event out of the entries that it replaces.
+ * Removes an event's members from the entries that the event supersedes.
  *
- * @returns the event as it is to be shown. A split and its end have the time at which they began.
+ * @returns the event to display. Partitions and heals are backdated to the first superseded entry.
  */
 function replaceEarlier(entries: TimelineEntry[], happening: MemberHappening): MemberHappening {
   const { kind } = happening;
   const replaced = REPLACES[kind];
   if (replaced === undefined) return happening;
-  const isSplit = kind === "member-partition" || kind === "member-partition-healed";
+  const isPartition = kind === "member-partition" || kind === "member-partition-healed";
   // Only the last entry of each member is replaced: earlier ones belong to earlier incidents.
   const open = new Set(happening.names);
   let { atMs } = happening;
-  for (let index = placeOf(entries, atMs) - 1; index >= 0 && open.size > 0; index -= 1) {
+  for (let index = insertionIndex(entries, atMs) - 1; index >= 0 && open.size > 0; index -= 1) {
     const entry = entries[index];
     if (entry === undefined || happening.atMs - entry.atMs > REPLACES_MS) break;
     if (entry.kind !== replaced) continue;
     const names = entry.names.filter((name) => !open.delete(name));
     if (names.length === entry.names.length) continue;
     entries.splice(index, 1, ...(names.length > 0 ? [{ ...entry, names }] : []));
-    if (isSplit) atMs = entry.atMs;
+    if (isPartition) atMs = entry.atMs;
   }
   return { ...happening, atMs };
 }
 
-/**
- * The position after all entries that are not newer, so that late events are in the right place.
- */
-function placeOf(entries: readonly TimelineEntry[], atMs: number): number {
+/** Returns the insertion index that keeps the entries in chronological order. */
+function insertionIndex(entries: readonly TimelineEntry[], atMs: number): number {
   let at = entries.length;
   while (at > 0 && (entries[at - 1]?.atMs ?? 0) > atMs) at -= 1;
   return at;
 }
 
 /** @returns the index of the entry that the event belongs to; -1 if there is none. */
-function partnerOf(entries: readonly TimelineEntry[], at: number, happening: Happening): number {
+function mergeTargetIndex(
+  entries: readonly TimelineEntry[],
+  at: number,
+  happening: Happening,
+): number {
   for (let index = at - 1; index >= Math.max(0, at - LOOK_BACK); index -= 1) {
     const entry = entries[index];
     if (entry === undefined) break;
-    const isRecent = happening.atMs - entry.atMs <= (TOGETHER_MS[entry.kind] ?? 1_000);
+    const isRecent = happening.atMs - entry.atMs <= (COALESCE_MS[entry.kind] ?? 1_000);
     if (isRecent && belongsTo(entry, happening)) return index;
-    // What happens to a member is shown in order: it fails again after it has come back.
+    // Never coalesce across another event for the same member, which would reorder its history.
     if ("names" in entry && "names" in happening && shareMembers(entry, happening)) break;
   }
   return -1;
@@ -150,7 +154,7 @@ function belongsTo(entry: TimelineEntry, happening: Happening): boolean {
     return entry.kind === kind && entry.name === name && entry.payload === payload;
   }
   if (!("names" in entry) || !("names" in happening)) return entry.kind === happening.kind;
-  // The last members of a split may be noticed after it was reported.
+  // Some failures or rejoins are detected only after the partition or heal was reported.
   const isLate =
     (entry.kind === "member-partition" || entry.kind === "member-partition-healed") &&
     REPLACES[entry.kind] === happening.kind;
@@ -179,7 +183,7 @@ function joined(entry: TimelineEntry, happening: Happening): TimelineEntry {
   if (entry.kind === "key") {
     if (happening.kind !== "key") return entry;
     const { step } = happening;
-    // An agent logs that it has received a step, and then that it has failed.
+    // The agent logs a step before logging its failure, so a failure replaces the previous step.
     const before = step === "refused" ? entry.steps.slice(0, -1) : entry.steps;
     return { ...entry, steps: [...new Set([...before, step])] };
   }

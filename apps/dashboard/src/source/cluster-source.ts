@@ -28,15 +28,13 @@ export type MemberHappeningKind =
   | "member-failed"
   | "member-update"
   | "member-reap"
-  /** The member does not answer, and has time to refute. */
+  /** The member missed a probe and can still refute the suspicion. */
   | "member-suspected"
   | "suspicion-refuted"
-  /**
-   * A large share of the members has failed or returned together: probably the network was split.
-   */
+  /** Many members failed or recovered together, which suggests a network partition. */
   | "member-partition"
   | "member-partition-healed"
-  /** It has added, drained or removed instances. The page finds that out itself. */
+  /** The member added, drained or removed instances. The dashboard derives this event. */
   | "instances-changed";
 
 export interface MemberHappening {
@@ -49,7 +47,7 @@ export interface MemberHappening {
   readonly detail?: string | undefined;
 }
 
-/** The agent has received a step of a change of keys, or has refused the last one. */
+/** A key operation that the agent received. `refused` means that the previous operation failed. */
 export interface KeyHappening {
   readonly kind: "key";
   readonly atMs: number;
@@ -60,7 +58,7 @@ export interface MessageHappening {
   readonly kind: "user" | "query";
   readonly atMs: number;
   readonly name: string;
-  /** As text. A payload that is not UTF-8 is base64 after `base64:`. */
+  /** The payload as a string. Non-UTF-8 data is base64-encoded and prefixed with `base64:`. */
   readonly payload: string;
 }
 
@@ -76,11 +74,11 @@ export type Happening = MemberHappening | MessageHappening | KeyHappening | GapH
 /** Statistics of the agent, in groups, as from `serf info -format=json`. */
 export type AgentFigures = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** What the agent knows about its own list, and what the user's token allows. */
+/** The completeness of the agent's member list, and the permissions of the user's token. */
 export interface AgentStatus {
   /** Why the list may be incomplete; empty if it can be trusted. */
   readonly doubt: string;
-  /** Whether its list of services is neither complete nor remembered. */
+  /** Whether the service list is in the `unknown` state (docs/details/gateway.md#list-states). */
   readonly isListUnknown?: boolean;
   /** Members that the agent knew before its restart, and has not heard of since. */
   readonly missing: readonly { readonly name: string; readonly address: string }[];
@@ -102,16 +100,16 @@ export type Connection =
 /** Receives all data from the source. */
 export interface SourceObserver {
   connectionChanged(connection: Connection): void;
-  /** The complete list with members of every status. It replaces the list before. */
+  /** Replaces the member list, which includes members of every status. */
   membersListed(members: readonly SourceMember[], atMs: number): void;
-  /** All services, without the outputs of checks. It replaces the list before. */
+  /** Replaces the service list, which does not include check outputs. */
   servicesListed(services: readonly ServiceJson[], atMs: number): void;
-  /** `isPast`: the event is older than the list, so it does not change a status. */
+  /** Reports an event. `isPast` marks replayed history, which does not change a member's status. */
   happened(happening: Happening, isPast: boolean): void;
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void;
   figuresRead(figures: AgentFigures, atMs: number): void;
   statusRead(status: AgentStatus, atMs: number): void;
-  /** A line of the agent's log, the oldest first. */
+  /** Reports one line of the agent's log. Lines arrive oldest first. */
   logged(line: string): void;
 }
 
@@ -119,9 +117,9 @@ export interface SourceObserver {
 export interface Question {
   readonly name: string;
   readonly payload: string;
-  /** Ask only these members; empty = all. */
+  /** Restricts the query to these members. An empty array selects all members. */
   readonly nodes: readonly string[];
-  /** Ask only members whose tags match these expressions. */
+  /** Restricts the query to members whose tags match these regular expressions. */
   readonly tags: Readonly<Record<string, string>>;
   readonly timeoutMs: number | undefined;
 }
@@ -134,7 +132,7 @@ export type Answer =
 
 /** The result of a key operation. */
 export interface KeyResult {
-  /** How many members were asked. */
+  /** The number of members that were queried. */
   readonly memberCount: number;
   readonly responseCount: number;
   readonly errorCount: number;
@@ -153,24 +151,24 @@ export interface Finding {
   readonly problem: string;
   /** The observation that shows the problem. */
   readonly evidence: string;
-  /** The command that solves it. */
+  /** The command that fixes the problem. */
   readonly fix: string;
 }
 
-/** What the doctor has found. */
+/** The result of `serf doctor`. */
 export interface Diagnosis {
   readonly findings: readonly Finding[];
-  /** The checks that it could not make. */
+  /** The checks that could not be run. */
   readonly unchecked: readonly string[];
 }
 
 export type KeyChange = "install" | "use" | "remove";
 
-/** A cluster that the page can show and control. Promises reject with a sentence for the user. */
+/** A cluster that the dashboard can display and control. Errors have user-facing messages. */
 export interface ClusterSource {
-  /** Keeps the charts while the page is loaded again. A simulation starts anew instead. */
+  /** Persists the charts across page reloads. Absent for simulations, which restart on reload. */
   readonly memory?: { read(): string | undefined; write(text: string): void };
-  /** Starts to send data to the observer. Returns a function that ends this. */
+  /** Subscribes an observer and returns a function that unsubscribes it. */
   watch(observer: SourceObserver): () => void;
   /** The current time of the source's clock. */
   nowMs(): number;
@@ -181,19 +179,19 @@ export interface ClusterSource {
     readonly payload: string;
     readonly coalesce: boolean;
   }): Promise<void>;
-  /** Calls `told` for each answer, the last time with `done`. Aborting ends this. */
-  ask(question: Question, told: (answer: Answer) => void, signal: AbortSignal): Promise<void>;
+  /** Sends a query and reports each ack and response, then `done`, unless `signal` aborts first. */
+  ask(question: Question, onAnswer: (answer: Answer) => void, signal: AbortSignal): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
-  /** Starts or ends a drain of the agent's own member, of one of its services, or of one instance. */
+  /** Starts or ends a drain of the local member, a local service or a local instance. */
   drain?(change: {
     readonly isDrained: boolean;
     readonly service?: string | undefined;
     readonly id?: string | undefined;
     readonly reason?: string;
   }): Promise<void>;
-  /** One service, with what only its members know: outputs of checks, and ages of drains. */
+  /** Fetches a service's check outputs and drain times from its members. */
   serviceDetails?(service: string, signal: AbortSignal): Promise<ServiceJson>;
-  /** Looks for problems, which takes some seconds. A simulation does not have it. */
+  /** Runs the doctor, which takes a few seconds. Not available in simulations. */
   examine?(): Promise<Diagnosis>;
   listKeys(): Promise<KeyResult>;
   changeKey(change: KeyChange, key: string): Promise<KeyResult>;

@@ -12,7 +12,7 @@ interface Line {
   /** A colour from the style sheet. */
   readonly colour: string;
   readonly isDashed?: boolean;
-  /** Puts the value into words, instead of the number and the label. */
+  /** Custom formatter that replaces the number and label in the legend. */
   readonly text?: (value: number) => string;
 }
 
@@ -53,7 +53,7 @@ const CHARTS: readonly Chart[] = [
 ];
 
 const HEIGHT_PX = 120;
-/** Steps of the time axis. They are close together, so that a narrow chart still has several labels. */
+/** Tick intervals for the time axis, fine-grained so that narrow charts get several labels. */
 const TIME_STEPS_S = [
   1, 2, 5, 10, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 21_600,
 ];
@@ -179,7 +179,7 @@ function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedDa
           stroke: colour(name),
           width: 1.75,
           points: { show: false },
-          // The figures are counts, which jump.
+          // Draw steps, because the values are discrete counts.
           ...(uPlot.paths.stepped && { paths: uPlot.paths.stepped({ align: 1 }) }),
           ...(isDashed === true && { dash: [5, 4] }),
         })),

@@ -1,4 +1,4 @@
-/** Shows a condition as a symbol and a word, because colours alone are not enough for everybody. */
+/** Shows a member's condition as an icon and a label, since colour alone is not accessible. */
 import type { ComponentChild } from "preact";
 import type { Condition } from "../model/member-view.ts";
 
@@ -39,7 +39,7 @@ export function ConditionIcon({ condition }: { readonly condition: Condition }):
   );
 }
 
-/** The symbol and the word. */
+/** Renders the condition's icon followed by its label. */
 export function ConditionText({ condition }: { readonly condition: Condition }): ComponentChild {
   return (
     <span class={`condition condition-${condition}`}>

@@ -57,7 +57,7 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
   );
 }
 
-/** A command, and below it the comment that says where and when to run it. */
+/** Renders a fix command, with its trailing shell comment on a separate line. */
 function Remedy({ fix }: { readonly fix: string }): ComponentChild {
   const [command, ...comment] = fix.split(" # ");
   return (

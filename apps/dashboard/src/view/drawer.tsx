@@ -2,13 +2,13 @@
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-/** The row of the list that takes the focus. */
+/** Selector for the member table's focusable row. */
 export const LIST_ENTRY = '[data-row][tabindex="0"]';
 
 export interface DrawerProps {
   readonly title: ComponentChildren;
   readonly close: () => void;
-  /** For long lines. */
+  /** Widens the drawer to fit long lines. Default false. */
   readonly isWide?: boolean;
   readonly children: ComponentChildren;
 }
@@ -16,14 +16,14 @@ export interface DrawerProps {
 export function Drawer({ title, close, isWide = false, children }: DrawerProps): ComponentChild {
   const box = useRef<HTMLDivElement>(null);
   const heading = useRef<HTMLHeadingElement>(null);
-  // Before the page is drawn, so that the next key goes to the panel.
+  // Move focus before the browser paints, so that the next keystroke goes to the drawer.
   useLayoutEffect(() => {
     const opener = document.activeElement;
     const first = box.current?.querySelector<HTMLElement>("[data-first]");
     (first ?? heading.current)?.focus();
     return () => {
       const isThere = opener instanceof HTMLElement && opener.isConnected;
-      // The row of a member that has just failed may be far away from where it was.
+      // The opener may be unmounted, for example when a failure has re-sorted the member table.
       const next = isThere ? opener : document.querySelector<HTMLElement>(LIST_ENTRY);
       next?.focus();
     };

@@ -1,7 +1,4 @@
-/**
- * The summary at the top: whether services and members have a problem, which ones, since when, and
- * what happened before.
- */
+/** The status summary at the top of the page: current problems, their age and possible causes. */
 import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { MemberView } from "../model/member-view.ts";
@@ -215,7 +212,7 @@ function Subject({ entry }: { readonly entry: TimelineEntry }): ComponentChild {
   return "names" in entry ? <MemberName name={subject} /> : <bdi>{subject}</bdi>;
 }
 
-/** The same as plain text, for screen readers and while there is no live data. */
+/** Formats a status as plain text, for screen readers and the disconnected view. */
 function plain(fact: Summary | ServiceFact): string {
   if (!("named" in fact)) return fact.sentence;
   const { named, sentence, unnamedCount } = fact;

@@ -1,4 +1,4 @@
-/** Explains the keys and the symbols of the page. */
+/** Explains the keyboard shortcuts and status icons. */
 import type { ComponentChild } from "preact";
 import type { Condition } from "../model/member-view.ts";
 import { Drawer } from "./drawer.tsx";

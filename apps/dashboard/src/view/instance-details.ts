@@ -1,10 +1,10 @@
-/** Fetches the outputs of checks and the ages of drains. They stay on their member until somebody asks. */
+/** Fetches check outputs and drain times on demand, because members do not gossip them. */
 import { useEffect } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { hasDetails, instanceKey, type InstanceView } from "../model/services.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 
-/** Each fetch is a query to the cluster, so the pauses grow while nothing changes. */
+/** Each fetch queries the cluster, so polling backs off while nothing changes. */
 const PAUSE_MS = { first: 300, most: 30_000, growth: 5 };
 
 /** Keeps the details of these instances in the model current. */
@@ -13,7 +13,7 @@ export function useInstanceDetails(
   instances: readonly InstanceView[],
 ): void {
   const asked = instances.filter(hasDetails);
-  // Sorted, since an output may change the order of the instances.
+  // Sort the effect key, so that merely reordering the instances does not restart polling.
   const key = asked
     .map((each) => [each.service, instanceKey(each), each.state, each.reason].join())
     .toSorted()
@@ -23,9 +23,9 @@ export function useInstanceDetails(
     const stop = new AbortController();
     const { signal } = stop;
     const fetchAll = async (): Promise<void> => {
-      // One after the other, since a browser has only six connections to a server.
+      // Fetch sequentially, because browsers allow only six connections per server.
       for (const service of new Set(asked.map((instance) => instance.service))) {
-        // The state is shown without the output, and a lost connection is shown elsewhere.
+        // Ignore errors: the details are optional, and the headline reports a lost connection.
         const found = await source.serviceDetails?.(service, signal).catch(() => undefined);
         if (signal.aborted) return;
         if (found !== undefined) model.detailsRead(found);

@@ -1,4 +1,4 @@
-/** Shows one instance of a service: its state as a symbol and a word, its place, and why it is so. */
+/** Components that show a service instance's state, address and check output. */
 import { shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import type { Condition } from "../model/member-view.ts";
@@ -6,7 +6,7 @@ import type { InstanceView, DisplayState } from "../model/services.ts";
 import { durationText, shortClockText } from "../model/format-time.ts";
 import { ConditionIcon } from "./condition-icon.tsx";
 
-/** Instances have the symbols and colours of members. */
+/** Maps each instance state to the member condition whose icon and colour it reuses. */
 export const stateSigns: Readonly<Record<DisplayState, Condition>> = {
   passing: "alive",
   warning: "suspect",
@@ -41,7 +41,7 @@ export interface InstanceFactsProps {
   readonly nowMs: number;
 }
 
-/** Its id and address, since when it does not pass, the reason of its drain, and its check's output. */
+/** Shows an instance's ID, address, time in its current state, drain reason and check output. */
 export function InstanceFacts({ instance, nowMs }: InstanceFactsProps): ComponentChild {
   const { address, id, output, reason, service, state } = instance;
   const facts = [id === service ? address : `${id} at ${address}`, ...notesOf(instance, nowMs)];

@@ -1,4 +1,4 @@
-/** Shows the encryption keys of the cluster, and replaces them. */
+/** Lists and rotates the cluster's encryption keys. */
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
@@ -196,10 +196,7 @@ function RotationForm({ model, source, listed, changed }: RotationFormProps): Co
   );
 }
 
-/**
- * Warns about members that are away: they do not get the new key, and cannot come back after the
- * old one was removed.
- */
+/** Warns that unreachable members will miss the new key and be unable to rejoin after rotation. */
 function Absent({ model }: { readonly model: ClusterModel }): ComponentChild {
   const absent = model.memberList.filter(
     ({ condition }) => condition === "failed" || condition === "suspect",

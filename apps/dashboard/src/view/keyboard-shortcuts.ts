@@ -1,4 +1,4 @@
-/** Keys that work everywhere on the page, except in text fields. */
+/** Global keyboard shortcuts. Only Escape is active inside form fields. */
 import type { RefObject } from "preact";
 import { LIST_ENTRY } from "./drawer.tsx";
 import type { PanelKind, Side } from "./side-panels.ts";
@@ -18,19 +18,19 @@ const SIDES: Readonly<Record<string, PanelKind>> = {
   "?": "help",
 };
 
-/** @returns a function that stops listening. */
+/** Registers the shortcuts and returns a function that unregisters them. */
 export function listenToKeys({ setSide, setSearch, searchBox }: KeyTargets): () => void {
   const handle = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const { target } = event;
     if (event.key === "Escape") {
       if (document.querySelector(".drawer") !== null) {
-        // Keys that are pressed before the panel has disappeared must not go to its fields.
+        // Blur now, so that the closing drawer's fields do not receive further keystrokes.
         if (target instanceof HTMLElement) target.blur();
         return setSide(undefined);
       }
       setSearch("");
-      // Leave the search box, so that the other keys work again.
+      // Blur the search box to re-enable the shortcuts.
       searchBox.current?.blur();
       return;
     }

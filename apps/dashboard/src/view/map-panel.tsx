@@ -1,4 +1,4 @@
-/** The map with its texts, and the name of the member under the pointer. */
+/** The panel around the latency map, with its caption and zoom controls. */
 import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { listenToMap } from "../map/map-input.ts";
@@ -98,7 +98,7 @@ export function MapPanel({ model, source, chosen, open, hide }: MapPanelProps): 
   );
 }
 
-/** Passes changes to the map in the next frame, and starts a wave for each event. */
+/** Syncs the map with the model at most once per frame, and starts a pulse on a user event. */
 function follow(
   model: ClusterModel,
   source: ClusterSource,

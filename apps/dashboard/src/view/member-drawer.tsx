@@ -24,7 +24,7 @@ export interface MemberDrawerProps {
   readonly nowMs: number;
   readonly open: (name: string) => void;
   readonly close: () => void;
-  /** Further actions, in the lab. */
+  /** Extra actions supplied by the lab. */
   readonly more?: ComponentChild;
 }
 
@@ -157,7 +157,7 @@ function Nearest({
   );
 }
 
-/** Only for failed and missing members. A live one would return at once. */
+/** Offers force-leave for failed and missing members only, since a live member would refute it. */
 function ForceLeave({
   member,
   source,
@@ -167,13 +167,13 @@ function ForceLeave({
   readonly source: ClusterSource;
   readonly model: ClusterModel;
 }): ComponentChild {
-  const [isAsked, setAsked] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const [state, run] = useAction();
   const isLost = member.condition === "failed" || member.condition === "missing";
   if (!isLost && state.kind === "idle") return null;
   const others = model.counts.alive + model.counts.suspect;
   const leave = (): void => {
-    setAsked(false);
+    setConfirming(false);
     void run(async () => {
       await source.forceLeave(member.name, { prune: false });
       return "The member is now marked as left.";
@@ -182,7 +182,7 @@ function ForceLeave({
   return (
     <>
       <h3>Force leave</h3>
-      {isAsked ? (
+      {isConfirming ? (
         <div class="question" role="group" aria-label="Confirm">
           <p>
             {countText(others, "member")} will list <bdi>{member.name}</bdi> as left and stop trying
@@ -191,7 +191,7 @@ function ForceLeave({
           <button type="button" class="danger" onClick={leave}>
             Mark it as left
           </button>
-          <button type="button" onClick={() => setAsked(false)}>
+          <button type="button" onClick={() => setConfirming(false)}>
             Cancel
           </button>
         </div>
@@ -199,7 +199,7 @@ function ForceLeave({
         isLost && (
           <p>
             Other members try to reconnect to it for a day.{" "}
-            <button type="button" onClick={() => setAsked(true)}>
+            <button type="button" onClick={() => setConfirming(true)}>
               Mark as left …
             </button>
           </p>

@@ -1,11 +1,11 @@
-/** The name of a member where room is scarce. Its tooltip and its panel have the whole name. */
+/** Abbreviated member names. The tooltip and the member drawer show the full name. */
 import { createContext, type ComponentChild, type Context } from "preact";
 import { useContext } from "preact/hooks";
 import { countText } from "../model/format-time.ts";
 
 const NAMES_SHOWN = 3;
 
-/** Short names by full names. */
+/** Abbreviated names, keyed by full name. */
 export const ShortNames: Context<ReadonlyMap<string, string>> = createContext<
   ReadonlyMap<string, string>
 >(new Map());
@@ -28,7 +28,7 @@ export function MemberLink({ name, open }: MemberLinkProps): ComponentChild {
   );
 }
 
-/** The first few of these members, and how many others there are. */
+/** Links to the first few members, followed by a count of the rest. */
 export function MemberLinks(props: {
   readonly names: readonly string[];
   readonly open: MemberLinkProps["open"];

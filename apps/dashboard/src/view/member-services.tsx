@@ -1,4 +1,4 @@
-/** The services of one member. The agent's own member can be drained here. */
+/** Lists a member's services, with drain controls for the local member. */
 import { drainReason } from "@x/serf/services";
 import { drainTagName } from "@x/services/internal";
 import type { ComponentChild } from "preact";
@@ -27,9 +27,9 @@ export function MemberServices({
 }: MemberServicesProps): ComponentChild {
   const instances = model.services.on(member.name);
   useInstanceDetails({ model, source }, instances);
-  const isOwn = member.name === model.ownName;
+  const isLocal = member.name === model.ownName;
   const canDrain = source.drain !== undefined && model.status.may.change && !isGone(member);
-  if (instances.length === 0 && !(isOwn && canDrain)) return null;
+  if (instances.length === 0 && !(isLocal && canDrain)) return null;
   return (
     <>
       <h3>Services</h3>
@@ -52,8 +52,8 @@ export function MemberServices({
           </li>
         ))}
       </ul>
-      {canDrain && isOwn && <DrainForm {...{ member, model, source, instances }} />}
-      {canDrain && !isOwn && (
+      {canDrain && isLocal && <DrainForm {...{ member, model, source, instances }} />}
+      {canDrain && !isLocal && (
         <p class="soft">
           To drain this member, run <code>serf drain</code> on its machine, or open its agent's
           dashboard.
@@ -68,12 +68,12 @@ interface DrainFormProps extends Omit<MemberServicesProps, "nowMs"> {
 }
 
 function DrainForm({ member, model, source, instances }: DrainFormProps): ComponentChild {
-  const [isAsked, setAsked] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const [reason, setReason] = useState("");
   const [state, run] = useAction();
   const start = (event: Event): void => {
     event.preventDefault();
-    setAsked(false);
+    setConfirming(false);
     void run(async () => {
       await source.drain?.({ isDrained: true, reason: reason.trim() });
       return "The member is drained and gets no new traffic.";
@@ -85,10 +85,10 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
       return "The drain has ended.";
     });
   };
-  // The list of services may be newer than the member, or older. Its own tags fit its states.
+  // Prefer the service list's tags: the member list may be out of sync with the instance states.
   const tags = instances[0]?.tags ?? member.tags;
   const isDrained = drainReason(tags) !== undefined;
-  // Without a tag for its name, a drained instance is drained by its id.
+  // If an instance's service has no drain tag, the instance was drained by ID.
   const otherDrains = new Map(
     instances
       .filter(({ state }) => state === "draining")
@@ -105,7 +105,7 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
     .map(({ name }) => name);
   return (
     <>
-      {isAsked ? (
+      {isConfirming ? (
         <form class="question" aria-label="Drain" onSubmit={start}>
           <p>
             DNS and load balancers will send no new traffic to <bdi>{member.name}</bdi>. It remains
@@ -128,13 +128,13 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
           <button type="submit" class="danger">
             Drain it
           </button>
-          <button type="button" onClick={() => setAsked(false)}>
+          <button type="button" onClick={() => setConfirming(false)}>
             Cancel
           </button>
         </form>
       ) : (
         <div class="buttons">
-          <button type="button" onClick={() => (isDrained ? end() : setAsked(true))}>
+          <button type="button" onClick={() => (isDrained ? end() : setConfirming(true))}>
             {isDrained ? "End the drain" : "Drain this member …"}
           </button>
           {[...otherDrains].map(([label, which]) => (

@@ -1,9 +1,9 @@
 /**
- * The list of all members, with search, sorting and copying.
+ * The sortable member table.
  *
- * A short list shows all tags, in as many lines as they need. In a long one each row has one line,
- * and only visible rows are in the document, so thousands of members are as fast as thirty. Rows do
- * not move while the pointer or the focus is on them.
+ * Short lists wrap to show all tags. Long lists use virtual scrolling with single-line rows, so
+ * they stay fast with thousands of members. The order is frozen while the table is hovered or
+ * focused.
  */
 import type { ComponentChild } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
@@ -22,9 +22,9 @@ import { ConditionText } from "./condition-icon.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
 const ROW_PX = 36;
-const SPARE_ROWS = 8;
+const OVERSCAN_ROWS = 8;
 const SHORT_LIST_LIMIT = 100;
-/** A member may have hundreds. Its panel shows them all. */
+/** Maximum number of instances per row. The member drawer shows the full list. */
 const INSTANCE_LIMIT = 12;
 
 const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: string }[] = [
@@ -48,7 +48,7 @@ export interface MemberTableProps {
 export function MemberTable(props: MemberTableProps): ComponentChild {
   const { members, services, nowMs, chosen, ownName, open } = props;
   const [order, setOrder] = useState<Order>({ key: "condition", isReversed: false });
-  const [isRead, setRead] = useState(false);
+  const [isOrderFrozen, setOrderFrozen] = useState(false);
   const [range, setRange] = useState({ first: 0, count: 40 });
   const [active, setActive] = useState(0);
   const shortNames = useContext(ShortNames);
@@ -58,17 +58,19 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   const isShort = members.length <= SHORT_LIST_LIMIT;
   const isSameOrder = last.current.order === order;
   const sorted =
-    isRead && isSameOrder ? inOldOrder(members, last.current.names) : sortMembers(members, order);
+    isOrderFrozen && isSameOrder
+      ? inOldOrder(members, last.current.names)
+      : sortMembers(members, order);
   last.current = { names: sorted.map(({ name }) => name), order };
 
   const measure = (): void => {
     const element = box.current;
     if (element === null) return;
-    const first = Math.max(0, Math.floor(element.scrollTop / ROW_PX) - SPARE_ROWS);
-    const count = Math.ceil(element.clientHeight / ROW_PX) + 2 * SPARE_ROWS;
+    const first = Math.max(0, Math.floor(element.scrollTop / ROW_PX) - OVERSCAN_ROWS);
+    const count = Math.ceil(element.clientHeight / ROW_PX) + 2 * OVERSCAN_ROWS;
     if (first !== range.first || count !== range.count) setRange({ first, count });
   };
-  /** The row that gets the focus when it is in the document. */
+  /** The index of the row to focus once it has been rendered. */
   const wantsFocus = useRef<number | undefined>(undefined);
   const focusWanted = (): void => {
     const row = box.current?.querySelector<HTMLElement>(`[data-row="${wantsFocus.current}"]`);
@@ -119,10 +121,10 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
       class={isShort ? "table-box table-short" : "table-box"}
       onScroll={measure}
       onKeyDown={handleKey}
-      onPointerEnter={() => setRead(true)}
-      onPointerLeave={() => setRead(false)}
-      onFocusIn={() => setRead(true)}
-      onFocusOut={() => setRead(false)}
+      onPointerEnter={() => setOrderFrozen(true)}
+      onPointerLeave={() => setOrderFrozen(false)}
+      onFocusIn={() => setOrderFrozen(true)}
+      onFocusOut={() => setOrderFrozen(false)}
     >
       <table
         aria-rowcount={sorted.length + 1}
@@ -159,7 +161,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   );
 }
 
-/** The length of the longest name and address, from which the style sheet makes their columns. */
+/** Returns CSS variables that size the columns to the longest name and address. */
 function columnLengths(
   members: readonly MemberView[],
   shortNames: ReadonlyMap<string, string>,
@@ -172,7 +174,9 @@ function columnLengths(
   };
 }
 
-/** Stands for rows out of sight. It spans one column: more would bring back those that a phone hides. */
+/**
+ * Spacer for off-screen rows. It has no `colspan`, which would restore columns hidden on phones.
+ */
 function Space({ rows }: { readonly rows: number }): ComponentChild {
   return (
     <tr class="space" aria-hidden="true">

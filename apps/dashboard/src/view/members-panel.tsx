@@ -19,9 +19,9 @@ export interface MembersPanelProps {
   readonly setSearch: (text: string) => void;
   readonly searchBox: RefObject<HTMLInputElement | null>;
   readonly open: (name: string) => void;
-  /** Shows the map; `undefined` while it is shown. */
+  /** Opens the map. `undefined` if the map is already visible. */
   readonly showMap: (() => void) | undefined;
-  /** Actions on the found members, in the lab. */
+  /** Bulk actions on the search results, supplied by the lab. */
   readonly more: ComponentChild;
 }
 
@@ -116,7 +116,7 @@ function CopyButton({ label, isDisabled, text }: CopyButtonProps): ComponentChil
       await navigator.clipboard.writeText(text());
       setOutcome("Copied");
     } catch {
-      // Browsers allow copying only on secure pages: with https, or on this machine.
+      // The Clipboard API requires a secure context (HTTPS or localhost).
       setOutcome("Clipboard unavailable");
     }
     setTimeout(() => setOutcome(undefined), 2_000);

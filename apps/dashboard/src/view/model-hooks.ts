@@ -1,6 +1,4 @@
-/**
- * Updates components when the cluster or the time changes, but not more often than people can read.
- */
+/** Hooks for throttled re-rendering when the model or the clock changes. */
 import { useEffect, useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
@@ -8,7 +6,7 @@ import type { ClusterSource } from "../source/cluster-source.ts";
 const REDRAW_MS = 120;
 const CLOCK_MS = 500;
 
-/** Draws the component again after changes of the model, at most about eight times a second. */
+/** Re-renders the component when the model changes, at most about eight times a second. */
 export function useModel(model: ClusterModel): number {
   const [revision, setRevision] = useState(model.revision);
   useEffect(() => {
@@ -35,6 +33,6 @@ export function useNow(source: ClusterSource): number {
     const timer = setInterval(() => setNowMs(source.nowMs()), CLOCK_MS);
     return () => clearInterval(timer);
   }, [source]);
-  // The last update may be older than the newest event, which must not seem to be in the future.
+  // Read the clock again, so that an event since the last tick does not appear to be in the future.
   return Math.max(nowMs, source.nowMs());
 }

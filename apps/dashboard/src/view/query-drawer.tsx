@@ -1,4 +1,4 @@
-/** Sends a query to the members, and shows acks and answers as they arrive. */
+/** Sends a query and shows acks and responses as they arrive. */
 import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";

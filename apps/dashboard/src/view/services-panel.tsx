@@ -1,4 +1,4 @@
-/** One card for each service: how many instances are usable, and why the others are not. */
+/** Service cards, which show the number of usable instances and any problems. */
 import { shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
@@ -17,9 +17,9 @@ import { InstanceFacts, InstanceState, stateSigns } from "./instance-state.tsx";
 import { MemberLink, MemberLinks } from "./member-name.tsx";
 
 const CARDS_SHOWN = 8;
-/** Up to this number a card names the instances that pass, beside those that do not. */
+/** A card with problems also lists its passing instances if there are at most this many. */
 const ACTIVE_LIMIT = 2;
-/** Up to this number each instance has its own piece of the bar. */
+/** The bar has one segment per instance up to this count, and one segment per state above it. */
 const PIECES_LIMIT = 24;
 
 export interface ServicesPanelProps {
@@ -63,7 +63,7 @@ interface CardProps extends Pick<ServicesPanelProps, "nowMs" | "open" | "filter"
 function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
   const { health, instances, lastResort, name, usableCount } = service;
   const { named, unnamed } = problemsOf(service);
-  // Among many that stand by or fail, the few that get the traffic are news too.
+  // When only a few instances are passing, list them to show where the traffic goes.
   const passing = instances.filter(({ state }) => state === "passing");
   const active = named.length > 0 && passing.length <= ACTIVE_LIMIT ? passing : [];
   const listMembers = (): void => filter(`service:${name}`);
@@ -115,7 +115,7 @@ function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
   );
 }
 
-/** The share of each state, beginning with the instances that pass. */
+/** A stacked bar of instance states, starting with passing. */
 function Bar({ service }: { readonly service: ServiceView }): ComponentChild {
   const { instances } = service;
   const pieces = Object.entries(stateSigns).flatMap(([state, sign]) => {

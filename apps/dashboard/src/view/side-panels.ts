@@ -1,4 +1,4 @@
-/** The panels that have a button in the top bar or a key. */
+/** The panels that open from the top bar or with a keyboard shortcut. */
 export type PanelKind = "event" | "query" | "keys" | "doctor" | "log" | "help";
 
 /** The content of the side panel. */

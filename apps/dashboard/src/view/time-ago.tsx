@@ -1,4 +1,4 @@
-/** A time relative to now, such as "3 min ago". The exact time is in the tooltip and in copies. */
+/** Shows a relative time, such as "3 min ago", with the exact time in a tooltip. */
 import type { ComponentChild } from "preact";
 import { agoText, clockText } from "../model/format-time.ts";
 

@@ -1,4 +1,4 @@
-/** The bar at the top: whose view this is, and the buttons that open the side panels. */
+/** The top bar, with the agent's name and the buttons that open the side panels. */
 import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
@@ -69,7 +69,7 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
   );
 }
 
-/** Three members that pass news on. `icon.svg` is the same picture. */
+/** The logo, which depicts three gossiping members. Keep it in sync with `icon.svg`. */
 function Mark(): ComponentChild {
   return (
     <svg class="mark" viewBox="0 0 32 32" aria-hidden="true">

@@ -12,7 +12,7 @@ const CENTRES = [
 ] as const;
 const PHONE = { width: 350, height: 280 };
 
-/** Two thousand members at three places. */
+/** Builds a layout of 2,000 members in three data centres. */
 function crowdedField(): DotLayout {
   const model = new ClusterModel();
   const dcOf = (index: number): string => CENTRES[index % 3]?.dc ?? "";
@@ -27,8 +27,8 @@ function crowdedField(): DotLayout {
 
 const placeOf = (name: string): Place => CENTRES[Number(name.slice(1)) % 3] ?? CENTRES[0];
 
-describe("DotField", () => {
-  it("keeps data centres apart on a phone, though each has hundreds of dots", () => {
+describe("DotLayout", () => {
+  it("keeps data centres with hundreds of dots apart on a phone", () => {
     const field = crowdedField();
     field.arrange(placeOf, 1, PHONE, 10);
     const groups = groupsOf([...field.dots.values()], 10);
@@ -39,7 +39,7 @@ describe("DotField", () => {
     expect(areas[2]?.left).toBeGreaterThan(areas[1]?.right ?? NaN);
   });
 
-  it("does not make all dots tiny for two places that nothing could keep apart", () => {
+  it("does not shrink the dots for groups that would overlap at any size", () => {
     const field = crowdedField();
     const near = (name: string): Place => ({ ...placeOf(name), x: placeOf(name).x / 6 });
     field.arrange(near, 1, PHONE, 10);

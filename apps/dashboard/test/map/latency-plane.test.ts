@@ -25,7 +25,7 @@ function distance(places: ReadonlyMap<string, Place>, one: string, other: string
 }
 
 describe("LatencyPlane", () => {
-  it("makes the distance between members their round trip in milliseconds", () => {
+  it("makes distances approximate RTTs in milliseconds", () => {
     const plane = new LatencyPlane();
     plane.update(threeCentres(90), 0);
 
@@ -34,7 +34,7 @@ describe("LatencyPlane", () => {
     expect(distance(plane.places, "m0", "m3")).toBeLessThan(3);
   });
 
-  it("moves nobody when a member joins", () => {
+  it("does not move existing members when a member joins", () => {
     const plane = new LatencyPlane();
     plane.update(threeCentres(90), 0);
     const before = new Map(plane.places);
@@ -45,7 +45,7 @@ describe("LatencyPlane", () => {
     for (const [name, place] of before) expect(plane.places.get(name)).toBe(place);
   });
 
-  it("places a third data centre beside the line of the first two", () => {
+  it("places a third data centre off the line between the first two", () => {
     const all = [...threeCentres(90)];
     const plane = new LatencyPlane();
     plane.update(new Map(all.filter((_, index) => index % 3 !== 2)), 0);
@@ -55,7 +55,7 @@ describe("LatencyPlane", () => {
     expect(distance(plane.places, "m1", "m2")).toBeCloseTo(212, -1);
   });
 
-  it("moves members now and then when distances have changed, and never turns or mirrors the map", () => {
+  it("throttles new layouts after RTT changes and preserves the orientation", () => {
     const plane = new LatencyPlane();
     plane.update(threeCentres(60), 0);
     const before = new Map(plane.places);
@@ -77,7 +77,7 @@ describe("LatencyPlane", () => {
     }
   });
 
-  it("places two thousand members within a moment", () => {
+  it("places 2,000 members in under eight seconds", () => {
     const plane = new LatencyPlane();
     const startMs = performance.now();
     plane.update(threeCentres(2_000), 0);

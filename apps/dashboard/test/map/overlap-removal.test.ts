@@ -11,8 +11,8 @@ function nearest(dots: readonly { x: number; y: number }[]): number {
   return least;
 }
 
-describe("spread", () => {
-  it("leaves a dot alone where it belongs", () => {
+describe("removeOverlaps", () => {
+  it("does not move isolated dots", () => {
     expect(
       removeOverlaps(
         [
@@ -27,7 +27,7 @@ describe("spread", () => {
     ]);
   });
 
-  it("makes a disc of dots that belong to one place", () => {
+  it("spreads coincident dots into a disc", () => {
     const dots = removeOverlaps(
       Array.from({ length: 400 }, () => ({ x: 50, y: 50 })),
       10,
@@ -38,7 +38,7 @@ describe("spread", () => {
     expect(radius).toBeLessThan(130);
   });
 
-  it("moves nobody for a newcomer", () => {
+  it("does not move existing dots when a dot is added", () => {
     const wanted = Array.from({ length: 50 }, (_, index) => ({ x: index % 7, y: index % 5 }));
     const before = removeOverlaps(wanted, 10);
 

@@ -11,14 +11,14 @@ function loaded(count: number): ClusterModel {
 }
 
 describe("ClusterModel", () => {
-  it("says that all is well, and of how many", () => {
+  it("summarises a healthy cluster with its member count", () => {
     expect(summaryOf(loaded(42))).toMatchObject({
       tone: "calm",
       sentence: "All 42 members are alive.",
     });
   });
 
-  it("names who has failed, the first one first, and when", () => {
+  it("lists failed members with their failure times, oldest first", () => {
     const model = loaded(42);
     model.happened({ kind: "member-failed", atMs: 5_000, names: ["m7"] }, false);
     model.happened({ kind: "member-failed", atMs: 3_000, names: ["m3"] }, false);
@@ -32,7 +32,7 @@ describe("ClusterModel", () => {
     ]);
   });
 
-  it("knows since when from the past that is told after the list", () => {
+  it("backfills a failure time from history that arrives after the member list", () => {
     const model = new ClusterModel();
     model.membersListed([record("a"), record("b", { status: "failed" })], 60_000);
     expect(model.members.get("b")?.isSinceExact).toBe(false);
@@ -43,7 +43,7 @@ describe("ClusterModel", () => {
     expect(model.members.get("a")?.condition).toBe("alive");
   });
 
-  it("dates a second failure by itself, if both came before the page was opened", () => {
+  it("uses the time of the latest failure when history contains two", () => {
     const model = new ClusterModel();
     model.membersListed([record("a"), record("b", { status: "failed" })], 60_000);
 
@@ -54,7 +54,7 @@ describe("ClusterModel", () => {
     expect(model.members.get("b")?.sinceMs).toBe(50_000);
   });
 
-  it("dates a second failure by itself, if only lists have told of the return and of it", () => {
+  it("updates the failure time if only member lists show a rejoin and second failure", () => {
     const model = loaded(2);
     model.happened({ kind: "member-failed", atMs: 20_000, names: ["m1"] }, false);
 
@@ -64,7 +64,7 @@ describe("ClusterModel", () => {
     expect(model.members.get("m1")?.sinceMs).toBe(50_000);
   });
 
-  it("finds what failed members have in common, and what came before", () => {
+  it("finds the failed members' common tag and the preceding event", () => {
     const model = new ClusterModel();
     const members = records(9).map((each, index) => ({
       ...each,
@@ -79,7 +79,7 @@ describe("ClusterModel", () => {
     expect(before).toMatchObject({ kind: "user", name: "deploy", payload: "v2" });
   });
 
-  it("tells a suspicion apart from a failure, and clears it", () => {
+  it("shows a member as suspect until the suspicion is refuted", () => {
     const model = loaded(3);
     model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);
     expect(model.counts).toMatchObject({ suspect: 1, alive: 2 });
@@ -92,7 +92,7 @@ describe("ClusterModel", () => {
     expect(model.counts).toMatchObject({ suspect: 0, alive: 3 });
   });
 
-  it("does not bring back a failed member whose suspicion ends", () => {
+  it("ignores a refutation for a member that has already failed", () => {
     const model = loaded(3);
     model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);
     model.happened({ kind: "member-failed", atMs: 3_000, names: ["m1"] }, false);
@@ -102,7 +102,7 @@ describe("ClusterModel", () => {
     expect(model.timeline.entries.map(({ kind }) => kind)).toEqual(["member-failed"]);
   });
 
-  it("keeps the place of a member that has no coordinate any more", () => {
+  it("retains a member's last coordinate when it is no longer reported", () => {
     const model = loaded(2);
     const coordinate = { vector: [0.01], error: 0, adjustment: 0, height: 0.001 };
     model.coordinatesKnown(new Map([["m0", coordinate]]));
@@ -111,7 +111,7 @@ describe("ClusterModel", () => {
     expect(model.members.get("m0")?.coordinate).toBe(coordinate);
   });
 
-  it("gives no round-trip time to a member that has failed", () => {
+  it("has no RTT for a failed member", () => {
     const model = loaded(2);
     const place = (x: number) => ({ vector: [x], error: 0.1, adjustment: 0, height: 0 });
     model.figuresRead({ agent: { name: "m0" } }, 1_000);
@@ -132,7 +132,7 @@ describe("ClusterModel", () => {
     ["one network with a busy machine", [0, 0.2, 0.4, 30, 0.3], false],
     ["one network, seen by an agent that has just started", [0, 20, 20.3, 20.4, 21], false],
     ["two data centres", [0, 0.2, 0.4, 30, 31], true],
-  ])("has a map that is worth its space, or not: %s", (_, places, isWorth) => {
+  ])("shows the map by default only if RTTs vary: %s", (_, places, isWorth) => {
     const model = loaded(places.length);
     const at = (ms: number) => ({ vector: [ms / 1_000], error: 0.1, adjustment: 0, height: 0 });
     model.figuresRead({ agent: { name: "m0" } }, 1_000);
@@ -141,7 +141,7 @@ describe("ClusterModel", () => {
     expect(areSpreadOut(model.memberList)).toBe(isWorth);
   });
 
-  it("shows a member that only the snapshot knows as missing, until it is back", () => {
+  it("shows a member known only from the snapshot as missing until it rejoins", () => {
     const model = loaded(2);
     const missing = [{ name: "m2", address: "[fd00::3]:7946" }];
     model.statusRead({ ...model.status, missing }, 2_000);
@@ -153,14 +153,14 @@ describe("ClusterModel", () => {
     expect(summaryOf(model).sentence).toBe("All 3 members are alive.");
   });
 
-  it("does not call an agent well that has not found its cluster", () => {
+  it("warns if the agent has not joined its cluster", () => {
     const model = loaded(1);
     model.statusRead({ ...model.status, doubt: "no seed answers" }, 2_000);
 
     expect(summaryOf(model).sentence).toBe("This agent has not joined its cluster.");
   });
 
-  it("does not say that nobody has failed in a time of which it knows nothing", () => {
+  it("starts the failure-free period after the last gap in the events", () => {
     const model = loaded(3);
     model.happened({ kind: "member-join", atMs: 2_000, names: ["m1"] }, true);
     model.happened({ kind: "gap", atMs: 2_000, count: 0 }, true);
@@ -169,7 +169,7 @@ describe("ClusterModel", () => {
     expect(summaryOf(model).quiet).toEqual({ kind: "no-failure", sinceMs: 90_000 });
   });
 
-  it("forgets members that are listed no more", () => {
+  it("removes members that are no longer listed", () => {
     const model = loaded(5);
     model.membersListed(records(2), 2_000);
 

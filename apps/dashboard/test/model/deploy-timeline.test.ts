@@ -7,7 +7,7 @@ import { record, servicesJson } from "../support/member-records.ts";
 const PASSING = { "service.web": "80:passing" };
 const WEB = servicesJson([record("m0", { tags: PASSING })])[0] as ServiceJson;
 
-/** A list with the service `web`. Each instance is a member, an id, and how it differs from a passing one. */
+/** Builds a list with the service `web` from `[member, instance ID, overrides]` tuples. */
 function web(...instances: readonly [string, string, Partial<InstanceJson>?][]): ServiceJson[] {
   const first = WEB.instances[0] as InstanceJson;
   return [
@@ -39,7 +39,7 @@ const critical = { state: "critical" } as const;
 const draining = { state: "draining" } as const;
 
 describe("the timeline", () => {
-  it("reads like a deploy", () => {
+  it("shows each step of a blue-green deployment", () => {
     expect(
       linesAfter(
         web(["a", "blue"], ["b", "blue"]),
@@ -56,7 +56,7 @@ describe("the timeline", () => {
     ]);
   });
 
-  it("names only a few of many instances", () => {
+  it("truncates a long list of changed instances", () => {
     const many = Array.from({ length: 256 }, (_, index): [string, string] => ["a", `${index}`]);
 
     expect(linesAfter(web(), web(...many))).toEqual([
@@ -64,13 +64,13 @@ describe("the timeline", () => {
     ]);
   });
 
-  it("does not tell the failure, the return or the removal of a member again", () => {
+  it("adds no instance entries when a member fails, rejoins or is reaped", () => {
     const failed = web(["a", "blue", { state: "failed" }]);
 
     expect(linesAfter(web(["a", "blue"]), failed, web(["a", "blue"]), failed, [])).toEqual([]);
   });
 
-  it("takes no list of an agent that has not found its cluster for a deploy", () => {
+  it("does not mistake an incomplete service list for a deployment", () => {
     const model = new ClusterModel();
     model.servicesListed(web(["a", "blue"]), 0);
     model.statusRead({ ...model.status, doubt: "it is alone" }, 1_000);
@@ -81,7 +81,7 @@ describe("the timeline", () => {
     expect(linesOf(model)).toEqual([]);
   });
 
-  it("tells of other tags from their event, also if a list has shown them first", () => {
+  it("reports an ordinary tag change even if the member list arrives before the event", () => {
     const model = new ClusterModel();
     const tags = { "service.web": "80:critical", dc: "oslo" };
     model.membersListed([record("m0", { tags: PASSING })], 0);
@@ -92,7 +92,7 @@ describe("the timeline", () => {
     expect(linesOf(model)).toEqual(["m0 reports a change of the tag dc"]);
   });
 
-  it("tells of a check that fails during a drain", () => {
+  it("reports a check that fails during a drain", () => {
     const model = new ClusterModel();
     const tags = { ...PASSING, "serf.drain": "new disk" };
     model.membersListed([record("m0", { tags })], 0);
@@ -102,7 +102,7 @@ describe("the timeline", () => {
     expect(linesOf(model)).toEqual(["m0 reports web is critical and draining"]);
   });
 
-  it("tells what tags show of the time before the page was opened", () => {
+  it("reconstructs past service changes from tags", () => {
     const model = new ClusterModel();
     const letters = ["abc:pp", "abc:ph", "xyz:hp"].map((text) => ({
       ...PASSING,
@@ -120,7 +120,7 @@ describe("the timeline", () => {
     ]);
   });
 
-  it("leaves out the queries that only fetch what the page shows", () => {
+  it("hides internal queries", () => {
     const model = new ClusterModel();
 
     for (const name of [

@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import { isKey, newRotation, rotateKey, type Rotation } from "../../src/model/key-rotation.ts";
 import type { ClusterSource, KeyResult } from "../../src/source/cluster-source.ts";
 
-/** Three members, each with its keys; the first is the one it encrypts with. */
+/** A fake cluster of three members. The first key of each keyring is the primary key. */
 class KeyCluster implements Pick<ClusterSource, "changeKey" | "listKeys"> {
   readonly rings = [["old"], ["old"], ["old"]];
   readonly calls: string[] = [];
-  /** Answers that get lost, from now on. */
+  /** The number of upcoming operations that will each lose one response. */
   lostCount = 0;
   refusal: string | undefined;
 
@@ -59,7 +59,7 @@ async function rotate(cluster: KeyCluster, from: Rotation = newRotation): Promis
 const states = ({ steps }: Rotation): readonly string[] => steps.map(({ state }) => state);
 
 describe("rotateKey", () => {
-  it("installs, uses and removes, one after the other", async () => {
+  it("installs the new key, makes it primary and removes the old key, in that order", async () => {
     const cluster = new KeyCluster();
 
     expect(states(await rotate(cluster))).toEqual(["done", "done", "done"]);
@@ -67,7 +67,7 @@ describe("rotateKey", () => {
     expect(cluster.rings).toEqual([["new"], ["new"], ["new"]]);
   });
 
-  it("stops when a member refuses, says who, and goes on from there", async () => {
+  it("stops on a member's error, reports the member and can resume", async () => {
     const cluster = new KeyCluster();
     cluster.refusal = "use";
     const stopped = await rotate(cluster);
@@ -81,7 +81,7 @@ describe("rotateKey", () => {
     expect(states(await rotate(cluster, stopped))).toEqual(["done", "done", "done"]);
   });
 
-  it("asks again when an answer is lost, and stops when a member stays silent", async () => {
+  it("retries after a lost response and stops if a member never responds", async () => {
     const lossy = new KeyCluster();
     lossy.lostCount = 2;
     expect(states(await rotate(lossy))).toEqual(["done", "done", "done"]);
@@ -98,7 +98,7 @@ describe("rotateKey", () => {
     ["short", false],
     ["cg8StVXbQJ0gPvMd9o7yrg", false],
     ["", false],
-  ])("takes %j for a key: %j", (text, expected) => {
+  ])("treats %j as a valid key: %j", (text, expected) => {
     expect(isKey(text)).toBe(expected);
   });
 });

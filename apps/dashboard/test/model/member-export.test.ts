@@ -3,7 +3,7 @@ import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { asCommand } from "../../src/model/member-export.ts";
 import { record } from "../support/member-records.ts";
 
-describe("the command that lists the same members", () => {
+describe("asCommand", () => {
   const model = new ClusterModel();
   const names = ["web-1", "db.2", "'; reboot; '", "😀"];
   model.membersListed(
@@ -11,11 +11,11 @@ describe("the command that lists the same members", () => {
     0,
   );
 
-  it("names those that were found, and nothing that a shell could run", () => {
+  it("filters by name and replaces shell metacharacters", () => {
     expect(asCommand(model.memberList, 9)).toBe("serf members -name='(...reboot...|.|db.2|web-1)'");
   });
 
-  it("is short for all members", () => {
+  it("omits the filter when all members are selected", () => {
     expect(asCommand(model.memberList, 4)).toBe("serf members");
   });
 });

@@ -21,7 +21,7 @@ function modelOf(...members: readonly Partial<SourceMember>[]): ClusterModel {
   return model;
 }
 
-describe("the services of the page", () => {
+describe("services in the dashboard", () => {
   it.each<[string | undefined, Partial<SourceMember>[]]>([
     [undefined, [{}]],
     ["web is up.", [passing, drained, { ...passing, status: "left" }]],
@@ -34,7 +34,7 @@ describe("the services of the page", () => {
     ["web has no usable instance, so requests go to flapping instances.", [held, critical]],
     ["web has no usable instance.", [critical, drained, database]],
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
-  ])("are summed up as %j", (sentence, members) => {
+  ])("are summarised as %j", (sentence, members) => {
     expect(serviceFactsOf(modelOf(...members))[0]?.sentence).toBe(sentence);
   });
 
@@ -48,7 +48,7 @@ describe("the services of the page", () => {
       [failed, failed, failed, failed, critical, critical, drained],
       ["m4 critical", "m5 critical", "m0 failed", "m6 draining", "3 more failed"],
     ],
-  ])("name an instance in every state that does not pass (%#)", (members, lines) => {
+  ])("list at least one instance for each non-passing state (%#)", (members, lines) => {
     const cards = modelOf(...members).services.all.map(problemsOf);
 
     expect(
@@ -59,7 +59,7 @@ describe("the services of the page", () => {
     ).toEqual(lines);
   });
 
-  it("begin with the one that has the smallest usable share, since the page may not show all", () => {
+  it("are sorted by their fraction of usable instances, lowest first", () => {
     const lostDatabase = { ...database, status: "failed" } as const;
     const cache = { tags: { role: "cache" } };
     const { services } = modelOf(cache, database, database, lostDatabase, passing, critical);
@@ -67,14 +67,14 @@ describe("the services of the page", () => {
     expect(services.all.map(({ name }) => name)).toEqual(["web", "db", "cache"]);
   });
 
-  it("can be searched for by their state", () => {
+  it("can be searched by state", () => {
     const { memberList, services } = modelOf(passing, critical, drained);
     const found = memberList.filter(memberFilter("service:web:draining", services));
 
     expect(found.map(({ name }) => name)).toEqual(["m2"]);
   });
 
-  it("are not called up while a member is missing, whose services may be unknown", () => {
+  it("are not reported as up while a member is missing", () => {
     const model = modelOf(passing, passing);
     model.statusRead(
       { ...model.status, missing: [{ name: "db-1", address: "[fd00::3]:7946" }] },
@@ -85,7 +85,7 @@ describe("the services of the page", () => {
     expect(caveatsOf(model).join()).toContain("It counts as failed");
   });
 
-  it("keep the output of a check until its instance has another state", () => {
+  it("retain a check's output until the instance changes state", () => {
     const model = modelOf(critical, critical);
     const [web] = servicesJson([record("m0", critical), record("m1", critical)]);
     if (web === undefined) throw new Error("no service");
@@ -102,7 +102,7 @@ describe("the services of the page", () => {
     ]);
   });
 
-  it("can be searched for, whichever tag announces them", () => {
+  it("match a search whether a service tag or a role tag announces them", () => {
     const { memberList, services } = modelOf(
       passing,
       database,
@@ -116,11 +116,11 @@ describe("the services of the page", () => {
   });
 });
 
-describe("the top of the page", () => {
+describe("the status summary", () => {
   const failedWith = (name: string) =>
     ({ tags: { [`service.${name}`]: "80:passing" }, status: "failed" }) as const;
 
-  it("begins with the outage, and has one sentence for each further fact", () => {
+  it("lists outages first, with one sentence per problem", () => {
     const model = modelOf(passing, failedWith("web"), failedWith("api"), {
       tags: { "service.db": "1:critical" },
     });
@@ -147,11 +147,11 @@ describe("the top of the page", () => {
     ],
     [["web is degraded: 1 of 2 instances usable."], [passing, critical]],
     [["1 of 3 members has failed:"], [passing, passing, { status: "failed" }]],
-  ])("has good news only if there is no other: %j", (sentences, members) => {
+  ])("includes healthy statuses only if there are no problems: %j", (sentences, members) => {
     expect(factsOf(modelOf(...members)).map(({ sentence }) => sentence)).toEqual(sentences);
   });
 
-  describe("of an agent that has restarted and met nobody", () => {
+  describe("when a restarted agent has not reached any peer", () => {
     function alone(own: Partial<SourceMember>, remembered: readonly SourceMember[]): ClusterModel {
       const model = modelOf(own);
       const missing = [{ name: "billing-1", address: "[fd00::3]:7946" }];
@@ -164,7 +164,7 @@ describe("the top of the page", () => {
       return model;
     }
 
-    it("begins with a service that it remembers, and that has no instance", () => {
+    it("starts with a remembered service that has no usable instance", () => {
       const model = alone(passing, [record("billing-1", failedWith("billing"))]);
 
       expect(factsOf(model).map(({ sentence }) => sentence)).toEqual([
@@ -174,7 +174,7 @@ describe("the top of the page", () => {
       expect(titleOf(model)).toBe("billing is down – Serf");
     });
 
-    it("reports no outage if it knows only its own instances", () => {
+    it("reports no outage if only local instances are known", () => {
       const model = alone(critical, []);
 
       expect(factsOf(model).map(({ sentence }) => sentence)).toEqual([
@@ -189,15 +189,12 @@ describe("the top of the page", () => {
     [3, 5, false],
     [4, 4, true],
     [7, 1, true],
-  ])(
-    "with %i failed and %i alive says that the agent may be cut off: %s",
-    (failed, alive, isSaid) => {
-      const model = modelOf(
-        ...Array.from({ length: failed }, () => failedWith("billing")),
-        ...Array.from({ length: alive }, () => passing),
-      );
+  ])("with %i failed and %i alive members warns of a partition: %s", (failed, alive, isSaid) => {
+    const model = modelOf(
+      ...Array.from({ length: failed }, () => failedWith("billing")),
+      ...Array.from({ length: alive }, () => passing),
+    );
 
-      expect(caveatsOf(model).join().includes("may be partitioned")).toBe(isSaid);
-    },
-  );
+    expect(caveatsOf(model).join().includes("may be partitioned")).toBe(isSaid);
+  });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { shortNamesOf } from "../../src/model/short-names.ts";
 
 describe("shortNamesOf", () => {
-  it("leaves out the domain of a long host name", () => {
+  it("strips the domain from a long host name", () => {
     const name = "ip-10-0-1-185.eu-west-1.compute.internal";
 
     expect([...shortNamesOf([name, "laptop"])]).toEqual([[name, "ip-10-0-1-185"]]);
@@ -17,7 +17,7 @@ describe("shortNamesOf", () => {
       ["worker-of-the-queue-10.0.1.185", "fd00:10:244:1::ffff:10.0.0.1"],
     ],
     ["those without a domain", ["checkout-service-7d9f8c6b5-x2x9k"]],
-  ])("keeps names whole: %s", (_, names) => {
+  ])("does not shorten names: %s", (_, names) => {
     expect(shortNamesOf(names).size).toBe(0);
   });
 });

@@ -3,8 +3,8 @@ import { StatsHistory } from "../../src/model/stats-history.ts";
 
 const queued = (count: number) => ({ serf: { event_queue: String(count) } });
 
-describe("FigureHistory", () => {
-  it("has no line across an outage", () => {
+describe("StatsHistory", () => {
+  it("records an outage as a single gap", () => {
     const history = new StatsHistory();
     history.read(queued(1), 1_000);
     history.interrupt();
@@ -14,7 +14,7 @@ describe("FigureHistory", () => {
     expect(history.column("eventQueue")).toEqual([1, null, 2]);
   });
 
-  it("goes on from what an earlier page has saved", () => {
+  it("continues from saved samples", () => {
     const [first, second] = [new StatsHistory(), new StatsHistory()];
     first.read(queued(1), 1_000);
     second.restore(first.save());
@@ -24,7 +24,7 @@ describe("FigureHistory", () => {
   });
 
   it.each(["", "{}", "[null]", '[{"second":1,"figures":{"alive":"x"}}]'])(
-    "starts empty from %j",
+    "ignores the invalid saved data %j",
     (text) => {
       const history = new StatsHistory();
       history.restore(text);

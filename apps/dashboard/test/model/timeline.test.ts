@@ -4,7 +4,7 @@ import { Timeline, TIMELINE_LIMIT } from "../../src/model/timeline.ts";
 import type { Happening, MemberHappeningKind } from "../../src/source/cluster-source.ts";
 
 describe("Timeline", () => {
-  it("makes one entry of what happens to many within a second", () => {
+  it("coalesces member events of the same kind within one second", () => {
     const timeline = new Timeline();
     for (let index = 0; index < 12; index += 1) {
       const atMs = 1_000 + index * 50;
@@ -19,7 +19,7 @@ describe("Timeline", () => {
     ]);
   });
 
-  it("keeps events with other payloads apart", () => {
+  it("does not coalesce events with different payloads", () => {
     const timeline = new Timeline();
     for (const payload of ["v1", "v1", "v2"]) {
       timeline.add({ kind: "user", atMs: 1_000, name: "deploy", payload });
@@ -31,7 +31,7 @@ describe("Timeline", () => {
     ]);
   });
 
-  it("puts the past where it belongs", () => {
+  it("inserts late events in chronological order", () => {
     const timeline = new Timeline();
     timeline.add({ kind: "member-failed", atMs: 60_000, names: ["b"] });
     timeline.add({ kind: "member-join", atMs: 10_000, names: ["b"] });
@@ -39,7 +39,7 @@ describe("Timeline", () => {
     expect(timeline.entries.map(({ kind }) => kind)).toEqual(["member-join", "member-failed"]);
   });
 
-  it("forgets the oldest beyond its limit", () => {
+  it("evicts the oldest entry when full", () => {
     const timeline = new Timeline();
     for (let index = 0; index <= TIMELINE_LIMIT; index += 1) {
       timeline.add({ kind: "member-join", atMs: index * 5_000, names: [`m${index}`] });
@@ -62,7 +62,7 @@ describe("an incident in the timeline", () => {
     names,
   });
 
-  it("is one entry for a split and one for its end, and counts the members noticed late", () => {
+  it("has one entry each for the partition and the heal, including members detected late", () => {
     const split = [
       at(1, "member-suspected", "a"),
       at(3, "member-suspected", "b"),
@@ -83,7 +83,7 @@ describe("an incident in the timeline", () => {
     ]);
   });
 
-  it("shows each failure of a member that comes back in between", () => {
+  it("shows each failure of a flapping member", () => {
     const flapping = [
       at(1, "member-failed", "a"),
       at(4, "member-join", "a"),
@@ -93,7 +93,7 @@ describe("an incident in the timeline", () => {
     expect(texts(flapping)).toEqual(["a failed", "a joined", "a failed"]);
   });
 
-  it("keeps the suspicion of a member that has neither failed nor answered", () => {
+  it("keeps a suspicion until the member fails or refutes it", () => {
     const silent = [
       at(1, "member-suspected", "a", "b", "c"),
       at(2, "suspicion-refuted", "a"),
@@ -107,7 +107,7 @@ describe("an incident in the timeline", () => {
     [["install", "use", "remove"], "rotated"],
     [["install"], "installed"],
     [["install", "use", "refused"], "installed; not changed, see the log"],
-  ] as const)("tells the steps %j of a change of keys as one", (steps, verb) => {
+  ] as const)("combines the key operations %j into one entry", (steps, verb) => {
     const told = steps.map((step, index) => ({ kind: "key", atMs: index * 5_000, step }) as const);
 
     expect(texts(told)).toEqual([`Encryption key ${verb}`]);

@@ -12,8 +12,8 @@ async function clientOf(listener: RequestListener): Promise<GatewayClient> {
   return new GatewayClient(new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
 }
 
-describe("a request of the page", () => {
-  it.each([200, 503])("has words for people if the answer %i breaks off", async (status) => {
+describe("GatewayClient", () => {
+  it.each([200, 503])("gives a readable error if a %i response is truncated", async (status) => {
     const client = await clientOf(({ socket }, response) => {
       response.writeHead(status).write('{"members":', () => socket.end());
     });
@@ -23,7 +23,7 @@ describe("a request of the page", () => {
     await expect(client.stream("GET", "v1/events", {}, () => {})).rejects.toMatchObject(fault);
   });
 
-  it("has words for people if a proxy answers with its own page", async () => {
+  it("gives a readable error if a proxy responds with HTML", async () => {
     const client = await clientOf((_, response) => response.end("<h1>Sign in</h1>"));
 
     await expect(client.json("GET", "v1/members")).rejects.toThrow("possibly from a proxy");

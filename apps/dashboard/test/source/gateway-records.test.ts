@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { readHappening, readStatus } from "../../src/source/http/gateway-records.ts";
 
-describe("records of the gateway", () => {
+describe("gateway record parsing", () => {
   it.each(["member-suspected", "suspicion-refuted", "member-partition", "member-partition-healed"])(
-    "%s is something that happened to its members",
+    "reads %s as a member event",
     (event) => {
       const time = "2026-01-02T03:04:05.000Z";
 
@@ -17,11 +17,11 @@ describe("records of the gateway", () => {
     [{ ready: false, reason: "no seed answers", doubt: "" }, "no seed answers"],
     [{ ready: true, reason: "", doubt: "no seed answers" }, "no seed answers"],
     [{ ready: true, reason: "", doubt: "" }, ""],
-  ])("say whether the list is in doubt: %j", (status, doubt) => {
+  ])("reads why the member list may be incomplete: %j", (status, doubt) => {
     expect(readStatus(status).doubt).toBe(doubt);
   });
 
-  it("of kinds that this page does not know are left out", () => {
+  it("ignores unknown kinds of event", () => {
     expect(readHappening({ event: "member-promoted", members: [] }, 0)).toBeUndefined();
   });
 });

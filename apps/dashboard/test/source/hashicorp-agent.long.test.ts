@@ -1,4 +1,4 @@
-/** The page's data from HashiCorp's agent, through `serf ui`. */
+/** Tests `HttpSource` against a HashiCorp Serf agent, through `serf ui`. */
 import { until } from "@x/test-support";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup } from "../../../../tools/interop/src/agent-process.ts";
@@ -10,11 +10,11 @@ import { fakeSessionStorage } from "../support/fake-session-storage.ts";
 
 const reference = referenceProgram();
 
-describe.skipIf(reference === undefined)("the page beside HashiCorp's agent", () => {
+describe.skipIf(reference === undefined)("the dashboard with a HashiCorp Serf agent", () => {
   const agents = new AgentGroup();
   afterAll(() => agents.close());
 
-  it("has the past from the log while there is no event yet, and what follows from events", async () => {
+  it("backfills history from the log and takes later changes from the event stream", async () => {
     if (reference === undefined) return;
     const flags = ["-profile=local"];
     const own = await agents.start(reference, { node: "own", flags });
@@ -23,7 +23,7 @@ describe.skipIf(reference === undefined)("the page beside HashiCorp's agent", ()
       flags: [...flags, `-join=${own.bind}`],
     });
     await own.sees("EventMemberJoin: other");
-    // The page leaves the last five seconds before its first event to the events.
+    // Log lines are backfilled only if they predate the event stream by five seconds.
     const oldMs = Date.now() + 5_000;
     await other.kill();
     await own.sees("Received event: member-failed");

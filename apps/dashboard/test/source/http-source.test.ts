@@ -1,17 +1,17 @@
-/** What the page is told as the agent behind the gateway goes and comes. */
+/** Tests the connection states that `HttpSource` reports as the agent goes down and recovers. */
 import { describe, expect, it } from "vitest";
 import type { Connection, SourceObserver } from "../../src/source/cluster-source.ts";
 import { HttpSource } from "../../src/source/http/http-source.ts";
 import { crowd, FakeGateway } from "../support/fake-gateway.ts";
 import { fakeSessionStorage } from "../support/fake-session-storage.ts";
 
-/** Keeps what it hears until a test asks for it. */
-class Notes implements SourceObserver {
+/** An observer that records notifications for tests to await. */
+class RecordingObserver implements SourceObserver {
   readonly connections: Connection[] = [];
   memberCount = 0;
   #changed: () => void = () => {};
 
-  /** The first connection of this kind, from now on or already told. */
+  /** Consumes connection states until one of this kind appears, waiting if necessary. */
   async next(kind: Connection["kind"]): Promise<Connection> {
     for (;;) {
       for (let told = this.connections.shift(); told !== undefined; told = this.connections.shift())
@@ -50,12 +50,12 @@ class Notes implements SourceObserver {
 }
 
 async function follow(server: FakeGateway): Promise<{
-  readonly notes: Notes;
+  readonly notes: RecordingObserver;
   readonly source: HttpSource;
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 }> {
   const source = new HttpSource(new URL("../", server.url), fakeSessionStorage());
-  const notes = new Notes();
+  const notes = new RecordingObserver();
   const stop = source.watch(notes);
   return {
     notes,
@@ -69,7 +69,7 @@ async function follow(server: FakeGateway): Promise<{
 
 describe("HttpSource", () => {
   it.concurrent.each(["away", "away, its figures too"] as const)(
-    "is lost while the agent is %s, and live again when it is back",
+    "disconnects while the agent is %s, and reconnects when it recovers",
     async (away) => {
       const server = await FakeGateway.start(crowd(3));
       await using page = await follow(server);
@@ -89,7 +89,7 @@ describe("HttpSource", () => {
     },
   );
 
-  it("shows what the gateway has kept to who opens the page while the agent is away", async () => {
+  it("shows the gateway's cached members if the agent is down at page load", async () => {
     const server = await FakeGateway.start(crowd(3));
     server.agent = "away";
     await using page = await follow(server);
@@ -99,7 +99,7 @@ describe("HttpSource", () => {
   });
 
   it.each(["there", "away"] as const)(
-    "asks for the key first, whether the agent is %s or not",
+    "requires the token first when the agent is %s",
     async (state) => {
       const server = await FakeGateway.start(crowd(3), "secret");
       server.agent = state;

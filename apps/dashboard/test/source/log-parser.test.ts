@@ -16,7 +16,7 @@ describe("readLogLine", () => {
       "member-suspected",
       ["re f2"],
     ],
-  ])("reads %j", (text, kind, names) => {
+  ])("parses %j", (text, kind, names) => {
     expect(readLogLine(`${at(9)} ${text}`)).toEqual({
       kind,
       names,
@@ -24,7 +24,7 @@ describe("readLogLine", () => {
     });
   });
 
-  it("reads events and queries, and prefers the time of somebody who knows the zone", () => {
+  it("parses a user event and prefers the supplied timestamp", () => {
     const line = `${at(7)} [INFO] agent: Received event: user-event: deploy: now`;
 
     expect(readLogLine(line, 5)).toEqual({
@@ -36,23 +36,23 @@ describe("readLogLine", () => {
   });
 
   it.each(["", "==> Log data", `${at(1)} [INFO] agent.ipc: Accepted client: 127.0.0.1:1`])(
-    "has nothing to say about %j",
+    "ignores %j",
     (line) => {
       expect(readLogLine(line)).toBeUndefined();
     },
   );
 });
 
-describe("ToldSuspicions", () => {
-  it("tells a suspicion once, and none of members that have failed", () => {
-    const told = new SuspicionDeduplicator();
+describe("SuspicionDeduplicator", () => {
+  it("reports each suspicion once and ignores suspicions of failed members", () => {
+    const deduplicator = new SuspicionDeduplicator();
     const suspect = { kind: "member-suspected", names: ["b"] } as const;
 
-    expect(told.isNews({ ...suspect, atMs: 1_000 })).toBe(true);
-    expect(told.isNews({ ...suspect, atMs: 3_000 })).toBe(false);
-    expect(told.isNews({ kind: "member-failed", atMs: 4_000, names: ["b"] })).toBe(true);
-    expect(told.isNews({ ...suspect, atMs: 90_000 })).toBe(false);
-    expect(told.isNews({ kind: "member-join", atMs: 91_000, names: ["b"] })).toBe(true);
-    expect(told.isNews({ ...suspect, atMs: 92_000 })).toBe(true);
+    expect(deduplicator.isNews({ ...suspect, atMs: 1_000 })).toBe(true);
+    expect(deduplicator.isNews({ ...suspect, atMs: 3_000 })).toBe(false);
+    expect(deduplicator.isNews({ kind: "member-failed", atMs: 4_000, names: ["b"] })).toBe(true);
+    expect(deduplicator.isNews({ ...suspect, atMs: 90_000 })).toBe(false);
+    expect(deduplicator.isNews({ kind: "member-join", atMs: 91_000, names: ["b"] })).toBe(true);
+    expect(deduplicator.isNews({ ...suspect, atMs: 92_000 })).toBe(true);
   });
 });

@@ -1,4 +1,4 @@
-/** An agent tells most things twice, as an event and in its log. The page shows them once. */
+/** Tests that changes reported by both the log and the event stream appear only once. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { entryText } from "../../src/model/timeline-entry-text.ts";
@@ -23,8 +23,8 @@ function timelineOf({ timeline }: ClusterModel): readonly string[] {
   return timeline.entries.map(entryText).map(({ subject, verb }) => `${subject} ${verb}`);
 }
 
-describe("the log beside the events", () => {
-  it("adds only what is older than they are, also if they arrive after it", async () => {
+describe("LogReader", () => {
+  it("backfills only lines that predate the events, even if the log arrives first", async () => {
     const server = await FakeGateway.start(crowd(3));
     const model = new ClusterModel();
     onTestFinished(() => server.close());
@@ -49,7 +49,7 @@ describe("the log beside the events", () => {
     ]);
   });
 
-  it("leaves the time of an interruption to the events, which continue by their ids", () => {
+  it("does not backfill a disconnection, since the event stream resumes by ID", () => {
     const model = new ClusterModel();
     const reader = new LogReader(model);
     reader.eventsBegin(START_MS + 20_000);
@@ -59,7 +59,7 @@ describe("the log beside the events", () => {
     expect(timelineOf(model)).toEqual(["node-1 joined"]);
   });
 
-  it("skips the lines that an agent sends again after a gap, but not those that it repeats", () => {
+  it("skips lines replayed after a gap but keeps lines that were logged twice", () => {
     const model = new ClusterModel();
     const reader = new LogReader(model);
     reader.eventsBegin(START_MS + 20_000);

@@ -1,4 +1,4 @@
-/** What a checker for accessibility has to say about a page. */
+/** Runs axe-core accessibility checks on a page. */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { AxeResults } from "axe-core";
@@ -6,10 +6,10 @@ import type { Page } from "playwright-core";
 
 const source = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** The open panel, for tests that have checked the page behind it already. */
+/** Selector for the open drawer, for tests that have already checked the rest of the page. */
 export const PANEL = "[role=dialog]";
 
-/** The rows of the list are alike. */
+/** Rows after the fifth are skipped because they all have the same markup. */
 const MORE_ROWS = "tbody tr:nth-child(n + 6)";
 
 /**
@@ -17,7 +17,7 @@ const MORE_ROWS = "tbody tr:nth-child(n + 6)";
  * @returns serious and critical findings, one line each.
  */
 export async function seriousFindings(page: Page, part = "html"): Promise<readonly string[]> {
-  // Through the debugger: the page itself lets no foreign script in.
+  // Inject through the debugger, because the page's Content Security Policy blocks other scripts.
   await page.evaluate(source);
   const context = { include: [[part]], exclude: [[MORE_ROWS]] };
   const options = { preload: false, resultTypes: ["violations"] };

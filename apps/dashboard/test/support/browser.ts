@@ -1,21 +1,21 @@
-/** Debian's Chromium, driven as a person would. */
+/** Drives the system's Chromium with Playwright. */
 import { existsSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
 
 const places = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
 
-/** Where it is; its tests are skipped, with a word, where there is none. */
+/** The Chromium executable. Without it, browser tests are skipped with a warning, or fail in CI. */
 export const chromiumPath: string | undefined = places.find((path) => existsSync(path));
 if (chromiumPath === undefined) {
   if (process.env["CI"]) throw new Error("CI needs Chromium (Debian's package chromium)");
   console.warn("SKIPPED: the dashboard needs Chromium (Debian: chromium)");
 }
 
-/** Messages of the browser about servers that a test has stopped. */
+/** Console errors that are expected when a test stops a server. */
 const EXPECTED = /net::ERR_|Failed to load resource/;
 
 export class TestBrowser {
-  /** What went wrong on any page. */
+  /** Uncaught exceptions and console errors from all pages. */
   readonly faults: string[] = [];
   readonly #browser: Browser;
 
@@ -45,12 +45,12 @@ export class TestBrowser {
   }
 }
 
-/** Waits for a sentence at the top of the page: the headline, or one below it. */
+/** Waits for text in the headline or the status lines below it. */
 export async function headline(page: Page, text: string | RegExp): Promise<void> {
   await page.locator(".headline > h1, .other-facts").filter({ hasText: text }).waitFor();
 }
 
-/** Closes the open panel, and waits until it is gone: the next key belongs to the page again. */
+/** Closes the drawer and waits until it is hidden, so that the next keystroke reaches the page. */
 export async function closePanel(page: Page): Promise<void> {
   await page.keyboard.press("Escape");
   await page.getByRole("dialog").waitFor({ state: "hidden" });

@@ -1,7 +1,6 @@
 /**
- * A gateway in front of a cluster that nobody could start in a test: thousands of members.
- *
- * Answers what the page asks for, as `docs/http.md` has it, and tells events when it is told to.
+ * A fake gateway for clusters that are too large to start in a test. It serves the routes of
+ * `docs/http.md` that the dashboard reads, and emits events on demand.
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -31,7 +30,10 @@ let page: ReturnType<typeof dashboardFiles> | undefined;
 
 export class FakeGateway {
   readonly members: readonly FakeMember[];
-  /** While it is away, gateways keep what it said last; older ones keep the members only. */
+  /**
+   * The agent's availability. While an agent is down, a gateway serves cached data. The last value
+   * imitates older gateways, which cache members but not statistics.
+   */
   agent: "there" | "away" | "away, its figures too" = "there";
   readonly #server: Server;
   readonly #numbers: ReadonlyMap<string, number>;
@@ -61,7 +63,7 @@ export class FakeGateway {
     });
   }
 
-  /** @param key - what clients must present; empty: nothing. */
+  /** @param key - the required bearer token, or an empty string to disable authentication. */
   static async start(members: readonly FakeMember[], key = ""): Promise<FakeGateway> {
     const crowd = new FakeGateway(members, key);
     await new Promise<void>((resolve) => {
@@ -74,12 +76,12 @@ export class FakeGateway {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/ui/`;
   }
 
-  /** Somebody has sent an event. */
+  /** Emits a user event. */
   sendEvent(name: string, payload: string): void {
     this.tell("/v1/events", [{ event: "user", name, ltime: "1", payload }]);
   }
 
-  /** One event for each, as an agent that gathers nothing would tell them. */
+  /** Fails the members and emits one event per member, like an agent without coalescing. */
   fail(members: readonly FakeMember[]): void {
     for (const member of members) member.status = "failed";
     this.tell(
@@ -88,19 +90,19 @@ export class FakeGateway {
     );
   }
 
-  /** The agent has noticed that many failed together. */
+  /** Emits a partition event for the members. */
   tellPartition(members: readonly FakeMember[]): void {
     this.tell("/v1/events", [
       { event: "member-partition", members: members.map((each) => this.#listed(each)) },
     ]);
   }
 
-  /** Whether somebody follows this stream. */
+  /** Whether the stream has a subscriber. */
   hasReader(path: string): boolean {
     return [...this.#streams.values()].includes(path);
   }
 
-  /** Sends records to those who follow this stream now. Their default time is now. */
+  /** Sends records to the stream's current subscribers. Timestamps default to the current time. */
   tell(path: string, records: readonly object[]): void {
     const time = new Date().toISOString();
     const lines = records.map((record) => {
@@ -152,7 +154,7 @@ export class FakeGateway {
   }
 }
 
-/** Members of five data centres. */
+/** Creates members spread over five data centres. */
 export function crowd(count: number): readonly FakeMember[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `node-${index}`,

@@ -1,4 +1,4 @@
-/** What a browser keeps for a tab. */
+/** Creates an in-memory `sessionStorage`. */
 export function fakeSessionStorage(): Storage {
   const items = new Map<string, string>();
   return {

@@ -1,11 +1,11 @@
-/** How smoothly a page draws, by its own clock and by the browser's account of its work. */
+/** Measures a page's frame rate and main-thread CPU time. */
 import type { Page } from "playwright-core";
 
 export interface FrameReport {
   readonly framesPerSecond: number;
-  /** Time that the page's thread had a processor, for each frame. */
+  /** Main-thread CPU time per frame. */
   readonly workMsPerFrame: number;
-  /** Part of the time that the page's thread worked: what is left over could be more frames. */
+  /** The fraction of the elapsed time for which the main thread was busy. */
   readonly busyShare: number;
 }
 
@@ -19,14 +19,14 @@ const COUNT_FRAMES = `new Promise((resolve) => {
   });
 })`;
 
-/** Watches the next frames while `action` happens. */
+/** Runs `action` and measures the next `frameCount` frames. */
 export async function watchFrames(
   page: Page,
   frameCount: number,
   action: () => void,
 ): Promise<FrameReport> {
   const session = await page.context().newCDPSession(page);
-  // Other programs of the machine do not count.
+  // Measure thread CPU time, so that other processes do not affect the result.
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
   const workMs = async (): Promise<number> => {
     const { metrics } = await session.send("Performance.getMetrics");

@@ -12,12 +12,16 @@ export function record(name: string, more: Partial<SourceMember> = {}): SourceMe
   };
 }
 
-/** `m0`, `m1`, … */
+/** Creates members named `m0`, `m1` and so on. */
 export function records(count: number): readonly SourceMember[] {
   return Array.from({ length: count }, (_, index) => record(`m${index}`));
 }
 
-/** What `/v1/services` says of these members. @param isServing - whether failed ones still answer. */
+/**
+ * Builds the services that `/v1/services` would list for these members.
+ *
+ * @param isServing - whether services on failed members are assumed to be reachable.
+ */
 export function servicesJson(
   members: readonly TaggedMember[],
   { isServing = false } = {},

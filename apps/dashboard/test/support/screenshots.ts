@@ -1,7 +1,6 @@
 /**
- * Pictures for README and docs, taken where a test has just made something worth showing.
- *
- * The command that takes them anew is in the README of this package.
+ * Captures the screenshots for the docs during browser tests. This package's README has the command
+ * that regenerates them.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +13,7 @@ export async function takeScreenshot(page: Page, name: string): Promise<void> {
   if (process.env["DASHBOARD_PICTURES"] !== "1") return;
   mkdirSync(folder, { recursive: true });
   await page.evaluate("document.activeElement.blur()");
-  // Dots are on their way for a moment.
+  // Wait for the map's animation to finish.
   await page.waitForTimeout(2_500);
   await page.screenshot({ path: join(folder, name) });
 }

@@ -1,15 +1,14 @@
 /**
- * Sends requests to the gateway that served the page. The messages of errors are for the user.
- *
- * The addresses are relative, so that the page also works behind a proxy in any folder.
+ * HTTP client for the gateway that served the page. Errors have user-facing messages. URLs are
+ * relative, so that the dashboard works under any path of a reverse proxy.
  */
 
-/** The gateway refused a request or could not carry it out. `message` says what to do. */
+/** A gateway request that was rejected or failed. `message` tells the user what to do. */
 export class GatewayFault extends Error {
   override readonly name = "GatewayFault";
-  /** The HTTP status; 0 if there was no answer. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
-  /** The body of the answer. For key operations it names the members that failed. */
+  /** The response body. For key operations, it lists the members that failed. */
   readonly fields: unknown;
 
   constructor(status: number, message: string, fields?: unknown, cause?: unknown) {
@@ -24,43 +23,43 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
   /** For streams: the id of the last record that was received. */
   readonly lastRecordId?: number;
-  /** For streams: called if the gateway has no stored record to begin with. */
+  /** Called when a stream opens with no stored records to replay. */
   readonly caughtUp?: () => void;
 }
 
-/** Statuses of a proxy whose server does not answer. */
+/** Statuses that a proxy returns when its upstream is unavailable. */
 const PROXY_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 const REQUEST_MS = 30_000;
-const CLOCKS_AGREE_MS = 2_000;
+const SKEW_TOLERANCE_MS = 2_000;
 
 export class GatewayClient {
   /** The token. It is only stored for this tab. */
   key: string | undefined;
-  /** How far the gateway's clock is ahead of this one; 0 if they differ by less than two seconds. */
+  /** How far the gateway's clock is ahead of the browser's. Skew under two seconds counts as 0. */
   clockOffsetMs = 0;
-  /** What serves this page, as the subject of a sentence. Users do not know it as "the gateway". */
+  /** The server's name in error messages, since users do not know the term "gateway". */
   serverName = "The agent";
   readonly #base: URL;
 
-  /** @param base - the address of the gateway, below which is `/v1/…`. */
+  /** @param base - the URL against which `v1/…` paths are resolved. */
   constructor(base: URL) {
     this.#base = base;
   }
 
-  /** Returns the answer as JSON; `undefined` if it is empty. */
+  /** Sends a request and returns the parsed JSON response, or `undefined` for an empty body. */
   async json(method: string, path: string, options: RequestOptions = {}): Promise<unknown> {
     const signal = options.signal ?? AbortSignal.timeout(REQUEST_MS);
     const response = await this.#request(method, path, "application/json", { ...options, signal });
-    const text = await this.#arriving(response.text());
+    const text = await this.#wrapNetworkError(response.text());
     return text === "" ? undefined : parsed(text);
   }
 
-  /** Calls `told` for each record of a stream. Resolves when the stream ends. */
+  /** Calls `onRecord` for each record of a stream. Resolves when the stream ends. */
   async stream(
     method: string,
     path: string,
     options: RequestOptions,
-    told: (record: unknown) => void,
+    onRecord: (record: unknown) => void,
   ): Promise<void> {
     const response = await this.#request(method, path, "application/x-ndjson", options);
     if (response.headers.has("last-event-id")) options.caughtUp?.();
@@ -68,11 +67,11 @@ export class GatewayClient {
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";
     for (;;) {
-      const { done, value } = await this.#arriving(reader.read());
+      const { done, value } = await this.#wrapNetworkError(reader.read());
       if (done) return;
       const lines = (rest + value).split("\n");
       rest = lines.pop() ?? "";
-      for (const line of lines) if (line.trim() !== "") told(parsed(line));
+      for (const line of lines) if (line.trim() !== "") onRecord(parsed(line));
     }
   }
 
@@ -86,7 +85,7 @@ export class GatewayClient {
     if (body !== undefined) headers.set("content-type", "application/json");
     if (this.key !== undefined) headers.set("authorization", `Bearer ${latin1(this.key)}`);
     if (lastRecordId !== undefined) headers.set("last-event-id", String(lastRecordId));
-    const response = await this.#arriving(
+    const response = await this.#wrapNetworkError(
       fetch(new URL(path, this.#base), {
         method,
         headers,
@@ -96,35 +95,35 @@ export class GatewayClient {
     );
     this.#compareClocks(response.headers.get("date"));
     if (response.ok) return response;
-    const fault = faultOf(response.status, await this.#arriving(response.text()));
+    const fault = parseError(response.status, await this.#wrapNetworkError(response.text()));
     if (fault !== undefined) throw fault;
     const { status, statusText } = response;
-    if (PROXY_STATUSES.has(status)) throw this.#noAnswer();
+    if (PROXY_STATUSES.has(status)) throw this.#unreachableError();
     throw new GatewayFault(
       status,
       `The server responded with ${`${status} ${statusText}`.trim()}.`,
     );
   }
 
-  /** A connection may break at any part of an answer, and each browser has its own words for that. */
-  #arriving<Part>(part: Promise<Part>): Promise<Part> {
+  /** Replaces browser-specific network errors, which can occur mid-response, with one message. */
+  #wrapNetworkError<Part>(part: Promise<Part>): Promise<Part> {
     return part.catch((error: unknown) => {
-      throw this.#noAnswer(error);
+      throw this.#unreachableError(error);
     });
   }
 
-  #noAnswer(cause?: unknown): GatewayFault {
+  #unreachableError(cause?: unknown): GatewayFault {
     const text = `${this.serverName} is not responding. Is it still running?`;
     return new GatewayFault(0, text, undefined, cause);
   }
 
-  /** Records have the time of the gateway's clock, which may differ from the reader's. */
+  /** Estimates clock skew from the `Date` header, because records carry the gateway's time. */
   #compareClocks(date: string | null): void {
-    // The header has no fractions of a second.
+    // The header is truncated to whole seconds, so add half a second.
     const offsetMs = Date.parse(date ?? "") + 500 - Date.now();
     if (Number.isNaN(offsetMs)) return;
-    if (Math.abs(offsetMs) < CLOCKS_AGREE_MS) this.clockOffsetMs = 0;
-    else if (Math.abs(offsetMs - this.clockOffsetMs) > CLOCKS_AGREE_MS)
+    if (Math.abs(offsetMs) < SKEW_TOLERANCE_MS) this.clockOffsetMs = 0;
+    else if (Math.abs(offsetMs - this.clockOffsetMs) > SKEW_TOLERANCE_MS)
       this.clockOffsetMs = offsetMs;
   }
 }
@@ -139,20 +138,20 @@ function parsed(text: string): unknown {
   }
 }
 
-/** @returns `undefined` if the answer does not come from the gateway. */
-function faultOf(status: number, text: string): GatewayFault | undefined {
+/** Parses an error response. Returns `undefined` if it did not come from the gateway. */
+function parseError(status: number, text: string): GatewayFault | undefined {
   try {
     const fields = JSON.parse(text) as { readonly detail?: unknown };
     if (typeof fields.detail === "string") {
       return new GatewayFault(status, fields.detail, fields);
     }
   } catch {
-    // The answer is not JSON: it comes from a proxy between us and the gateway.
+    // A response that is not JSON comes from a proxy in front of the gateway.
   }
   return undefined;
 }
 
-/** Headers consist of bytes, so a token with other characters is sent as UTF-8. */
+/** Encodes a token as UTF-8 with one character per byte, as header values require. */
 function latin1(text: string): string {
   return String.fromCharCode(...new TextEncoder().encode(text));
 }

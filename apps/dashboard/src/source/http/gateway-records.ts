@@ -45,7 +45,7 @@ export function readStats(answer: unknown): AgentFigures {
 
 /** The status of the agent, and whether the gateway reaches it. */
 export interface GatewayStatus extends AgentStatus {
-  /** Why the agent does not answer; `undefined` if it does. */
+  /** Why the agent is unreachable, or `undefined` if it is reachable. */
   readonly fault: string | undefined;
   /** False for `serf ui`. */
   readonly isInsideAgent: boolean;
@@ -57,7 +57,8 @@ export function readStatus(answer: unknown): GatewayStatus {
   return {
     fault: agent["answers"] === false ? textOf(agent["fault"]) : undefined,
     isInsideAgent: agent["isInside"] !== false,
-    // The first is set while the agent is not ready, the second once it has stopped waiting.
+    // `reason` is set while the agent is not ready, and `doubt` once it stops waiting for its
+    // cluster.
     doubt: textOf(fields["reason"]) || textOf(fields["doubt"]),
     isListUnknown: fieldsOf(fields["list"])["state"] === "unknown",
     missing: listOf(fields["missing"]).map(readMember),
@@ -69,7 +70,7 @@ export function readStatus(answer: unknown): GatewayStatus {
   };
 }
 
-/** The gateway that serves the page is of its version, so services are taken as they come. */
+/** Reads services without validation, since the gateway and the page are the same version. */
 export function readServices(answer: unknown): readonly ServiceJson[] {
   return listOf(fieldsOf(answer)["services"]) as readonly ServiceJson[];
 }

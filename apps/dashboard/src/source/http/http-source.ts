@@ -1,8 +1,6 @@
 /**
- * A real cluster, through the gateway that served the page.
- *
- * If the gateway does not answer, it tries again, with pauses of up to ten seconds, and continues
- * where it stopped.
+ * The `ClusterSource` for a real cluster, backed by the gateway's HTTP API. It reconnects with
+ * exponential backoff of up to ten seconds and resumes streams from their last record.
  */
 import type { ServiceJson } from "@x/serf/services";
 import type {
@@ -35,26 +33,26 @@ import { followServices } from "./service-follower.ts";
 import { sleep } from "./sleep.ts";
 import { SuspicionTracker } from "./suspicion-tracker.ts";
 
-/** All events, and those that only some agents have. The latter must be requested by name. */
+/**
+ * Subscribes to all events. `*` does not cover the extension events, so they are listed by name.
+ */
 const EVENTS_PATH =
   "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
-/** Finding problems may take this long, because silent members are asked several times. */
-const EXAMINATION_MS = 120_000;
+/** The doctor's timeout is long because it retries unresponsive members. */
+const DOCTOR_TIMEOUT_MS = 120_000;
 const RECONNECTS = "The dashboard reconnects automatically.";
 const KEY_ITEM = "serf-rpc-key";
 const CHARTS_ITEM = "serf-charts";
-const FIGURES_EVERY_MS = 3_000;
-/** An agent that needs longer for its status hangs. */
-const BEAT_MS = 10_000;
+const STATS_EVERY_MS = 3_000;
+/** Timeout for a status poll, after which the agent is considered hung. */
+const STATUS_TIMEOUT_MS = 10_000;
 const MEMBERS_EVERY_MS = 30_000;
 /** In a new cluster coordinates change quickly. Later it is enough to read them once a minute. */
 const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000 };
 const RETRY_MS = { first: 500, most: 10_000 };
-/**
- * Events say which members have changed. The list is read after them, in case an event was lost.
- */
+/** Delay before refetching the member list after an event, in case another event was lost. */
 const LIST_AFTER_EVENT_MS = 1_000;
-/** Events and log lines that are older than this are history, not news. */
+/** Events and log lines from more than this long before connecting are treated as history. */
 const PAST_MS = 2_000;
 
 export class HttpSource implements ClusterSource {
@@ -64,18 +62,20 @@ export class HttpSource implements ClusterSource {
   /** The path of each stream, with the id of its last record. */
   readonly #lastRecordIds = new Map<string, number>();
   #lastEventMs: number | undefined;
-  /** Whether the agent reports suspicions as events. Then they need not be read from its log. */
-  #hearsSuspicions = false;
+  /**
+   * Whether the agent emits suspicion events, which makes parsing them from its log unnecessary.
+   */
+  #hasSuspicionEvents = false;
   #wake: (() => void) | undefined;
-  /** Reads the members and the services again soon. */
+  /** Schedules a refetch of the members and services. */
   #relist: (() => void) | undefined;
 
-  /** @param storage - stores the token after the user has typed it, and the charts. */
+  /** @param storage - persists the user's token and the chart history. */
   constructor(base: URL, storage: Storage) {
     this.#client = new GatewayClient(base);
     this.#storage = storage;
     this.#client.key = storage.getItem(KEY_ITEM) ?? undefined;
-    // Behind a proxy, the pages of several agents share one storage.
+    // Include the path in the key, because dashboards behind the same proxy share their storage.
     const item = `${CHARTS_ITEM} ${base.pathname}`;
     this.memory = {
       read: () => storage.getItem(item) ?? undefined,
@@ -96,7 +96,7 @@ export class HttpSource implements ClusterSource {
   watch(observer: SourceObserver): () => void {
     const stop = new AbortController();
     const { signal } = stop;
-    void this.#followFigures(observer, signal);
+    void this.#pollLoop(observer, signal);
     return () => stop.abort();
   }
 
@@ -110,7 +110,7 @@ export class HttpSource implements ClusterSource {
 
   async ask(
     question: Question,
-    told: (answer: Answer) => void,
+    listener: (answer: Answer) => void,
     signal: AbortSignal,
   ): Promise<void> {
     const { name, payload, nodes, tags, timeoutMs } = question;
@@ -124,7 +124,7 @@ export class HttpSource implements ClusterSource {
     };
     await this.#client.stream("POST", "v1/queries", { body, signal }, (record) => {
       const answer = readAnswer(record);
-      if (answer !== undefined) told(answer);
+      if (answer !== undefined) listener(answer);
     });
   }
 
@@ -149,7 +149,7 @@ export class HttpSource implements ClusterSource {
   }
 
   async examine(): Promise<Diagnosis> {
-    const signal = AbortSignal.timeout(EXAMINATION_MS);
+    const signal = AbortSignal.timeout(DOCTOR_TIMEOUT_MS);
     return readDiagnosis(await this.#client.json("GET", "v1/doctor", { signal }));
   }
 
@@ -161,9 +161,7 @@ export class HttpSource implements ClusterSource {
     return this.#keys("POST", `v1/keys/${change}`, { key });
   }
 
-  /**
-   * If no member has succeeded, the answer is an error with the same fields as a partial success.
-   */
+  /** Runs a key operation. A total failure is an HTTP error, but its body is still a key result. */
   async #keys(method: string, path: string, body?: unknown): Promise<KeyResult> {
     try {
       return readKeyResult(await this.#client.json(method, path, { body }));
@@ -175,17 +173,19 @@ export class HttpSource implements ClusterSource {
     }
   }
 
-  /** Reads the statistics regularly. Their success decides whether the page is shown as live. */
-  async #followFigures(observer: SourceObserver, signal: AbortSignal): Promise<void> {
-    let heardMs: number | undefined;
+  /**
+   * The main loop: polls the agent's statistics and derives the connection state from the result.
+   */
+  async #pollLoop(observer: SourceObserver, signal: AbortSignal): Promise<void> {
+    let lastContactMs: number | undefined;
     let hasLastData = false;
     let retryMs = RETRY_MS.first;
     let live: AbortController | undefined;
     const log = new LogReader(observer);
     while (!signal.aborted) {
-      let pauseMs = FIGURES_EVERY_MS;
+      let pauseMs = STATS_EVERY_MS;
       try {
-        const agentStatus = await this.#beat(observer);
+        const agentStatus = await this.#pollStatus(observer);
         if (live === undefined) observer.membersListed(await this.#members(), this.nowMs());
         observer.statusRead(agentStatus, this.nowMs());
         if (live === undefined) {
@@ -205,7 +205,7 @@ export class HttpSource implements ClusterSource {
           if (agentStatus.may.logs) void this.#followLog(observer, log, whileLive);
           observer.connectionChanged({ kind: "live" });
         }
-        heardMs = this.nowMs();
+        lastContactMs = this.nowMs();
         retryMs = RETRY_MS.first;
       } catch (error) {
         live?.abort();
@@ -218,9 +218,9 @@ export class HttpSource implements ClusterSource {
         } else {
           const reason =
             status === 503 || status === 0 ? `${asSentence(message)} ${RECONNECTS}` : message;
-          observer.connectionChanged({ kind: "lost", sinceMs: heardMs, reason });
-          // If the agent is away when the page is opened, show the last data that the gateway has.
-          if (heardMs === undefined && !hasLastData)
+          observer.connectionChanged({ kind: "lost", sinceMs: lastContactMs, reason });
+          // If the agent is down when the page opens, show the gateway's cached data.
+          if (lastContactMs === undefined && !hasLastData)
             hasLastData = await this.#readLastData(observer);
           pauseMs = retryMs;
           retryMs = Math.min(RETRY_MS.most, retryMs * 1.6);
@@ -236,11 +236,11 @@ export class HttpSource implements ClusterSource {
    *
    * @throws {GatewayFault} 401 if the token is missing or wrong, 503 if the agent does not answer.
    */
-  async #beat(observer: SourceObserver): Promise<AgentStatus> {
-    const signal = AbortSignal.timeout(BEAT_MS);
+  async #pollStatus(observer: SourceObserver): Promise<AgentStatus> {
+    const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
     const status = readStatus(await this.#client.json("GET", "v1/status", { signal }));
     this.#client.serverName = status.isInsideAgent ? "The agent" : "The serf ui process";
-    // The gateway would answer the next request with old statistics.
+    // Stop if the agent is down, because the gateway would return stale statistics.
     if (status.fault !== undefined) {
       throw new GatewayFault(503, `The agent is not responding: ${status.fault}.`);
     }
@@ -249,7 +249,7 @@ export class HttpSource implements ClusterSource {
     return status;
   }
 
-  /** @returns whether there was any data. */
+  /** Loads the gateway's cached members and services. Returns false if there are none. */
   async #readLastData(observer: SourceObserver): Promise<boolean> {
     try {
       observer.membersListed(await this.#members(), this.nowMs());
@@ -269,12 +269,12 @@ export class HttpSource implements ClusterSource {
     return readServices(await this.#client.json("GET", "v1/services"));
   }
 
-  /** Reads the members regularly, and soon after each call of the returned function. */
+  /** Polls the member list. The returned function schedules an early poll. */
   #listMembers(observer: SourceObserver, signal: AbortSignal): () => void {
     let soon: ReturnType<typeof setTimeout> | undefined;
     const list = async (): Promise<void> => {
       soon = undefined;
-      // `#followFigures` reports connection errors.
+      // Ignore connection errors here, because `#pollLoop` reports them.
       const members = await this.#members().catch(() => undefined);
       if (members !== undefined && !signal.aborted) observer.membersListed(members, this.nowMs());
     };
@@ -309,10 +309,10 @@ export class HttpSource implements ClusterSource {
     await this.#followStream(EVENTS_PATH, { signal, caughtUp }, (record) => {
       const timeMs = timeOf(fieldsOf(record)["time"]);
       if (timeMs !== undefined) log.eventsBegin(timeMs);
-      // A gap without a time of its own belongs after the last event.
+      // A gap record without a timestamp takes the time of the previous event.
       const happening = readHappening(record, this.#lastEventMs ?? startMs);
-      if (happening?.kind === "member-suspected") this.#hearsSuspicions = true;
-      // When the page is opened, events that are no longer stored are not reported as missing.
+      if (happening?.kind === "member-suspected") this.#hasSuspicionEvents = true;
+      // Ignore an initial gap, which only covers events evicted before the page was opened.
       if (happening === undefined || (happening.kind === "gap" && this.#lastEventMs === undefined))
         return;
       this.#lastEventMs = happening.atMs;
@@ -322,22 +322,22 @@ export class HttpSource implements ClusterSource {
     });
   }
 
-  /** Follows the log, which is also the only place where HashiCorp's agent tells of suspicions. */
+  /** Streams the log, which is the only source of suspicions for a HashiCorp Serf agent. */
   async #followLog(observer: SourceObserver, log: LogReader, signal: AbortSignal): Promise<void> {
     const suspicions = new SuspicionTracker(observer, signal);
     const startMs = this.nowMs();
     await this.#followStream("v1/logs", { signal }, (record) => {
       const happening = log.read(record);
-      if (happening?.kind !== "member-suspected" || this.#hearsSuspicions) return;
+      if (happening?.kind !== "member-suspected" || this.#hasSuspicionEvents) return;
       if (happening.atMs > startMs - PAST_MS) suspicions.add(happening);
     });
   }
 
-  /** Follows a stream. If it breaks off, continues from the last record. */
+  /** Reads a stream, resuming from the last record after a disconnect. */
   async #followStream(
     path: string,
     request: RequestOptions & { readonly signal: AbortSignal },
-    told: (record: unknown) => void,
+    listener: (record: unknown) => void,
   ): Promise<void> {
     const { signal } = request;
     let retryMs = RETRY_MS.first;
@@ -348,9 +348,9 @@ export class HttpSource implements ClusterSource {
         const id = recordId(record);
         if (id !== undefined) this.#lastRecordIds.set(path, id);
         retryMs = RETRY_MS.first;
-        told(record);
+        listener(record);
       };
-      // `#followFigures` reports the reason why it ended.
+      // Ignore connection errors here, because `#pollLoop` reports them.
       await this.#client.stream("GET", path, options, read).catch(() => undefined);
       await sleep(retryMs, signal);
       retryMs = Math.min(RETRY_MS.most, retryMs * 1.6);
@@ -371,7 +371,7 @@ function asFault(error: unknown): GatewayFault {
   return new GatewayFault(0, `The dashboard could not process a response (${String(error)}).`);
 }
 
-/** The gateway's own texts may lack a full stop. */
+/** Adds a full stop, which the gateway's messages may lack. */
 function asSentence(text: string): string {
   return /[.?!]$/.test(text) ? text : `${text}.`;
 }

@@ -1,9 +1,9 @@
 /**
- * Reads the agent's log: changes of members from before the page was opened, suspicions, and changes
- * of keys.
+ * Parses the agent's log for suspicions, key operations and history that predates the stored
+ * events.
  *
- * An agent sends the last 512 lines to each new reader of its log, and both programs write the same
- * lines about members. There are no stored events from that time.
+ * An agent replays its last 512 lines to each new log subscriber. This implementation and HashiCorp
+ * Serf log member events in the same format.
  */
 import type { Happening, KeyChange, MemberHappeningKind } from "../cluster-source.ts";
 
@@ -20,10 +20,10 @@ const KEY_REFUSED =
 const LINE = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d)(?:\.\d+)? \[\w+\] +(.*)$/s;
 
 /**
- * @param line - as the agent wrote it, in its machine's time zone.
- * @param timeMs - when it was written, if the gateway knows it. Otherwise the reader's time zone is
- *   assumed for the time in the line.
- * @returns `undefined` for lines about other things.
+ * Parses a log line into an event, or returns `undefined` if the line describes none.
+ *
+ * @param line - the raw line, timestamped in the agent's time zone.
+ * @param timeMs - the gateway's timestamp. Defaults to the line's time in the browser's time zone.
  */
 export function readLogLine(line: string, timeMs?: number): Happening | undefined {
   const [, year, month, day, hour, minute, second, text = ""] = LINE.exec(line) ?? [];

@@ -1,47 +1,44 @@
 /**
- * Passes the agent's log to the page: each line once, and what only the log tells.
+ * Deduplicates the agent's log lines and backfills the timeline from them.
  *
- * Most things that happen are both an event and a line. The log goes further back, but the event
- * says more. So a line counts only if it is older than the events, or if no event tells of it.
+ * Most changes appear in both the event stream and the log. Events have more detail, so a line is
+ * added to the timeline only if it predates the event stream or has no equivalent event.
  */
 import type { Happening, SourceObserver } from "../cluster-source.ts";
 import { fieldsOf, textOf, timeOf } from "./gateway-records.ts";
 import { readLogLine } from "./log-parser.ts";
 import { SuspicionDeduplicator } from "./suspicion-deduplicator.ts";
 
-/** Twice as many as an agent sends again. */
+/** Twice the number of lines that an agent replays. */
 const KNOWN_LIMIT = 1_024;
 /**
- * How much earlier than its event a line may be dated. Lines have whole seconds, and agents collect
- * changes of members for up to three seconds before they report them.
+ * Maximum time by which a log line can precede its event. Log timestamps are truncated to seconds,
+ * and agents coalesce member events for up to three seconds.
  */
 const EARLIER_MS = { member: 5_000, message: 2_000 };
 
 export class LogReader {
   readonly #observer: SourceObserver;
   readonly #suspicions = new SuspicionDeduplicator();
-  /** The last lines, the oldest first. */
+  /** Recent lines, oldest first, used to detect replays. */
   readonly #known = new Set<string>();
-  /** After a gap, the log begins again with the agent's last lines. */
+  /** Set after a gap, when the agent replays its most recent lines. */
   #mayRepeat = false;
   #eventsSinceMs: number | undefined;
-  /** What the log has told before `#eventsSinceMs` was known. */
+  /** Events parsed from the log, buffered until `#eventsSinceMs` is known. */
   readonly #waiting: Happening[] = [];
 
   constructor(observer: SourceObserver) {
     this.#observer = observer;
   }
 
-  /** Says from when on there are events. Only the first call counts, since their stream has ids. */
+  /** Records when the event stream starts. Later calls are ignored, as reconnects resume by ID. */
   eventsBegin(atMs: number): void {
     this.#eventsSinceMs ??= atMs;
-    for (const happening of this.#waiting.splice(0)) this.#tellIfUntold(happening);
+    for (const happening of this.#waiting.splice(0)) this.#backfill(happening);
   }
 
-  /**
-   * @param record - of the stream `/v1/logs`.
-   * @returns what a new line says; `undefined` for a repeated line, and one about other things.
-   */
+  /** Handles a `/v1/logs` record. Returns the event that a new line describes, if there is one. */
   read(record: unknown): Happening | undefined {
     const fields = fieldsOf(record);
     if (fields["event"] === "gap") {
@@ -54,7 +51,7 @@ export class LogReader {
     this.#remember(line);
     this.#observer.logged(line);
     const happening = readLogLine(line, timeOf(fields["time"]));
-    if (happening && this.#suspicions.isNews(happening)) this.#tellIfUntold(happening);
+    if (happening && this.#suspicions.isNews(happening)) this.#backfill(happening);
     return happening;
   }
 
@@ -64,9 +61,9 @@ export class LogReader {
     if (this.#known.size > KNOWN_LIMIT) this.#known.delete(oldest);
   }
 
-  #tellIfUntold(happening: Happening): void {
+  #backfill(happening: Happening): void {
     const earlierMs = "names" in happening ? EARLIER_MS.member : EARLIER_MS.message;
-    // No event tells of keys.
+    // Key operations appear only in the log.
     if (happening.kind === "key") this.#observer.happened(happening, true);
     else if (this.#eventsSinceMs === undefined) {
       if (this.#waiting.length < KNOWN_LIMIT) this.#waiting.push(happening);

@@ -8,10 +8,10 @@ import type { Happening } from "../cluster-source.ts";
 const SAME_MS = 30_000;
 
 export class SuspicionDeduplicator {
-  /** For each member, until when a further line belongs to the same suspicion. */
+  /** The time until which further suspicion lines count as duplicates, keyed by member name. */
   readonly #sameUntilMs = new Map<string, number>();
 
-  /** Must be called for every event, the oldest first. */
+  /** Returns false for a duplicate suspicion. Must be called for every event, oldest first. */
   isNews(happening: Happening): boolean {
     if (!("names" in happening)) return true;
     const { atMs, kind, names } = happening;

@@ -1,8 +1,8 @@
 /**
- * Finds out from the agent's log which members do not answer.
+ * Infers from the agent's log which members are suspect.
  *
- * The log has a line when a member is suspected, but not when it has refuted. An agent repeats the
- * line while the suspicion lasts. So if the line is not repeated, the suspicion is over.
+ * The agent logs a suspicion repeatedly while it lasts, but does not log the refutation. A
+ * suspicion is therefore assumed to be refuted once its line stops appearing.
  */
 import type { MemberHappening, SourceObserver } from "../cluster-source.ts";
 
@@ -26,7 +26,7 @@ export class SuspicionTracker {
     const [name = ""] = happening.names;
     const timer = this.#timers.get(name);
     clearTimeout(timer);
-    // A repetition changes nothing.
+    // A repeated line only restarts the timer.
     if (timer === undefined) this.#observer.happened(happening, false);
     const end = (): void => {
       this.#timers.delete(name);
