@@ -7,7 +7,8 @@ onlyBuiltDependencies:
 ignoredBuiltDependencies:
   - protobufjs
 managePackageManagerVersions: false
-# For examples/. As dependencies of the root, a change in one of them would void turbo's whole cache.
+# Hoisted so that examples/ can import them. If they were root dependencies instead, a change in any
+# of these packages would invalidate turbo's whole cache.
 publicHoistPattern:
   - "@x/agent"
   - "@x/gossip-broadcast"

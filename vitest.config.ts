@@ -5,7 +5,7 @@ import { defineConfig, type Plugin } from "vitest/config";
 
 const root = fileURLToPath(new URL(".", import.meta.url));
 
-/** Started in the folder of a package, Vitest runs only the tests of that package. */
+/** When started in a package's directory, Vitest runs only that package's tests. */
 const packages = ["packages", "apps", "tools"].flatMap((group) =>
   readdirSync(join(root, group)).map((name) => `${group}/${name}`),
 );
@@ -13,8 +13,8 @@ const ownPackage = packages.find((folder) => resolve(root, folder) === process.c
 const otherPackages = packages.filter((folder) => ownPackage && folder !== ownPackage);
 
 /**
- * Tests that take long run only when they are asked for by name (`npx vitest run recipes.long`), and
- * `*.long.test.ts` also under CI, `*.nightly.test.ts` every night.
+ * Long and nightly tests are excluded unless they are selected by name, as in `npx vitest run
+ * recipes.long`. Long tests also run when `CI` is set.
  */
 const leftOut = ["long", "nightly"].filter((kind) => {
   const isNamed = process.argv.some((word) => word.includes(`.${kind}`));
@@ -22,21 +22,21 @@ const leftOut = ["long", "nightly"].filter((kind) => {
 });
 
 /**
- * Files that start programs or change their own process get a process each. The others share a few,
- * which load the sources once; this takes a third of the time.
+ * Test files that spawn programs or change process state each run in an isolated process. All other
+ * files share workers that load the sources once, which is three times as fast.
  */
 const ownProcess = [
   "apps/**",
   "tools/{bench,faults,interop,mutation,run,site,tidy}/**",
   "packages/*/test/node/**",
   "packages/agent/test/log/syslog-socket.test.ts",
-  // It looks at the spare memory of the process, which other tests would have filled.
+  // This test inspects the process-wide buffer pool, which other tests would fill.
   "packages/swim/test/wire/stream-buffer.test.ts",
 ];
 
 /**
- * Files that Windows leaves out. They need `/bin/sh` and its programs, signals, file modes, links or
- * socket files, or expect the paths and errors of POSIX. `npm run test:windows` covers some of this.
+ * Test files that are excluded on Windows. They rely on POSIX shells, signals, file modes, links,
+ * Unix sockets, paths or errors. `npm run test:windows` covers some of the same features.
  */
 const needsPosix = [
   "apps/agent/test/reload-and-validate.test.ts",
@@ -81,8 +81,8 @@ const SOURCE = /(\/(?:packages\/[^/]+|tools\/simulator))\/src\/(.+)\.ts$/;
 const BUILT = /\/(?:packages\/[^/]+|tools\/simulator)\/dist\//;
 
 /**
- * Replaces each source file of a package by its built file. Node loads these itself, and runs them
- * faster than Vitest runs sources, where each use of an imported name is a function call.
+ * Redirects imports of package sources to the build output, which Node loads natively. This is
+ * faster than Vitest's module transform, which turns each use of an import into a function call.
  */
 const builtPackages: Plugin = {
   name: "built-packages",
@@ -97,7 +97,7 @@ const builtPackages: Plugin = {
 const isBuilt = process.env["TEST_BUILT"] === "1";
 const conditions = isBuilt ? ["node"] : ["@x/source"];
 
-/** `npm test` counts the tests from a report of each package, which turbo keeps. */
+/** Per-package JSON report, which turbo caches and `npm test` uses to count the tests. */
 const report = { outputFile: join(process.cwd(), "reports", "tests.json") };
 
 export default defineConfig({
@@ -109,7 +109,7 @@ export default defineConfig({
     server: { deps: { external: [BUILT] } },
     setupFiles: ["tools/run/property-seed.ts"],
     ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
-    // Simulations run with a hundred seeds under CI, and with a thousand every night.
+    // Simulations use 3 seeds locally, 100 in CI and 1,000 in the nightly workflow.
     env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "3" },
     // Agents that tests spawn are not measured, so an uncovered line is not necessarily dead.
     coverage: {

@@ -1,4 +1,4 @@
-# Every change: all checks and tests, on every version of Node that is supported.
+# Runs all checks and tests for every change, on every supported Node version.
 name: CI
 
 on:
@@ -17,10 +17,10 @@ jobs:
   test:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    # Debian, which has the reference's program and the browser the lab is tested in.
+    # Use Debian, because it packages HashiCorp Serf and the Chromium that the lab's tests need.
     container:
       image: node:${{ matrix.node }}-bookworm
-      # Tests make network and mount namespaces of their own.
+      # Tests create network and mount namespaces.
       options: --privileged
     timeout-minutes: 60
     strategy:
@@ -38,7 +38,7 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
-      - name: The digest of a whole scenario
+      - name: Record a simulation digest
         run: |
           npm run --silent sim -- tools/scenarios/examples/bad-day.json --out timeline
           node -p 'JSON.parse(require("fs").readFileSync("timeline/figures.json", "utf8")).digest' > digest-${{ matrix.node }}.txt
@@ -65,11 +65,11 @@ jobs:
           package-manager-cache: false
       - run: npm test
         env:
-          # As on a developer's machine: the long tests need Linux.
+          # Clear CI to skip the long tests, which need Linux.
           CI: ""
 
   same-timeline:
-    name: One timeline on every Node
+    name: Simulation is identical on every Node version
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 5
@@ -105,13 +105,13 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          # npm copies the repository, and git copies no shallow one.
+          # Fetch the full history, because npm cannot install from a shallow repository.
           fetch-depth: 0
       - run: git config --global --add safe.directory "*"
       - run: npm run test:install
 
   without-node:
-    name: One file, Debian package, container image
+    name: Standalone binary, Debian package, container image
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:

@@ -1,4 +1,4 @@
-# Every night: what takes longer than a change may wait, from other seeds each time.
+# Runs the tests that are too slow for every change. Several jobs use new seeds each night.
 name: Nightly
 
 on:
@@ -18,34 +18,34 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: node:22-bookworm
-      # Tests make network namespaces of their own.
+      # Tests create network namespaces.
       options: --privileged
     timeout-minutes: 300
     strategy:
       fail-fast: false
       matrix:
         include:
-          - what: clusters
+          - what: random cluster simulations
             run: npm run sim -- explore --seeds 3000 --from $((GITHUB_RUN_NUMBER * 3000))
-          - what: every state of three members
+          - what: exhaustive state exploration with three members
             run: npm run sim -- explore --exhaustive --states 1000000
-          - what: hostile bytes
+          - what: fuzzing
             run: npm run sim -- fuzz --cases 20000000 --seed $GITHUB_RUN_NUMBER
-          - what: stories from a thousand seeds
+          - what: simulation scenarios with 1,000 seeds
             run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/scenarios/test/every-fault.sim.test.ts --testTimeout=3600000
-          - what: the promise about events from 200 seeds
+          - what: event delivery guarantees with 200 seeds
             run: npx vitest run delivery-guarantees.sim.nightly
-          - what: whole histories of events from 500 seeds
+          - what: random event histories with 500 seeds
             run: npx vitest run random-history.sim.nightly
-          - what: whole histories of services from 500 seeds
+          - what: random service histories with 500 seeds
             run: npx vitest run service-history.sim.nightly
-          - what: default members beside plain ones on poor networks
+          - what: eager and standard gossip on poor networks
             run: npx vitest run scenarios/test/networks.nightly
-          - what: whole histories of members from 500 seeds
+          - what: random membership histories with 500 seeds
             run: npx vitest run member-history.sim.nightly
-          - what: every earlier release replaced by this one, and back
+          - what: rolling upgrade and rollback for every earlier release
             run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run rolling-migration.nightly
-          - what: Vault, Nomad and random histories beside Consul
+          - what: Vault, Nomad and differential tests against Consul
             run: >-
               micromamba create --yes --prefix "$PWD/.cache/conda" --file tools/interop/conda-forge.yml &&
               micromamba create --yes --prefix "$PWD/.cache/conda-nightly" --file tools/interop/conda-forge-nightly.yml &&
@@ -65,29 +65,29 @@ jobs:
             run: TEST_BUILT=1 npx vitest run soak.nightly
           - what: storms among 2,000 members
             run: NODE_OPTIONS=--max-old-space-size=8000 npx vitest run storms.nightly
-          - what: plain joins from a hundred seeds
+          - what: standard gossip joins with 100 seeds
             run: npx vitest run standard-gossip-joins.nightly --testTimeout=600000
           - what: every finding of serf doctor
             run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 && npx vitest run doctor.nightly --testTimeout=600000
-          - what: the Redis recipe beside plain Sentinel
+          - what: the Redis recipe compared with Sentinel alone
             run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 dnsmasq-base bind9-dnsutils curl jq redis-server redis-sentinel && npx vitest run recipe-redis.nightly
           - what: the production guide under systemd
             run: apt-get update -qq && apt-get install -y -qq systemd-container debootstrap debhelper iproute2 dnsmasq-base && npx vitest run systemd.nightly
-          - what: properties from another seed
+          - what: property tests with a random seed
             run: PROPERTY_SEED=random npx vitest run packages
-          - what: the rehearsal of a release
+          - what: release dry run
             run: npm run release:rehearse
-          - what: Windows' Node under Wine
+          - what: Node for Windows under Wine
             run: apt-get update -qq && apt-get install -y -qq --no-install-recommends wine64 wine && npm run test:windows
           - what: npm start and npm test on a minimal host
             run: apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run quick-start.nightly
-          - what: mutants
+          - what: mutation testing
             run: npm run mutate
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          # Tests build earlier releases from the history, and a release reads it.
+          # The compatibility tests and the release dry run need the full git history.
           fetch-depth: 0
       - run: git config --global --add safe.directory "*"
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0

@@ -1,9 +1,9 @@
-# After CI has passed on main: keeps a pull request with the next versions. Once that has been merged,
-# publishes what npm does not have yet.
+# Runs after CI passes on main. It maintains a version bump pull request, and publishes the new
+# versions to npm once that pull request is merged.
 #
-# npm has to name this workflow as the trusted publisher of each package; no token is kept anywhere.
-# A new package is published once by hand, and `npm run release:rehearse` tries the same commands:
-# docs/releasing.md.
+# Each package must list this workflow as its trusted publisher on npm, so no token is stored.
+# Publish a new package manually the first time, and use `npm run release:rehearse` for a dry run.
+# See docs/releasing.md.
 name: Release
 
 on:
@@ -17,7 +17,7 @@ permissions: {}
 concurrency: release
 
 jobs:
-  # Whatever runs code from npm does it here, without a right to change anything.
+  # This job has read-only permissions, because it runs third-party code from npm.
   pack:
     if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push'
     runs-on: ubuntu-24.04
@@ -59,9 +59,9 @@ jobs:
             dist/*.deb
           if-no-files-found: error
 
-  # In a job of its own, because it runs code from npm.
+  # Separate from the pull-request job, so that third-party code runs without write permissions.
   versions:
-    name: The next versions
+    name: Bump versions
     needs: pack
     if: needs.pack.outputs.has-changesets == 'true'
     runs-on: ubuntu-24.04
@@ -73,7 +73,7 @@ jobs:
         with:
           ref: ${{ github.event.workflow_run.head_sha }}
           persist-credentials: false
-          # The change log names the commit of each changeset.
+          # Fetch the full history, because the changelog cites the commit of each changeset.
           fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
@@ -91,7 +91,7 @@ jobs:
           if-no-files-found: error
 
   pull-request:
-    name: Pull request with the next versions
+    name: Open the version pull request
     needs: versions
     runs-on: ubuntu-24.04
     timeout-minutes: 10
@@ -106,7 +106,7 @@ jobs:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: versions
-          # Not into the checkout, all of which goes into the pull request.
+          # Download outside the checkout, so that the patch file is not committed.
           path: ${{ runner.temp }}
       - uses: changesets/action@a45c4d594aa4e2c509dc14a9f2b3b67ba3780d0d # v1.9.0
         with:
@@ -124,7 +124,7 @@ jobs:
       id-token: write
       contents: read
     steps:
-      # Only these files, which use no code from npm.
+      # Check out only the publish scripts, which have no third-party dependencies.
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           ref: ${{ github.event.workflow_run.head_sha }}
@@ -139,13 +139,13 @@ jobs:
           path: packages
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          # Comes with npm 11.6; publishing without a token needs 11.5.1.
+          # Includes npm 11.6. Trusted publishing needs npm 11.5.1 or later.
           node-version: ^24.8
           package-manager-cache: false
       - run: node tools/run/publish.mjs packages
 
   programs:
-    name: The programs that need no Node
+    name: Standalone binary and Debian package
     needs: publish
     runs-on: ubuntu-24.04
     timeout-minutes: 10
@@ -156,7 +156,7 @@ jobs:
         with:
           name: programs
           path: programs
-      - name: Release them under their version, unless that is done
+      - name: Create the GitHub release if it does not exist
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

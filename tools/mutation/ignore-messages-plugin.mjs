@@ -1,11 +1,10 @@
 /**
- * Tells Stryker to leave texts for people alone: what a message says changes nothing that the
- * protocol decides. That an error is thrown and which, that something is reported and as what, stay
- * targets; so do codes, which are words without a space.
+ * Stryker plugin that excludes human-readable messages from mutation, because their wording does
+ * not affect the protocol. Conditions and error codes (strings without spaces) are still mutated.
  */
 const why = "a text for people";
 
-/** Whether a node is a text among the arguments of an error, or the message of a report. */
+/** Whether a node is a message string in an error constructor call or a `message` property. */
 function isText(path) {
   const { node } = path;
   const isTemplate = node.type === "TemplateLiteral";
@@ -17,7 +16,7 @@ function isText(path) {
   return Boolean(part?.isNewExpression() && (part.node.callee.name ?? "").endsWith("Error"));
 }
 
-/** In the shape Stryker looks for in a module of plugins. */
+/** Stryker discovers plugins through this export. */
 export const strykerPlugins = [
   {
     kind: "Ignore",

@@ -1,22 +1,22 @@
 /**
- * Loaded first by each process that tries mutants: makes the tests find our stand-ins where they ask
- * for `vitest` and `fast-check`. It registers itself as the hooks.
+ * Module loader hook that redirects imports of `vitest` and `fast-check` to our shims. Each test
+ * runner process preloads this file.
  */
 import { register } from "node:module";
 
-const standIns = new Map([
+const shims = new Map([
   ["vitest", new URL("./src/vitest-shim.ts", import.meta.url).href],
   ["fast-check", new URL("./src/fast-check-shim.ts", import.meta.url).href],
 ]);
 
-/** A hook of Node's module loader. */
+/** Node's `resolve` loader hook. */
 export async function resolve(specifier, context, nextResolve) {
-  const standIn = standIns.get(specifier);
-  // A stand-in itself asks for the original.
-  const target = standIn === undefined || context.parentURL?.split("?")[0] === standIn;
-  return nextResolve(target ? specifier : standIn, context);
+  const shim = shims.get(specifier);
+  // Let a shim import the real module that it wraps.
+  const useOriginal = shim === undefined || context.parentURL?.split("?")[0] === shim;
+  return nextResolve(useOriginal ? specifier : shim, context);
 }
 
-// Node loads hooks in a thread of their own, where this must not happen again.
+// Node loads this file again on the hooks thread. The query string prevents a second registration.
 if (!new URL(import.meta.url).searchParams.has("hooks"))
   register("./register-shims.mjs?hooks", import.meta.url);

@@ -1,6 +1,6 @@
 /**
- * `node tools/run/bundle.mjs PROGRAM`: bundles `serf`, or `serf-agent`, into `dist/bundle` of its
- * app. Why there are bundles: docs/decisions/0002-two-bundles.md.
+ * `node tools/run/bundle.mjs PROGRAM`: bundles `serf` or `serf-agent` with esbuild into the app's
+ * `dist/bundle` directory. See docs/decisions/0002-two-bundles.md for the rationale.
  *
  * This also runs after an installation from the git URL, so it uses only the sources and the runtime
  * dependencies.
@@ -13,16 +13,16 @@ import { dashboardFiles } from "../../apps/dashboard/build.mjs";
 import { Notices, NOTICES_FILE } from "./notices.mjs";
 import { isMain, manifestOf, packageFolders, root } from "./workspace.mjs";
 
-/** Stands for the name of the build, until the hash of all bundles is known. */
-const BUILD_MARK = "<hash of the bundles>";
+/** Placeholder for the build ID, replaced once the hash of all bundles is known. */
+const BUILD_ID_PLACEHOLDER = "<hash of the bundles>";
 
 const LOADER = { name: "load-bundle.cjs", entry: "./tools/run/load-bundle.cjs" };
 
 /**
- * The parts that only some agents and commands need. A bundle is made of its `entry`. Other bundles
- * load it when they reach an import that matches `loadedBy`.
+ * Lazily loaded bundles, which only some agents and commands need. Each is built from `entry`, and
+ * is loaded when another bundle executes an import that matches `loadedBy`.
  */
-const PARTS = [
+const LAZY_BUNDLES = [
   { name: "re2.cjs", entry: "re2js" },
   {
     name: "gateway.cjs",
@@ -46,7 +46,7 @@ const PARTS = [
   },
 ];
 
-/** The commands that need a large library. Every other command would have to compile it too. */
+/** Commands with large dependencies get separate bundles, so that other commands start faster. */
 const LARGE_COMMANDS = ["doctor", "drain", "services", "top"].map((command) => ({
   name: `${command}-command.cjs`,
   entry: `./packages/cli/src/commands/${command}.ts`,
@@ -65,16 +65,16 @@ const PROGRAMS = {
         loadedBy: /^\.\/agent-flag-commands\.ts$/,
       },
       ...LARGE_COMMANDS,
-      ...PARTS,
+      ...LAZY_BUNDLES,
     ],
   },
   "serf-agent": {
     app: "agent",
-    bundles: [{ name: "serf-agent.cjs", entry: "./apps/agent/src/main.ts" }, ...PARTS],
+    bundles: [{ name: "serf-agent.cjs", entry: "./apps/agent/src/main.ts" }, ...LAZY_BUNDLES],
   },
 };
 
-/** Bundles a program. The loader is written last: a folder that has it is complete. */
+/** Bundles a program. The loader is written last, so its presence marks a complete build. */
 export async function bundleProgram(program, folder = folderOf(program)) {
   const { bundles } = PROGRAMS[program];
   const notices = new Notices();
@@ -85,7 +85,7 @@ export async function bundleProgram(program, folder = folderOf(program)) {
   const hash = files.reduce((sum, { contents }) => sum.update(contents), createHash("sha256"));
   const name = hash.digest("hex").slice(0, 8);
   for (const { path, text } of files) {
-    replaceFile(join(folder, basename(path)), text.replaceAll(BUILD_MARK, name));
+    replaceFile(join(folder, basename(path)), text.replaceAll(BUILD_ID_PLACEHOLDER, name));
   }
 }
 
@@ -93,14 +93,14 @@ function folderOf(program) {
   return join(root, "apps", PROGRAMS[program].app, "dist", "bundle");
 }
 
-/** A program that has opened the old file keeps it, and none reads half of the new one. */
+/** Replaces a file atomically. Processes that have the old file open can still read it. */
 function replaceFile(file, contents) {
-  const fresh = `${file}.${crypto.randomUUID()}`;
-  fs.writeFileSync(fresh, contents, { mode: 0o644 });
-  fs.renameSync(fresh, file);
+  const tempFile = `${file}.${crypto.randomUUID()}`;
+  fs.writeFileSync(tempFile, contents, { mode: 0o644 });
+  fs.renameSync(tempFile, file);
 }
 
-/** @returns the bundle, and a file with the legal comments of its code if it has any. */
+/** Builds one bundle. The result includes a second file if the code has licence comments. */
 async function bundle(own, bundles, notices) {
   const others = bundles.filter((each) => each !== own);
   const { outputFiles } = await build({
@@ -112,7 +112,7 @@ async function bundle(own, bundles, notices) {
     platform: "node",
     format: "cjs",
     target: "node20.19",
-    // The needed part of the project's tsconfig, which is not installed with the project.
+    // Inlined because an installation from git does not include the project's tsconfig.
     tsconfigRaw: { compilerOptions: { target: "ES2023", verbatimModuleSyntax: true } },
     // Names are kept, so that stack traces are readable.
     minifyWhitespace: true,
@@ -122,8 +122,8 @@ async function bundle(own, bundles, notices) {
     supported: { "dynamic-import": false },
     plugins: [
       otherBundles(others),
-      laterRe2,
-      ownPackages,
+      lazyRe2,
+      workspacePackages,
       buildName,
       dashboard(notices),
       notices.plugin,
@@ -133,7 +133,7 @@ async function bundle(own, bundles, notices) {
   return outputFiles;
 }
 
-/** Leaves out what other bundles contain. */
+/** Marks imports of the other bundles as external. */
 function otherBundles(others) {
   return {
     name: "other-bundles",
@@ -145,8 +145,8 @@ function otherBundles(others) {
   };
 }
 
-/** The library imports RE2 at its start. A bundle loads it when the first expression is compiled. */
-const laterRe2 = {
+/** Defers loading RE2 until the first regular expression is compiled. */
+const lazyRe2 = {
   name: "later-re2",
   setup(build) {
     build.onResolve({ filter: /^re2js$/ }, ({ path, kind }) =>
@@ -161,11 +161,11 @@ const laterRe2 = {
   },
 };
 
-/** Finds our packages through their manifests, since an installation from git has no links. */
-const ownPackages = {
+/** Resolves `@x/*` imports from the manifests, because a git install has no workspace symlinks. */
+const workspacePackages = {
   name: "own-packages",
   setup(build) {
-    const sources = ownSources();
+    const sources = workspaceSources();
     build.onResolve({ filter: /^@x\// }, ({ path }) => {
       const source = sources.get(path);
       return source === undefined ? undefined : { path: source, sideEffects: false };
@@ -173,31 +173,31 @@ const ownPackages = {
   },
 };
 
-/** Lets `serf versions` tell builds of one version apart. */
+/** Embeds the build ID, so that `serf versions` can distinguish builds of the same version. */
 const buildName = {
   name: "build-name",
   setup(build) {
     build.onLoad({ filter: /[/\\]program-build\.ts$/ }, () => ({
-      contents: `export const programBuild = ${JSON.stringify(BUILD_MARK)};`,
+      contents: `export const programBuild = ${JSON.stringify(BUILD_ID_PLACEHOLDER)};`,
     }));
   },
 };
 
-/** Adds the dashboard to the gateway as text, so that every kind of installation has it. */
+/** Embeds the dashboard's files in the gateway bundle, so that every installation includes them. */
 function dashboard(notices) {
   return {
     name: "dashboard",
     setup(build) {
       build.onLoad({ filter: /[/\\]bundled-ui\.ts$/ }, async () => {
-        const { files } = await dashboardFiles([ownPackages, notices.plugin]);
+        const { files } = await dashboardFiles([workspacePackages, notices.plugin]);
         return { contents: `export const bundledUi = ${JSON.stringify(files)};` };
       });
     },
   };
 }
 
-/** @returns the source file of every export of our packages, by its import name. */
-function ownSources() {
+/** Maps the import specifier of each workspace entry point to its source file. */
+function workspaceSources() {
   const sources = new Map();
   for (const folder of packageFolders(["packages", "apps"])) {
     const { name, exports = {} } = manifestOf(folder);

@@ -1,11 +1,12 @@
 /**
- * Keeps the code that V8 has compiled for a bundle, so that later starts need not compile it again.
+ * V8 code cache for the bundles, which saves compilation time at startup.
  *
- * It is saved when the bundle has run for a moment, and so has the functions that a start calls. V8 runs such
- * code without checking more than its own version and flags, and the length of the source. So each file begins
- * with a checksum of source and code, and lies in a folder that only this user can write.
+ * The cache is written after the bundle has run briefly, so it includes the functions that are
+ * compiled lazily during startup. V8 validates only its version, its flags and the source length.
+ * Each cache file therefore starts with a checksum of the source and the compiled code, and is
+ * stored in a directory that only the current user can write.
  *
- * The program works without the cache. So whatever goes wrong here is no error.
+ * The cache is optional, so all cache errors are ignored.
  */
 "use strict";
 const fs = require("node:fs");
@@ -14,32 +15,32 @@ const { Script } = require("node:vm");
 const { privateCache } = require("./private-cache.cjs");
 
 const CHECKSUM_BYTES = 4;
-/** More than the code of any bundle needs. */
+/** Maximum size of a cache file. It exceeds the compiled size of every bundle. */
 const FILE_BYTES_LIMIT = 8 * 1024 * 1024;
-/** An agent has started after this time. If it is killed later, it has saved its code. */
+/** Saves shortly after startup, because an agent that is killed cannot save at exit. */
 const SAVE_AFTER_MS = 1_000;
-/** An installation has a dozen files for each version of Node. One that is removed too early is made again. */
-const KEPT_COUNT = 48;
-const KEPT_MS = 30 * 24 * 3_600_000;
+/** Maximum number of cache files. An installation uses about a dozen per Node version. */
+const MAX_FILES = 48;
+const MAX_AGE_MS = 30 * 24 * 3_600_000;
 
-/** The scripts that were compiled without a file. */
+/** Scripts that missed the cache and have not been saved yet. */
 const unsaved = [];
-let isOpen = !(
+let isEnabled = !(
   process.env.NODE_DISABLE_COMPILE_CACHE ||
   process.versions.bun ||
   process.versions.deno
 );
 
 /**
- * Compiles a script, with its code of an earlier start if there is some.
+ * Compiles a script, using cached code if available.
  *
- * @param source - its bytes.
- * @param options - of `vm.Script`.
- * @param use - scripts with the same file name share their code if this is the same too.
+ * @param source - the script as a Buffer.
+ * @param options - passed to `vm.Script`.
+ * @param use - an extra cache key that separates different uses of the same file.
  */
 function compile(source, options, use) {
   try {
-    const file = isOpen ? fileOf(options.filename, use) : undefined;
+    const file = isEnabled ? fileOf(options.filename, use) : undefined;
     if (file !== undefined) return compileCached(source, options, file);
   } catch {
     // For example, Node 22.1 has no `zlib.crc32`. A syntax error in the source is thrown again below.
@@ -55,13 +56,16 @@ function compileCached(source, options, file) {
   return script;
 }
 
-/** Saves what is new, and ends the use of the cache. V8 refuses code that was saved under other flags. */
+/**
+ * Flushes and disables the cache. Call this before changing V8 flags, because V8 rejects code that
+ * was cached under different flags.
+ */
 function closeCodeCache() {
   saveAll();
-  isOpen = false;
+  isEnabled = false;
 }
 
-/** An upgrade in the same place gets the same file, and replaces it. */
+/** Returns the cache file's path. An in-place upgrade reuses the path and overwrites the file. */
 function fileOf(filename, use) {
   const folder = privateCache("compiled");
   const { arch, env, execArgv, version } = process;
@@ -88,7 +92,7 @@ function read(file, sourceSum) {
 function saveSoon(entry) {
   if (unsaved.push(entry) > 1) return;
   setTimeout(saveAll, SAVE_AFTER_MS).unref();
-  // A run that has failed has not called what a start needs.
+  // Save only on success, because a failed run may not have compiled the usual startup code.
   process.once("exit", (code) => code === 0 && saveAll());
 }
 
@@ -106,23 +110,26 @@ function save({ file, script, sourceSum }) {
   const folder = dirname(file);
   fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
   removeOld(folder);
-  // Others need the last megabytes of a disk more.
+  // Skip caching when the disk is nearly full.
   const { bavail, bsize } = fs.statfsSync(folder);
   if (bavail * bsize < FILE_BYTES_LIMIT) return;
   const code = script.createCachedData();
   const header = Buffer.alloc(CHECKSUM_BYTES);
   header.writeUInt32LE(checksum(code, sourceSum));
-  // Another process may read the file now, or write it too.
-  const fresh = `${file}.${process.pid}`;
+  // Write atomically, because other processes may be reading or writing the same file.
+  const tempFile = `${file}.${process.pid}`;
   try {
-    fs.writeFileSync(fresh, Buffer.concat([header, code]), { flag: "wx", mode: 0o600 });
-    fs.renameSync(fresh, file);
+    fs.writeFileSync(tempFile, Buffer.concat([header, code]), { flag: "wx", mode: 0o600 });
+    fs.renameSync(tempFile, file);
   } finally {
-    fs.rmSync(fresh, { force: true });
+    fs.rmSync(tempFile, { force: true });
   }
 }
 
-/** Leaves room for one file. Folders are from Node's own cache, which earlier releases have used. */
+/**
+ * Evicts expired and excess files, leaving room for one new file. Also removes subdirectories,
+ * which earlier releases created through Node's built-in compile cache.
+ */
 function removeOld(folder) {
   const entries = fs
     .readdirSync(folder)
@@ -130,7 +137,8 @@ function removeOld(folder) {
     .map((path) => ({ path, found: fs.lstatSync(path) }))
     .sort((a, b) => b.found.mtimeMs - a.found.mtimeMs);
   for (const [place, { path, found }] of entries.entries()) {
-    const isKept = found.isFile() && place + 1 < KEPT_COUNT && Date.now() - found.mtimeMs < KEPT_MS;
+    const isKept =
+      found.isFile() && place + 1 < MAX_FILES && Date.now() - found.mtimeMs < MAX_AGE_MS;
     if (!isKept) fs.rmSync(path, { recursive: true, force: true });
   }
 }

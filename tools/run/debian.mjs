@@ -1,6 +1,6 @@
 /**
- * `npm run build:debian [FILE]`: makes a Debian package of the one-file program in `dist/`. Builds
- * the program first unless FILE names it.
+ * `npm run build:debian [FILE]`: packages the standalone binary FILE as a .deb in `dist/`. Without
+ * FILE, it builds the binary first.
  *
  * It uses Debian's own tools: install them with `apt-get install debhelper`.
  */
@@ -19,7 +19,7 @@ if (given === undefined) {
   if (status !== 0) process.exit(status);
 }
 const manifest = JSON.parse(readFileSync(join(root, "apps/cli/package.json"), "utf8"));
-// Debian sorts a version with a tilde before the release itself.
+// Debian marks a prerelease with a tilde, which sorts before the final release.
 const version = manifest.version.replace("-", "~");
 const { DEBFULLNAME, DEBEMAIL } = process.env;
 const maintainer = `${DEBFULLNAME || "The maintainers of serf-ts"} <${DEBEMAIL || "nobody@localhost"}>`;
@@ -54,7 +54,7 @@ function manualPage() {
   return execFileSync(process.execPath, [toolScript("tsx", "tsx"), script], { cwd: root });
 }
 
-/** The program's own notices. Debian keeps one copy of the long licences for all packages. */
+/** Builds `debian/copyright`, replacing long licence texts with links to Debian's shared copies. */
 function copyright() {
   const notices = execFileSync(join(source, "serf"), ["licenses"], { encoding: "utf8" });
   return notices.replaceAll(
@@ -63,7 +63,7 @@ function copyright() {
   );
 }
 
-/** Debian reads the version from here. The changes are described in the release notes. */
+/** Builds a minimal changelog, from which Debian's tools read the package version. */
 function changelog() {
   const date = new Date().toUTCString().replace("GMT", "+0000");
   return `serf-ts (${version}) stable; urgency=medium

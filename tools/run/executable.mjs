@@ -1,12 +1,10 @@
 /**
- * `npm run build:executable [FILE]`: builds the whole `serf` program as one file that does not need
- * Node.
+ * `npm run build:executable [FILE]`: builds `serf` as a standalone binary that does not need Node.
  *
- * Bun's compiler combines the bundles, their compiled code and its own runtime. Its package has 100
- * MB and is only needed here, so it is downloaded when this runs. Set `BUN` to use an installed
- * one.
+ * `bun build --compile` combines the bundles, their bytecode and the Bun runtime. Bun's package is
+ * 100 MB, so it is downloaded on demand. Set `BUN` to compile with a different Bun executable.
  *
- * Why: docs/decisions/0003-one-file.md.
+ * See docs/decisions/0003-one-file.md for the rationale.
  */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -37,14 +35,13 @@ const status = run(
     join(root, "tools", "run", "one-file.cjs"),
     "--compile",
     `--outfile=${file}`,
-    // Without compiled code, half of the start would be compiling. Only this format can be compiled
-    // in advance.
+    // Precompiled bytecode halves the startup time. It requires the CommonJS format.
     "--bytecode",
     "--format=cjs",
-    // As on Node (apps/agent/src/v8-tuning.ts): an idle agent is never optimised, a busy one within a
-    // second.
+    // Delay JIT optimisation, as apps/agent/src/v8-tuning.ts does on Node. An idle agent is never
+    // optimised, while a busy agent is optimised within a second.
     "--compile-jit-policy=20",
-    // Settings come from flags and from files that the operator names, never from the current folder.
+    // Do not let a .env or bunfig.toml file in the working directory change the configuration.
     "--no-compile-autoload-dotenv",
     "--no-compile-autoload-bunfig",
   ],

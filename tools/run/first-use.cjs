@@ -1,9 +1,9 @@
 /**
- * Makes the bundles after an installation from the git URL, which contains only the sources. The
- * first start does it, in a second or two; later ones use the result.
+ * Builds the bundles on the first run after an installation from git, which contains only sources.
+ * The build takes a second or two, and later runs reuse the result.
  *
- * If the user owns the installed folder, the bundles are stored there, for everybody. Otherwise
- * they are stored in the user's private cache.
+ * If the current user owns the installation directory, the bundles are stored there for all users.
+ * Otherwise they are stored in the user's private cache.
  */
 "use strict";
 const { createHash } = require("node:crypto");
@@ -15,8 +15,9 @@ const { isOurs, privateCache } = require("./private-cache.cjs");
 const root = join(__dirname, "..", "..");
 
 /**
- * @param installed - the folder for the bundles in the installation.
- * @returns the folder that contains them.
+ * Builds the bundles if necessary, and returns their directory.
+ *
+ * @param installed - the bundle directory inside the installation.
  */
 async function bundleFolder(installed) {
   const folder = isOurs(root) ? installed : privateCache(installationName());
@@ -30,10 +31,7 @@ async function fill(folder) {
   await bundleProgram("serf", folder);
 }
 
-/**
- * For users without a private cache: every start makes the bundles again, and removes them at its
- * end.
- */
+/** Fallback for users without a private cache: builds on every run, and cleans up at exit. */
 async function temporaryBundles() {
   const folder = fs.mkdtempSync(join(tmpdir(), "serf-"));
   process.on("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
@@ -41,7 +39,7 @@ async function temporaryBundles() {
   return folder;
 }
 
-/** Differs after an upgrade. npm gives all files the same `mtime`, so that would not show one. */
+/** Returns a cache key that changes on upgrade. It avoids `mtime`, which npm sets to a constant. */
 function installationName() {
   const { ino, ctimeMs } = fs.statSync(__filename);
   return createHash("sha256").update(`${root} ${ino} ${ctimeMs}`).digest("hex").slice(0, 16);

@@ -1,28 +1,31 @@
 /**
- * Loads the bundles of its own folder, into which `bundle.mjs` puts this file.
+ * Module loader for the bundles. `bundle.mjs` puts this file in the same directory as the bundles.
  *
- * It opens all of them at the start, which `require` would not do. When an agent needs one, an upgrade
- * may have removed or replaced it, or the process may have no free file descriptor.
+ * Unlike `require`, the loader opens every bundle at startup. By the time an agent needs a bundle,
+ * an upgrade may have replaced the file, or the process may have run out of file descriptors.
  */
 "use strict";
 const { closeSync, openSync, readdirSync, readFileSync } = require("node:fs");
 const { basename, join } = require("node:path");
 const { closeCodeCache, compile } = require("./code-cache.cjs");
 
-/** They make a function of a bundle. The first has a line of its own, so that stack traces are right. */
+/** CommonJS module wrapper. The prefix ends in a newline to keep stack trace columns correct. */
 const BEFORE = Buffer.from("(function (module, exports, require) {\n");
 const AFTER = Buffer.from("\n})");
 
-/** The descriptor of each bundle that is not loaded yet, or on Windows its content. */
+/** File descriptors of the bundles that are not loaded yet. On Windows, holds their contents. */
 const held = new Map();
 const loaded = new Map();
-/** The first bundle that was loaded. `serf validate` calls other functions of the agent's bundle than an agent. */
+/**
+ * Name of the first bundle loaded. It is part of the code cache key, because `serf validate` and
+ * `serf agent` call different functions in the agent bundle.
+ */
 let entry;
 
 for (const name of readdirSync(__dirname)) {
   if (!name.endsWith(".cjs") || name === basename(__filename)) continue;
   const file = join(__dirname, name);
-  // On Windows an open file would keep an upgrade from moving its folder.
+  // On Windows, read the file now, because an open file stops an upgrade moving the directory.
   held.set(name, process.platform === "win32" ? readFileSync(file) : openSync(file));
 }
 
@@ -36,7 +39,7 @@ function takeSource(name) {
   return source;
 }
 
-/** The `require` of all bundles. */
+/** The `require` function that is passed to each bundle. */
 function requireInBundle(path) {
   if (path.startsWith("./")) return loadBundle(basename(path));
   if (path !== "node:v8") return require(path);
@@ -57,7 +60,7 @@ function runBundle(name) {
   return bundle.exports;
 }
 
-/** Runs a bundle, unless it has run already. @returns its exports. */
+/** Returns a bundle's exports, evaluating the bundle on first use. */
 function loadBundle(name) {
   if (!loaded.has(name)) loaded.set(name, runBundle(name));
   return loaded.get(name);

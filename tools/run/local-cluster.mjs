@@ -1,4 +1,4 @@
-/** The agents of `npm start`. `program` is the path of `serf.js`. */
+/** Runs the demo agents for `npm start`. The `program` parameters are the path of `serf.js`. */
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 
@@ -6,23 +6,23 @@ const members = ["alpha", "beta", "gamma"];
 const firstPorts = { bind: 7946, rpc: 7373, http: 8373, web: 8081 };
 const portTries = 200;
 const leaveLimitMs = 15_000;
-const starterLookMs = 500;
-const restMs = 1_500;
-/** The last lines of an agent that are shown if it fails. */
+const parentPollMs = 500;
+const settleMs = 1_500;
+/** Number of trailing log lines to print when an agent fails. */
 const keptLinesLimit = 30;
-/** A line of an agent's log: its time, level and text. */
+/** Captures the time, level and message of an agent log line. */
 const logLine = /^ *\S+ (\d\d:\d\d:\d\d) \[(\w+)\] [\w.]+: (.*)/;
-/** The texts about what a user's command does to the cluster. Built-in queries are not among them. */
-const news =
+/** Matches log messages that show the effect of a user's command. Excludes built-in queries. */
+const clusterActivity =
   /^(?:Received event: (?:user-event:|query: (?!serf\.))|EventMember(?:Join|Leave|Failed)|Service |Drain )/;
 const isWindows = process.platform === "win32";
-/** Works in every shell, while Windows has no command `uptime`. */
+/** Portable replacement for the `uptime` command, which Windows lacks. */
 const uptime = `node -p "'up ' + Math.round(os.uptime() / 60) + ' minutes'"`;
 
-/** Runs one agent in the foreground, and ends with its exit code. */
+/** Runs one agent in the foreground, and exits with the agent's exit code. */
 export function runOne(program, args) {
-  // A separate process group, so that Ctrl-C reaches the agent only once, through this process. On
-  // Windows the console informs the agent itself.
+  // Use a separate process group, so that the agent gets Ctrl-C only once, forwarded by this
+  // process. On Windows, the console delivers Ctrl-C directly to the agent.
   const detached = !isWindows;
   const child = spawn(process.execPath, [program, "agent", ...args], {
     detached,
@@ -34,18 +34,16 @@ export function runOne(program, args) {
   child.on("exit", (code, signal) => process.exit(code ?? (signal ? 1 : 0)));
 }
 
-/**
- * Calls `stop` for every signal that ends the program, and when npm, which has started it, is gone.
- */
+/** Calls `stop` on a termination signal, or when the parent npm process exits. */
 function onStop(stop) {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => stop(signal));
   if (process.env.npm_lifecycle_event === undefined) return;
-  const starter = process.ppid;
+  const parentPid = process.ppid;
   const watch = setInterval(() => {
-    if (process.ppid === starter) return;
+    if (process.ppid === parentPid) return;
     clearInterval(watch);
     stop("SIGINT");
-  }, starterLookMs).unref();
+  }, parentPollMs).unref();
 }
 
 function isFree(port) {
@@ -56,7 +54,7 @@ function isFree(port) {
   });
 }
 
-/** @returns the first free port from `from` on that is not in `taken`. */
+/** Finds the first free port at or above `from` that is not in `taken`, and adds it to `taken`. */
 async function nextPort(from, taken) {
   for (let port = from; port < from + portTries; port += 1) {
     if (!taken.has(port) && (await isFree(port))) {
@@ -67,7 +65,7 @@ async function nextPort(from, taken) {
   throw new Error(`no free port between ${from} and ${from + portTries} on 127.0.0.1`);
 }
 
-/** A member's web service. `/break` makes it answer 500, until `/repair`. */
+/** Starts a demo web service. After `/break`, it responds with 500 until `/repair` is requested. */
 function serveWeb(name, port) {
   let isBroken = false;
   const server = createServer(({ url }, response) => {
@@ -80,7 +78,7 @@ function serveWeb(name, port) {
   });
 }
 
-/** Runs three agents until the user stops them, and then ends the process. */
+/** Runs three agents until the user stops them, then exits. */
 export async function runCluster(program) {
   const taken = new Set();
   const nodes = [];
@@ -96,7 +94,7 @@ export async function runCluster(program) {
   let leaving = false;
   let hasStarted = false;
   const isShown = (level, text) =>
-    !leaving && (level === "WARN" || level === "ERR" || (hasStarted && news.test(text)));
+    !leaving && (level === "WARN" || level === "ERR" || (hasStarted && clusterActivity.test(text)));
   const running = new Set();
   const killed = [];
   // Set before the first agent starts, so that Ctrl-C during the start stops all of them.
@@ -123,7 +121,7 @@ export async function runCluster(program) {
     running.add(child);
     child.on("close", (code) => {
       running.delete(child);
-      if (!leaving && code !== 0) for (const line of child.lastLines) say(node, line);
+      if (!leaving && code !== 0) for (const line of child.lastLines) printLine(node, line);
       if (!leaving) console.log(`${node.name} exited with code ${code}.`);
       else if (code !== 0) killed.push(node.name);
       if (running.size > 0) return;
@@ -133,32 +131,32 @@ export async function runCluster(program) {
     });
     await child.ready;
   }
-  // The members still tell of each other, which no command has caused.
-  await new Promise((resolve) => setTimeout(resolve, restMs));
+  // Wait for the join gossip to finish, so that its log lines do not follow the instructions.
+  await new Promise((resolve) => setTimeout(resolve, settleMs));
   if (leaving) return;
-  sayHowToTalk(nodes, http);
+  printInstructions(nodes, http);
   hasStarted = true;
 }
 
-function say({ name }, line) {
+function printLine({ name }, line) {
   console.log(`${name.padEnd(5)} | ${line}`);
 }
 
 /**
- * Starts an agent in a separate process group, so that Ctrl-C reaches only this process. Of its log,
- * it prints the lines for which `isShown(level, text)` is true.
+ * Starts an agent in a separate process group, so that Ctrl-C reaches only this process. Prints the
+ * agent's log lines for which `isShown(level, text)` is true.
  */
 function startNode(program, node, args, isShown) {
-  const apart = { detached: true, windowsHide: true };
+  const detachOptions = { detached: true, windowsHide: true };
   const child = spawn(process.execPath, [program, "agent", ...args], {
-    ...apart,
+    ...detachOptions,
     stdio: ["ignore", "pipe", "pipe"],
   });
-  // By a command, since on Windows every signal to another process kills it.
+  // Use `serf leave` rather than a signal, because on Windows any signal kills the process.
   child.leave = async () => {
     await child.ready;
     const words = [program, "leave", `-rpc-addr=${node.rpc}`];
-    spawn(process.execPath, words, { ...apart, stdio: "ignore" });
+    spawn(process.execPath, words, { ...detachOptions, stdio: "ignore" });
   };
   child.lastLines = [];
   child.ready = new Promise((resolve) => {
@@ -170,7 +168,7 @@ function startNode(program, node, args, isShown) {
       for (const line of lines) {
         child.lastLines = [...child.lastLines, line].slice(-keptLinesLimit);
         const [, time, level, text = ""] = logLine.exec(line) ?? [];
-        if (isShown(level, text)) say(node, `${time} [${level}] ${text}`);
+        if (isShown(level, text)) printLine(node, `${time} [${level}] ${text}`);
         if (line.includes("Log data will now stream")) resolve();
       }
     };
@@ -180,9 +178,9 @@ function startNode(program, node, args, isShown) {
   return child;
 }
 
-function sayHowToTalk(nodes, http) {
+function printInstructions(nodes, http) {
   const serf = isWindows ? String.raw`.\serf` : "./serf";
-  // With a blank: PowerShell splits `-flag=127.0.0.1` at the first dot.
+  // Separate the value with a space, because PowerShell splits `-flag=127.0.0.1` at the first dot.
   const at = ({ rpc }) => ` -rpc-addr ${rpc}`;
   const address = nodes[0].rpc === `127.0.0.1:${firstPorts.rpc}` ? "" : at(nodes[0]);
   const [, second, last] = nodes;

@@ -1,6 +1,6 @@
 /**
- * Runs the programs of docs/library.md as their reader does: in a project that has installed the packed
- * libraries. Each check throws if its program does not do what the page says.
+ * Runs the examples from docs/library.md in a project that has installed the packed libraries. Each
+ * check throws if its example does not behave as documented.
  */
 import { freePort, until } from "@x/test-support";
 import assert from "node:assert/strict";
@@ -40,16 +40,16 @@ const stop = await announceService(serf, { name: "stock", server: server.listen(
 console.log(await (await stockClient(await followServices(serf)).fetch("/")).text());
 await stop();`;
 
-/** Copies the programs into the project. */
+/** Copies the examples into the project. */
 export function addPrograms(project) {
   cpSync(join(root, "examples", "node-program"), project, { recursive: true });
   writeFileSync(join(project, "watcher.mjs"), WATCHER);
 }
 
 /**
- * What each program shows.
+ * Returns the checks for the examples, keyed by title.
  *
- * @param runtime - the command that runs a file, with its first words.
+ * @param runtime - the JavaScript runtime's executable and leading arguments.
  */
 export function programChecks(project, runtime = [process.execPath]) {
   const check = checkIn(project, runtime);
@@ -82,9 +82,9 @@ export function integrationChecks(project) {
 function checkIn(project, runtime) {
   return (body) => async () => {
     const programs = [];
-    const start = (...words) => {
-      const env = typeof words[0] === "object" ? words.shift() : {};
-      programs.push(startProgram([...runtime, ...words], project, env));
+    const start = (...args) => {
+      const env = typeof args[0] === "object" ? args.shift() : {};
+      programs.push(startProgram([...runtime, ...args], project, env));
       return programs.at(-1);
     };
     try {
@@ -98,12 +98,12 @@ function checkIn(project, runtime) {
 /** Runs `death.test.mjs` with this repository's Vitest. */
 export async function runUsersTest(project) {
   symlinkSync(join(root, "node_modules", "vitest"), join(project, "node_modules", "vitest"));
-  const words = [toolScript("vitest", "vitest"), "run", "--reporter=json"];
-  const { stdout } = await promisify(execFile)(process.execPath, words, { cwd: project });
+  const args = [toolScript("vitest", "vitest"), "run", "--reporter=json"];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: project });
   assert.equal(JSON.parse(stdout).numPassedTests, 1);
 }
 
-/** Runs the same test with Jest, which must be installed there, and with the lines that the page gives. */
+/** Runs `death.test.mjs` under Jest, configured as in docs/library.md. Jest must be installed. */
 export async function runUsersTestInJest(project) {
   const page = readFileSync(join(root, "docs", "library.md"), "utf8");
   const lines = JSON.parse(/```json\n([^]*?)```/.exec(page)[1]);
@@ -116,8 +116,8 @@ export async function runUsersTestInJest(project) {
     join(root, "tools/run/test/support/realms.jest.mjs"),
     join(project, "jest/realms.test.js"),
   );
-  const words = ["test", "--silent", "--", "--json", "--runInBand", "--roots=jest"];
-  const { stdout } = await promisify(execFile)("npm", words, { cwd: project });
+  const args = ["test", "--silent", "--", "--json", "--runInBand", "--roots=jest"];
+  const { stdout } = await promisify(execFile)("npm", args, { cwd: project });
   assert.equal(JSON.parse(stdout).numPassedTests, 2);
 }
 
@@ -153,11 +153,14 @@ async function blocked(start, file) {
   assert.equal(program.output, "busy is alive\n");
 }
 
-/** @returns the path of a file outside the project, which has no `node_modules` to fall back on. */
+/**
+ * Bundles `blocked.mjs` and returns the bundle's path. The bundle is written outside the project,
+ * so that it cannot load anything from `node_modules`.
+ */
 async function bundled(project, format) {
   const outfile = join(`${project}-bundles`, format === "esm" ? "blocked.mjs" : "blocked.cjs");
   const source = readFileSync(join(project, "blocked.mjs"), "utf8");
-  // CommonJS has no `await` outside functions.
+  // Wrap the code in a function, because CommonJS has no top-level `await`.
   const contents = format === "esm" ? source : `${source.replace("\n\n", "\n(async () => {")}})();`;
   const stdin = { contents, resolveDir: project };
   await build({ stdin, outfile, format, bundle: true, minify: true, platform: "node" });
@@ -250,24 +253,24 @@ async function values(start, project) {
     "esnext",
     ...types,
   ];
-  const words = [toolScript("typescript", "tsc"), ...flags, "values.ts"];
-  await promisify(execFile)(process.execPath, words, { cwd: project });
+  const args = [toolScript("typescript", "tsc"), ...flags, "values.ts"];
+  await promisify(execFile)(process.execPath, args, { cwd: project });
   const program = start("values.js");
   await program.succeeds();
   assert.match(program.output, /^web-1 [\d.]+\n\[[\d.,\s]+\]\ndeploying 1\.4\.2\n$/);
 }
 
-/** Starts a member that prints what happens to the others. */
+/** Starts a member that prints membership events. */
 export async function startWatcher(start, bind) {
   const watcher = start("watcher.mjs", bind);
   await waitBeside(() => watcher.output.includes("member-join watcher"), [watcher]);
   return watcher;
 }
 
-/** Starts a program in a process group of its own. */
-export function startProgram([command, ...words], cwd, extraEnv = {}) {
+/** Starts a program in a new process group. */
+export function startProgram([command, ...args], cwd, extraEnv = {}) {
   const env = { ...process.env, ...extraEnv, NO_COLOR: "1", FORCE_COLOR: undefined };
-  const child = spawn(command, words, {
+  const child = spawn(command, args, {
     cwd,
     env,
     detached: true,
@@ -284,7 +287,7 @@ export function startProgram([command, ...words], cwd, extraEnv = {}) {
       try {
         if (status === undefined) process.kill(-Number(child.pid), signal);
       } catch (error) {
-        // It has just ended.
+        // ESRCH means that the process has already exited.
         if (error.code !== "ESRCH") throw error;
       }
     },
@@ -296,7 +299,7 @@ export function startProgram([command, ...words], cwd, extraEnv = {}) {
   return program;
 }
 
-/** @param condition - may be async. @throws with the output of the programs if it stays false. */
+/** Polls `condition`, which may be async. A timeout error includes the output of `programs`. */
 export function waitBeside(condition, programs) {
   return until(condition, WAIT_LIMIT_MS).catch((cause) => {
     const outputs = programs.map(({ output }) => output).join("\n---\n");
@@ -304,7 +307,7 @@ export function waitBeside(condition, programs) {
   });
 }
 
-/** A free port of the loopback address, as `address:port`. */
+/** Returns `127.0.0.1:PORT` with a free port. */
 export async function freeAddress() {
   return `127.0.0.1:${await freePort()}`;
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the services of examples/node-services under load, each through a rolling restart, a crash and a
- * pause, and counts the requests that fail.
+ * Fault injection for examples/node-services. Each service undergoes a rolling restart, a crash and
+ * a pause under load, and no request may fail.
  */
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync } from "node:fs";
@@ -15,9 +15,10 @@ const REQUEST_INTERVAL_MS = 25;
 const REQUEST_LIMIT_MS = 30_000;
 
 /**
- * Runs all three at once. Call `addPrograms` before.
+ * Tests the three services concurrently. Call `addPrograms` first.
  *
- * @returns a line for each service. @throws if a request has failed.
+ * @returns a summary line for each service.
+ * @throws if any request failed.
  */
 export async function tryServices(project) {
   cpSync(join(root, "examples", "node-services"), project, { recursive: true });
@@ -28,10 +29,10 @@ export async function tryServices(project) {
     return programs.at(-1);
   };
   const outcomes = await Promise.allSettled(
-    Object.entries({ limiter, cache, proxy }).map(async ([name, story]) => {
+    Object.entries({ limiter, cache, proxy }).map(async ([name, scenario]) => {
       const seed = await freeAddress();
       const watcher = await startWatcher(start, seed);
-      const { requestCount, failures } = await story({ project, start, seed, watcher });
+      const { requestCount, failures } = await scenario({ project, start, seed, watcher });
       assert.deepEqual(failures, [], `${name}: ${failures.length} of ${requestCount} failed`);
       return `${name}.mjs: 0 of ${requestCount} requests failed`;
     }),
@@ -41,7 +42,7 @@ export async function tryServices(project) {
 }
 
 function limiter({ start, seed, watcher }) {
-  return throughFaults({
+  return injectFaults({
     watcher,
     start: (name, bind, port) => listening(start("limiter.mjs", name, bind, port, seed), port),
     request: async (port, number) =>
@@ -52,7 +53,7 @@ function limiter({ start, seed, watcher }) {
 async function cache({ project, start, seed, watcher }) {
   const store = join(project, "store");
   mkdirSync(store);
-  return throughFaults({
+  return injectFaults({
     watcher,
     start: (name, bind, port) => listening(start("cache.mjs", name, bind, port, store, seed), port),
     async request(port, number) {
@@ -77,7 +78,7 @@ async function cache({ project, start, seed, watcher }) {
 async function proxy({ start, seed, watcher }) {
   const port = String(await freePort());
   await listening(start("proxy.mjs", "proxy", await freeAddress(), port, seed), port);
-  return throughFaults({
+  return injectFaults({
     watcher,
     async start(name, bind) {
       const program = start("service.mjs", name, bind, seed);
@@ -88,8 +89,8 @@ async function proxy({ start, seed, watcher }) {
   });
 }
 
-/** Sends requests to the processes that are up, as a load balancer does, while the faults happen. */
-async function throughFaults(service) {
+/** Injects the faults while load-balancing requests across the running processes. */
+async function injectFaults(service) {
   const { watcher } = service;
   const processes = [];
   const start = async (each) => {
@@ -114,7 +115,7 @@ async function throughFaults(service) {
     const request = service.request(each.port, requestCount++).catch(failed);
     each.requests = each.requests.then(() => request);
   }, REQUEST_INTERVAL_MS);
-  const strike = async (each, signal) => {
+  const drainAndSignal = async (each, signal) => {
     each.isUp = false;
     await each.requests;
     each.program.killGroup(signal);
@@ -129,18 +130,18 @@ async function throughFaults(service) {
       await start(each);
     }
     const [killed, paused, other] = processes;
-    await strike(killed, "SIGKILL");
+    await drainAndSignal(killed, "SIGKILL");
     await hasFailed(killed);
 
     const ports = { paused: paused.port, other: other.port };
     await service.beforePause?.(ports);
-    await strike(paused, "SIGSTOP");
+    await drainAndSignal(paused, "SIGSTOP");
     await hasFailed(paused);
     await service.duringPause?.(ports);
     paused.program.killGroup("SIGCONT");
     paused.isUp = true;
     await waitBeside(() => service.hasCaughtUp?.(ports) ?? true, [paused.program]);
-    // The load goes on while the paused one comes back.
+    // Keep sending requests while the resumed process rejoins the cluster.
     await setTimeout(2_000);
   } finally {
     clearInterval(load);

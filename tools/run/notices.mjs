@@ -1,25 +1,25 @@
-/** The licences of other people's code in what we ship, read from what the bundler has put in. */
+/** Generates third-party licence notices for the packages that esbuild includes in a bundle. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { manifestOf, root } from "./workspace.mjs";
 
-/** The name of the file with the notices, beside the code that they are about. */
+/** Name of the notices file, which is written next to the bundles. */
 export const NOTICES_FILE = "THIRD-PARTY-NOTICES.txt";
 
 const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 const LICENCE_FILE = /^(licen[sc]e|copying|notice)/i;
 
-/** One part of a file of notices. */
+/** Formats one titled section of a notices file. */
 export function noticeSection(title, text) {
   const rule = "-".repeat(80);
   return `${rule}\n${title}\n${rule}\n\n${text.replaceAll("\r\n", "\n").trim()}\n\n`;
 }
 
-/** Collects the packages of which some code is in the output of one or more builds. */
+/** Collects the third-party packages that contribute code to one or more builds. */
 export class Notices {
   #folders = new Set();
 
-  /** For esbuild. */
+  /** The esbuild plugin that records the bundled packages. */
   plugin = {
     name: "notices",
     setup: (build) => {
@@ -32,7 +32,7 @@ export class Notices {
           const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
           if (folder !== undefined && used.bytesInOutput > 0) this.#folders.add(resolve(folder));
         }
-        // After an installation from git, the project itself is below `node_modules`.
+        // Exclude this project, which is itself under `node_modules` when installed from git.
         this.#folders.delete(resolve(root));
       });
     },
@@ -40,7 +40,7 @@ export class Notices {
 
   /**
    * @returns the text for {@link NOTICES_FILE}; empty if the output has only our own code.
-   * @throws {Error} if a package has no text of its licence, since we may not ship it then.
+   * @throws {Error} if a bundled package has no licence file, because we cannot redistribute it.
    */
   text() {
     if (this.#folders.size === 0) return "";

@@ -20,19 +20,19 @@ export function publishedPackages() {
 }
 
 /**
- * Packs them. In `target` only packages of the same name and version are replaced.
+ * Packs the published packages into `target`, overwriting only tarballs with the same file name.
  *
- * @returns the file of each name.
+ * @returns a map from package name to tarball path.
  */
 export function packInto(target) {
   mkdirSync(target, { recursive: true });
   const packed = mkdtempSync(join(tmpdir(), "serf-pack-"));
-  // Also after `fail`, which ends the process.
+  // Clean up in an exit handler, because `fail` exits without running `finally` blocks.
   process.on("exit", () => rmSync(packed, { recursive: true, force: true }));
   const filters = publishedPackages().map((name) => `--filter=${name}`);
   const hooks = `--config.pnpmfile=${join(root, "tools", "run", "packed-manifest.cjs")}`;
-  const words = [hooks, ...filters, "--recursive", "pack", "--pack-destination", packed];
-  const status = runTool("pnpm", "pnpm", words, { stdio: ["ignore", "ignore", 2] });
+  const args = [hooks, ...filters, "--recursive", "pack", "--pack-destination", packed];
+  const status = runTool("pnpm", "pnpm", args, { stdio: ["ignore", "ignore", 2] });
   if (status !== 0) fail("Packing failed: see the lines above.");
   const files = readdirSync(packed).map((name) => {
     copyFileSync(join(packed, name), join(target, name));
@@ -41,7 +41,7 @@ export function packInto(target) {
   return new Map(files.map((file) => [manifestIn(file).name, file]));
 }
 
-/** The files of a package and of those of ours that it needs: npm has none of them yet. */
+/** Lists the tarballs of a package and its workspace dependencies, which are not yet on npm. */
 export function withOurs(name, packages, found = new Set()) {
   found.add(packages.get(name));
   for (const needed of Object.keys(manifestIn(packages.get(name)).dependencies ?? {})) {
@@ -54,7 +54,7 @@ if (isMain(import.meta.url)) {
   await prepare();
   const [, , given] = process.argv;
   const own = join(root, "dist", "packages");
-  // A release publishes all that is there, so no older version may stay.
+  // Remove old tarballs, because a release publishes everything in this directory.
   if (given === undefined) rmSync(own, { recursive: true, force: true });
   const packages = packInto(given === undefined ? own : resolve(given));
   console.log("\nTo install a package together with its dependencies:");

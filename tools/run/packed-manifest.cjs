@@ -8,11 +8,12 @@ const { GITHUB_REPOSITORY, GITHUB_SERVER_URL = "https://github.com" } = process.
 module.exports = {
   hooks: {
     beforePacking(manifest) {
-      // Only the project itself needs these.
+      // These fields are only needed for development.
       delete manifest.devDependencies;
       delete manifest.scripts;
-      // pnpm asks the registry for every dependency, but takes a peer from the project if that has it.
-      // So packed files can be added together while no registry has them.
+      // Also declare workspace dependencies as peers. pnpm fetches ordinary dependencies from the
+      // registry but resolves peers from the project, so this lets users install unpublished
+      // tarballs together.
       const ours = Object.entries(manifest.dependencies ?? {}).filter(([name]) =>
         name.startsWith("@x/"),
       );

@@ -15,14 +15,14 @@ export { root };
 
 const stampFile = join(root, "node_modules", ".prepared");
 
-/** Prints an error that says what to do, and ends the process. */
+/** Prints an error message and exits. */
 export function fail(message, exitCode = 1) {
   process.stderr.write(`${message}\n`);
   process.exit(exitCode);
 }
 
 /**
- * Runs a command in the root folder of the project, with the same output as this process.
+ * Runs a command in the repository root with inherited stdio.
  * @returns its exit code.
  */
 export function run(command, args, options = {}) {
@@ -32,9 +32,9 @@ export function run(command, args, options = {}) {
 }
 
 /**
- * Installs packages that are too large or too seldom needed to be dependencies of the project.
- * @param versions - the exact version of each, by its name.
- * @returns the `node_modules` that has them.
+ * Installs packages that are too large or too rarely needed to be project dependencies.
+ * @param versions - maps each package name to an exact version.
+ * @returns the `node_modules` directory that contains the packages.
  */
 export function installExtra(versions) {
   const wanted = Object.entries(versions).map(([name, version]) => `${name}@${version}`);
@@ -50,14 +50,14 @@ export function installExtra(versions) {
   return join(folder, "node_modules");
 }
 
-/** The file that Node runs for a tool of the project: no shell and no PATH are needed. */
+/** Returns the path of a package's `bin` script, so that it can run without a shell or PATH. */
 export function toolScript(packageName, binary, modules = join(root, "node_modules")) {
   const { bin } = manifestOf(packageName, modules);
   return join(modules, packageName, typeof bin === "string" ? bin : bin[binary]);
 }
 
 /**
- * Runs a tool of the project with the same Node as this process.
+ * Runs a package's `bin` script with the current Node executable.
  * @returns its exit code.
  */
 export function runTool(packageName, binary, args, options = {}) {
@@ -93,7 +93,7 @@ function install(log) {
   writeFileSync(stampFile, digest);
 }
 
-/** How to start turbo: the arguments for Node, and the environment. It finds pnpm on the path. */
+/** Returns the Node arguments and environment for turbo. PATH is extended so that it finds pnpm. */
 export function turboCommand(args, variables = {}, subcommand = "run") {
   const path = Object.keys(process.env).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
   const env = {
@@ -110,7 +110,7 @@ export function turboCommand(args, variables = {}, subcommand = "run") {
 
 function build(log) {
   const isFirst = !existsSync(join(root, "apps", "cli", "dist", "bundle"));
-  // A test that turbo has started finds the packages built, and other tests are reading them.
+  // Do not rebuild inside a turbo task: the build is current, and other tests are reading it.
   if (!isFirst && process.env.TURBO_HASH !== undefined) return;
   log(isFirst ? "Building all packages ..." : "Checking that the build is current ...");
   const { words, env } = turboCommand(["build", "--filter=!@x/lab"]);
@@ -137,7 +137,10 @@ export function checkNodeVersion(version) {
   );
 }
 
-/** Installs and builds what is missing. @param log - prints the progress; to stderr by default. */
+/**
+ * Installs dependencies and builds, skipping steps that are up to date.
+ * @param log - prints progress messages, by default to stderr.
+ */
 export async function prepare(log = (line) => process.stderr.write(`${line}\n`)) {
   checkNodeVersion(process.versions.node);
   install(log);

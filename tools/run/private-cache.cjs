@@ -1,30 +1,32 @@
 /**
- * Finds the user's cache for code: `serf-ts` in `$XDG_CACHE_HOME` or `~/.cache`. The program runs
- * what is in there, so it uses the folder only if nobody else can write to it or replace it.
+ * Locates the per-user code cache, `serf-ts` in `$XDG_CACHE_HOME` or `~/.cache`. Cached files are
+ * executed, so the directory is used only if no other user can write to it or replace it.
  */
 "use strict";
 const fs = require("node:fs");
 const { dirname, isAbsolute, join } = require("node:path");
 
-/** In a folder with this bit, such as /tmp, only the owner of a file can replace it. */
+/** In a sticky directory such as /tmp, users cannot replace each other's files. */
 const STICKY = 0o1000;
 
 /**
- * @param name - of a folder in the cache. The caller creates it.
- * @returns its path; `undefined` if this user can have no private cache.
+ * Returns the path of the cache subdirectory `name`, which the caller must create. Returns
+ * `undefined` if there is no secure location for the cache.
  */
 function privateCache(name) {
   try {
     const given = userCaches();
-    if (!fs.existsSync(given) && isOurs(dirname(given))) makeFolder(given);
-    // Without links, so that the path leads to the same place when it is used.
+    if (!fs.existsSync(given) && isOurs(dirname(given))) makeDirectory(given);
+    // Resolve symlinks, so that the path cannot be redirected after the checks.
     const caches = fs.realpathSync.native(given);
-    if (!isOurs(caches) || !isGuarded(caches)) return undefined;
+    if (!isOurs(caches) || !hasSecureAncestors(caches)) return undefined;
     const own = join(caches, "serf-ts");
-    makeFolder(own);
+    makeDirectory(own);
     const folder = join(own, name);
-    // Closing a folder that was open does not help: others may have put code there already.
-    if (!isClosed(own) || (fs.existsSync(folder) && !isClosed(folder))) return undefined;
+    // Reject a directory that other users can write. Fixing its mode would not be enough, because
+    // it may already contain their code.
+    if (!isPrivateDirectory(own) || (fs.existsSync(folder) && !isPrivateDirectory(folder)))
+      return undefined;
     fs.chmodSync(own, 0o700);
     return folder;
   } catch {
@@ -36,16 +38,16 @@ function userCaches() {
   const { XDG_CACHE_HOME: named = "", HOME: home = "" } = process.env;
   if (isAbsolute(named)) return named;
   // With sudo, `$HOME` may belong to another user.
-  const isOwnHome = isAbsolute(home) && isClosed(home);
+  const isOwnHome = isAbsolute(home) && isPrivateDirectory(home);
   return join(isOwnHome ? home : require("node:os").userInfo().homedir, ".cache");
 }
 
-function makeFolder(folder) {
-  // With `recursive` it is no error that the folder exists.
+function makeDirectory(folder) {
+  // `recursive` suppresses the error if the directory already exists.
   fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
 }
 
-/** Whether this process's user owns the folder and can write to it. */
+/** Whether the current user owns the directory and can write to it. */
 function isOurs(folder) {
   try {
     fs.accessSync(folder, fs.constants.W_OK);
@@ -55,26 +57,26 @@ function isOurs(folder) {
   }
 }
 
-/** Whether it is a real folder of this user, to which nobody else can write. */
-function isClosed(folder) {
+/** Whether the path is a directory (not a symlink) that only the current user can write. */
+function isPrivateDirectory(folder) {
   if (!isOurs(folder)) return false;
   const found = fs.lstatSync(folder);
   return found.isDirectory() && !mayOthersWrite(found);
 }
 
-/** Whether nobody else can replace what this user has in the folder, or in one above it. */
-function isGuarded(folder) {
+/** Whether the directory and all its ancestors prevent other users from replacing our files. */
+function hasSecureAncestors(folder) {
   if (process.getuid === undefined) return true;
   const found = fs.statSync(folder);
   if (found.uid !== 0 && found.uid !== process.getuid()) return false;
   if (mayOthersWrite(found) && (found.mode & STICKY) === 0) return false;
-  return dirname(folder) === folder || isGuarded(dirname(folder));
+  return dirname(folder) === folder || hasSecureAncestors(dirname(folder));
 }
 
 function mayOthersWrite({ mode, uid, gid }) {
-  // Windows has no such modes, and keeps a user's folders private by itself.
+  // Windows has no POSIX modes, and user directories are private by default.
   if (process.getuid === undefined) return false;
-  // Many systems give each user a group of the same number, and let it write to new folders.
+  // Allow group write access for a user private group (GID equals UID), a common default.
   const isOwnGroup = gid === uid && uid === process.getuid();
   return (mode & (isOwnGroup ? 0o002 : 0o022)) !== 0;
 }

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 
 /**
- * Property tests use the same cases on every machine, so that a failure comes from the current
- * change. `PROPERTY_SEED=random` tries new cases; a number repeats a run.
+ * Property tests use a fixed seed, so that failures are reproducible. Set `PROPERTY_SEED` to
+ * `random` to generate new cases, or to a number to replay a run.
  */
 const wanted = process.env["PROPERTY_SEED"] ?? "20261126";
 if (wanted !== "random") fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(wanted) });

@@ -1,28 +1,31 @@
 /**
- * `node tools/run/publish.mjs FOLDER [--first]`: publishes the packed packages of a folder, except the
- * versions that the registry has. So it can be repeated after a failure.
+ * `node tools/run/publish.mjs FOLDER [--first]`: publishes the tarballs in a directory. It skips
+ * versions that are already published, so it is safe to rerun after a failure.
  *
- * The workflow of a release cannot create a package. So without `--first` nothing is published unless
- * the registry knows every name.
+ * The release workflow cannot create new packages. Without `--first`, nothing is published unless
+ * every package already exists in the registry.
  *
- * The job that may publish checks out only this file and `workspace.mjs`: import nothing else.
+ * The publish job checks out only this file and `workspace.mjs`, so do not import other files.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { isMain, npmCommand } from "./workspace.mjs";
 
-/** The `package.json` of a packed package. */
+/** Reads `package.json` from a tarball. */
 export function manifestIn(file) {
-  // GNU tar would take the `C:` of a whole path for a host.
-  const words = ["-xzOf", basename(file), "package/package.json"];
-  return JSON.parse(execFileSync("tar", words, { cwd: dirname(file), encoding: "utf8" }));
+  // Pass a relative path, because GNU tar treats the `C:` of a Windows path as a remote host.
+  const args = ["-xzOf", basename(file), "package/package.json"];
+  return JSON.parse(execFileSync("tar", args, { cwd: dirname(file), encoding: "utf8" }));
 }
 
-/** @returns `undefined` if the registry does not know the name. @throws if it gives no answer. */
+/**
+ * Lists a package's versions, or returns `undefined` if it is not in the registry.
+ * @throws if the lookup fails.
+ */
 function publishedVersions(name) {
-  const words = ["view", name, "versions", "--json", "--prefer-online"];
-  const { status, stdout, stderr, error } = spawnSync(...npmCommand("npm", words), {
+  const args = ["view", name, "versions", "--json", "--prefer-online"];
+  const { status, stdout, stderr, error } = spawnSync(...npmCommand("npm", args), {
     encoding: "utf8",
   });
   if (error) throw error;
@@ -52,8 +55,8 @@ function publish(folder, mayCreate) {
       console.log(`${name}@${version} is already published`);
       continue;
     }
-    const words = ["publish", "--access=public", "--loglevel=warn", file];
-    execFileSync(...npmCommand("npm", words), { stdio: "inherit" });
+    const args = ["publish", "--access=public", "--loglevel=warn", file];
+    execFileSync(...npmCommand("npm", args), { stdio: "inherit" });
   }
   return 0;
 }

@@ -1,7 +1,7 @@
 /**
- * `npm run release:rehearse`: makes a release of the last commit in a scratch clone, with the commands
- * of `release.yml`, and uses it like a new user. It publishes only to a registry that it starts on
- * 127.0.0.1, and changes nothing in this checkout.
+ * `npm run release:rehearse`: dry run of a release. It runs the commands of `release.yml` in a
+ * temporary clone of HEAD, then installs and runs the published packages. It publishes only to a
+ * temporary registry on 127.0.0.1, and does not modify this checkout.
  */
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -21,7 +21,7 @@ const tests = [
   "tools/run/test/root-manifest",
   "tools/tidy/test/cited-sections",
 ];
-/** The libraries to install, each with an example that has no types in it, and what that prints. */
+/** Each entry is a library, an example that is valid JavaScript, and its expected output. */
 const libraries = [
   ["@x/swim", "packages/swim/examples/three-members.ts", /still here: ann$/m],
   ["@x/serf", "packages/serf/examples/deploy-event.mjs", /^deploy v1\.2\.3$/m],
@@ -38,7 +38,7 @@ try {
   step(`Pack ${version}`, clone, npm("run", "pack:packages"));
   step("Test what depends on the version", clone, npm("run", "unit", "--", ...tests), {
     ...process.env,
-    // Without the long tests.
+    // Skip the long tests.
     CI: "",
   });
 
@@ -71,25 +71,25 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
-function node(...words) {
-  return [process.execPath, words];
+function node(...args) {
+  return [process.execPath, args];
 }
 
-function npm(...words) {
-  return npmCommand("npm", words);
+function npm(...args) {
+  return npmCommand("npm", args);
 }
 
-/** @returns the output of the command. @throws {Error} with all that it printed, if it fails. */
-function step(title, cwd, [command, words], env = process.env) {
+/** Runs a command and returns its stdout. On failure, the thrown error includes the output. */
+function step(title, cwd, [command, args], env = process.env) {
   console.log(`${title} ...`);
   try {
-    return execFileSync(command, words, { cwd, env, encoding: "utf8", stdio: "pipe" });
+    return execFileSync(command, args, { cwd, env, encoding: "utf8", stdio: "pipe" });
   } catch (error) {
     throw new Error(`${title}: ${error.message}${error.stdout ?? ""}`);
   }
 }
 
-/** A registry that asks no other one, and lets everybody publish. */
+/** Starts a Verdaccio registry that has no upstream and allows anonymous publishing. */
 function startRegistry(port) {
   const config = join(folder, "verdaccio.json");
   const packages = { "@x/*": { access: "$all", publish: "$all" } };
@@ -98,11 +98,11 @@ function startRegistry(port) {
     config,
     JSON.stringify({ storage: "storage", packages, log, web: { enable: false } }),
   );
-  const words = [verdaccio, "--config", config, "--listen", `127.0.0.1:${port}`];
-  const child = spawn(process.execPath, words, { stdio: ["ignore", "ignore", 2, "ipc"] });
+  const args = [verdaccio, "--config", config, "--listen", `127.0.0.1:${port}`];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", 2, "ipc"] });
   const exited = once(child, "exit");
   return {
-    // It sends a message when it listens.
+    // Verdaccio sends an IPC message once it is listening.
     ready: Promise.race([
       once(child, "message"),
       exited.then(([code]) => assert.fail(`verdaccio exited with code ${code}`)),
@@ -114,7 +114,7 @@ function startRegistry(port) {
   };
 }
 
-/** Flags for npm: our packages come from the local registry, and what they need from the user's. */
+/** Returns npm flags that use the local registry for the `@x` scope only. */
 function onlyOursFrom(port) {
   return [
     `--@x:registry=http://127.0.0.1:${port}/`,
@@ -124,14 +124,14 @@ function onlyOursFrom(port) {
 }
 
 /**
- * An environment in which npm knows only the local registry. It has none of the user's settings, since
- * these may send the scope elsewhere, and none of the user's tokens.
+ * Returns an environment that restricts npm to the local registry. It omits the user's npm tokens
+ * and settings, which could map the `@x` scope to a real registry.
  */
 function environmentFor(port) {
   const settings = {
     registry: `http://127.0.0.1:${port}/`,
     "@x:registry": `http://127.0.0.1:${port}/`,
-    // npm publishes nothing without a token.
+    // npm requires a token to publish, so supply a dummy value.
     [`//127.0.0.1:${port}/:_authToken`]: "rehearsal",
     noproxy: "127.0.0.1",
     cache: join(folder, "cache"),
@@ -147,9 +147,9 @@ function environmentFor(port) {
   );
   const others = Object.entries(process.env).filter(([name]) => !/^npm_config_/i.test(name));
   const env = { ...Object.fromEntries(others), npm_config_userconfig: file };
-  // A project's own `.npmrc` would come before that file.
-  const [command, words] = npm("config", "get", "@x:registry");
-  const used = execFileSync(command, words, { cwd: clone, env, encoding: "utf8" });
+  // Verify the effective registry, because a project `.npmrc` would override these settings.
+  const [command, args] = npm("config", "get", "@x:registry");
+  const used = execFileSync(command, args, { cwd: clone, env, encoding: "utf8" });
   assert.equal(used.trim(), settings.registry);
   return env;
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run test:executable [FILE]`: builds the one-file program unless FILE names it, and runs every
- * test that starts the `serf` program with it.
+ * `npm run test:executable [FILE]`: runs the CLI and interop tests against the standalone binary
+ * FILE. Without FILE, it builds the binary first.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";

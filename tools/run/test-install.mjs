@@ -1,10 +1,9 @@
 /**
- * `npm run test:install`: packs the packages as a release does, checks them, and uses them like a
- * new user: each library alone in an empty project, the program installed for the whole machine, and
- * the program from the git URL with npx and pnpm. The programs of docs/library.md run with libraries
- * that npm and pnpm have installed, and with Bun and Deno.
+ * `npm run test:install`: packs and lints the packages, then tests each installation method: every
+ * library in an empty project, a global CLI install, and the git URL with npx, npm and pnpm. It
+ * also runs the examples from docs/library.md on Node, Bun and Deno.
  *
- * It takes some minutes, mostly for npm, and tests with the Node that runs it.
+ * It uses the current Node version and takes several minutes, mostly spent in npm.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -33,7 +32,7 @@ try {
     await step(`${name}: publint reports no problems`, () =>
       npx(folder, publint, "run", file, "--strict"),
     );
-    // With --force npm does not ask the registry for the name, which it has only after the release.
+    // --force skips the registry lookup, since the package may not have been published yet.
     await step(`${name}: npm would publish it`, () =>
       command(folder, "npm", "publish", "--force", "--dry-run", "--access=public", file),
     );
@@ -76,25 +75,25 @@ try {
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;
 
-async function step(claim, body) {
+async function step(title, body) {
   try {
     await body();
     passed += 1;
-    console.log(`ok: ${claim}`);
+    console.log(`ok: ${title}`);
   } catch (error) {
     failed += 1;
-    console.log(`FAILED: ${claim}\n${error.message}\n${error.stdout ?? ""}${error.stderr ?? ""}`);
+    console.log(`FAILED: ${title}\n${error.message}\n${error.stdout ?? ""}${error.stderr ?? ""}`);
   }
 }
 
-/** Runs a program to its end. @returns its output. */
-function command(cwd, program, ...words) {
+/** Runs a command to completion and returns its stdout. */
+function command(cwd, program, ...args) {
   const options = { cwd, encoding: "utf8", stdio: "pipe", timeout: stepLimitMs };
-  return execFileSync(program, words, options);
+  return execFileSync(program, args, options);
 }
 
-function npx(cwd, ...words) {
-  return command(cwd, "npx", "--yes", ...words);
+function npx(cwd, ...args) {
+  return command(cwd, "npx", "--yes", ...args);
 }
 
 function emptyFolder() {
@@ -103,11 +102,11 @@ function emptyFolder() {
   return project;
 }
 
-/** @returns a project in which one command has installed the files. */
-async function tryLibraries(manager, files, words) {
+/** Installs the tarballs into a new project with a single command, and returns its directory. */
+async function tryLibraries(manager, files, args) {
   const project = emptyFolder();
   await step(`${manager} installs the libraries with one command`, () => {
-    command(project, ...words, ...files);
+    command(project, ...args, ...files);
     addPrograms(project);
     command(project, process.execPath, "blocked.mjs", "busy", "127.0.0.1:0");
   });
@@ -115,7 +114,7 @@ async function tryLibraries(manager, files, words) {
 }
 
 async function runPrograms(runtime, checks) {
-  for (const [claim, check] of Object.entries(checks)) await step(`${runtime}: ${claim}`, check);
+  for (const [title, check] of Object.entries(checks)) await step(`${runtime}: ${title}`, check);
 }
 
 async function tryRuntimes(project) {
@@ -128,7 +127,7 @@ async function tryRuntimes(project) {
   await runPrograms("Deno", programChecks(project, [program("deno"), "run", "--allow-all"]));
 }
 
-/** The commands of docs/install.md. */
+/** Installs the libraries from a clone, following docs/install.md. */
 function librariesFromGit() {
   const clone = join(folder, "clone");
   const vendor = join(folder, "vendor");
@@ -137,12 +136,12 @@ function librariesFromGit() {
   const files = readdirSync(vendor)
     .filter((name) => /^x-(shards|serf|services|swim|gossip-broadcast|vivaldi)-\d/.test(name))
     .map((name) => join(vendor, name));
-  for (const words of [
+  for (const args of [
     ["npm", "install", "--no-audit"],
     ["npx", "--yes", packageManager, "add"],
   ]) {
     const project = emptyFolder();
-    command(project, ...words, ...files);
+    command(project, ...args, ...files);
     command(project, process.execPath, "--input-type=module", "--eval", 'import "@x/shards";');
   }
 }
@@ -158,7 +157,9 @@ function importAlone(name, packages) {
   }
 }
 
-/** An agent that answers: with the packed program, and with nothing else of ours beside it. */
+/**
+ * Installs a program and its dependencies into an empty prefix, and checks that the agent starts.
+ */
 async function startAlone(program, file, packages) {
   const prefix = join(folder, program);
   const files = withOurs(manifestIn(file).name, packages);
@@ -166,29 +167,29 @@ async function startAlone(program, file, packages) {
   const installed = join(prefix, "bin", program);
   const caches = join(folder, `${program}-temporary`);
   mkdirSync(caches);
-  const words = ["-node=installed", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
-  const agent = spawn(installed, program === "serf" ? ["agent", ...words] : words, {
+  const args = ["-node=installed", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
+  const agent = spawn(installed, program === "serf" ? ["agent", ...args] : args, {
     stdio: ["ignore", "pipe", "inherit"],
     env: { ...process.env, TMPDIR: caches },
   });
   try {
-    await said(agent, "Serf agent running!");
+    await waitForOutput(agent, "Serf agent running!");
   } finally {
     agent.kill("SIGKILL");
   }
-  // Code that is run may not come from where every account of the machine can write.
+  // The agent must not cache executable code in the world-writable temporary directory.
   const kept = command(folder, "ls", "-A", caches);
   if (kept !== "") throw new Error(`files were left in the shared temporary directory: ${kept}`);
 }
 
-function said(agent, text) {
+function waitForOutput(agent, text) {
   return new Promise((resolve, reject) => {
     let output = "";
     const fail = (why) => reject(new Error(`${why}; output:\n${output}`));
     setTimeout(() => fail(`no response after ${readyLimitMs} ms`), readyLimitMs).unref();
     agent.once("error", reject).once("exit", (code) => fail(`exited with code ${code}`));
-    agent.stdout.setEncoding("utf8").on("data", (piece) => {
-      output += piece;
+    agent.stdout.setEncoding("utf8").on("data", (chunk) => {
+      output += chunk;
       if (output.includes(text)) resolve();
     });
   });

@@ -1,4 +1,4 @@
-/** Reads the report that Vitest writes for each package, or that turbo restores, and adds them up. */
+/** Totals the per-package Vitest reports, including reports restored from turbo's cache. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolders, root } from "./workspace.mjs";
@@ -6,11 +6,14 @@ import { packageFolders, root } from "./workspace.mjs";
 export class TestReports {
   totals = { passed: 0, failed: 0, skipped: 0 };
   #startMs = Date.now();
-  /** The path of each report that has not come yet, by the folder of its package. */
+  /** Paths of the reports that have not been read yet, keyed by package directory. */
   #awaited = new Map();
   #print;
 
-  /** Removes the reports of earlier runs. @param print - gets one line for each package. */
+  /**
+   * Deletes the reports of earlier runs.
+   * @param print - called with a summary line for each package.
+   */
   constructor(print) {
     this.#print = print;
     for (const folder of packageFolders()) {
@@ -20,7 +23,7 @@ export class TestReports {
     }
   }
 
-  /** Counts and prints the reports that have come since the last call. */
+  /** Counts and prints the reports that were written since the last call. */
   readNew() {
     for (const [folder, path] of this.#awaited) {
       const report = readWhole(path);
@@ -32,7 +35,7 @@ export class TestReports {
 
   #add(folder, report) {
     const passed = report.numPassedTests;
-    // A file that cannot be loaded fails without a failed test.
+    // Count a test file that fails to load as a failure, although it reports no failed tests.
     const failed = report.numFailedTests || (report.success ? 0 : 1);
     const skipped = report.numPendingTests + report.numTodoTests;
     this.totals.passed += passed;

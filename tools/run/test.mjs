@@ -16,7 +16,10 @@ const isCi = Boolean(process.env.CI);
 
 await prepare((line) => console.log(line));
 
-/** Tests run other programs, so a result holds only until Node changes or a program is installed. */
+/**
+ * Part of turbo's cache key. Tests run external programs, so changing Node or installing a program
+ * must invalidate cached results.
+ */
 const machine = [
   process.version,
   ...(process.env.PATH ?? "").split(delimiter).map(changedAtMs),
@@ -26,7 +29,7 @@ function changedAtMs(folder) {
   try {
     return statSync(folder || ".").mtimeMs;
   } catch {
-    // No test can start a program from there either.
+    // Ignore missing or inaccessible PATH entries.
     return undefined;
   }
 }
@@ -38,7 +41,7 @@ const { words, env } = turboCommand(
     "lint:all",
     "--continue=dependencies-successful",
     "--log-order=grouped",
-    // The long tests measure time between real processes, so they get the processors alone.
+    // Run one task at a time in CI, because the long tests are sensitive to CPU contention.
     ...(isCi ? ["--concurrency=1"] : []),
     ...process.argv.slice(2),
   ],
@@ -54,7 +57,7 @@ reports.readNew();
 
 const { passed, skipped } = reports.totals;
 let { failed } = reports.totals;
-// A check has failed, or a test file could not be loaded; turbo has named it.
+// Count failures outside tests, such as lint or type errors. turbo has printed the details.
 if (status !== 0 && failed === 0) failed = 1;
 if (skipped > 0) {
   console.log(

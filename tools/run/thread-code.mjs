@@ -1,6 +1,7 @@
 /**
- * `node tools/run/thread-code.mjs PACKAGE`: writes the code of a member's thread into a module, as one
- * text. Run it after the compiler. Why: docs/decisions/0009-thread-and-typed-payloads.md.
+ * `node tools/run/thread-code.mjs PACKAGE`: bundles the worker thread's code into a module that
+ * exports it as a string. Run this after `tsc`. See
+ * docs/decisions/0009-thread-and-typed-payloads.md for the rationale.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -29,6 +30,6 @@ const { outputFiles } = await build({
 });
 const module = `export const threadCode = ${JSON.stringify(outputFiles[0].text)};\n`;
 const file = join(dist, "thread-code.js");
-// Other processes may be loading it.
+// Do not rewrite an unchanged file, because other processes may be loading it.
 if (!existsSync(file) || readFileSync(file, "utf8") !== module) writeFileSync(file, module);
 if (notices.text() !== "") writeFileSync(join(dist, NOTICES_FILE), notices.text());

@@ -1,6 +1,6 @@
 /**
- * Packs the built libraries, adds them to an empty project with pnpm, and runs the programs of
- * docs/library.md and examples/node-services there. It fails if one of them does. `npm run test:install` tries more ways.
+ * Packs the libraries, installs them into an empty project with pnpm, and runs the examples from
+ * docs/library.md and examples/node-services. `npm run test:install` covers other installers.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -39,9 +39,9 @@ try {
     "death.test.mjs passes": () => runUsersTest(project),
     "death.test.mjs passes under Jest": () => runUsersTestInJest(project),
   };
-  for (const [claim, check] of Object.entries(checks)) {
+  for (const [title, check] of Object.entries(checks)) {
     await check();
-    console.log(`ok: ${claim}`);
+    console.log(`ok: ${title}`);
   }
   for (const line of await tryServices(project)) console.log(`ok: ${line}`);
 } finally {

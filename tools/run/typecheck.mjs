@@ -1,6 +1,6 @@
 /**
- * Checks the types of all tests, examples, benchmarks and tools. The build checks the sources.
- * One run for all packages takes a third of the time of a run for each.
+ * Type-checks all tests, examples, benchmarks and tools. (The build checks the package sources.) A
+ * single `tsc` run is three times as fast as one run per package.
  */
 import { runTool } from "./prepare.mjs";
 import { packageFolders } from "./workspace.mjs";

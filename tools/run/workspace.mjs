@@ -1,4 +1,4 @@
-/** Finds the project, its packages and npm. It has no dependencies, so it works before an install. */
+/** Locates the workspace packages and npm. Has no dependencies, so it works before an install. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 export const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /**
- * The folders of the packages, from the root: `packages/swim`. Only a folder with a manifest counts.
- * File managers leave files beside them, and git leaves the folders of packages on other branches.
+ * Lists package directories relative to the root, such as `packages/swim`. Entries without a
+ * `package.json` are skipped, for example `.DS_Store` or directories left over from other branches.
  */
 export function packageFolders(groups = ["packages", "apps", "tools"], checkout = root) {
   return groups
@@ -16,14 +16,14 @@ export function packageFolders(groups = ["packages", "apps", "tools"], checkout 
     .sort();
 }
 
-/** The `package.json` in a folder. */
+/** Reads a directory's `package.json`. */
 export function manifestOf(folder, checkout = root) {
   return JSON.parse(readFileSync(join(checkout, folder, "package.json"), "utf8"));
 }
 
 /**
- * Whether Node was started with this module. Its URL has no links in it, while the path on the command
- * line may have some: `/tmp` is a link on macOS.
+ * Whether the module is the process's entry point. The script path is resolved first, because it
+ * may contain symlinks (such as `/tmp` on macOS) and module URLs do not.
  */
 export function isMain(moduleUrl) {
   const [, script = ""] = process.argv;
@@ -31,9 +31,8 @@ export function isMain(moduleUrl) {
 }
 
 /**
- * How to start `npm` or `npx` without a shell, which would split paths at their blanks. On Windows
- * these are batch files, so Node runs the script that they would.
- * @returns the command and its arguments.
+ * Returns the command and arguments that run `npm` or `npx` without a shell, which would split
+ * paths at spaces. On Windows both are batch files, so their scripts are run directly with Node.
  */
 export function npmCommand(name, args) {
   if (process.platform !== "win32") return [name, args];

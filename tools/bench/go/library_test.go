@@ -1,5 +1,5 @@
-// Package library measures the reference's libraries as Debian packages them, for the column
-// beside ours in docs/bench/libraries.md:
+// Package library benchmarks Debian's builds of HashiCorp's Go libraries, for the comparison in
+// docs/bench/libraries.md:
 //
 //	apt install golang-go golang-github-hashicorp-serf-dev
 //	GO111MODULE=off GOPATH=/usr/share/gocode go test -bench=. ./tools/bench/go
@@ -64,7 +64,7 @@ func benchmarkQueue(b *testing.B, waiting int) {
 func BenchmarkTakePacket100(b *testing.B)    { benchmarkQueue(b, 100) }
 func BenchmarkTakePacket100000(b *testing.B) { benchmarkQueue(b, 100000) }
 
-// The fields of an alive message, as the wire has them.
+// alive mirrors the wire format of an alive message.
 type alive struct {
 	Incarnation uint32
 	Node        string
@@ -97,7 +97,7 @@ func BenchmarkAliveDecode(b *testing.B) {
 	}
 }
 
-// 100 kB with the repetitions of a list of members.
+// memberText returns 100 kB of data that is about as repetitive as a member list.
 func memberText() []byte {
 	var text bytes.Buffer
 	for i := 0; text.Len() < 100000; i++ {

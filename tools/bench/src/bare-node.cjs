@@ -1,6 +1,6 @@
 "use strict";
-// What Node needs without any program of ours. As `agent` it opens an agent's sockets and waits.
-// As any other command it ends at once.
+// Baseline for Node's startup time and memory. With the argument `agent`, this script opens the
+// same sockets as an agent and waits. Otherwise it exits immediately.
 if (process.argv[2] === "agent") {
   const portOf = (flag) => Number(process.argv.find((word) => word.startsWith(flag)).split(":")[1]);
   require("node:dgram").createSocket("udp4").bind(portOf("-bind"), "127.0.0.1");

@@ -1,6 +1,4 @@
-/**
- * A cluster of real agents of one program, with an RPC connection to each.
- */
+/** Benchmark harness: a cluster of agent processes, with an RPC connection to each agent. */
 import { setMaxListeners } from "node:events";
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
@@ -15,18 +13,21 @@ export interface BenchMember {
 
 export interface ClusterOptions {
   readonly program: Program;
-  /** If given, every second member runs this program instead: those with odd numbers. */
+  /** If set, odd-numbered members run this program instead of `program`. */
   readonly mixedWith?: Program;
   readonly memberCount: number;
   readonly flags?: readonly string[];
-  /** If set, no member joins again after a join that has failed or has missed others. */
+  /** Disables join retries, which would distort a measurement of the join time. */
   readonly isJoinTimed?: boolean;
 }
 
 const STARTS_AT_ONCE = 8;
-/** If a hundred Node processes join at once on two cores, the last ones may give up after 10 s. */
+/** Limits concurrency, because 100 simultaneous joins on two cores can hit the 10 s timeout. */
 const JOINS_AT_ONCE = 15;
-/** A member that has missed another one by then would wait for the next push/pull, up to minutes. */
+/**
+ * A member whose member list is still incomplete after this delay joins again. Waiting for the next
+ * push/pull could take minutes.
+ */
 const JOIN_AGAIN_MS = 2_000;
 const JOIN_LIMIT_MS = 120_000;
 
@@ -43,7 +44,7 @@ export class BenchCluster {
     this.#flags = flags;
   }
 
-  /** Starts the agents. All others join the first one, up to 15 at the same time. */
+  /** Starts the agents and joins them to the first agent, up to 15 at a time. */
   static async start(options: ClusterOptions): Promise<BenchCluster> {
     const group = new AgentGroup();
     try {
@@ -73,7 +74,7 @@ export class BenchCluster {
     }
   }
 
-  /** Starts a cluster, calls `use`, and ends the agents. */
+  /** Starts a cluster, calls `use`, and then stops the agents. */
   static async during<Result>(
     options: ClusterOptions,
     use: (cluster: BenchCluster) => Promise<Result>,
@@ -92,7 +93,7 @@ export class BenchCluster {
     return first;
   }
 
-  /** Counts in a circle; negative numbers count from the end. */
+  /** Returns the member at `index`, wrapping around. Negative indexes count from the end. */
   memberAt(index: number): BenchMember {
     return this.members.at(index % this.members.length) ?? this.first;
   }
@@ -118,7 +119,7 @@ export class BenchCluster {
     };
     while (joining.length > 0) await Promise.all(joining.splice(0, JOINS_AT_ONCE).map(join));
     const againMs = isTimed ? Infinity : performance.now() + JOIN_AGAIN_MS;
-    // A member that has seen all others need not be asked again.
+    // Poll only the members whose member list is still incomplete.
     const waiting = new Set(this.members);
     await until(
       "everybody sees everybody",
@@ -141,7 +142,7 @@ export class BenchCluster {
   /**
    * Calls `heard` for every event of every member.
    *
-   * @returns a function that stops this.
+   * @returns a function that unsubscribes.
    */
   async watchEvents(
     filter: string,
@@ -174,7 +175,7 @@ export class BenchCluster {
   }
 
   /**
-   * Measures how long it takes until `count` members have printed a line, to a millisecond.
+   * Measures the time until `count` members have logged a matching line, polling every millisecond.
    *
    * @returns milliseconds from the call of `cause`, at most `limitMs`.
    */
@@ -209,14 +210,15 @@ async function drain<Item>(items: AsyncIterable<Item>, heard: (item: Item) => vo
   try {
     for await (const item of items) heard(item);
   } catch {
-    // The caller has stopped it, or the agent has ended as part of the measurement.
+    // Expected when the caller unsubscribes or the measurement kills the agent.
   }
 }
 
 /**
- * Starts a clock that stops when `expectedCount` members have the news.
+ * Measures the time until `expectedCount` distinct members have received an update.
  *
- * @returns `heard`, to call for each member, and the time of the last one: at most `limitMs`.
+ * Call `heard` when a member receives the update. `lastMs` resolves to the elapsed time, or to
+ * `limitMs` on timeout.
  */
 export function allHeard(
   expectedCount: number,

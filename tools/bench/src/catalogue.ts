@@ -1,8 +1,8 @@
 /**
- * `npm run bench:catalogue`: measures what DNS and `/v1/services` cost one real agent in a large cluster
- * whose members change, and writes the table of `docs/bench/gateway.md`.
+ * `npm run bench:catalogue`: measures the CPU cost and latency of DNS and `/v1/services` on one
+ * agent in a large, changing cluster, and updates `docs/bench/gateway.md`.
  *
- * With a commit as its argument it measures that release instead, and writes nothing.
+ * Pass a commit to measure an earlier release without updating the page.
  */
 import { Resolver } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
@@ -25,7 +25,7 @@ const SMALL_CLUSTER = 16;
 const REGISTRATION_COUNT = 20;
 const LIST_COUNT = 5;
 const PHASE_MS = 10_000;
-/** The agent passes the news of its members on for about this long. */
+/** Approximate time for the agent to finish gossiping about the new members. */
 const SETTLE_MS = 20_000;
 
 const [commit] = process.argv.slice(2);
@@ -53,41 +53,41 @@ async function measure(memberCount: number): Promise<readonly string[]> {
   const [httpPort, dnsPort] = [await freePort(), await freePort()];
   const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
   const agent = await AgentProcess.start(program, { node: "own", flags });
-  const crowd = await FakeMembers.open(agent.bindPort);
+  const fakeMembers = await FakeMembers.open(agent.bindPort);
   const resolver = new Resolver({ timeout: 20_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${dnsPort}`]);
-  const ask = () => timed(() => resolver.resolve4("service-0.service.serf"));
+  const queryDns = () => timed(() => resolver.resolve4("service-0.service.serf"));
   const list = () =>
     timed(async () => (await fetch(`http://127.0.0.1:${httpPort}/v1/services`)).arrayBuffer());
   try {
-    await gather(agent, crowd, memberCount);
-    const calm = await phase(agent, ask, PHASE_MS);
+    await populateCluster(agent, fakeMembers, memberCount);
+    const stable = await phase(agent, queryDns, PHASE_MS);
     const busy = await phase(
       agent,
       (step) => {
-        // A large prime, so that the changes reach all services in turn.
-        announce(crowd, { index: (step * 7_919) % memberCount, memberCount }, "warning");
-        return ask();
+        // Step by a large prime to spread the updates across all services.
+        announce(fakeMembers, { index: (step * 7_919) % memberCount, memberCount }, "warning");
+        return queryDns();
       },
       PHASE_MS,
     );
-    const [, listing] = await Promise.all([list(), phase(agent, ask, 1_000)]);
+    const [, listing] = await Promise.all([list(), phase(agent, queryDns, 1_000)]);
     const beforeMs = cpuMs(agent.pid);
     for (let count = 0; count < LIST_COUNT; count += 1) await list();
     const listMs = (cpuMs(agent.pid) - beforeMs) / LIST_COUNT;
-    const beside = await besideAgent(agent, (state) =>
-      announce(crowd, { index: 0, memberCount }, state),
+    const beside = await measureUiProcess(agent, (state) =>
+      announce(fakeMembers, { index: 0, memberCount }, state),
     );
     const times = [summarize(busy.waitsMs).median, listMs, Math.max(...listing.waitsMs), ...beside];
-    return [calm.share, busy.share, ...times.map((ms) => `${ms.toFixed(ms < 10 ? 1 : 0)} ms`)];
+    return [stable.share, busy.share, ...times.map((ms) => `${ms.toFixed(ms < 10 ? 1 : 0)} ms`)];
   } finally {
-    crowd.close();
+    fakeMembers.close();
     await agent.kill();
   }
 }
 
-/** @returns the median times of a request, and of a change, for a reader over RPC. */
-async function besideAgent(
+/** Returns the median request latency and change propagation time of a `serf ui` process. */
+async function measureUiProcess(
   agent: AgentProcess,
   change: (state: string) => void,
 ): Promise<readonly number[]> {
@@ -111,7 +111,10 @@ async function besideAgent(
   return [requestsMs, changesMs].map((each) => summarize(each).median);
 }
 
-/** The instances have no check, so they pass from the moment at which they are registered. */
+/**
+ * Measures the time from registration until an instance appears in DNS, and returns a sentence for
+ * the report. The instances have no health check, so they pass immediately.
+ */
 async function registrationText(): Promise<string> {
   const [group, dnsPort] = [new AgentGroup(), await freePort()];
   const resolver = new Resolver({ timeout: 1_000, tries: 1 });
@@ -146,7 +149,7 @@ async function registrationText(): Promise<string> {
 }
 
 function announce(
-  crowd: FakeMembers,
+  fakeMembers: FakeMembers,
   { index, memberCount }: { readonly index: number; readonly memberCount: number },
   state: string,
 ): void {
@@ -155,12 +158,16 @@ function announce(
     return [`service.service-${first + offset}`, `${8_000 + offset}:${state}`] as const;
   });
   const name = `ip-10-0-${index >> 8}-${index & 255}.eu-west-1.compute.internal`;
-  crowd.announce(name, Object.fromEntries(tags));
+  fakeMembers.announce(name, Object.fromEntries(tags));
 }
 
-async function gather(agent: AgentProcess, crowd: FakeMembers, memberCount: number): Promise<void> {
+async function populateCluster(
+  agent: AgentProcess,
+  fakeMembers: FakeMembers,
+  memberCount: number,
+): Promise<void> {
   for (let index = 0; index < memberCount; index += 1) {
-    announce(crowd, { index, memberCount }, "passing");
+    announce(fakeMembers, { index, memberCount }, "passing");
     if (index % 10 === 0) await delay(20);
   }
   await delay(SETTLE_MS);
@@ -169,7 +176,7 @@ async function gather(agent: AgentProcess, crowd: FakeMembers, memberCount: numb
   if (aliveCount <= memberCount) throw new Error(`only ${aliveCount} members are alive`);
 }
 
-/** Takes steps at a steady rate, whether or not the earlier ones have ended. */
+/** Open-loop load: calls `step` at a fixed rate without waiting for earlier calls to finish. */
 async function phase(agent: AgentProcess, step: (count: number) => Promise<number>, forMs: number) {
   const [startMs, startCpuMs] = [performance.now(), cpuMs(agent.pid)];
   const steps = Array.from({ length: (forMs * PER_SECOND) / 1_000 }, async (_, count) => {

@@ -1,11 +1,11 @@
 /**
- * The frame of a plot: labels on the left, one axis below, and colours that colour-blind
- * people can distinguish and that are readable on light and dark backgrounds.
+ * Draws an SVG chart frame with row labels and a horizontal axis. The palette is colour-blind safe
+ * and works on light and dark backgrounds.
  */
 
 export interface ChartFrame {
   readonly title: string;
-  /** One for each row, from top to bottom. */
+  /** Row labels, from top to bottom. */
   readonly labels: readonly string[];
   readonly rowHeight: number;
   readonly ticks: readonly number[];
@@ -26,8 +26,8 @@ const right = 60;
 const top = 44;
 const bottom = 34;
 
-// A picture cannot detect whether its page is light or dark. It follows the reader's system, and
-// its colours are readable on both if the two differ.
+// An SVG image sees only the system's colour scheme, which may differ from the page's theme. The
+// colours must therefore be readable on either background.
 const style = `
 text { font: 13px system-ui, sans-serif; fill: #6e7781; }
 .title { font-weight: 600; font-size: 15px; }
@@ -39,7 +39,7 @@ line.ours, line.reference { stroke-width: 2; }
 @media (prefers-color-scheme: dark) { text { fill: #adbac7; } }
 `.trim();
 
-/** Draws the frame and the result of `draw` in it. */
+/** Renders the frame around the SVG elements that `draw` returns. */
 export function chart(frame: ChartFrame, draw: (places: Places) => readonly string[]): string {
   const { title, labels, rowHeight, ticks } = frame;
   const height = top + labels.length * rowHeight + bottom;
@@ -67,7 +67,6 @@ ${parts.filter((part) => part !== "").join("\n")}
 `;
 }
 
-/** Escapes text, so that it cannot become markup. */
 function escapeXml(text: string): string {
   return text
     .replaceAll("&", "&amp;")

@@ -1,8 +1,9 @@
 /**
- * `npm run bench:consul`: how soon a blocked reader on another member has its answer, with our agents
- * and with Consul's, in turns. `--write` puts the table into docs/consul.md.
+ * `npm run bench:consul`: compares our agents with Consul on the time that a change takes to wake a
+ * blocking query on another member. `--write` updates the table in docs/consul.md.
  *
- * Each cluster has three members. The writer and the reader are clients of Consul's one server.
+ * Each cluster has three members. The Consul cluster has one server, and the writer and reader are
+ * client agents.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -38,7 +39,7 @@ function register({ writer }: Cluster, name: string): Promise<void> {
   return writer.put("agent/service/register", service);
 }
 
-/** Reads as a tool does, each time with the last index, until the service has so many instances. */
+/** Repeats a blocking query until the service has `count` passing instances. */
 async function readUntil(api: ConsulApi, service: string, count: number): Promise<ApiResponse> {
   for (let index = 0; ;) {
     const answer = await api.get(`health/service/${service}?passing&index=${index}&wait=30s`);
@@ -54,7 +55,7 @@ async function timeUntil(reading: Promise<unknown>, change: () => Promise<void>)
   return endMs - startMs;
 }
 
-/** A new service each time, so that none is held for flapping. */
+/** Times a registration and a check failure. Use a new `name` each time to avoid flap damping. */
 async function round(cluster: Cluster, name: string): Promise<readonly number[]> {
   const { writer, reader } = cluster;
   const times = [
@@ -67,7 +68,7 @@ async function round(cluster: Cluster, name: string): Promise<readonly number[]>
   return times;
 }
 
-/** @returns how many of all blocked readers have an answer a second after one change. */
+/** Counts the blocking queries that return within a second of a change to one service. */
 async function wokenCount(cluster: Cluster): Promise<number> {
   const names = Array.from({ length: SERVICE_COUNT }, (_, number) => `service-${number}`);
   for (const name of names) await register(cluster, name);
@@ -77,7 +78,7 @@ async function wokenCount(cluster: Cluster): Promise<number> {
   for (const name of names) {
     const { index } = await readUntil(cluster.reader, name, 1);
     for (let each = 0; each < READERS_EACH; each += 1) {
-      // Those that still wait at the end lose their agent.
+      // Ignore errors, because queries that are still blocked fail when the agent shuts down.
       const path = `health/service/${name}?passing&index=${index}`;
       cluster.reader.get(path).then(
         () => (count += 1),

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:gateway`: measures HTTP and DNS of an installed agent, in turns with RPC calls to the
- * same agent and with dnsmasq, and writes the table of `docs/bench/gateway.md`.
+ * `npm run bench:gateway`: compares an installed agent's HTTP throughput with RPC and its DNS
+ * throughput with dnsmasq, and updates `docs/bench/gateway.md`.
  *
  * Needs Debian's `dnsperf` and `dnsmasq-base`.
  */
@@ -21,10 +21,10 @@ const ROUND_COUNT = 5;
 const CALL_COUNT = 10_000;
 const CLIENT_COUNT = 8;
 const DNS_SECONDS = 2;
-/** How long an agent rests before its memory is measured. */
+/** Idle time before the agent's memory is measured. */
 const IDLE_MS = 5_000;
 
-/** The medians of the gateway, and of what it is compared with. */
+/** Median rates of the gateway and the baseline. */
 type Pair = readonly [gateway: number, other: number];
 type Rate = () => number | Promise<number>;
 
@@ -36,7 +36,7 @@ const [httpPort, dnsPort] = [await freePort(), await freePort()];
 const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
 const agent = await AgentProcess.start(program, { node: "own", flags });
 try {
-  const moreMib = await moreMemoryMib();
+  const moreMib = await extraMemoryMib();
   const rows = [
     ["Responses per second", "Gateway", "Baseline", "Ratio"],
     row("DNS (baseline: dnsmasq)", await dnsRates()),
@@ -57,8 +57,8 @@ function row(title: string, [gateway, other]: Pair): readonly string[] {
   return [title, formatNumber(gateway), formatNumber(other), (gateway / other).toFixed(2)];
 }
 
-/** The first round is not counted, so that all code has run before. */
-async function inTurns(gateway: Rate, other: Rate): Promise<Pair> {
+/** Measures both rates in alternation, discarding the first round as a warm-up. */
+async function interleave(gateway: Rate, other: Rate): Promise<Pair> {
   const rounds: Pair[] = [];
   while (rounds.length <= ROUND_COUNT) rounds.push([await gateway(), await other()]);
   const median = (index: 0 | 1): number =>
@@ -66,7 +66,7 @@ async function inTurns(gateway: Rate, other: Rate): Promise<Pair> {
   return [median(0), median(1)];
 }
 
-async function moreMemoryMib(): Promise<number> {
+async function extraMemoryMib(): Promise<number> {
   const plain = await AgentProcess.start(program, { node: "plain" });
   try {
     await wait(IDLE_MS);
@@ -83,7 +83,7 @@ async function requestRates(): Promise<Pair> {
   const http = await many(() => RawRpc.open(httpPort));
   const httpRequest = Buffer.from("GET /v1/members/own HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
   try {
-    return await inTurns(
+    return await interleave(
       () => requestRate(http, httpRequest),
       () => requestRate(rpc, memberRequest("own")),
     );
@@ -92,7 +92,7 @@ async function requestRates(): Promise<Pair> {
   }
 }
 
-/** Answers per second over all connections. */
+/** Measures the total responses per second across all connections. */
 async function requestRate(connections: readonly RawRpc[], request: Uint8Array): Promise<number> {
   const [first] = connections;
   if (first === undefined) throw new RangeError("no connection");
@@ -117,7 +117,7 @@ async function dnsRates(): Promise<Pair> {
   ]);
   try {
     await dnsmasq.sees("started");
-    return await inTurns(
+    return await interleave(
       () => dnsRate(dnsPort),
       () => dnsRate(otherPort),
     );
@@ -126,7 +126,7 @@ async function dnsRates(): Promise<Pair> {
   }
 }
 
-/** Answers per second. @throws {Error} if the server answers with errors. */
+/** Measures DNS responses per second. Throws if any response is an error. */
 function dnsRate(port: number): number {
   const words = ["-s", "127.0.0.1", "-p", String(port), "-l", String(DNS_SECONDS)];
   const output = execFileSync("dnsperf", [...words, "-d", questions], { encoding: "utf8" });

@@ -1,7 +1,8 @@
 /**
  * Measures the CPU time and traffic of idle agents at the probe interval given as the argument.
  *
- * It counts all traffic of its network namespace, so it needs one of its own. `docs/tuning.md` has the command.
+ * Run it in a separate network namespace, because it counts all traffic in the namespace. See
+ * `docs/tuning.md` for the command.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

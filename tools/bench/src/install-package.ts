@@ -1,4 +1,4 @@
-/** Makes our program as users get it, for the benchmarks. */
+/** Builds and installs the release artefacts, so that benchmarks measure what users run. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Program } from "../../interop/src/programs.ts";
 import { root } from "./update-docs.ts";
 
-/** Packs our program, and installs it with npm into a temporary folder. */
+/** Packs the CLI and installs it with npm into a temporary directory. */
 export function installedProgram(): Program {
   const folder = temporaryFolder();
   run(process.execPath, join(root, "tools/run/pack.mjs"), folder);
@@ -16,7 +16,7 @@ export function installedProgram(): Program {
   return { name: "ours", executable: join(folder, "bin", "serf"), words: [] };
 }
 
-/** Builds our program as one file in a temporary folder. */
+/** Builds the standalone binary in a temporary directory. */
 export function standaloneProgram(): Program {
   const executable = join(temporaryFolder(), "serf");
   run(process.execPath, join(root, "tools/run/executable.mjs"), executable);
@@ -24,15 +24,16 @@ export function standaloneProgram(): Program {
 }
 
 /**
- * Removes variables that change how Node starts. With `NODE_EXTRA_CA_CERTS`, Node 20 reads hundreds
- * of certificates before any program runs. Call this last, since npm may need them.
+ * Unsets environment variables that affect Node's startup. For example, `NODE_EXTRA_CA_CERTS` makes
+ * Node 20 load hundreds of certificates. Call this after installing, because npm may need the
+ * variables.
  */
 export function useNodeDefaults(): void {
   delete process.env["NODE_EXTRA_CA_CERTS"];
   delete process.env["NODE_OPTIONS"];
 }
 
-/** Makes a folder that is removed when this process ends. */
+/** Creates a directory that is removed when this process exits. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "serf-bench-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));

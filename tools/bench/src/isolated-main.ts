@@ -1,4 +1,4 @@
-/** The process that `run-in-namespace.ts` starts. Its argument is a job, and it prints the values: both as JSON. */
+/** Child process of `run-in-namespace.ts`. Takes a JSON `Job` argument and prints JSON results. */
 import { runInterleaved } from "./run-interleaved.ts";
 import type { Job } from "./run-in-namespace.ts";
 import { detectionMeasurements } from "./measure/detection.ts";

@@ -1,8 +1,8 @@
 /**
- * `npm run bench:libraries`: runs our libraries' benchmarks and the reference's in turns,
- * and writes the table of `docs/bench/libraries.md`.
+ * `npm run bench:libraries`: alternates between our microbenchmarks and their equivalents for
+ * HashiCorp's Go libraries, and updates `docs/bench/libraries.md`.
  *
- * The reference's benchmarks need `golang-go` and `golang-github-hashicorp-serf-dev` from Debian.
+ * The Go benchmarks need `golang-go` and `golang-github-hashicorp-serf-dev` from Debian.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -15,7 +15,7 @@ interface Comparison {
   readonly what: string;
   /** The file of our benchmark, its group and its name. */
   readonly ours: readonly [file: string, group: string, name: string];
-  /** How many operations one iteration of our benchmark has. */
+  /** Operations per iteration of our benchmark. Default 1. */
   readonly batch?: number;
   readonly go: string;
 }
@@ -96,7 +96,7 @@ function measureOurs(): BenchReport {
   return JSON.parse(text) as BenchReport;
 }
 
-/** Benchmark → nanoseconds in each run. */
+/** Returns each Go benchmark's results in nanoseconds per operation, one value per run. */
 function measureGo(): Map<string, number[]> {
   const rounds = new Map<string, number[]>();
   const words = ["test", "-bench=.", "-benchtime=0.2s", "-count=3", "."];
@@ -115,7 +115,7 @@ function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): 
   const found = report.files
     .filter(({ filepath }) => filepath.includes(file))
     .flatMap(({ groups }) => groups)
-    // With the separator, so that "100 rumours" does not match "100000 rumours".
+    // Include the separator to anchor the match at the start of the group name.
     .filter(({ fullName }) => fullName.includes(` > ${group}`))
     .flatMap(({ benchmarks }) => benchmarks)
     .find((benchmark) => benchmark.name === name);

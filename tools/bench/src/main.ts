@@ -1,6 +1,6 @@
 /**
- * `npm run bench:cluster`: measures our installed program and HashiCorp's in turns. It saves the
- * values in `docs/bench/cluster.json` after each measurement, and writes the pages at the end.
+ * `npm run bench:cluster`: compares our installed CLI with HashiCorp Serf in interleaved runs. It
+ * saves `docs/bench/cluster.json` after each measurement, and updates the docs at the end.
  *
  *     npm run bench:cluster -- restart leave   # measures these again, and keeps the other values
  *     npm run bench:cluster -- --report        # only writes the pages, from the saved values
@@ -23,9 +23,9 @@ import { machine, root } from "./update-docs.ts";
 import { pagesOf, writePages } from "./report.ts";
 import { readAllResults, readResults, type Results, writeResults } from "./results.ts";
 
-/** The files that the measured program is made of. */
+/** Git pathspecs for the source code of the measured program. */
 const SOURCES = [":(glob)packages/*/src/**", ":(glob)apps/*/src/**"];
-/** A measurement is ended when it has taken twice its estimate and this much more. */
+/** A measurement times out after twice its estimated duration plus this margin. */
 const RESERVE_S = 180;
 
 const { positionals: names, values: options } = parseArgs({
@@ -39,7 +39,7 @@ const { positionals: names, values: options } = parseArgs({
 const isShort = options.short === true;
 const suite = options.detection === true ? "detection" : "cluster";
 
-// Runs the handlers of "exit", which end the agents.
+// Exit explicitly on a signal, so that the "exit" handlers kill the agents.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
 
 const results = options.report === true ? readResults(suite) : await measureAll();
@@ -48,7 +48,7 @@ if (isShort) {
   console.log(Object.values(pages["docs/bench/cluster.md"] ?? {}).join("\n\n"));
 } else await writePages();
 
-/** Goes on after a measurement has failed, and sets the exit code. */
+/** Runs the selected measurements. A failure sets the exit code but does not stop the suite. */
 async function measureAll(): Promise<Results> {
   const chosen = chosenMeasurements();
   const reference = referenceProgram();
@@ -92,7 +92,7 @@ async function newResults(reference: Program): Promise<Results> {
   return { ...(await currentConditions(reference)), values: {} };
 }
 
-/** New values may only join those of the same program and machine. */
+/** Loads the saved results for a partial rerun. Exits if the sources or machine have changed. */
 function earlierResults(): Results {
   const earlier = readResults(suite);
   if (earlier.machine !== machine() || !isProgramOf(earlier.commit)) {

@@ -22,7 +22,7 @@ export const measurements: readonly Measurement[] = [
   spreadOf100,
 ];
 
-/** About how long a measurement takes on two quiet cores. */
+/** Estimates a measurement's duration on two idle cores. */
 export function secondsOf({ runs, runSeconds }: Measurement): number {
   return runs * runSeconds;
 }

@@ -1,22 +1,22 @@
-/** The rows of the benchmark. The pages in `docs/bench` describe how each is measured. */
+/** Defines the benchmark metrics. The pages in `docs/bench` describe how each is measured. */
 
-/** One row. */
+/** A metric, shown as one row of a results table. */
 export interface Figure {
-  /** The table of the page that has it. */
+  /** The results table that shows this metric. */
   readonly section: "dissemination" | "detection" | "services" | "members" | "cost" | "start";
   readonly title: string;
-  /** As displayed, and empty for a count. Times are always stored in milliseconds. */
+  /** Display unit, or empty for a count. Times are always stored in milliseconds. */
   readonly unit: "ms" | "s" | "MiB" | "kB" | "";
   readonly isMoreBetter?: true;
-  /** A value of this size means that the measurement stopped waiting. */
+  /** The measurement's timeout. Values at or above it are reported as timeouts. */
   readonly limitMs?: number;
 }
 
-/** How long news may take to reach all members. */
+/** Timeout for an update to reach all members. */
 export const NEWS_LIMIT_MS = 10_000;
-/** How long members may take to agree after a restart. */
+/** Timeout for convergence after a restart. */
 export const RESTART_LIMIT_MS = 10_000;
-/** How long members may take to notice that another one is gone. */
+/** Timeout for detecting a failure or a leave. */
 export const GONE_LIMIT_MS = 60_000;
 /** How long a load balancer may take to discover a new service. */
 export const DISCOVERY_LIMIT_MS = 20_000;
@@ -94,7 +94,7 @@ const FIGURES = {
 
 export type FigureName = keyof typeof FIGURES;
 
-/** All rows, in the order of the page. */
+/** All metrics, in display order. */
 export const figures: Readonly<Record<FigureName, Figure>> = FIGURES;
 export const figureNames = Object.keys(FIGURES) as readonly FigureName[];
 

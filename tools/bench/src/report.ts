@@ -33,7 +33,7 @@ const PLOTTED: readonly FigureName[] = [
   "killed",
 ];
 
-/** How our median compares with that of HashiCorp's program. */
+/** How our median compares with HashiCorp Serf's median. */
 export interface Verdict {
   readonly kind: "better" | "same" | "worse";
   readonly text: string;
@@ -49,7 +49,7 @@ export async function writePages(): Promise<void> {
   }
 }
 
-/** @returns the marked places of each page, by its path from the root of the repository. */
+/** Returns the generated blocks of each page, keyed by path relative to the repository root. */
 export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
   const values = valuesOf(all);
   return {
@@ -105,7 +105,7 @@ export function verdictOf(
   const [low, high] = [Math.min(mine, theirs), Math.max(mine, theirs)];
   if (high <= low * SAME_FACTOR) return { kind: "same", text: "about the same" };
   const kind = mine > theirs === isMoreBetter ? "better" : "worse";
-  // There is no true factor beside a zero, or beside a wait that was given up.
+  // Omit the ratio, which is meaningless if either value is zero or a timeout.
   if (low === 0 || high >= limitMs) return { kind, text: kind };
   const factor = high / low;
   return { kind, text: `${factor.toFixed(factor < 10 ? 1 : 0)} × ${kind}` };

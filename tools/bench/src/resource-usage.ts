@@ -1,14 +1,14 @@
 /**
- * Reads from the kernel what a process has used.
+ * Reads CPU, memory and network usage from Linux's /proc.
  *
- * The processor time comes from the scheduler, in nanoseconds for each thread. Clock ticks are too
- * coarse for an agent that runs only for microseconds at a time.
+ * CPU time comes from `schedstat`, which has nanosecond resolution. Clock ticks are too coarse for
+ * an agent that runs for only microseconds at a time.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { setTimeout } from "node:timers/promises";
 
-/** Processor time of all live threads so far, in milliseconds. */
+/** Total CPU time of the process's live threads, in milliseconds. */
 export function cpuMs(pid: number): number {
   let totalNs = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
@@ -28,7 +28,7 @@ export function residentMib(pid: number): number {
   return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1] ?? Number.NaN) / 1024;
 }
 
-/** The share of all processors that is in use during the next two seconds. */
+/** Samples system-wide CPU usage for two seconds. */
 export async function busyPercent(): Promise<number> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
   const [beforeMs, startMs] = [idleMs(), performance.now()];

@@ -1,4 +1,4 @@
-/** The measured values of one run of the benchmark, and their file. */
+/** Reads and writes the saved benchmark results in `docs/bench`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FigureName } from "./metric-definitions.ts";
@@ -15,18 +15,18 @@ export type Suite = "cluster" | "detection" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;
 
-/** All values of each figure and subject. */
+/** Samples, keyed by metric and then by subject. */
 export type Values = Partial<Record<FigureName, Partial<Record<Subject, readonly number[]>>>>;
 
 export interface Results {
   readonly commit: string;
   readonly date: string;
   readonly machine: string;
-  /** The share of the processors that other programs used just before the run. */
+  /** CPU usage of other processes just before the run. */
   readonly busyPercent: number;
   /** The scheduling priority of the benchmark, as for `nice`. Default 0. */
   readonly niceness?: number;
-  /** The version of HashiCorp's program, as `referenceVersion` gives it. */
+  /** The version of HashiCorp Serf. */
   readonly reference: string;
   /** The version of Consul, if it was measured. */
   readonly consul?: string;
@@ -50,7 +50,7 @@ function fileOf(suite: Suite): string {
   return join(root, `docs/bench/${suite}.json`);
 }
 
-/** Writes each list of values on one line. */
+/** Saves the results as JSON, with each array of samples on one line. */
 export function writeResults(suite: Suite, results: Results): void {
   const text = JSON.stringify(results, undefined, 1).replaceAll(
     /\[\s+([^[\]"]*?)\s+\]/g,

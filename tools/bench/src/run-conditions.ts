@@ -18,13 +18,13 @@ export async function currentConditions(reference: Program): Promise<Omit<Result
   };
 }
 
-/** The version of its Debian package, if it has one: several releases call themselves 0.8.2-dev. */
+/** Prefers the Debian package version, because several HashiCorp Serf releases report 0.8.2-dev. */
 function referenceVersion({ executable }: Program): string {
   const query = (...words: string[]): string =>
     spawnSync("dpkg-query", words, { encoding: "utf8" }).stdout ?? "";
   const [owner = ""] = query("--search", realpathSync(executable)).split(":");
   const packaged = owner && query("--show", "--showformat=${source:Upstream-Version}", owner);
-  // Debian marks sources that it has repacked, as in 0.9.4~ds1.
+  // Strip Debian's suffix for repacked sources, as in 0.9.4~ds1.
   return packaged.replace(/[~+].*/, "") || (outputOf(executable, "version").split("\n")[0] ?? "");
 }
 

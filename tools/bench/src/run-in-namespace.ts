@@ -1,8 +1,8 @@
 /**
- * Runs a measurement in Linux namespaces of its own.
+ * Runs a measurement in new Linux network and PID namespaces.
  *
- * The network there carries only the packets of its agents, so they can be counted. All its processes
- * end with it, even if it crashes or hangs, so none of them disturbs the next measurement.
+ * The network namespace limits the traffic counters to the measured agents. The PID namespace
+ * ensures that no agent outlives the measurement, even after a crash or timeout.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import type { Programs } from "./run-interleaved.ts";
 import type { Values } from "./results.ts";
 
-/** What to measure. */
+/** The measurement for the child process to run. */
 export interface Job {
   readonly name: string;
   readonly programs: Programs;

@@ -1,15 +1,15 @@
-/** Runs one measurement, in which the programs take turns. */
+/** Runs a measurement, alternating between the programs under comparison. */
 import type { Program } from "../../interop/src/programs.ts";
 import type { FigureName } from "./metric-definitions.ts";
 import type { Measurement } from "./measure/measurement.ts";
 import type { Subject, Values } from "./results.ts";
 
-/** A subject without a program is left out. */
+/** The program to run for each subject. Subjects without an entry are skipped. */
 export type Programs = Readonly<Partial<Record<Subject, Program>>>;
 
 /**
- * @param isShort - makes one run with a tenth of the sizes, only to see that it works.
- * @throws {Error} if a turn fails twice.
+ * @param isShort - runs a single smoke test at a tenth of the normal size.
+ * @throws {Error} if a measurement fails and its retry also fails.
  */
 export async function runInterleaved(
   measurement: Measurement,
@@ -20,7 +20,7 @@ export async function runInterleaved(
   const scaled = (amount: number): number => (isShort ? Math.ceil(amount / 10) : amount);
   const values: Values = {};
   for (let run = 0; run < (isShort ? 1 : measurement.runs); run += 1) {
-    // The order changes, so that a slow change of the machine affects all programs equally.
+    // Reverse the order in alternate runs, so that performance drift affects all programs equally.
     for (const subject of run % 2 === 0 ? subjects : subjects.toReversed()) {
       const program = programs[subject];
       if (program === undefined) continue;

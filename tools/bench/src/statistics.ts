@@ -1,11 +1,11 @@
-/** What a table shows of several measured values. */
+/** The median and range of a set of samples. */
 export interface Summary {
   readonly median: number;
   readonly min: number;
   readonly max: number;
 }
 
-/** @throws {RangeError} without values, since a missing figure must not look like a measured one. */
+/** @throws {RangeError} if `values` is empty, so that missing data is never shown as a result. */
 export function summarize(values: readonly number[]): Summary {
   const sorted = values.toSorted((left, right) => left - right);
   const at = (index: number): number => {

@@ -1,8 +1,8 @@
 /**
- * Writes measured figures into pages of the manual.
+ * Writes benchmark results into the documentation.
  *
- * A page marks the place with two comments: `figures: NAME` before it, and `/figures` after it. All
- * text outside of them is written by hand.
+ * Each generated block lies between the HTML comments `figures: NAME` and `/figures`. Text outside
+ * these markers is preserved.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
@@ -10,17 +10,18 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { format } from "oxfmt";
 
-/** The folder of the repository. */
+/** The repository root. */
 export const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** The name of a marked place → the Markdown that belongs there. */
+/** Generated Markdown, keyed by block name. */
 export type Blocks = Readonly<Record<string, string>>;
 
 const END = "<!-- /figures -->";
 
 /**
- * @returns the page with new text at the marked places.
- * @throws {Error} if a place is not marked.
+ * Replaces the named blocks in a page.
+ *
+ * @throws {Error} if a block's markers are missing.
  */
 export function withBlocks(page: string, blocks: Blocks): string {
   return Object.entries(blocks).reduce((text, [name, block]) => {
@@ -35,7 +36,7 @@ export function withBlocks(page: string, blocks: Blocks): string {
 }
 
 /**
- * @param path - from the root of the repository.
+ * @param path - relative to the repository root.
  * @returns the page as `writeBlocks` would write it.
  */
 export async function filledPage(path: string, blocks: Blocks): Promise<string> {
@@ -44,24 +45,24 @@ export async function filledPage(path: string, blocks: Blocks): Promise<string> 
   return (await format(filepath, text)).code;
 }
 
-/** @param path - from the root of the repository. */
+/** Updates the blocks in the page at `path`, which is relative to the repository root. */
 export async function writeBlocks(path: string, blocks: Blocks): Promise<void> {
   writeFileSync(join(root, path), await filledPage(path, blocks));
 }
 
-/** A table whose first row is its head. All columns but the first are aligned to the right. */
+/** Formats a Markdown table from a header and rows. Columns after the first are right-aligned. */
 export function table([head = [], ...body]: readonly (readonly string[])[]): string {
   const rule = head.map((_, column) => (column === 0 ? "---" : "---:"));
   return [head, rule, ...body].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 
-/** A number with three significant digits, or all digits before the point. */
+/** Rounds to three significant digits, or to an integer for values of 100 and above. */
 export function formatNumber(value: number): string {
   const rounded = value >= 100 ? Math.round(value) : Number(value.toPrecision(3));
   return rounded.toLocaleString("en-US", { maximumFractionDigits: 6 });
 }
 
-/** The processors, memory and Node of this machine. */
+/** Describes this machine's CPUs, memory and Node version. */
 export function machine(): string {
   const memory = Math.round(totalmem() / 2 ** 30);
   const model = cpus()[0]?.model ?? "unknown processor";

@@ -1,4 +1,6 @@
-/** The promise about user events, with real agents. `packages/serf/test/simulation` has many more cases. */
+/**
+ * Tests the event delivery guarantee with real agents. See also `packages/serf/test/simulation`.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -32,40 +34,52 @@ async function start(
 
 const numbersUpTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
-describe("every healthy one of four agents gets every event once", { timeout: 120_000 }, () => {
-  it.each([
-    { perSecond: 100, victim: 1 },
-    { perSecond: 200, victim: 2 },
-    { perSecond: 1_000, victim: 1 },
-    { perSecond: 1_000, victim: 2 },
-    { perSecond: 1_000, victim: 3 },
-  ])("at $perSecond a second, if m$victim crashes", async ({ perSecond, victim }) => {
-    const cluster = await start(4);
-    const count = 4 * perSecond;
-    const fault = (): void => cluster.memberAt(victim).agent.signal("SIGKILL");
+describe(
+  "exactly-once event delivery to the healthy agents in a cluster of four",
+  { timeout: 120_000 },
+  () => {
+    it.each([
+      { perSecond: 100, victim: 1 },
+      { perSecond: 200, victim: 2 },
+      { perSecond: 1_000, victim: 1 },
+      { perSecond: 1_000, victim: 2 },
+      { perSecond: 1_000, victim: 3 },
+    ])("holds at $perSecond events/s when m$victim crashes", async ({ perSecond, victim }) => {
+      const cluster = await start(4);
+      const count = 4 * perSecond;
+      const fault = (): void => cluster.memberAt(victim).agent.signal("SIGKILL");
 
-    const outcome = await streamEvents(cluster, { perSecond, count, victim, fault, quietMs });
+      const outcome = await streamEvents(cluster, { perSecond, count, victim, fault, quietMs });
 
-    expect(outcome.reachedAllCount).toBe(count);
-    expect(outcome.received.map(({ length }) => length)).toEqual([count, count, count]);
-  });
+      expect(outcome.reachedAllCount).toBe(count);
+      expect(outcome.received.map(({ length }) => length)).toEqual([count, count, count]);
+    });
 
-  it.each([1, 2])("at 1,000 a second, if m%i pauses for 2 s, and that one too", async (index) => {
-    const cluster = await start(4);
-    const { agent } = cluster.memberAt(index);
-    const fault = (): void => {
-      agent.signal("SIGSTOP");
-      setTimeout(() => agent.signal("SIGCONT"), 2_000);
-    };
+    it.each([1, 2])(
+      "holds for all agents at 1,000 events/s when m%i pauses for 2 s",
+      async (index) => {
+        const cluster = await start(4);
+        const { agent } = cluster.memberAt(index);
+        const fault = (): void => {
+          agent.signal("SIGSTOP");
+          setTimeout(() => agent.signal("SIGCONT"), 2_000);
+        };
 
-    const outcome = await streamEvents(cluster, { perSecond: 1_000, count: 4_000, fault, quietMs });
+        const outcome = await streamEvents(cluster, {
+          perSecond: 1_000,
+          count: 4_000,
+          fault,
+          quietMs,
+        });
 
-    expect(outcome.reachedAllCount).toBe(4_000);
-    expect(outcome.received.map(({ length }) => length)).toEqual(Array(4).fill(4_000));
-  });
-});
+        expect(outcome.reachedAllCount).toBe(4_000);
+        expect(outcome.received.map(({ length }) => length)).toEqual(Array(4).fill(4_000));
+      },
+    );
+  },
+);
 
-it("six events in a row arrive in their order", async () => {
+it("delivers six consecutive events in order", async () => {
   const cluster = await start(4);
 
   const { received } = await streamEvents(cluster, { perSecond: 1e6, count: 6, quietMs });
@@ -73,7 +87,7 @@ it("six events in a row arrive in their order", async () => {
   expect(received).toEqual(Array(4).fill(numbersUpTo(6)));
 });
 
-it("a client that sends 1,000 events of 5 kB a second is slowed, and all arrive", async () => {
+it("applies backpressure to 5 kB events sent at 1,000/s, and loses none", async () => {
   const cluster = await start(2, { user_event_size_limit: 9_216 });
   const stream = { perSecond: 1_000, count: 1_500, payloadBytes: 5_000, quietMs };
 
@@ -103,13 +117,13 @@ it("with disable_eager_gossip an event waits for the next round", async () => {
 
   const plainMs = await timeToAll({ disable_eager_gossip: true });
 
-  // Rounds are 200 ms apart. An event that waits for none takes a few milliseconds.
+  // Gossip rounds are 200 ms apart, whereas eager gossip takes a few milliseconds.
   expect(plainMs).toBeGreaterThan(25);
   expect(await timeToAll({})).toBeLessThan(plainMs);
 });
 
 it.skipIf(reference === undefined)(
-  "HashiCorp's agents get our events, and no unknown message",
+  "HashiCorp Serf agents receive our events and log no unknown messages",
   async () => {
     const cluster = await start(4, {}, reference);
     const lines: string[] = [];

@@ -15,7 +15,7 @@ function blocksOf(values: Values) {
   return pagesOf(all)["docs/bench/cluster.md"] ?? {};
 }
 
-describe("the manual", () => {
+describe("the benchmark documentation", () => {
   it.each(Object.entries(pagesOf(saved)))(
     "has the saved results in %s (npm run bench:cluster -- --report)",
     async (path, blocks) => {
@@ -31,7 +31,7 @@ describe("the manual", () => {
     expect(verdictOf(saved.cluster.values, "event")?.kind).toBe("better");
   });
 
-  it("names the version of HashiCorp's program in the README's table", () => {
+  it("shows the HashiCorp Serf version in the README's table", () => {
     const blocks = pagesOf({ ...saved, cluster: { ...saved.cluster, reference: "9.8.7" } })[
       "README.md"
     ];
@@ -50,14 +50,14 @@ describe("the manual", () => {
   });
 
   it.each(["detection", "fault-injection"] as const)(
-    "has enough runs of each time in %s.json",
+    "has enough runs for each result in %s.json",
     (suite) => {
       expect(runCount(saved[suite])).toBeGreaterThanOrEqual(DETECTION_RUNS_MIN);
     },
   );
 });
 
-describe("a verdict", () => {
+describe("verdictOf", () => {
   it.each([
     ["event", [10, 20, 900], [400], "20 × better"],
     ["start", [100, 200], [50], "3.0 × worse"],
@@ -67,13 +67,13 @@ describe("a verdict", () => {
     ["cpu-at-rest", [125], [100], "1.3 × worse"],
     ["restart-alone", [2_000], [10_000], "better"],
     ["through-crash", [0], [100], "worse"],
-  ] as const)("on %s with %j beside %j is: %s", (name, ours, reference, text) => {
+  ] as const)("reports %s of %j against %j as %s", (name, ours, reference, text) => {
     expect(verdictOf({ [name]: { ours, reference } }, name)?.text).toBe(text);
   });
 });
 
-describe("the page", () => {
-  it("lists where we are better and where worse", () => {
+describe("the cluster benchmark page", () => {
+  it("groups the metrics into better and worse", () => {
     const { summary } = blocksOf({
       event: { ours: [10], reference: [400] },
       start: { ours: [150], reference: [20] },
@@ -84,7 +84,7 @@ describe("the page", () => {
     );
   });
 
-  it("shows neither a wait that was given up nor a missing value as a time", () => {
+  it("distinguishes timeouts and missing values from measured times", () => {
     const { members } = blocksOf({ restart: { ours: [1_500, 2_500], reference: [10_000] } });
 
     expect(members).toContain("| 2,000 ms (1,500 to 2,500) | over 10,000 ms | better |");
@@ -103,16 +103,19 @@ describe("the page", () => {
   });
 });
 
-describe("marked places", () => {
+describe("withBlocks", () => {
   const page = "a\n<!-- figures: x -->\nold\n<!-- /figures -->\nb\n";
 
-  it("get the new text, and the rest of the page stays", () => {
+  it("replaces only the text between the markers", () => {
     expect(withBlocks(page, { x: "$& new" })).toBe(
       "a\n<!-- figures: x -->\n\n$& new\n\n<!-- /figures -->\nb\n",
     );
   });
 
-  it.each([page, `<!-- figures: y -->\nprose\n${page}`])("must have both marks", (text) => {
-    expect(() => withBlocks(text, { y: "new" })).toThrow("needs the lines <!-- figures: y -->");
-  });
+  it.each([page, `<!-- figures: y -->\nprose\n${page}`])(
+    "throws if a marker is missing",
+    (text) => {
+      expect(() => withBlocks(text, { y: "new" })).toThrow("needs the lines <!-- figures: y -->");
+    },
+  );
 });

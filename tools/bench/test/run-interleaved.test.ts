@@ -6,7 +6,7 @@ import { measurements, secondsOf } from "../src/measurements.ts";
 const program = { name: "ours", executable: "serf", words: [] } as const;
 const programs = { ours: program, reference: program };
 
-/** Its values are the numbers of its turns. */
+/** A fake measurement that returns its call count, and rejects on the calls in `failingTurns`. */
 function counting(failingTurns: readonly number[]): Measurement {
   let count = 0;
   return {
@@ -23,19 +23,19 @@ function counting(failingTurns: readonly number[]): Measurement {
   };
 }
 
-it("changes the order of the programs in each run, and leaves out one that is missing", async () => {
+it("reverses the subject order in each run, and skips subjects without a program", async () => {
   expect(await runInterleaved(counting([]), programs, false)).toEqual({
     start: { ours: [1, 4], reference: [2, 3] },
   });
 });
 
-it("repeats a failed turn once", async () => {
+it("retries a failed measurement once", async () => {
   expect(await runInterleaved(counting([2]), programs, false)).toEqual({
     start: { ours: [1, 5], reference: [3, 4] },
   });
   await expect(runInterleaved(counting([2, 3]), programs, false)).rejects.toThrow("port taken");
 });
 
-it("plans less than half an hour for everything", () => {
+it("estimates less than 30 minutes for the whole suite", () => {
   expect(measurements.reduce((sum, each) => sum + secondsOf(each), 0)).toBeLessThan(30 * 60);
 });

@@ -1,19 +1,18 @@
 /**
- * Takes the place of fast-check while mutants are tried: a law is asked fewer cases, and a
- * counterexample is not shrunk, since all that counts is that there is one.
+ * Replaces fast-check during mutation testing, to run fewer cases per property and skip shrinking.
  *
- * The cases are the first of those the ordinary run asks, so a mutant that dies here dies there.
+ * The cases are a prefix of those in a normal test run, so the normal run kills the same mutants.
  */
 import fastCheck from "fast-check";
 
 export * from "fast-check";
 
-/** Cases a law is asked at most. */
+/** Maximum number of cases per property. */
 const CASES = 40;
 
 type Assert = typeof fastCheck.assert;
 
-/** As the original, with fewer cases. */
+/** fast-check's `assert`, with fewer cases and no shrinking. */
 export const assert: Assert = ((property, parameters) =>
   fastCheck.assert(property, {
     ...parameters,
@@ -21,5 +20,5 @@ export const assert: Assert = ((property, parameters) =>
     endOnFailure: true,
   })) as Assert;
 
-// The tests import it by default as well as by name.
+// Tests use both default and named imports.
 export default { ...fastCheck, assert };

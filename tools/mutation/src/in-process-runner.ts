@@ -1,9 +1,9 @@
 /**
- * A test runner for Stryker that loads the tests once and calls them in its own process.
+ * A Stryker test runner that loads the tests once and calls them as functions.
  *
- * A run of vitest starts a worker and loads a hundred modules, for each mutant anew; here a mutant
- * costs the tests that reach it, a few milliseconds most often. What makes it right is a house rule:
- * tests share no state. A mutant that matters while modules load gets a fresh process by Stryker.
+ * Vitest would start a worker and load about a hundred modules for every mutant, whereas this
+ * runner usually needs a few milliseconds. It relies on tests sharing no state. Stryker starts a
+ * new process for static mutants, which take effect at import time.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,8 +23,8 @@ import {
 } from "@stryker-mutator/api/test-runner";
 import { collectTests, type CollectedTest } from "./vitest-shim.ts";
 
-/** What the mutants read: which of them is on, and how often it may still be met. */
-interface Switchboard {
+/** Global state that Stryker's instrumented code uses to select a mutant and count its hits. */
+interface StrykerState {
   activeMutant?: string | undefined;
   currentTestId?: string | undefined;
   hitCount?: number | undefined;
@@ -32,25 +32,26 @@ interface Switchboard {
   mutantCoverage?: MutantCoverage;
 }
 
-const switchboard: Switchboard = ((globalThis as { __stryker__?: Switchboard }).__stryker__ ??= {});
+const strykerState: StrykerState = ((globalThis as { __stryker__?: StrykerState }).__stryker__ ??=
+  {});
 
 /**
- * A mutant is called endless once a test meets it twenty times as often as it does without it.
- * Stryker counts over all tests together, which takes minutes in a loop that is run a million times.
+ * A test is assumed to loop forever when its hit count exceeds the dry run's by this factor. The
+ * limit is per test, because Stryker's suite-wide limit takes minutes to reach in hot code.
  */
 const HIT_LIMIT_FACTOR = 20;
-const LEAST_HIT_LIMIT = 20_000;
+const MIN_HIT_LIMIT = 20_000;
 /**
- * An endless loop need not contain the mutant: a test may wait for a timer that the mutant has lost. So all
- * steps in mutated files count too. The clock would notice only after twice the time of all tests.
+ * Base limit on all instrumented steps in a test. It catches infinite loops outside the mutant,
+ * such as waiting for a timer that the mutant dropped, much sooner than Stryker's timeout does.
  */
-const LEAST_STEP_LIMIT = 3_000_000;
+const MIN_STEP_LIMIT = 3_000_000;
 
-/** Counts the steps of one test, and stops it at the limit. @returns whether the limit was passed. */
+/** Aborts the current test after `limit` steps. Returns a function that reports if it did so. */
 function limitSteps(limit: number): () => boolean {
   let count = 0;
-  // Mutated code reads this field at each step.
-  Object.defineProperty(switchboard, "currentTestId", {
+  // Instrumented code reads this property at every step, so a getter can count the steps.
+  Object.defineProperty(strykerState, "currentTestId", {
     configurable: true,
     get: () => {
       count += 1;
@@ -61,15 +62,15 @@ function limitSteps(limit: number): () => boolean {
   return () => count > limit;
 }
 
-/** In Stryker's copy of the checkout: what the first run counted, for processes that come later. */
+/** File in Stryker's sandbox that passes the dry run's hit counts to later runner processes. */
 const HITS_FILE = ".mutation-hits.json";
 
-/** Calls the tests of one package. */
+/** Runs the tests of one package. */
 export class InProcessRunner implements TestRunner {
-  #claims: readonly CollectedTest[] | undefined;
-  /** By test and mutant: how often the test meets the place of the mutant. */
+  #tests: readonly CollectedTest[] | undefined;
+  /** Hit counts from the dry run, keyed by test and then by mutant. */
   #hits: MutantCoverage["perTest"] | undefined;
-  /** Milliseconds each test took last: quick ones are asked first. */
+  /** Each test's latest duration in milliseconds, used to run the fastest tests first. */
   readonly #costs = new Map<string, number>();
 
   capabilities(): TestRunnerCapabilities {
@@ -78,12 +79,12 @@ export class InProcessRunner implements TestRunner {
 
   async dryRun(): Promise<DryRunResult> {
     const tests: TestResult[] = [];
-    for (const claim of await this.#load()) {
-      switchboard.currentTestId = claim.id;
-      tests.push(await this.#run(claim));
+    for (const test of await this.#load()) {
+      strykerState.currentTestId = test.id;
+      tests.push(await this.#run(test));
     }
-    switchboard.currentTestId = undefined;
-    const { mutantCoverage } = switchboard;
+    strykerState.currentTestId = undefined;
+    const { mutantCoverage } = strykerState;
     this.#hits = mutantCoverage?.perTest ?? {};
     writeFileSync(HITS_FILE, JSON.stringify(this.#hits));
     return mutantCoverage === undefined
@@ -93,10 +94,10 @@ export class InProcessRunner implements TestRunner {
 
   async mutantRun(options: MutantRunOptions): Promise<MutantRunResult> {
     const { activeMutant, mutantActivation, testFilter } = options;
-    if (mutantActivation === "static") switchboard.activeMutant = activeMutant.id;
-    let claims: readonly CollectedTest[];
+    if (mutantActivation === "static") strykerState.activeMutant = activeMutant.id;
+    let tests: readonly CollectedTest[];
     try {
-      claims = await this.#load();
+      tests = await this.#load();
     } catch (error) {
       return {
         status: MutantRunStatus.Killed,
@@ -106,48 +107,51 @@ export class InProcessRunner implements TestRunner {
       };
     }
     const wanted = testFilter === undefined ? undefined : new Set(testFilter);
-    const asked = claims
+    const selected = tests
       .filter(({ id }) => wanted === undefined || wanted.has(id))
       .toSorted((a, b) => this.#costOf(a) - this.#costOf(b));
-    switchboard.activeMutant = activeMutant.id;
+    strykerState.activeMutant = activeMutant.id;
     try {
-      return await this.#firstFailure(asked, activeMutant.id);
+      return await this.#firstFailure(selected, activeMutant.id);
     } finally {
-      switchboard.activeMutant = undefined;
-      delete switchboard.currentTestId;
+      strykerState.activeMutant = undefined;
+      delete strykerState.currentTestId;
     }
   }
 
-  async #firstFailure(asked: readonly CollectedTest[], mutant: string): Promise<MutantRunResult> {
+  async #firstFailure(
+    selected: readonly CollectedTest[],
+    mutant: string,
+  ): Promise<MutantRunResult> {
     this.#hits ??= JSON.parse(readFileSync(HITS_FILE, "utf8")) as MutantCoverage["perTest"];
     let nrOfTests = 0;
-    for (const claim of asked) {
+    for (const test of selected) {
       nrOfTests += 1;
-      const hits = this.#hits[claim.id] ?? {};
-      const limit = LEAST_HIT_LIMIT + HIT_LIMIT_FACTOR * (hits[mutant] ?? 0);
+      const hits = this.#hits[test.id] ?? {};
+      const limit = MIN_HIT_LIMIT + HIT_LIMIT_FACTOR * (hits[mutant] ?? 0);
       const stepCount = Object.values(hits).reduce((sum, count) => sum + count, 0);
-      const isEndless = limitSteps(LEAST_STEP_LIMIT + HIT_LIMIT_FACTOR * stepCount);
-      switchboard.hitCount = 0;
-      switchboard.hitLimit = limit;
-      const result = await this.#run(claim);
-      if (switchboard.hitCount > limit) {
+      const isEndless = limitSteps(MIN_STEP_LIMIT + HIT_LIMIT_FACTOR * stepCount);
+      strykerState.hitCount = 0;
+      strykerState.hitLimit = limit;
+      const result = await this.#run(test);
+      if (strykerState.hitCount > limit) {
         return { status: MutantRunStatus.Timeout, reason: `met more than ${limit} times` };
       }
       if (isEndless()) return { status: MutantRunStatus.Timeout, reason: "too many steps" };
       if (result.status === TestStatus.Failed) {
         const { failureMessage } = result;
-        return { status: MutantRunStatus.Killed, killedBy: [claim.id], failureMessage, nrOfTests };
+        return { status: MutantRunStatus.Killed, killedBy: [test.id], failureMessage, nrOfTests };
       }
     }
     return { status: MutantRunStatus.Survived, nrOfTests };
   }
 
-  async #run(claim: CollectedTest): Promise<TestResult> {
-    const { id, title, file } = claim;
+  async #run(test: CollectedTest): Promise<TestResult> {
+    const { id, title, file } = test;
     const startMs = performance.now();
     let failure: unknown;
     try {
-      await claim.run();
+      await test.run();
     } catch (error) {
       failure = error ?? new Error("a test threw nothing");
     }
@@ -159,35 +163,35 @@ export class InProcessRunner implements TestRunner {
       : { ...base, status: TestStatus.Failed, failureMessage: textOf(failure) };
   }
 
-  /** In a process that has run nothing yet, laws are taken for dear. */
+  /** Estimates a test's duration. Property tests that have not run yet are assumed to be slow. */
   #costOf({ id, file }: CollectedTest): number {
     return this.#costs.get(id) ?? (file.includes(".property.") ? 100 : 1);
   }
 
   async #load(): Promise<readonly CollectedTest[]> {
-    if (this.#claims !== undefined) return this.#claims;
+    if (this.#tests !== undefined) return this.#tests;
     await import("../../run/property-seed.ts");
     const all: CollectedTest[] = [];
     for (const file of testFiles()) {
       all.push(...(await collectTests(file, () => import(pathToFileURL(join(cwd(), file)).href))));
     }
-    this.#claims = all;
+    this.#tests = all;
     return all;
   }
 }
 
-/** Stories of whole clusters, real sockets and files, and tests of bytes. They take long. */
-const LEFT_OUT =
+/** Excludes slow tests, such as cluster simulations, real I/O and wire format tests. */
+const EXCLUDED =
   /\.(sim|long|nightly|types)\.test|\/node\/|\/wire\/|\/(hostile-input|cluster|default-queue-limit)\./;
 
-/** Paths from the current folder, which is Stryker's copy of the checkout. */
+/** Lists the test files, relative to the working directory (Stryker's sandbox). */
 function testFiles(): string[] {
   const folder = env["MUTATION_FOLDER"] ?? "";
-  const beginnings = (env["MUTATION_TESTS"] ?? "").split(",");
+  const prefixes = (env["MUTATION_TESTS"] ?? "").split(",");
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((path) => beginnings.some((beginning) => path.startsWith(beginning)))
+    .filter((path) => prefixes.some((prefix) => path.startsWith(prefix)))
     .map((path) => join(folder, path))
-    .filter((path) => path.endsWith(".test.ts") && !LEFT_OUT.test(path))
+    .filter((path) => path.endsWith(".test.ts") && !EXCLUDED.test(path))
     .sort();
 }
 
@@ -195,7 +199,7 @@ function textOf(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 }
 
-/** In the shape Stryker looks for in a module of plugins. */
+/** Stryker discovers plugins through this export. */
 export const strykerPlugins: readonly object[] = [
   { kind: "TestRunner", name: "in-process", injectableClass: InProcessRunner },
 ];

@@ -1,7 +1,8 @@
 /**
- * `pnpm mutate`: breaks the decisions of the protocol on purpose and asks the tests to notice.
+ * `pnpm mutate`: runs mutation tests on the protocol logic.
  *
- * Exit codes: 0 enough died and every survivor is explained, 1 not, 2 the command is wrong.
+ * Exits with 0 if the mutation score is high enough and every survivor is explained, with 1
+ * otherwise, and with 2 for a usage error.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,8 +29,8 @@ const USAGE = `Usage: pnpm mutate [package …] [--files a.ts,b.ts] [--tests a,b
   --concurrency  workers, one unless told otherwise
 `;
 
-/** The least share of mutants that must be killed in each package, percent. */
-const LEAST_PERCENT = 85;
+/** Minimum mutation score for each package. */
+const MIN_SCORE_PERCENT = 85;
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const pageFile = join(root, "tools", "mutation", "results.md");
@@ -43,7 +44,7 @@ interface Request {
   readonly isRecorded: boolean;
 }
 
-/** @returns nothing if help is wanted. @throws {TypeError} if the command is wrong. */
+/** Parses the command line. Returns `undefined` for `--help`, and throws on invalid arguments. */
 function readRequest(): Request | undefined {
   const { positionals, values } = parseArgs({
     allowPositionals: true,
@@ -74,7 +75,7 @@ function readRequest(): Request | undefined {
 }
 
 /** @returns whether all packages pass. */
-function tryPackages({ isRecorded, packages, ...run }: Request): boolean {
+function mutatePackages({ isRecorded, packages, ...run }: Request): boolean {
   let hasPassed = true;
   for (const section of packages) {
     const { files, name: packageName } = section;
@@ -91,7 +92,7 @@ function tryPackages({ isRecorded, packages, ...run }: Request): boolean {
     stdout.write(
       `${packageName}: ${killed} of ${mutants.length} mutants died, ${percent.toFixed(1)} %\n`,
     );
-    hasPassed &&= percent >= LEAST_PERCENT && unexplained.length + outdated.length === 0;
+    hasPassed &&= percent >= MIN_SCORE_PERCENT && unexplained.length + outdated.length === 0;
     if (!isRecorded) continue;
     const today = new Date().toISOString().slice(0, 10);
     const page = readFileSync(pageFile, "utf8");
@@ -108,4 +109,4 @@ try {
   exit(2);
 }
 if (request === undefined) stdout.write(USAGE);
-else exit(tryPackages(request) ? 0 : 1);
+else exit(mutatePackages(request) ? 0 : 1);

@@ -1,21 +1,21 @@
 /**
- * Reads Stryker's report, and names each mutant so that the name outlives edits elsewhere in the
- * file: by file, by the function or class member it is in, and by the text that was changed.
+ * Parses Stryker's report and gives each mutant a stable name. A name consists of the file, the
+ * enclosing declaration and the change, so unrelated edits do not affect it.
  */
 
-/** A change of a source, and whether the tests noticed it. */
+/** A source mutation and its test outcome. */
 export interface Mutant {
-  /** From the package's `src`. */
+  /** Path relative to the package's `src` directory. */
   readonly file: string;
   /** The line at the time of the report. */
   readonly line: number;
-  /** `file › place › original → replacement`; equal ones within a place are numbered from the second on. */
+  /** `file › declaration › original → replacement`. Duplicate names get a suffix such as `(2)`. */
   readonly name: string;
-  /** Tests that no longer end have noticed it as well. */
+  /** A timeout counts as killed. */
   readonly fate: "killed" | "survived" | "ignored";
 }
 
-/** As much of the report (mutation-testing-report-schema 2) as is read here. */
+/** The subset of mutation-testing-report-schema version 2 that this tool reads. */
 export interface StrykerReport {
   readonly files: Readonly<Record<string, StrykerFile>>;
 }
@@ -33,19 +33,19 @@ interface StrykerMutant {
 }
 
 interface SourcePoint {
-  /** From 1. */
+  /** One-based. */
   readonly line: number;
-  /** From 1. */
+  /** One-based. */
   readonly column: number;
 }
 
-/** Longest part of a name; what is beyond adds nothing that tells mutants apart by eye. */
+/** Code snippets in a mutant's name are truncated to this many characters. */
 const PART_LIMIT = 100;
 
 /**
  * Every mutant of a report, in the order of the sources.
  *
- * @throws {Error} if a status is none that a finished run leaves.
+ * @throws {Error} if the report comes from an unfinished run.
  */
 export function mutantsOf(report: StrykerReport): Mutant[] {
   return Object.entries(report.files).flatMap(([path, file]) => mutantsOfFile(path, file));
@@ -73,10 +73,10 @@ function comparePoints(a: SourcePoint, b: SourcePoint): number {
   return a.line - b.line || a.column - b.column;
 }
 
-/** What Stryker calls a mutant at the end of a run, and what it means here. */
+/** Maps Stryker's final statuses to outcomes. */
 const FATES: Readonly<Record<string, Mutant["fate"]>> = {
   Killed: "killed",
-  // A mutant that does not load is noticed as surely as one that fails a test.
+  // A mutant that fails to load counts as detected.
   RuntimeError: "killed",
   Timeout: "killed",
   Survived: "survived",
@@ -109,9 +109,8 @@ const CLASS_MEMBER =
   /^ {2}(?:(?:static|readonly|override|async|get|set|accessor) )*\*?(?<name>#?[\w$]+|\[[\w.]+\])(?:[(<:;=?]| =|$| \{)/;
 
 /**
- * The function, constant or class member a line is in. Reads the indentation, which the formatter
- * guarantees: what stands in the first column is top level, what stands two further in a class is
- * its member.
+ * Returns the name of the function, constant or class member that contains a line. It relies on the
+ * formatter's indentation: none for top-level declarations, and two spaces for class members.
  */
 export function placeOf(lines: readonly string[], index: number): string {
   let member: string | undefined;

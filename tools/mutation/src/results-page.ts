@@ -1,13 +1,13 @@
 /**
- * Reads and writes `results.md`. For each package, this page has a table of the files in which a wrong branch
- * changes what a member decides, with the figures of the last run. `survivors.md` says why some mutants survive.
+ * Parses and updates `results.md`, which lists each package's files to mutate and their latest
+ * scores. Also parses the accepted survivors in `survivors.md`.
  */
 import type { Mutant } from "./mutants.ts";
 
 /** The section of one package. */
 export interface PackageSection {
   readonly name: string;
-  /** Paths from the package's `src`. */
+  /** Paths relative to the package's `src` directory. */
   readonly files: readonly string[];
   /** The names of all mutants that may survive. */
   readonly explained: ReadonlySet<string>;
@@ -26,14 +26,15 @@ export function readPages(results: string, survivors: string): readonly PackageS
   });
 }
 
-/** The text of each package, by its name. */
+/** Splits a page into sections, keyed by package name. */
 function sectionsOf(page: string): ReadonlyMap<string, string> {
   const sections = page.split(/^## /m).slice(1);
   return new Map(sections.map((section) => [section.slice(0, section.indexOf("\n")), section]));
 }
 
 /**
- * The packages with these names, and of them the files whose paths end so; all if there are none.
+ * Filters packages by `names` and files by the path suffixes in `ends`. An empty filter matches
+ * everything.
  *
  * @throws {TypeError} if a package or file is not on the page.
  */
@@ -44,11 +45,11 @@ export function chosen(
 ): readonly PackageSection[] {
   const matches = (file: string, end: string): boolean => `/${file}`.endsWith(`/${end}`);
   const named = sections.filter(({ name }) => names.length === 0 || names.includes(name));
-  const stranger =
+  const unknownName =
     names.find((name) => !named.some((section) => section.name === name)) ??
     ends.find((end) => !named.some(({ files }) => files.some((file) => matches(file, end))));
-  if (stranger !== undefined) {
-    throw new TypeError(`no package or file ${stranger}: see tools/mutation/results.md`);
+  if (unknownName !== undefined) {
+    throw new TypeError(`no package or file ${unknownName}: see tools/mutation/results.md`);
   }
   return named
     .map((section) => ({
@@ -60,7 +61,7 @@ export function chosen(
     .filter(({ files }) => files.length > 0);
 }
 
-/** What the page and a run of its files say about each other. */
+/** Finds survivors that `survivors.md` does not list, and listed mutants that no longer survive. */
 export function judgeSurvivors(
   mutants: readonly Mutant[],
   { explained, files }: PackageSection,
@@ -75,7 +76,7 @@ export function judgeSurvivors(
   };
 }
 
-/** How many were killed, and their share; 100 % if there are none. */
+/** Returns the kill count and mutation score. The score is 100 % if there are no mutants. */
 export function scoreOf(mutants: readonly Pick<Mutant, "fate">[]): {
   readonly killed: number;
   readonly percent: number;
@@ -84,7 +85,7 @@ export function scoreOf(mutants: readonly Pick<Mutant, "fate">[]): {
   return { killed, percent: mutants.length === 0 ? 100 : (100 * killed) / mutants.length };
 }
 
-/** The page with new figures for the files of a run. */
+/** Updates the table rows of the mutated files, and the package total. */
 export function withFigures(
   page: string,
   packageName: string,
@@ -107,7 +108,7 @@ export function withFigures(
     if (!isSum && own.length === 0) return row;
     const percent = (100 * (killed ?? 0)) / Math.max(1, count ?? 0);
     const figures = [count, killed, `${percent.toFixed(1)} %`, today];
-    // As wide as before, so that the formatter leaves the table alone.
+    // Keep the cell widths, so that the table does not need reformatting.
     const cells = figures.map((figure, index) => ` ${figure} `.padEnd(old[index]?.length ?? 0));
     return `|${[file, decides, ...cells].join("|")}|`;
   });

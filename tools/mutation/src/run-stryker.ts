@@ -1,8 +1,8 @@
 /**
- * Runs Stryker over the decision files of one package, in a copy of the checkout.
+ * Runs Stryker on one package in incremental mode.
  *
- * It keeps what it found in `.cache/mutation`: the next run tries only mutants whose code or tests
- * changed, and a run of a few files leaves the results of the others as they were.
+ * Results are cached in `.cache/mutation`. Later runs retest only mutants whose code or tests have
+ * changed, and keep the cached results of files that are not selected.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,32 +15,32 @@ export interface StrykerRun {
   /** The root of the checkout. */
   readonly root: string;
   readonly packageName: string;
-  /** Paths from the package's `src`. */
+  /** Files to mutate, relative to the package's `src` directory. */
   readonly files: readonly string[];
-  /** Only the tests run whose paths from the package's `test` begin with one of these. */
+  /** Path prefixes of the tests to run, relative to the package's `test` directory. */
   readonly tests: readonly string[];
-  /** How many workers; each takes one core. */
+  /** Number of workers. Each worker uses one core. */
   readonly concurrency: number;
-  /** Whether to forget what earlier runs found. */
+  /** Whether to discard cached results. */
   readonly isFresh: boolean;
 }
 
 const tsx = import.meta.resolve("tsx");
-const standIns = new URL("../register-shims.mjs", import.meta.url).href;
+const shims = new URL("../register-shims.mjs", import.meta.url).href;
 
 function pathFrom(relative: string): string {
   return fileURLToPath(new URL(relative, import.meta.url));
 }
 
 /**
- * Milliseconds a mutant's tests may take beyond {@link TIMEOUT_FACTOR} times what they need. On a
- * busy machine they take seconds more, and a mutant that ends by the clock counts as found.
+ * A mutant's timeout is {@link TIMEOUT_FACTOR} times the normal test duration plus this margin. The
+ * margin is generous, because a timeout on a busy machine would wrongly count as a kill.
  */
 const TIMEOUT_MS = 10_000;
 const TIMEOUT_FACTOR = 2;
 
 /**
- * Runs it and reads its report.
+ * Runs Stryker and returns its report.
  *
  * @throws {Error} if Stryker fails, most often because a test fails without any mutant.
  */
@@ -50,7 +50,7 @@ export function runStryker(run: StrykerRun): StrykerReport {
   mkdirSync(folder, { recursive: true });
   const incremental = join(folder, `${packageName}.incremental.json`);
   if (run.isFresh) rmSync(incremental, { force: true });
-  else forgetDoubtful(incremental, run);
+  else evictUnreliableResults(incremental, run);
   const reportFile = join(folder, `${packageName}.report.json`);
   rmSync(reportFile, { force: true });
   const settings = join(folder, `${packageName}.stryker.json`);
@@ -62,7 +62,7 @@ export function runStryker(run: StrykerRun): StrykerReport {
     stdio: "inherit",
     env: {
       ...process.env,
-      // Each of its processes reads plugins and sources as they are written.
+      // Lets every Stryker process load TypeScript plugins and sources.
       NODE_OPTIONS: `--import ${tsx}`,
       MUTATION_FOLDER: join("packages", packageName, "test"),
       MUTATION_TESTS: run.tests.join(","),
@@ -74,24 +74,23 @@ export function runStryker(run: StrykerRun): StrykerReport {
   return JSON.parse(readFileSync(reportFile, "utf8")) as StrykerReport;
 }
 
-/** As much of what Stryker keeps as is judged here. */
-interface FoundMutant {
+/** The fields that this tool reads from a mutant in Stryker's incremental file. */
+interface CachedMutant {
   readonly status: string;
   readonly statusReason?: string;
-  /** Runs while modules load. */
+  /** Whether the mutated code runs at import time. */
   readonly static?: boolean;
 }
 
 /**
- * What was found and may be wrong is tried again. No test is known to reach what runs while modules
- * load, so Stryker would believe for ever that such a mutant survives; and what ended by the clock, not
- * because it was met too often, may have ended because the machine was busy. What is not tried in this
- * run stays as it is.
+ * Evicts unreliable cached results for the selected files. Surviving static mutants have no
+ * covering tests, so Stryker would never retest them. Wall-clock timeouts may have been caused by a
+ * busy machine.
  */
-function forgetDoubtful(incrementalFile: string, run: StrykerRun): void {
+function evictUnreliableResults(incrementalFile: string, run: StrykerRun): void {
   if (!existsSync(incrementalFile)) return;
   const report = JSON.parse(readFileSync(incrementalFile, "utf8")) as {
-    readonly files: Record<string, { mutants: readonly FoundMutant[] }>;
+    readonly files: Record<string, { mutants: readonly CachedMutant[] }>;
   };
   for (const path of sourcesOf(run)) {
     const file = report.files[path];
@@ -105,7 +104,7 @@ function forgetDoubtful(incrementalFile: string, run: StrykerRun): void {
   writeFileSync(incrementalFile, JSON.stringify(report));
 }
 
-/** What is broken in a run; paths from the root of the checkout. */
+/** Lists the files to mutate, relative to the repository root. */
 function sourcesOf({ files, packageName }: StrykerRun): string[] {
   return files.map((file) => `packages/${packageName}/src/${file}`);
 }
@@ -113,7 +112,7 @@ function sourcesOf({ files, packageName }: StrykerRun): string[] {
 function optionsOf(run: StrykerRun, incrementalFile: string, reportFile: string): object {
   return {
     testRunner: "in-process",
-    testRunnerNodeArgs: ["--conditions=@x/source", "--import", standIns],
+    testRunnerNodeArgs: ["--conditions=@x/source", "--import", shims],
     plugins: [pathFrom("./in-process-runner.ts"), pathFrom("../ignore-messages-plugin.mjs")],
     ignorers: ["texts"],
     mutate: sourcesOf(run),
@@ -128,7 +127,7 @@ function optionsOf(run: StrykerRun, incrementalFile: string, reportFile: string)
     reporters: ["progress-append-only", "json", "html"],
     jsonReporter: { fileName: reportFile },
     htmlReporter: { fileName: reportFile.replace(/\.json$/, ".html") },
-    // Sources run as they are; there is no build whose settings would need the copy's paths.
+    // There is no build step, so Stryker need not rewrite tsconfig paths for its sandbox.
     tsconfigFile: "none",
     disableTypeChecks: false,
     allowConsoleColors: false,

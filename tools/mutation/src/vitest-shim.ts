@@ -1,9 +1,9 @@
 /**
- * Takes the place of `vitest` while mutants are tried: keeps every test as a function that can be
- * called again and again, so that a mutant costs the tests that reach it and no start of anything.
+ * Replaces `vitest` during mutation testing. It collects each test as a function that can be rerun
+ * without any startup cost.
  *
- * Only what the unit tests of the four packages use is here; anything else is missing, and a test
- * that asks for it fails without any mutant, which is loud.
+ * Only the API that the mutated packages' unit tests use is implemented. A test that needs more
+ * fails in Stryker's dry run.
  */
 import { format } from "node:util";
 import {
@@ -18,7 +18,7 @@ import {
 
 /** One test. */
 export interface CollectedTest {
-  /** File and title: unique. */
+  /** Unique ID made from the file path and the title. */
   readonly id: string;
   readonly title: string;
   readonly file: string;
@@ -37,7 +37,7 @@ interface Suite {
 
 let file = "";
 let suite: Suite = { title: "", before: [], after: [], outer: undefined };
-let claims: CollectedTest[] = [];
+let tests: CollectedTest[] = [];
 
 /** Collects the tests that a file declares while it is imported. */
 export async function collectTests(
@@ -46,9 +46,9 @@ export async function collectTests(
 ): Promise<CollectedTest[]> {
   file = path;
   suite = { title: "", before: [], after: [], outer: undefined };
-  claims = [];
+  tests = [];
   await load();
-  return claims;
+  return tests;
 }
 
 function declareSuite(title: string, body: () => unknown): void {
@@ -58,16 +58,16 @@ function declareSuite(title: string, body: () => unknown): void {
   suite = outer;
 }
 
-function declareClaim(title: string, body: Body, args: readonly unknown[] = []): void {
+function declareTest(title: string, body: Body, args: readonly unknown[] = []): void {
   const own = suite;
   const words = [title];
   for (let at: Suite | undefined = own; at !== undefined; at = at.outer) words.unshift(at.title);
   const full = words.filter((word) => word !== "").join(" › ");
-  const twins = claims.filter(
-    (claim) => claim.title === full || claim.title.startsWith(`${full} #`),
+  const duplicates = tests.filter(
+    (test) => test.title === full || test.title.startsWith(`${full} #`),
   );
-  const unique = twins.length === 0 ? full : `${full} #${twins.length + 1}`;
-  claims.push({
+  const unique = duplicates.length === 0 ? full : `${full} #${duplicates.length + 1}`;
+  tests.push({
     id: `${file} › ${unique}`,
     title: unique,
     file,
@@ -82,7 +82,7 @@ function declareClaim(title: string, body: Body, args: readonly unknown[] = []):
   });
 }
 
-/** From the inner suite to the outer. */
+/** Lists the hooks of a suite and its ancestors, innermost first. */
 function hooksOf(own: Suite, when: "before" | "after"): Hook[] {
   const hooks: Hook[] = [];
   for (let at: Suite | undefined = own; at !== undefined; at = at.outer) hooks.push(...at[when]);
@@ -91,7 +91,7 @@ function hooksOf(own: Suite, when: "before" | "after"): Hook[] {
 
 type Declare = (title: string, body: Body, args?: readonly unknown[]) => void;
 
-/** `it.each(rows)(title, body)`: a row that is a list is spread over the arguments. */
+/** Implements `it.each(rows)(title, body)`. Array rows are spread into arguments. */
 function eachOf(
   declare: Declare,
 ): (rows: readonly unknown[]) => (title: string, body: Body) => void {
@@ -128,15 +128,15 @@ function declarationOf(declare: Declare): Declaration {
   });
 }
 
-/** As vitest's. */
-export const it: Declaration = declarationOf(declareClaim);
-/** As vitest's. */
+/** Registers a test. */
+export const it: Declaration = declarationOf(declareTest);
+/** Registers a suite. */
 export const describe: Declaration = declarationOf((title, body, args = []) =>
   declareSuite(title, () => body(...(args as never[]))),
 );
-/** As vitest's. */
+/** Registers a hook that runs before each test in the current suite. */
 export const beforeEach = (hook: Hook): void => void suite.before.push(hook);
-/** As vitest's. */
+/** Registers a hook that runs after each test in the current suite. */
 export const afterEach = (hook: Hook): void => void suite.after.unshift(hook);
 
 chai.use(JestExtend);
@@ -145,7 +145,7 @@ chai.use(JestAsymmetricMatchers);
 
 const globals = globalThis as unknown as Record<string | symbol, object>;
 
-/** The very matchers of vitest. */
+/** An `expect` that uses Vitest's real matchers. */
 export const expect: typeof chai.expect = Object.assign(
   (value: unknown, message?: string) => chai.expect(value, message),
   chai.expect,

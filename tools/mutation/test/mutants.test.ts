@@ -86,7 +86,7 @@ describe("placeOf", () => {
 });
 
 describe("mutantsOf", () => {
-  it("names a mutant by file, place and change, and tells what became of it", () => {
+  it("names a mutant by file, declaration and change, and reports its outcome", () => {
     const [mutant] = mutantsOf(reportOf(["limit > 3", "limit > 3", "true", "Survived"]));
 
     expect(mutant).toEqual({
@@ -97,7 +97,7 @@ describe("mutantsOf", () => {
     });
   });
 
-  it("numbers equal changes within one place in the order of the source", () => {
+  it("numbers identical mutations within a declaration in source order", () => {
     const names = mutantsOf(
       reportOf(
         ["return x < y", "x < y", "true", "Killed"],
@@ -111,7 +111,7 @@ describe("mutantsOf", () => {
     ]);
   });
 
-  it("joins what spans lines and cuts what is long", () => {
+  it("collapses and truncates long multi-line snippets", () => {
     const first = lineOf("static of");
     const report: StrykerReport = {
       files: {
@@ -140,7 +140,7 @@ describe("mutantsOf", () => {
     expect(mutant?.fate).toBe("survived");
   });
 
-  it("refuses the report of a run that did not finish", () => {
+  it("rejects the report of an unfinished run", () => {
     expect(() => mutantsOf(reportOf(["limit > 3", "limit", "1", "Pending"]))).toThrow(
       "a mutant is Pending",
     );

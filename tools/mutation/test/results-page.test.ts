@@ -45,8 +45,8 @@ function mutant(name: string, fate: Mutant["fate"]): Mutant {
   return { file: name.split(" ")[0] ?? "", line: 1, name, fate };
 }
 
-describe("the page", () => {
-  it("names packages, files, and mutants that may survive", () => {
+describe("the results page", () => {
+  it("is parsed into packages, files and accepted survivors", () => {
     expect([one.name, one.files]).toEqual(["one", ["a.ts", "deep/b.ts"]]);
     expect([...one.explained]).toEqual([
       "a.ts › f › x → y",
@@ -56,7 +56,7 @@ describe("the page", () => {
     expect(two).toEqual({ name: "two", files: ["a.ts"], explained: new Set() });
   });
 
-  it("gets new figures for the files of a run, and their sum", () => {
+  it("is updated with new file scores and the package total", () => {
     const tried = [mutant("deep/b.ts 1", "killed"), mutant("deep/b.ts 2", "survived")];
     const page = withFigures(PAGE, "one", tried, "2026-02-02");
 
@@ -66,7 +66,7 @@ describe("the page", () => {
     expect(page.slice(page.indexOf("## two"))).toBe(PAGE.slice(PAGE.indexOf("## two")));
   });
 
-  it("of this repository has files that exist, reasons for them only, and enough mutants that died", () => {
+  it("lists only existing files, covers every survivor's file, and has passing scores", () => {
     const text = readFileSync(new URL("../results.md", import.meta.url), "utf8");
     const root = new URL("../../../packages/", import.meta.url);
     const sections = readPages(
@@ -88,8 +88,8 @@ describe("the page", () => {
   });
 });
 
-describe("the choice", () => {
-  it("is everything, or what is named", () => {
+describe("package and file selection", () => {
+  it("selects everything by default, applies filters and rejects unknown names", () => {
     const filesOf = (names: readonly string[], ends: readonly string[]): unknown =>
       chosen(readPages(PAGE, SURVIVORS), names, ends).map(({ files, name }) => [name, ...files]);
 
@@ -104,21 +104,21 @@ describe("the choice", () => {
   });
 });
 
-describe("the judgement", () => {
+describe("evaluating a run", () => {
   const mutants = [
     mutant("a.ts › f › x → y", "survived"),
     mutant("a.ts › f › y → x", "killed"),
     mutant("a.ts › h › x → y", "survived"),
   ];
 
-  it("names survivors without a reason, and reasons without a survivor in the files that ran", () => {
+  it("reports unexplained survivors and outdated entries for the mutated files", () => {
     const { outdated, unexplained } = judgeSurvivors(mutants, { ...one, files: ["a.ts"] });
 
     expect(unexplained.map(({ name }) => name)).toEqual(["a.ts › h › x → y"]);
     expect(outdated).toEqual(["a.ts › f › y → x"]);
   });
 
-  it("counts the killed", () => {
+  it("computes the mutation score", () => {
     expect(scoreOf(mutants.slice(0, 2))).toEqual({ killed: 1, percent: 50 });
     expect(scoreOf([])).toEqual({ killed: 0, percent: 100 });
   });

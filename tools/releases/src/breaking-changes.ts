@@ -1,4 +1,4 @@
-/** Compiles the programs of `compatibility-program.ts` against today's packages. */
+/** Detects breaking API changes by compiling generated checks against the current packages. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,9 +9,9 @@ import { compatibilityProgram } from "./compatibility-program.ts";
 const tool = fileURLToPath(new URL("..", import.meta.url));
 
 /**
- * @param records - the complete lines of each release, by its name.
- * @param against - the built packages, which is quicker, or their sources.
- * @returns one text for each broken promise, with the compiler's explanation.
+ * @param records - each release's full API record, keyed by release name.
+ * @param against - whether to check the built packages (faster) or their sources.
+ * @returns a message for each breaking change, including the compiler's diagnostic.
  */
 export function findBreakingChanges(
   records: ReadonlyMap<string, readonly string[]>,

@@ -1,18 +1,18 @@
 /**
- * Turns the record of a release into a program that compiles only while today's packages keep what
- * the release promised:
+ * Generates a TypeScript program that compiles only if the current packages are backward compatible
+ * with a release's API record:
  *
- * - Every name exists, and so does every field and method.
- * - A function, method or constructor accepts what it accepted, and returns what it returned.
- * - What a program wrote as a value of a type still is one: no field has become required.
- * - What a program read from a value still has its type: no union has grown.
+ * - Every export, field and method still exists.
+ * - Functions, methods and constructors have compatible parameter and return types.
+ * - Each old type is assignable to the current type, so no field has become required.
+ * - Each current type is assignable to the old type, so no union has grown.
  *
- * `extensible-types.ts` names the types that are free of one of the last two.
+ * `extensible-types.ts` lists the exemptions from the last two rules.
  */
 import { isOnlyRead, isOnlyWritten, isOpenUnion } from "./extensible-types.ts";
 import { namespaceOf, STATIC, UNEXPORTED } from "./release-record.ts";
 
-/** One line of the program, and what it means if that line does not compile. */
+/** A line of generated code, with the message to report if it fails to compile. */
 export interface ProgramLine {
   readonly code: string;
   readonly fault: string;
@@ -27,7 +27,7 @@ const PRELUDE = [
 const HEAD = /^(\w+) (\w+)(<.*?>(?= |$))?/;
 const METHOD = /^([\w.[\]]+\??)([(<].*)/;
 
-/** @param record - the complete lines of one release. */
+/** @param record - the full API record of one release. */
 export function compatibilityProgram(record: readonly string[]): ProgramLine[] {
   const entries = new Set(record.map((line) => line.slice(0, line.indexOf("\t"))));
   entries.delete(UNEXPORTED);
@@ -110,7 +110,7 @@ function staticSide(members: readonly string[], parameters: string): string {
   );
 }
 
-/** Methods become properties, since the compiler lets the parameters of a method narrow. */
+/** Declares methods as properties, because method bivariance would hide narrowed parameters. */
 function bodyOf(members: readonly string[]): string {
   const methods = new Map<string, string>();
   for (const [, name = "", signature] of members.map((member) => METHOD.exec(member) ?? [])) {

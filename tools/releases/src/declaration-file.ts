@@ -1,30 +1,30 @@
 /**
- * Reads a declaration file as the compiler writes it without comments: every statement begins in the
- * first column, and every member of a class or interface in the fifth.
+ * Parses `.d.ts` files emitted with `removeComments`. It relies on the compiler's layout:
+ * statements are not indented, and class and interface members are indented by four spaces.
  */
 
 /** A function, constant, type, interface or class. */
 export interface Declaration {
   readonly name: string;
-  /** All of it; of a class or interface, the part before the body. Without `export declare`. */
+  /** The declaration without `export declare`, and without the body of a class or interface. */
   readonly head: string;
-  /** The members of a class or interface, or further signatures of a function. */
+  /** The members of a class or interface, or the additional overloads of a function. */
   readonly members: readonly string[];
 }
 
-/** A name that comes from another module. */
+/** An import or re-export from another module. */
 export interface Link {
   readonly from: string;
   readonly name: string;
-  /** Whether only the type comes along, and not the class itself. */
+  /** Whether the import or re-export is type-only. */
   readonly isType: boolean;
 }
 
-/** The names of one module. */
+/** The declarations, imports and exports of one module. */
 export interface DeclarationFile {
   readonly declarations: ReadonlyMap<string, Declaration>;
   readonly imports: ReadonlyMap<string, Link>;
-  /** A name that the module declares itself has no link. */
+  /** The value is `undefined` for an export that is declared in this module. */
   readonly exports: ReadonlyMap<string, Link | undefined>;
   /** The modules of `export * from`. */
   readonly exportsAllOf: readonly string[];
@@ -34,7 +34,6 @@ const LIST = /^(import|export)( type)? \{([^}]*)\}(?: from "([^"]+)")?/;
 const EXPORT_ALL = /^export \* from "([^"]+)"/;
 const DECLARATION = /^(export )?(?:declare )?((function|const|let|type|interface|class) (\w+).*)/s;
 
-/** Sorts the statements of a file by their kind. */
 export function parseDeclarationFile(text: string): DeclarationFile {
   const declarations = new Map<string, Declaration>();
   const imports = new Map<string, Link>();
@@ -63,7 +62,7 @@ export function parseDeclarationFile(text: string): DeclarationFile {
 
 function partsOf(kind: string, source: string): string[] {
   const hasBody = kind === "interface" || kind === "class";
-  // The bound of a type parameter may take several lines too.
+  // Collapse a multi-line type parameter constraint, so that it is not mistaken for the body.
   const text = source.replace(/^.*<.*\{\n[^]*?\n\}>/, (head) => head.replaceAll(/\s+/g, " "));
   const parts = hasBody ? text.replace(/\n\}\s*$/, "").split(/\n {4}(?=[\w#["(<])/) : [source];
   return parts

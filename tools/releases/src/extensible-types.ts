@@ -1,16 +1,16 @@
-/** The types that may grow in a way that others may not. */
+/** Lists the types that are exempt from some backward compatibility checks. */
 
 /**
- * Reports, error codes, the doctor's findings, measured quantities, and events that a client gets only
- * if it asks for them by name get new kinds. None of their kinds may go.
+ * Whether a union may gain variants (it must never lose any). This applies to reports, error codes,
+ * doctor findings, measured quantities, and events that clients must subscribe to by name.
  */
 export function isOpenUnion(name: string): boolean {
   return /(Report|Code|Quantity|^FindingKind|^RpcMemberEventKind)$/.test(name);
 }
 
 /**
- * Our packages read these, and programs at most write them, so a field may accept more than it did.
- * Only the RPC client gets an `RpcSession`, whose type grows with every command.
+ * Whether a type is input-only, so that its fields may widen. `RpcSession` is included because it
+ * grows with every command and only the RPC client consumes it.
  */
 export function isOnlyWritten(name: string): boolean {
   return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession|^LocalAgentParts|^MemberChange)$/.test(
@@ -18,7 +18,7 @@ export function isOnlyWritten(name: string): boolean {
   );
 }
 
-/** Only our packages make values of these types, so they may get fields that are always there. */
+/** Output-only types, which may gain required fields because users never construct them. */
 const ONLY_READ: Readonly<Record<string, readonly string[]>> = {
   "@x/agent/services": ["FollowedServices", "InstanceJson", "ServiceJson"],
   "@x/serf/services/node": ["FollowedServices"],

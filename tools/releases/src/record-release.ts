@@ -1,10 +1,10 @@
 /**
- * Lists what the packages of a checkout export, one declaration to a line:
+ * Records the public API of a checkout, with one tab-separated line per declaration:
  *
  *     @x/swim/node ⇥ interface Timed extends swim_node.Cancellable ⇥ readonly timeoutMs?: number
  *
- * A line refers to other exports by their entry point, so each line can be checked alone against
- * today's packages. Types that exports use but that are not exported have `-` as their entry point.
+ * References to other exports are qualified by entry point, so each line can be checked
+ * independently. Types that are referenced but not exported have `-` as their entry point.
  *
  * Read next: `compatibility-program.ts`.
  */
@@ -30,14 +30,14 @@ interface Manifest {
 interface Found {
   readonly path: string;
   readonly declaration: Declaration;
-  /** Whether it was reached through `export type`. */
+  /** Whether the declaration was reached through `export type`. */
   readonly isType?: boolean;
 }
 
-/** A quoted text, or a name that is not that of a property or parameter. */
+/** Matches string literals and type references, but not property or parameter names. */
 const REFERENCE = /"[^"]*"|(?<![\w.])(?:(?<=typeof )\w+|[A-Z]\w*\b(?!\??:))/g;
 
-/** @param checkout - the root folder of the sources. It needs no installation and no build. */
+/** @param checkout - the root of a source tree, which need not be installed or built. */
 export function recordRelease(checkout: string): string[] {
   const folder = mkdtempSync(join(tmpdir(), "serf-release-"));
   try {
@@ -50,7 +50,7 @@ export function recordRelease(checkout: string): string[] {
   }
 }
 
-/** The source file of each published entry point, from the root of the checkout. */
+/** Maps each published entry point to its source file, relative to the checkout. */
 function entrySources(checkout: string): Map<string, string> {
   const sources = new Map<string, string>();
   for (const group of ["packages", "apps"]) {
@@ -82,7 +82,7 @@ function writeDeclarations(
     removeComments: true,
     rootDir: checkout,
     outDir,
-    // The compiler writes no declarations for a file that it reaches through `node_modules`.
+    // Map packages to their sources, because tsc emits nothing for files found via `node_modules`.
     paths: Object.fromEntries([...sources].map(([name, path]) => [name, [join(checkout, path)]])),
   };
   const files = [...sources.values()].map((source) => join(checkout, source));
@@ -95,9 +95,9 @@ function writeDeclarations(
 class Exports {
   readonly #entries: ReadonlyMap<string, string>;
   readonly #files = new Map<string, DeclarationFile>();
-  /** How lines refer to each declaration. */
+  /** The name by which the record refers to each declaration. */
   readonly #references = new Map<Declaration, string>();
-  /** What gets a line. It grows while the lines are written. */
+  /** Worklist of declarations to record. Unexported types are appended as they are discovered. */
   readonly #listed: (Found & { readonly entry: string; readonly name: string })[] = [];
 
   constructor(entries: ReadonlyMap<string, string>) {
@@ -106,7 +106,7 @@ class Exports {
 
   lines(): string[] {
     for (const [entry, path] of this.#entries) {
-      // Any version may change such an entry.
+      // Internal entry points have no compatibility guarantee.
       if (entry.endsWith("/internal")) continue;
       for (const name of this.#namesOf(path)) {
         const found = this.#find(path, name);
@@ -122,7 +122,7 @@ class Exports {
       const members = declaration.members.filter((member) => !(isType && STATIC.test(member)));
       const parts = [rest, ...members].map((part) => this.#qualified(part, path));
       const line = `${entry}\t${kind} ${name}${parts.join("\t")}`;
-      // What a class inherits from one that is not exported cannot be named, and so is not recorded.
+      // Drop the `extends` clause if the base class is not exported and so cannot be named.
       lines.push(line.replace(/^([^\t]+\tclass [^\t]*) extends Unnamed(<\w+>)?(?=\t|$)/, "$1"));
     }
     return lines.toSorted();
@@ -142,7 +142,7 @@ class Exports {
     const { declaration } = found;
     const known = this.#references.get(declaration);
     if (known !== undefined) return known;
-    // Programs can neither name nor create an instance of a class that is not exported.
+    // Skip unexported classes, because users can neither name nor instantiate them.
     if (declaration.head.startsWith("class ")) return "Unnamed";
     let { name } = declaration;
     while ([...this.#references.values()].includes(name)) name += "_";
@@ -172,7 +172,7 @@ class Exports {
     return undefined;
   }
 
-  /** @returns `undefined` for a module of others. */
+  /** Resolves an import to a declaration file. Returns `undefined` for an external module. */
   #resolve(path: string, from: string): string | undefined {
     if (!from.startsWith(".")) return this.#entries.get(from);
     const target = join(dirname(path), from.replace(/ts$/, "d.ts"));

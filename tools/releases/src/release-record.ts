@@ -1,25 +1,23 @@
-/**
- * The records in `records/`. Each file has only the lines that differ from the releases before it.
- */
+/** Reads the API records in `records/`. Each file stores a delta from the previous release. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The folder of the records. Their names sort in the order of the releases. */
+/** The directory of the API records, whose file names sort in release order. */
 export const recordFolder: string = fileURLToPath(new URL("../records", import.meta.url));
 
-/** Stands in place of the entry point of a type that is not exported. */
+/** Placeholder entry point for a type that is not exported. */
 export const UNEXPORTED = "-";
 
-/** Matches the members of a class that its instances do not have. */
+/** Matches static members and constructors. */
 export const STATIC: RegExp = /^(static |constructor\()/;
 
-/** What lines call an entry point: `swim_node` for `@x/swim/node`. */
+/** Converts an entry point to an identifier, for example `@x/swim/node` to `swim_node`. */
 export function namespaceOf(entry: string): string {
   return entry.replace("@x/", "").replaceAll(/\W/g, "_");
 }
 
-/** The complete lines of each release, oldest first. */
+/** Applies the deltas and returns the full API record of each release, oldest first. */
 export function readReleases(): Map<string, readonly string[]> {
   const releases = new Map<string, readonly string[]>();
   const lines = new Map<string, string>();

@@ -1,4 +1,4 @@
-/** Calls as programs for the first release make them. The compiler checks this file too. */
+/** Checks that code written for earlier releases still compiles and runs. */
 import {
   type Agent,
   type AgentConfig,
@@ -28,27 +28,27 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-describe("an object with more keys than a call knows", () => {
+describe("an options object with unknown keys", () => {
   const settings = { name: "web-1", bind: "127.0.0.1:0", httpPort: 8080 };
-  const patience = { signal: new AbortController().signal, timeoutMs: 1_000 };
+  const callOptions = { signal: new AbortController().signal, timeoutMs: 1_000 };
 
-  it("is accepted by a member of Serf, without a warning", async () => {
+  it("is accepted by a Serf member without a warning", async () => {
     await using serf = await startSerf(settings);
 
-    serf.query("load", "", patience).close();
-    await serf.setTags({ role: "web" }, patience);
-    await serf.keys.list(patience);
-    await serf.leave(patience);
+    serf.query("load", "", callOptions).close();
+    await serf.setTags({ role: "web" }, callOptions);
+    await serf.keys.list(callOptions);
+    await serf.leave(callOptions);
 
     expect(serf.localMember).toMatchObject({ name: "web-1", tags: { role: "web" } });
     expect(warnings).toEqual([]);
   });
 
-  it("is accepted by a member of SWIM, without a warning", async () => {
+  it("is accepted by a SWIM member without a warning", async () => {
     await using swim = await startSwim(settings);
 
-    await swim.ping("web-1", patience);
-    await swim.leave(patience);
+    await swim.ping("web-1", callOptions);
+    await swim.leave(callOptions);
 
     expect(warnings).toEqual([]);
   });
@@ -60,7 +60,7 @@ describe("an object with more keys than a call knows", () => {
     ["snapshot", "snapshotPath"],
     ["label", "swim.label"],
     ["probeIntervalMs", "swim.probeIntervalMs"],
-  ])("gets one warning if it has %s and no %s", async (name, meant) => {
+  ])("causes a single warning for %s that suggests %s", async (name, meant) => {
     const misspelt = { ...settings, [name]: "x" };
 
     await (await startSerf(misspelt)).close();
@@ -71,11 +71,11 @@ describe("an object with more keys than a call knows", () => {
     ]);
   });
 
-  it("gets a warning for an option that the call has under another name", async () => {
+  it("causes a warning when the call uses a different name for an option", async () => {
     const ofSerf = { ...settings, tags: { role: "db" }, swim: { label: "blue" } };
     await (await startSwim(ofSerf)).close();
     await using serf = await startSerf(settings);
-    const filtered = { ...patience, nodes: ["db-1"] };
+    const filtered = { ...callOptions, nodes: ["db-1"] };
 
     serf.query("load", "", filtered).close();
 
@@ -98,15 +98,18 @@ describe("an object with more keys than a call knows", () => {
       ["secretKey", { secretKey: encryptKey }],
       ["keyringFile", { keyringFile: "keys.json" }],
       ["swim.encryptKey", { swim: { label: "", encryptKey } }],
-    ])("gets a warning at each start if %s leaves it unencrypted", async (name, stray) => {
-      await (await start({ ...settings, ...stray })).close();
-      await (await start({ ...settings, ...stray })).close();
+    ])(
+      "causes a warning on every start if ignoring %s leaves gossip unencrypted",
+      async (name, stray) => {
+        await (await start({ ...settings, ...stray })).close();
+        await (await start({ ...settings, ...stray })).close();
 
-      const text = `${name} is not an option of ${call} and is ignored, so this member runs unencrypted: did you mean encryptKey?`;
-      expect(warnings).toEqual([text, text]);
-    });
+        const text = `${name} is not an option of ${call} and is ignored, so this member runs unencrypted: did you mean encryptKey?`;
+        expect(warnings).toEqual([text, text]);
+      },
+    );
 
-    it("gets a warning if it has another name for bind", async () => {
+    it("causes a warning for bindAddress in place of bind", async () => {
       const stray = { name: "web-1", bindAddress: "127.0.0.1", signal: AbortSignal.abort() };
 
       await expect(start(stray)).rejects.toThrow("aborted");
@@ -114,7 +117,7 @@ describe("an object with more keys than a call knows", () => {
       expect(warnings).toEqual([expect.stringContaining("listens on all addresses")]);
     });
 
-    it("gets no warning for the keys of other things, or if the member has a key", async () => {
+    it("causes no warning for unrelated keys, or when encryption is enabled", async () => {
       for (const more of [
         { apiKey: "x", host: "db-1" },
         { secret: "x", encryptKey },
@@ -126,7 +129,7 @@ describe("an object with more keys than a call knows", () => {
     });
   });
 
-  it("gets a warning from a member of SWIM, which reads no file of keys", async () => {
+  it("causes a warning when startSwim is given the unsupported keyringPath", async () => {
     const ofSerf = { ...settings, keyringPath: "keys.json" };
 
     await (await startSwim(ofSerf)).close();
@@ -143,8 +146,8 @@ describe("an object with more keys than a call knows", () => {
   });
 });
 
-describe("a handler of the events of Serf", () => {
-  it("can subscribe to those of an agent", () => {
+describe("a SerfEvent handler", () => {
+  it("can subscribe to an agent's events", () => {
     const heard: string[] = [];
     const handler = (event: SerfEvent): void => void heard.push(event.kind);
     const events = new EventFanout(() => undefined);
@@ -169,8 +172,8 @@ describe("options that list every field of the first release", () => {
   });
 });
 
-describe("the options that a program gets", () => {
-  it("have every field that the second release has added, never as undefined", () => {
+describe("resolved options", () => {
+  it("always define the fields added in the second release", () => {
     const swim = { advertiseEndpoint: { address: "192.0.2.1", port: 7946 } };
     const ofSwim: ResolvedSwimOptions = resolveSwimOptions({ name: "web-1", ...swim });
     const ofSerf: ResolvedSerfOptions = resolveSerfOptions({ name: "web-1", swim });
@@ -192,8 +195,8 @@ describe("the options that a program gets", () => {
   });
 });
 
-describe("a pool of records", () => {
-  it("still takes users", () => {
+describe("MemberRecordPool", () => {
+  it("still supports addUser()", () => {
     const pool = new MemberRecordPool();
 
     pool.addUser();

@@ -2,23 +2,23 @@ import { describe, expect, it } from "vitest";
 import { findBreakingChanges } from "../src/breaking-changes.ts";
 import { readReleases } from "../src/release-record.ts";
 
-/** Where releases contradict each other. Today's packages follow the later one. */
-const CONTRADICTIONS = [
-  // A handler may be declared for `SerfEvent` (`released-calls.test.ts`), but it gets more kinds.
+/** Known breaking changes between past releases. The current packages follow the later release. */
+const KNOWN_BREAKS = [
+  // Handlers typed for `SerfEvent` still compile, but receive additional event kinds.
   "38cab67: @x/agent AgentBackend: gives",
   "38cab67: @x/agent EventFanout: gives",
   "38cab67: @x/agent RpcBackend: gives",
   // `recovered.coordinate` is absent instead of `undefined`.
   "38cab67: @x/serf/node SnapshotFile: gives",
-  // A stand-in for the file system is asked to "create" a file instead of to "truncate" it.
+  // A custom file system receives the mode "create" instead of "truncate".
   "38cab67: @x/serf/node SnapshotFileOptions: refuses",
   // The last argument is a view of the member table, which is not exported.
   "38cab67: @x/swim/wire StreamReader: has another constructor",
-  // The type of this table is its numbers, and the limit `triedHosts` has grown.
+  // This constant has literal number types, and its `triedHosts` limit was raised.
   "afed908c: @x/gateway dnsLimits: is gone or has another type",
 ];
 
-/** A release that differs from today's packages in one way for each name. */
+/** A fake release in which each declaration is incompatible with the current API in one way. */
 const INVENTED = [
   "@x/swim\tfunction gone(): void",
   "@x/swim\ttype Gone = string",
@@ -31,7 +31,7 @@ const INVENTED = [
   "@x/swim\tclass NetworkList\tconstructor(networks: number)",
 ];
 
-describe("the names and types of the releases", () => {
+describe("the API compatibility check", () => {
   const releases = readReleases();
   const broken = findBreakingChanges(
     new Map([...releases, ["invented", INVENTED]]),
@@ -39,17 +39,17 @@ describe("the names and types of the releases", () => {
   );
   const isInvented = (text: string): boolean => text.startsWith("invented: ");
 
-  it("are all there, and none has narrowed (see src/compatibility-program.ts)", () => {
-    const isKnown = (text: string): boolean => CONTRADICTIONS.some((each) => text.startsWith(each));
+  it("finds no new breaking changes (see src/compatibility-program.ts)", () => {
+    const isKnown = (text: string): boolean => KNOWN_BREAKS.some((each) => text.startsWith(each));
 
     expect([...releases.keys()].slice(0, 2)).toEqual(["38cab67", "c1e7e54"]);
     expect(broken.filter((text) => !isInvented(text) && !isKnown(text))).toEqual([]);
   });
 
-  it("contradict each other in all places that the list names", () => {
+  it("still finds every known breaking change", () => {
     const isGone = (each: string): boolean => !broken.some((text) => text.startsWith(each));
 
-    expect(CONTRADICTIONS.filter(isGone)).toEqual([]);
+    expect(KNOWN_BREAKS.filter(isGone)).toEqual([]);
   });
 
   it.each([
@@ -62,7 +62,7 @@ describe("the names and types of the releases", () => {
     "SwimReport: has lost a kind",
     "Keyring: gives programs something that they do not expect",
     "NetworkList: has another constructor",
-  ])("are checked by a program that notices this: %s", (fault) => {
+  ])("detects a deliberate breaking change: %s", (fault) => {
     expect(broken.filter(isInvented).join("\n")).toContain(`@x/swim ${fault}`);
   });
 });

@@ -1,11 +1,11 @@
-/** The remedies of docs/upgrading.md for programs of e206de5. The compiler checks this file too. */
+/** Checks that the workarounds in docs/upgrading.md for release e206de5 compile and run. */
 import type { SerfEvent } from "@x/serf";
 import { type StartedSerf, startSerf } from "@x/serf/node";
 import type { instancesOf, ServiceInstance } from "@x/serf/services";
 import { defineQuery, type TypedQuery } from "@x/serf/typed";
 import { expect, expectTypeOf, it } from "vitest";
 
-it("a replacer gets the bigint and the bytes of a copied event", async () => {
+it("a JSON replacer receives the raw bigint and bytes when the event is copied first", async () => {
   const replacer = (_: string, value: unknown): unknown => {
     if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
     return typeof value === "bigint" ? Number(value) : value;
@@ -25,7 +25,7 @@ it("a replacer gets the bigint and the bytes of a copied event", async () => {
   ]);
 });
 
-it("the earlier types take today's results, and stand-ins that those results would not", () => {
+it("current return types are strict subtypes of the released types", () => {
   const load = defineQuery<null, number>("load");
   type Started = Awaited<ReturnType<typeof startSerf>>;
   type Listed = ReturnType<typeof instancesOf>[number];

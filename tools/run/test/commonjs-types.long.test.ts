@@ -1,6 +1,7 @@
 /**
- * With `"module": "commonjs"`, TypeScript 5 does not read `exports`. It finds types through `types` and
- * `typesVersions`, so these must repeat every entry point. The project's own compiler has no such mode.
+ * With `"module": "commonjs"`, TypeScript 5 ignores `exports`, so `types` and `typesVersions` must
+ * also list every entry point. This test uses TypeScript 5 because the project's compiler no longer
+ * has that resolution mode.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -38,7 +39,7 @@ void startSwim({ name: "nest", bind: "127.0.0.1:0" }).then(async (swim) => {
 `;
 
 describe('a TypeScript 5 project with "module": "commonjs"', () => {
-  it.each(libraries)("is told the same types of $name as any other", (library) => {
+  it.each(libraries)("resolves the same types for $name as an ESM project", (library) => {
     const expected = entriesOf(library).map(([entry, { types }]) => [entry, [types]]);
     const below = Object.entries(library.typesVersions?.["*"] ?? {});
 

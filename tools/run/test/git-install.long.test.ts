@@ -23,8 +23,10 @@ const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "ut
   readonly dependencies: Readonly<Record<string, string>>;
 };
 
-/** Of the file that npm makes of a git package; `npm run test:install` has npm install it. */
-describe("what npm installs from the git URL", () => {
+/**
+ * Tests the tarball that npm builds for a git install. `npm run test:install` runs a real install.
+ */
+describe("an installation from the git URL", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-git-install-"));
   const installed = join(folder, "node_modules", "serf-ts");
   const bundles = join(installed, "apps", "cli", "dist", "bundle");
@@ -54,7 +56,7 @@ describe("what npm installs from the git URL", () => {
   const versionOf = (caches: string): string =>
     execFileSync(process.execPath, [join(installed, "apps/cli/bin/serf.js"), "version"], {
       encoding: "utf8",
-      // Then the cache has only the bundles.
+      // Disable the code cache, so that the cache directory contains only bundles.
       env: { ...process.env, XDG_CACHE_HOME: caches, NODE_DISABLE_COMPILE_CACHE: "1" },
     });
   const versionText = /^\d+\.\d+\.\d+\nAgent Protocol: 5/;
@@ -62,13 +64,13 @@ describe("what npm installs from the git URL", () => {
     mkdirSync(join(folder, name));
     return join(folder, name);
   };
-  /** As if somebody else had installed it, or owned the folder. */
+  /** Simulates a directory that belongs to another user. */
   const giveAway = (path: string): void => {
     if (isRoot) chownSync(path, nobody, nobody);
     else chmodSync(path, 0o555);
   };
 
-  it("runs where another account installed it, and keeps the bundles where nobody else may enter", () => {
+  it("stores the bundles in a private cache when another user owns the installation", () => {
     giveAway(installed);
     const caches = emptyFolder("caches");
 
@@ -78,7 +80,7 @@ describe("what npm installs from the git URL", () => {
     expect(existsSync(bundles)).toBe(false);
   });
 
-  it("keeps nothing in a folder of somebody else", () => {
+  it("does not write to another user's cache directory", () => {
     const caches = emptyFolder("shared");
     giveAway(caches);
 
@@ -87,7 +89,7 @@ describe("what npm installs from the git URL", () => {
   });
 
   it.each(["", "serf-ts"])(
-    "does not run code from a cache whose folder %j others can write to",
+    "does not run cached code if the cache subdirectory %j is world-writable",
     (open) => {
       const caches = emptyFolder(`open-${open}`);
       cpSync(join(folder, "caches"), caches, { recursive: true });
@@ -101,7 +103,7 @@ describe("what npm installs from the git URL", () => {
     },
   );
 
-  it("does not use an account's bundles of the version before an upgrade", () => {
+  it("does not reuse cached bundles after an upgrade", () => {
     const caches = emptyFolder("upgraded");
     cpSync(join(folder, "caches"), caches, { recursive: true });
     const [old = ""] = readdirSync(join(caches, "serf-ts"));
@@ -115,7 +117,7 @@ describe("what npm installs from the git URL", () => {
     expect(versionOf(caches)).toMatch(versionText);
   });
 
-  it("keeps the bundles beside it, for everybody, when its owner runs it", () => {
+  it("stores world-readable bundles in the installation when its owner runs it", () => {
     if (isRoot) chownSync(installed, 0, 0);
     else chmodSync(installed, 0o755);
 

@@ -8,10 +8,10 @@ import { describe, expect, it } from "vitest";
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const folder = join(root, "examples", "node-program");
 
-describe("the programs of docs/library.md", () => {
+describe("the examples in docs/library.md", () => {
   const programs = readdirSync(folder).filter((name) => !name.startsWith("."));
 
-  it("are exactly those of examples/node-program, shown whole or linked", () => {
+  it("include or link to every file in examples/node-program", () => {
     const page = readFileSync(join(root, "docs", "library.md"), "utf8");
     const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code]) => code);
     const unlinked = programs.filter((name) => !page.includes(`/node-program/${name})`));
@@ -21,7 +21,7 @@ describe("the programs of docs/library.md", () => {
     );
   });
 
-  it("do what the page says, in a project that has installed the packed libraries", async () => {
+  it("behave as documented with the packed libraries", async () => {
     const script = join(root, "tools", "run", "try-node-program.mjs");
 
     const { stdout } = await promisify(execFile)(process.execPath, [script]);

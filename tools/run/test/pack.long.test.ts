@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 
 const script = fileURLToPath(new URL("../pack.mjs", import.meta.url));
 
-it("packs into a folder, with the notices of bundled code, and leaves what else is in it", () => {
+it("packs tarballs with third-party notices, and preserves other files in the target directory", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "notes.txt"), "keep me");
@@ -25,7 +25,7 @@ it("packs into a folder, with the notices of bundled code, and leaves what else 
   };
   for (const program of [/^x-serf-cli-/, /^x-agent-app-/]) {
     const text = notices(program, "dist/bundle");
-    // In the gateway, in the dashboard inside it, and needed only by another dependency.
+    // These cover gateway dependencies, dashboard dependencies and a transitive dependency.
     for (const name of ["liquidjs", "zod", "preact", "uplot", "thunky"]) {
       expect(text).toMatch(new RegExp(`^${name} \\d.*\n-+\n\n[^]{0,100}Copyright`, "m"));
     }

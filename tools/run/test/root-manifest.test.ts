@@ -12,7 +12,7 @@ interface Manifest {
 const manifestOf = (folder: string): Manifest =>
   JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")) as Manifest;
 
-/** What the packages in these folders need of others, and so on. */
+/** Collects the third-party dependencies of these packages and of their workspace dependencies. */
 function dependenciesOf(...folders: readonly string[]): Record<string, string> {
   const found: Record<string, string> = {};
   for (const folder of folders) {
@@ -24,17 +24,17 @@ function dependenciesOf(...folders: readonly string[]): Record<string, string> {
   return found;
 }
 
-describe("the manifest of the whole project", () => {
+describe("the root package.json", () => {
   const { dependencies = {}, scripts = {} } = manifestOf(".");
 
-  it("names what the program needs at run time, and the bundler", () => {
+  it("lists exactly the CLI's runtime dependencies and esbuild", () => {
     const { esbuild, ...others } = dependencies;
 
     expect(others).toEqual(dependenciesOf("apps/agent", "apps/dashboard", "packages/cli"));
     expect(esbuild).toMatch(/^\d/);
   });
 
-  it("has no script that makes npm build a package it installs from git", () => {
+  it("has no script that would trigger a build when npm installs from git", () => {
     const building = ["build", "prepare", "prepack", "preinstall", "install", "postinstall"];
 
     expect(Object.keys(scripts).filter((name) => building.includes(name))).toEqual([]);
@@ -42,7 +42,7 @@ describe("the manifest of the whole project", () => {
 });
 
 describe("a release", () => {
-  it("gives all packages one version, since the programs contain the others", () => {
+  it("gives all packages the same version, because the CLI bundles the libraries", () => {
     const { fixed } = JSON.parse(readFileSync(join(root, ".changeset/config.json"), "utf8")) as {
       readonly fixed: readonly (readonly string[])[];
     };

@@ -1,4 +1,7 @@
-/** `npm start`, with the commands that it prints. It takes the default ports, so it gets a network of its own. */
+/**
+ * Runs `npm start` and the commands that it suggests. The test uses a network namespace because the
+ * demo cluster binds the default ports.
+ */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { until } from "@x/test-support";
@@ -10,7 +13,7 @@ const hasNamespaces = spawnSync("unshare", ["--net", "true"]).status === 0;
 if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");
 
 it.skipIf(!hasNamespaces)(
-  "shows its instructions, and then only what their commands cause",
+  "prints instructions, then logs only the effects of the suggested commands",
   async () => {
     const inside = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
     const start = new RunningProgram("unshare", [

@@ -24,14 +24,14 @@ const { tasks } = JSON.parse(
     encoding: "utf8",
     maxBuffer: Infinity,
   }),
-  // turbo writes paths as the system does.
+  // Normalise Windows path separators.
   (key, value) => (key === "directory" ? String(value).replaceAll("\\", "/") : value),
 ) as { readonly tasks: readonly Task[] };
 
 const ownInputs = (task: Task): string[] =>
   Object.keys(task.inputs).map((path) => posix.join(task.directory, path));
 
-/** The task and all that it waits for. A change in an input of any of them runs it again. */
+/** Returns the task and its transitive dependencies, whose inputs all affect its cache key. */
 function withDependencies(task: Task): Set<Task> {
   const found = new Set([task]);
   for (const { dependencies } of found) {
@@ -40,7 +40,7 @@ function withDependencies(task: Task): Set<Task> {
   return found;
 }
 
-/** The files of this repository that a file imports; for a package, its manifest. */
+/** Lists the repository files that a file imports. A package import maps to its `package.json`. */
 function importsOf(path: string): string[] {
   if (!/\.(tsx?|mjs)$/.test(path)) return [];
   const text = readFileSync(root + path, "utf8");
@@ -52,10 +52,10 @@ function importsOf(path: string): string[] {
   });
 }
 
-describe("the tasks of turbo", () => {
+describe("turbo tasks", () => {
   const tests = tasks.filter(({ task }) => task === "test");
 
-  it("exist in every package; only tools that run from their sources have no build", () => {
+  it("exist in every package, except that tools may omit the build task", () => {
     const missing = tasks
       .filter(({ command, directory }) => command === "<NONEXISTENT>" && directory !== "")
       .filter(({ task, directory }) => !(task === "build" && directory.startsWith("tools/")));
@@ -89,7 +89,7 @@ describe("the tasks of turbo", () => {
     );
   });
 
-  it("use the pnpm that has installed the project", () => {
+  it("use the pnpm version specified in packageManager", () => {
     const { packageManager, devDependencies } = JSON.parse(
       readFileSync(`${root}package.json`, "utf8"),
     ) as { packageManager: string; devDependencies: { pnpm: string } };

@@ -1,6 +1,6 @@
 /**
- * `npm run test:windows`: the packed program and libraries on Windows' Node, beside a Linux agent.
- * Wine is not Windows. It shows that our code for Windows runs, not that Windows behaves the same.
+ * `npm run test:windows`: runs the packed CLI and libraries on the Windows build of Node under
+ * Wine. This exercises our Windows code paths, but real Windows may behave differently.
  */
 import { execFileSync } from "node:child_process";
 import { Resolver } from "node:dns/promises";
@@ -30,7 +30,7 @@ const read = (name: string): string =>
 const eventually = <T>(look: () => T | Promise<T>) =>
   expect.poll(look, { timeout: waitTimeoutMs, interval: 250 });
 
-/** Runs Node to its end. @returns what it has printed. */
+/** Runs Node to completion, checks the exit code and returns the output. */
 async function node(words: readonly string[], exitCode = 0): Promise<string> {
   const program = wine.node(...words);
   expect([await program.ends(), program.output]).toEqual([exitCode, expect.any(String)]);
@@ -47,7 +47,7 @@ beforeAll(() => {
 
 afterAll(() => wine.remove());
 
-describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_000 }, async () => {
+describe("a Windows agent in a cluster with a Linux agent", { timeout: 240_000 }, async () => {
   const [linuxBind, linuxRpc, bind, http, dns] = [
     `127.0.0.1:${await freePort()}`,
     `127.0.0.1:${await freePort()}`,
@@ -74,7 +74,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
       { name: "api", port: 8081, check: { http: `http://${http}/healthz`, timeout: "20s" } },
     ],
   };
-  /** As Notepad saves it. */
+  /** Writes the configuration with a byte order mark and CRLF line endings, as Notepad does. */
   const save = (values: object): void =>
     writeFileSync(
       path("agent.json"),
@@ -113,8 +113,8 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
     expect(await onWindows("members")).toMatch(/linux .* alive/);
   });
 
-  // Not tested: a pipe that is in use. Wine lets a second program listen on it.
-  it("says what to write instead of a socket file", async () => {
+  // The "pipe in use" error is not tested, because Wine lets two programs listen on one pipe.
+  it("suggests a named pipe when given a Unix socket path", async () => {
     const address = String.raw`-rpc-addr=unix:C:\My Cluster\serf.sock`;
 
     expect(await node([SERF, "agent", "-bind=127.0.0.1:0", address], 1)).toContain(`write ${PIPE}`);
@@ -127,7 +127,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
     expect(await onLinux("query", "-timeout=10s", "system")).toContain("'WIN-DESKTOP-7': win32");
   });
 
-  it("ends a handler that hangs, and says that taskkill has failed, as Wine's does", async () => {
+  it("times out a hung handler and logs that taskkill failed, as it does under Wine", async () => {
     rmSync(path("event.txt"), { force: true });
 
     await onLinux("event", "-coalesce=false", "hang");
@@ -137,7 +137,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
     await eventually(() => read("event.txt")).toContain("deploy");
   });
 
-  it("checks its services, and a template follows them", async () => {
+  it("runs health checks and re-renders a template when their status changes", async () => {
     writeFileSync(
       path("web.liquid"),
       "servers:{% for s in services.web %} {{ s.port }}{% endfor %}",
@@ -166,7 +166,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
     expect(await (await fetch(`http://${http}/ui/`)).text()).toContain("<html");
   });
 
-  it("is examined by the doctor, without errors about /proc", async () => {
+  it("runs serf doctor without errors about /proc", async () => {
     const doctor = wine.node(SERF, "doctor", `-rpc-addr=${PIPE}`);
     await doctor.ends();
 
@@ -174,7 +174,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
     expect(doctor.output).not.toMatch(/ENOENT|\\proc/);
   });
 
-  it("is drained, and used again", async () => {
+  it("can be drained and returned to service", async () => {
     await onWindows("drain", "-reason=Windows Update");
     await eventually(() => onLinux("services", "api")).toMatch(/draining +Windows Update/);
 
@@ -212,7 +212,7 @@ describe("on Windows", { timeout: 240_000 }, () => {
     expect(await node(["blocked.mjs", "busy", "127.0.0.1:0"])).toBe("busy is alive\n");
   });
 
-  it("the cluster of npm start answers its query, and leaves at Ctrl-C", async () => {
+  it("the npm start cluster responds to the suggested query and leaves on Ctrl-C", async () => {
     copyFileSync(join(root, "tools/run/local-cluster.mjs"), path("local-cluster.mjs"));
     const code = 'import("./local-cluster.mjs").then((it) => it.runCluster(process.argv[1]))';
     const cluster = wine.node("--eval", code, SERF);

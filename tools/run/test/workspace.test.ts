@@ -19,7 +19,7 @@ function emptyFolder(): string {
   return folder;
 }
 
-it("takes neither a .DS_Store nor a folder without a manifest for a package", () => {
+it("packageFolders ignores .DS_Store and directories without a package.json", () => {
   const checkout = emptyFolder();
   mkdirSync(join(checkout, "packages/swim"), { recursive: true });
   mkdirSync(join(checkout, "packages/removed/dist"), { recursive: true });
@@ -29,7 +29,7 @@ it("takes neither a .DS_Store nor a folder without a manifest for a package", ()
   expect(packageFolders(["packages"], checkout)).toEqual(["packages/swim"]);
 });
 
-it("knows a script that was started below a linked folder", () => {
+it("isMain recognises a script started through a symlinked directory", () => {
   const folder = emptyFolder();
   const workspace = JSON.stringify(new URL("../workspace.mjs", import.meta.url));
   mkdirSync(join(folder, "real"));
@@ -45,7 +45,7 @@ it("knows a script that was started below a linked folder", () => {
   expect(String(output).trim()).toBe("[true,false]");
 });
 
-it("leaves out only test files that exist", () => {
+it("vitest.config.ts lists only test files that exist", () => {
   const named = readFileSync(join(root, "vitest.config.ts"), "utf8").match(
     /(?<=")[\w/.-]+\.test\.ts/g,
   );

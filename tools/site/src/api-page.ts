@@ -1,4 +1,4 @@
-/** The page `API.md` of a package: the signature of every public export. */
+/** Generates a package's `API.md`, which lists the signature of every public export. */
 import {
   type ExportedName,
   exportedNames,
@@ -9,7 +9,7 @@ import { signatureOf } from "./signatures.ts";
 
 const VALUE_KINDS = new Set(["function", "class", "const"]);
 
-/** The page, from the docstrings. */
+/** Renders the page from the package's declarations and docstrings. */
 export function apiPage({ name, entries }: Library): string {
   const isFirst = ({ specifier }: PublicEntry): number => Number(specifier === `${name}/node`);
   const all = entries

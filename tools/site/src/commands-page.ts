@@ -1,9 +1,8 @@
-/** `docs/commands.md`: every command with its flags, read from the tables that `serf` itself uses. */
+/** Generates `docs/commands.md` from the CLI's command and flag definitions. */
 import type { FlagSpec } from "@x/agent/flags";
 import { type Command, commandTable } from "@x/cli";
 import { markdownTable } from "./markdown-table.ts";
 
-/** The whole page. */
 export async function commandsPage(): Promise<string> {
   const commands = await Promise.all(commandTable.map((entry) => entry.load()));
   const shared = sharedFlags(commands);
@@ -48,7 +47,7 @@ export async function commandsPage(): Promise<string> {
   ].join("\n");
 }
 
-/** Flags that most commands have in common are shown once. */
+/** Returns the flags that more than half of the commands accept, to be documented only once. */
 export function sharedFlags(commands: readonly Command[]): readonly FlagSpec[] {
   const counts = new Map<FlagSpec, number>();
   for (const flag of commands.flatMap((command) => command.flags)) {

@@ -1,4 +1,4 @@
-/** Reads from the sources which names a package offers to programs. It relies on the formatter's layout. */
+/** Extracts each package's exports with regular expressions that rely on the formatter's layout. */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { packageFolders, root } from "../../run/workspace.mjs";
@@ -8,20 +8,20 @@ export interface ExportedName {
   readonly name: string;
   /** `function`, `class`, `const`, `interface` or `type`. */
   readonly kind: string;
-  /** The docstring of its declaration, as one line for each paragraph. */
+  /** The declaration's docstring, with each paragraph on one line. */
   readonly docstring: string;
-  /** The text behind `@deprecated`, if it has that mark in this file. */
+  /** The text of the `@deprecated` tag on the export or its declaration, if any. */
   readonly advice: string | undefined;
 }
 
-/** A path that programs may import. */
+/** A public entry point of a package. */
 export interface PublicEntry {
   /** Such as `@x/serf/node`. */
   readonly specifier: string;
   readonly file: string;
 }
 
-/** A package that is published with entries. */
+/** A published package that has importable entry points. */
 export interface Library {
   readonly name: string;
   readonly folder: string;
@@ -43,7 +43,7 @@ const LIST = /^(import|export)(?: type)? \{([^}]*)\}(?: from "([^"]+)")?/gm;
 const LISTED = new RegExp(String.raw`${DOCSTRING}(?:type )?(\w+)(?: as (\w+))?`, "g");
 const EXPORT_ALL = /^export \* from "([^"]+)"/gm;
 
-/** Every entry, also the internal ones. */
+/** The published packages with all their entry points, including internal entry points. */
 const packages = packageFolders().flatMap((name: string): Library[] => {
   const folder = join(root, name);
   const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
@@ -53,7 +53,7 @@ const packages = packageFolders().flatMap((name: string): Library[] => {
   return manifest.private || entries.length === 0 ? [] : [{ name: manifest.name, folder, entries }];
 });
 
-/** The packages with the entries that programs may import. */
+/** The published packages with only their public entry points. */
 export const libraries: readonly Library[] = packages.map((each) => ({
   ...each,
   entries: each.entries.filter(({ specifier }) => !specifier.endsWith("/internal")),
@@ -92,7 +92,7 @@ function readNames(file: string): readonly ExportedName[] {
   const whole = [...source.matchAll(EXPORT_ALL)].flatMap(([, from = ""]) =>
     exportedNames(resolve(file, from)),
   );
-  // Of the signatures of one function, the first has the docstring.
+  // Keep only the first overload of a function, which carries the docstring.
   return [...declared, ...forwarded, ...whole].filter(
     ({ name }, at, all) => all.findIndex((other) => other.name === name) === at,
   );

@@ -1,13 +1,10 @@
-/**
- * `docs/calls.md`: every call of the HTTP API and of the RPC port, read from the definitions that
- * the program itself uses.
- */
+/** Generates `docs/calls.md` from the HTTP route and RPC command definitions. */
 import { commands as rpcCommands } from "../../../packages/agent/src/rpc/commands/command.ts";
 import { apiRoutes } from "../../../packages/gateway/src/http/server/http-app.ts";
 import { openApiDocument } from "../../../packages/gateway/src/http/server/openapi.ts";
 import { markdownTable } from "./markdown-table.ts";
 
-/** A JSON schema, as far as the page shows it. */
+/** The subset of JSON Schema that the page displays. */
 interface Schema {
   readonly type?: string;
   readonly description?: string;
@@ -44,7 +41,6 @@ const typeNames: Readonly<Record<string, string>> = {
   keys: "messages, keys and counts",
 };
 
-/** The whole page. */
 export function callsPage(): string {
   const { paths } = openApiDocument(apiRoutes, { needsToken: false }) as {
     readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;

@@ -1,16 +1,16 @@
-/** The manual page `serf(1)`, in the language of man(7), read from the tables that `serf` itself uses. */
+/** Generates the `serf(1)` man page from the CLI's command and flag definitions. */
 import type { FlagSpec } from "@x/agent/flags";
 import { agentFlags, programVersion } from "@x/agent/flags/internal";
 import { commandTable } from "@x/cli";
 import { sharedFlags } from "./commands-page.ts";
 
-/** The whole page. @param date - such as `2026-12-26`. */
+/** Renders the page as roff. `date` has the form `2026-12-26`. */
 export async function manPage(date: string): Promise<string> {
   const commands = await Promise.all(commandTable.map((entry) => entry.load()));
   const shared = sharedFlags(commands);
   return [
     `.TH SERF 1 ${date} "serf ${programVersion}"`,
-    // Flags and addresses must not be split at the end of a line.
+    // Disable hyphenation, so that flags and addresses are not split across lines.
     ".nh",
     ".ad l",
     ".SH NAME",
@@ -69,7 +69,7 @@ function flagLines({ name, placeholder, help, choices, shownDefault }: FlagSpec)
   ];
 }
 
-/** A text as one line that is no request. Words between backticks become bold. */
+/** Escapes a string as one line of roff text. Text in backticks becomes bold. */
 export function roff(text: string): string {
   const line = text
     .trim()

@@ -1,4 +1,4 @@
-/** The lines of a Markdown table; a `|` in a cell stays text. */
+/** Returns the lines of a Markdown table, escaping `|` in cells. */
 export function markdownTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],

@@ -1,7 +1,4 @@
-/**
- * `docs/configuration.md`: every configuration key with its flag and default, read from the tables
- * that the agent itself uses.
- */
+/** Generates `docs/configuration.md` from the agent's setting definitions. */
 import { type ConfigKey, configKeys } from "../../../packages/agent/src/config/config-keys.ts";
 import { flagName, type SettingKind } from "../../../packages/agent/src/config/settings/setting.ts";
 import { shownDefault } from "../../../packages/agent/src/config/redacted-config.ts";
@@ -18,7 +15,6 @@ const kindNames: Readonly<Record<SettingKind, string>> = {
   seconds: "duration or seconds",
 };
 
-/** The whole page. */
 export function settingsPage(): string {
   const exact = configKeys.filter(({ usual, ignores }) => typeof usual !== "object" && !ignores);
   return [

@@ -11,27 +11,27 @@ import { settingsPage } from "../src/settings-page.ts";
 
 const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
 
-/** As `npm run format` leaves it. */
+/** Formats Markdown in the same way as `npm run format`. */
 async function formatted(markdown: string): Promise<string> {
   return (await format("page.md", markdown)).code;
 }
 
-describe("pages made from the code", () => {
-  it("say what the agent's tables say", async () => {
+describe("generated pages", () => {
+  it("match the agent's setting definitions", async () => {
     const page = await formatted(settingsPage());
 
     expect(page).toMatch(/`retry_join` +\| `-retry-join` +\| `retryJoin` +\| array of strings/);
     await expect(page).toMatchFileSnapshot(`${docs}configuration.md`);
   });
 
-  it("say what the commands say of themselves", async () => {
+  it("match the CLI's command definitions", async () => {
     const page = await formatted(await commandsPage());
 
     expect(page).toContain("## serf force-leave");
     await expect(page).toMatchFileSnapshot(`${docs}commands.md`);
   });
 
-  it("list every call over HTTP and RPC", async () => {
+  it("list every HTTP endpoint and RPC command", async () => {
     const page = await formatted(callsPage());
 
     expect(page).toContain("### POST /v1/events");
@@ -41,13 +41,13 @@ describe("pages made from the code", () => {
 });
 
 describe("markdownTable", () => {
-  it("keeps a bar in a cell", () => {
+  it("escapes a pipe character in a cell", () => {
     expect(markdownTable(["a"], [["x|y"]])).toEqual(["| a |", "| --- |", "| x\\|y |"]);
   });
 });
 
 describe("the site", () => {
-  it("has a page behind every entry of its side bar", () => {
+  it("has a page for every sidebar link", () => {
     const links = site.themeConfig.sidebar.flatMap(({ items }) => items.map(({ link }) => link));
     const root = join(docs, "..");
     const missing = links.filter((link) => {

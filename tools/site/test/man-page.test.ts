@@ -13,6 +13,6 @@ it("has every command and every flag", async () => {
   expect(flags.filter(({ name }) => !page.includes(`.TP\n\\fB-${name}\\fR`))).toEqual([]);
 });
 
-it("keeps text from becoming a request or an escape", () => {
+it("escapes roff control characters", () => {
   expect(roff(".so C:\\a\n'b' `-c`")).toBe(String.raw`\&.so C:\ea \(aqb\(aq \fB\-c\fR`);
 });

@@ -1,4 +1,4 @@
-/** A user finds each public name in a page, or learns from the editor what to use instead. */
+/** Checks that every public export is either documented or deprecated with migration advice. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { format } from "oxfmt";
@@ -7,7 +7,7 @@ import { exportedNames, libraries } from "../src/exported-names.ts";
 import { apiPage, summaryOf } from "../src/api-page.ts";
 import { optionsPage } from "../src/options-page.ts";
 
-it("knows the packages", () => {
+it("discovers the published packages", () => {
   expect(libraries.map(({ name }) => name)).toEqual(expect.arrayContaining(["@x/serf", "@x/cli"]));
 });
 
@@ -32,7 +32,7 @@ it("lists the library options with their types and defaults", async () => {
 });
 
 describe.each(libraries)("$name", (library) => {
-  it("has every public name in its API.md, which the README names", async () => {
+  it("has an up-to-date API.md that the README links to", async () => {
     const { code } = await format("page.md", apiPage(library));
 
     await expect(code).toMatchFileSnapshot(join(library.folder, "API.md"));
@@ -40,7 +40,7 @@ describe.each(libraries)("$name", (library) => {
   });
 
   describe.each(library.entries)("$specifier", ({ specifier, file }) => {
-    it("names each of its exports, and has `export *` only for the deprecated ones", () => {
+    it("uses named exports, with `export *` only for deprecated APIs", () => {
       const heads = readFileSync(file, "utf8").match(/^export .*/gm) ?? [];
       const isRead =
         /^export \* from "[./]+compat\/|^export (type )?\{|^export (async )?(function|class|const|interface|type) \w/;
@@ -49,7 +49,7 @@ describe.each(libraries)("$name", (library) => {
       expect(exportedNames(file).length).toBeGreaterThanOrEqual(heads.length);
     });
 
-    it("says what each name means, or what to use instead", () => {
+    it("has a docstring or deprecation advice for every export", () => {
       const unexplained = exportedNames(file).filter((each) =>
         each.advice === undefined
           ? summaryOf(each) === "" || each.docstring.includes("@internal")

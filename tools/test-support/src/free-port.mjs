@@ -1,19 +1,19 @@
 /**
- * Ports for the programs that tests start.
+ * Allocates ports for the programs that tests start.
  *
- * A port stays free until its program has started, so another test could choose it meanwhile. To prevent
- * this, each process takes its ports from blocks of its own. It owns a block by listening on the block's
- * first port until it ends.
+ * Another test process could pick the same port before the program binds it. To prevent this race,
+ * each process reserves blocks of ports. It locks a block by listening on the block's first port
+ * until the process exits.
  */
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 
-/** The blocks lie below 32,768, where the system takes no ports for outgoing connections. */
+/** All blocks lie below the ephemeral port range, which starts at 32,768 on Linux. */
 const FIRST_PORT = 20_000;
 const BLOCK_SIZE = 100;
 const BLOCK_COUNT = 120;
 
-/** An async generator answers one call after the other, so calls at the same time get different ports. */
+/** An async generator serialises its calls, so concurrent callers get different ports. */
 const ports = ownPorts();
 
 export async function freePort() {
@@ -23,7 +23,7 @@ export async function freePort() {
 }
 
 async function* ownPorts() {
-  // A random start avoids the ports of the previous test, to which packets may still be on their way.
+  // Start at a random block, because packets may still be in flight to the previous test's ports.
   const firstBlock = Math.floor(Math.random() * BLOCK_COUNT);
   for (let step = 0; step < BLOCK_COUNT; step += 1) {
     const start = FIRST_PORT + ((firstBlock + step) % BLOCK_COUNT) * BLOCK_SIZE;

@@ -1,9 +1,9 @@
 type Condition = () => boolean | Promise<boolean>;
 
-/** How long anything may take before a test gives up; generous, since the machine may be busy. */
+/** Default timeout for waits in tests. It is generous because the machine may be busy. */
 export const waitTimeoutMs: number;
 
-/** Whether this machine has the address ::1. Skip a test that is specifically about IPv6 if it does not. */
+/** Whether this machine has the address ::1. Use it to skip IPv6-specific tests. */
 export const hasIpv6: boolean;
 
 /** The loopback interface. Its address is IPv6 where possible, because most other tests cover IPv4. */
@@ -16,9 +16,13 @@ export const loopback: {
   readonly host: string;
 };
 
-/** A port that is free for TCP and UDP on 127.0.0.1. No other caller gets it while this process runs. */
+/** Returns a free TCP and UDP port on 127.0.0.1, reserved until this process exits. */
 export function freePort(): Promise<number>;
 
-/** Polls until the condition holds. @throws {Error} naming what was waited for, or else quoting the condition. */
+/**
+ * Polls until the condition holds.
+ *
+ * @throws {Error} on timeout. The message includes `what`, or else the condition's source code.
+ */
 export function until(what: string, holds: Condition, withinMs?: number): Promise<void>;
 export function until(holds: Condition, withinMs?: number): Promise<void>;

@@ -1,4 +1,4 @@
-/** `index.d.mts` documents these. */
+/** Shared test helpers. See `index.d.mts` for their documentation. */
 export { freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
 export { waitTimeoutMs, until } from "./until.mjs";

@@ -1,8 +1,8 @@
-/** Waits for an effect of real sockets or programs. */
+/** Polling helper for tests that use real sockets or processes. */
 
 export const waitTimeoutMs = 45_000;
 
-const LONGEST_PAUSE_MS = 50;
+const MAX_POLL_INTERVAL_MS = 50;
 
 export async function until(...given) {
   const [what, holds, withinMs = waitTimeoutMs] =
@@ -11,7 +11,9 @@ export async function until(...given) {
   while (!(await holds())) {
     const waitedMs = performance.now() - startMs;
     if (waitedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}`);
-    // A quick effect is seen at once, and a slow one costs few looks.
-    await new Promise((resolve) => setTimeout(resolve, Math.min(waitedMs / 20, LONGEST_PAUSE_MS)));
+    // Back off in proportion to the time waited, so that short waits stay responsive.
+    await new Promise((resolve) =>
+      setTimeout(resolve, Math.min(waitedMs / 20, MAX_POLL_INTERVAL_MS)),
+    );
   }
 }

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 
-it("never gives a port twice, even to two users that ask at once and choose the same block", async () => {
+it("never returns a port twice, even when two allocators race for the same block", async () => {
   const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
   const first = await import("../src/index.mjs");
   vi.resetModules();

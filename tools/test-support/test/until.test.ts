@@ -2,14 +2,14 @@ import { expect, it } from "vitest";
 import { until } from "../src/index.mjs";
 
 it("returns when the condition holds", async () => {
-  let lookCount = 0;
+  let pollCount = 0;
 
-  await until(async () => (lookCount += 1) === 3);
+  await until(async () => (pollCount += 1) === 3);
 
-  expect(lookCount).toBe(3);
+  expect(pollCount).toBe(3);
 });
 
-it("names what it has waited for, or else quotes the condition", async () => {
+it("includes the description or the condition's source in the timeout error", async () => {
   const isJoined = false;
 
   await expect(until("the join", () => isJoined, 5)).rejects.toThrow("not within 5 ms: the join");

@@ -6,7 +6,7 @@ import { files } from "./project-files.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** What the code calls a page of `docs/reference`. */
+/** Maps the specification names used in citations to pages in `docs/reference`. */
 const pages: Readonly<Record<string, string>> = {
   behaviour: "swim.md",
   wire: "swim-wire.md",
@@ -19,7 +19,7 @@ const pages: Readonly<Record<string, string>> = {
   "command line": "command-line.md",
 };
 
-/** The numbers a page can be cited by: of its headings, and of the items of numbered lists in them. */
+/** Collects a page's citable section numbers from its headings and numbered list items. */
 function sectionsOf(page: string): Set<string> {
   const sections = new Set<string>();
   let section = "";
@@ -33,7 +33,7 @@ function sectionsOf(page: string): Set<string> {
   return sections;
 }
 
-/** Every "NAME specification §A, §B" of a text, also across the lines of a comment. */
+/** Finds citations of the form "NAME specification §A, §B", even if they span comment lines. */
 function citationsIn(text: string): { page: string; section: string }[] {
   const prose = text.replaceAll(/\n\s*(\*|\/\/\/?)?\s*/g, " ");
   const found: { page: string; section: string }[] = [];
@@ -65,7 +65,7 @@ describe("the reference pages", () => {
   });
 });
 
-/** A page without its blocks of code. */
+/** Reads a page and strips its code blocks. */
 function proseOf(path: string): string {
   return readFileSync(join(root, path), "utf8").replaceAll(/```[\s\S]*?```/g, "");
 }

@@ -1,6 +1,4 @@
-/**
- * Every example of every package runs to its end, as its README says it does.
- */
+/** Checks that every package's examples run to completion. */
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +8,7 @@ import { describe, expect, it } from "vitest";
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const tsx = join(root, "node_modules", "tsx", "dist", "cli.mjs");
 
-/** Examples that watch a running agent until they are stopped: the tests of @x/agent run those. */
+/** These examples run until they are stopped, so @x/agent tests them separately. */
 const endless = new Set(["agent/watch-cluster.ts", "agent/watch-events.mjs"]);
 
 const examples = readdirSync(join(root, "packages"))
@@ -36,14 +34,14 @@ describe("examples", () => {
   const programs = examples.filter(
     (example) =>
       !endless.has(example) &&
-      // A part of another example, not a program.
+      // Skip modules that other examples import.
       !readFileSync(join(root, "packages", example.replace("/", "/examples/")), "utf8").includes(
         "export ",
       ),
   );
 
   it.concurrent.each(programs)(
-    "%s runs and says something",
+    "%s exits successfully and prints output",
     async (example) => {
       expect((await run(example)).trim()).not.toBe("");
     },

@@ -10,19 +10,19 @@ function read(path: string): string {
   return readFileSync(join(root, path), "utf8");
 }
 
-/** The programs in a README. */
+/** Extracts the JavaScript and TypeScript code blocks from Markdown. */
 function codeBlocks(markdown: string): string[] {
   return [...markdown.matchAll(/```(?:ts|js)\n([\s\S]*?)```/g)].map((match) => match[1] ?? "");
 }
 
-/** White space and leading comments are not what makes a program. */
+/** Normalises whitespace, so that comparisons ignore formatting. */
 function bare(code: string): string {
   return code.replaceAll(/\s+/g, " ").trim();
 }
 
 describe("READMEs", () => {
   it.each(packages)(
-    "of %s exists, is short, and shows a program that is one of its examples",
+    "%s has a short README whose first code block comes from an example",
     (name) => {
       const readme = read(`packages/${name}/README.md`);
       const [first = ""] = codeBlocks(readme);
@@ -41,7 +41,7 @@ describe("READMEs", () => {
 });
 
 describe("manifests", () => {
-  it.each(packages)("of %s keeps the order and the fields of the house", (name) => {
+  it.each(packages)("%s has the standard package.json fields in the standard order", (name) => {
     const manifest = JSON.parse(read(`packages/${name}/package.json`)) as Record<string, unknown>;
     const order = [
       "name",
@@ -71,7 +71,7 @@ describe("manifests", () => {
 });
 
 describe("the workspace", () => {
-  it("has no two packages of one name", () => {
+  it("has unique package names", () => {
     const names = files("packages/*/package.json", "apps/*/package.json", "tools/*/package.json")
       .map((path) => (JSON.parse(read(path)) as { readonly name: string }).name)
       .sort();
@@ -84,13 +84,13 @@ describe("the workspace", () => {
 describe("sources", () => {
   const sources = files("packages/*/src/**/*.ts", "packages/*/src/*.ts", "apps/*/src/*.ts");
 
-  it("have no grab-bag names", () => {
+  it("have no generic file names such as utils or helpers", () => {
     const names = /(^|\/)(utils?|helpers?|common|misc|lib|types|constants|base)(\.ts$|\/)/;
 
     expect(files().filter((path) => names.test(path) && !path.includes("vectors"))).toEqual([]);
   });
 
-  it("leave nothing for later without an issue", () => {
+  it("have no TODO without an issue number", () => {
     const marks = /\b(TODO|FIXME|XXX)\b(?!\(#\d+\))/;
 
     expect(sources.filter((path) => marks.test(read(path)))).toEqual([]);
@@ -113,16 +113,16 @@ describe("sources", () => {
     expect(names.filter((name) => !isExported(name))).toEqual([]);
   });
 
-  it("hold no type holes", () => {
+  it("use neither `any` nor type error suppressions", () => {
     const holes = /^(?!\s*\*).*(?:\bas any\b|: any\b|@ts-ignore|@ts-expect-error|@ts-nocheck)/m;
 
     expect(sources.filter((path) => holes.test(read(path)))).toEqual([]);
   });
 
-  it("of the libraries recognise values of another realm, as Jest makes them", () => {
+  it("avoid instanceof on built-ins in library code, because it fails across Jest's realms", () => {
     const inLibrary = /^packages\/(?:swim|serf|shards)\/src\/|\/rpc\/client\//;
     const byClass = /instanceof (?:Error|AggregateError|Map|Set|Date|Promise|Uint8Array)\b/;
-    // These look at the tag too, or only catch what our own code has thrown.
+    // These files also check the toStringTag, or only catch errors that our own code throws.
     const isAllowed =
       /(?:error-inspection|swim\/src\/core\/argument-validation|re2-expression|rpc-session)\.ts$/;
     const checked = sources.filter((path) => inLibrary.test(path) && !isAllowed.test(path));
@@ -130,7 +130,7 @@ describe("sources", () => {
     expect(checked.filter((path) => byClass.test(read(path)))).toEqual([]);
   });
 
-  it("import downwards only", () => {
+  it("import only packages from lower layers", () => {
     const allowed: Readonly<Record<string, readonly string[]>> = {
       vivaldi: [],
       "gossip-broadcast": [],
@@ -156,7 +156,7 @@ describe("sources", () => {
 
 describe("comments and pages", () => {
   it("name only source files that exist", () => {
-    // The manual writes `swim/core/` for `packages/swim/src/core/`.
+    // The docs abbreviate `packages/swim/src/core/` to `swim/core/`.
     const known = files("*.ts", "*.tsx").flatMap((path) => [
       `/${path}`,
       `/${path.replace("/src/", "/")}`,

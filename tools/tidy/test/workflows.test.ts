@@ -13,13 +13,13 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   readonly scripts: Readonly<Record<string, string>>;
 };
 
-/** The check of the format parses them: here is what only we know. */
+/** Checks project-specific rules. The format check already validates the YAML syntax. */
 describe("workflows", () => {
-  it("are those of a change, of the night, and of a release", () => {
+  it("consist of the CI, nightly and release workflows", () => {
     expect(names).toEqual(["ci.yml", "nightly.yml", "release.yml"]);
   });
 
-  it.each(names)("%s is granted no more than it names, and runs what exists", (name) => {
+  it.each(names)("%s declares permissions, pins actions and uses only existing scripts", (name) => {
     const text = readFileSync(join(folder, name), "utf8");
     const actions = [...text.matchAll(/uses: (\S+)/g)].map((match) => match[1] ?? "");
     const called = [...text.matchAll(/\b(?:npm run|pnpm) (?:--silent )?([\w:]+)/g)]
@@ -31,7 +31,7 @@ describe("workflows", () => {
 
     expect(text).toMatch(/^permissions:/m);
     expect(text).toMatch(/timeout-minutes:/);
-    // A tag can be moved to other code; a commit cannot.
+    // Actions must be pinned to a commit, because a tag can be moved.
     for (const action of actions) expect(action).toMatch(/^[\w-]+\/[\w-]+@[0-9a-f]{40}$/);
     expect(text.match(/uses: actions\/checkout@/g) ?? []).toHaveLength(
       text.match(/persist-credentials: false/g)?.length ?? 0,
@@ -50,7 +50,7 @@ describe("workflows", () => {
     expect(filters?.filter((name) => !testFiles.some((path) => path.includes(name)))).toEqual([]);
   });
 
-  it("of a change tests the versions of Node the packages promise", () => {
+  it("test the supported Node versions in CI", () => {
     const text = readFileSync(join(folder, "ci.yml"), "utf8");
     const { engines } = JSON.parse(
       readFileSync(join(root, "packages/swim/package.json"), "utf8"),
@@ -60,7 +60,7 @@ describe("workflows", () => {
     expect(engines.node).toBe(">=20.19");
   });
 
-  it("of a release changes nothing in a job that runs code from npm", () => {
+  it("grant no write permission to release jobs that run npm dependencies", () => {
     const text = readFileSync(join(folder, "release.yml"), "utf8");
     const jobs = text.split(/^ {2}(?=[\w-]+:$)/m).slice(1);
     const publishing = jobs.filter((job) => /id-token: write/.test(job));

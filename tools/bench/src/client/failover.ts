@@ -125,7 +125,7 @@ function throughPool(pool: BalancedPool): Send {
   };
 }
 
-/** A pool whose upstreams are the instances that get traffic. */
+/** Creates a pool whose upstreams track the serving instances of `stock`. */
 function followingPool(services: FollowedServices): BalancedPool {
   const pool = new BalancedPool([], { headersTimeout: ATTEMPT_TIMEOUT_MS });
   services.subscribe(() => {

@@ -1,8 +1,8 @@
 /**
  * Measures failure detection: the time from a fault until every other member has logged the failure.
  *
- * Each subject keeps one cluster for all runs, which settles while the other subjects take their turns.
- * The agents exit with the measurement's PID namespace (`run-in-namespace.ts`).
+ * Each subject reuses one cluster for all runs. The cluster settles while the other subjects are
+ * measured, and its agents exit with the PID namespace (`run-in-namespace.ts`).
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +33,7 @@ function detection(name: FigureName, memberCount: number, signal: NodeJS.Signals
     async measure(turn) {
       const { subject, run } = turn;
       const kept = healthy.get(subject);
-      // If this turn fails, its retry starts a new cluster.
+      // Remove the cluster from the map, so that a retry after an error starts a new cluster.
       healthy.delete(subject);
       const cluster = kept?.cluster ?? (await startCluster(turn, memberCount));
       const settledMs = kept === undefined ? 0 : performance.now() - kept.sinceMs;

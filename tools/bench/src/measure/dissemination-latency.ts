@@ -1,12 +1,14 @@
-/** Measures how soon a single piece of news reaches all members of a quiet cluster. */
+/**
+ * Measures how long an event, query or tag update takes to reach all members of an idle cluster.
+ */
 import { BenchCluster } from "../bench-cluster.ts";
 import { NEWS_LIMIT_MS } from "../metric-definitions.ts";
 import { startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
-/** For this time after the join, news about the members still goes around. */
+/** Time allowed for the join gossip to finish. */
 const SETTLE_MS = 5_000;
-/** The first news runs code for the first time, so it is not counted, for either program. */
+/** Number of initial samples that are discarded as a warm-up. */
 const WARM_UP_COUNT = 2;
 /** The interval of gossip rounds in the profile `lan`. */
 const ROUND_MS = 200;
@@ -16,7 +18,8 @@ export const spread: Measurement = {
   name: "spread",
   runs: 2,
   runSeconds:
-    2 * (2 + SETTLE_MS / 1_000) + newsSeconds(COUNTS.events + COUNTS.queries + COUNTS.tags, 0.4),
+    2 * (2 + SETTLE_MS / 1_000) +
+    estimateSeconds(COUNTS.events + COUNTS.queries + COUNTS.tags, 0.4),
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: 16 }, async (cluster) => {
       await wait(scaled(SETTLE_MS));
@@ -31,7 +34,7 @@ export const spread: Measurement = {
 export const spreadOf100: Measurement = {
   name: "spread-100",
   runs: 1,
-  runSeconds: 2 * (25 + (2 * SETTLE_MS) / 1_000) + newsSeconds(COUNTS.events, 0.7),
+  runSeconds: 2 * (25 + (2 * SETTLE_MS) / 1_000) + estimateSeconds(COUNTS.events, 0.7),
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: scaled(100) }, async (cluster) => {
       await wait(scaled(2 * SETTLE_MS));
@@ -41,8 +44,8 @@ export const spreadOf100: Measurement = {
     }),
 };
 
-/** @param bothS - about how long one piece takes with both programs together. */
-function newsSeconds(count: number, bothS: number): number {
+/** Estimates the run time of `count` samples. `bothS` is the sum of the two programs' latencies. */
+function estimateSeconds(count: number, bothS: number): number {
   return (count + 3 * WARM_UP_COUNT) * (bothS + (3 * ROUND_MS) / 1_000);
 }
 
@@ -52,7 +55,7 @@ async function oneByOne(
 ): Promise<number[]> {
   const times: number[] = [];
   for (let index = 0; index < WARM_UP_COUNT + count; index += 1) {
-    // Each piece travels alone, and starts at a random moment between two rounds.
+    // Space out the samples, with jitter so that each starts at a random point in a gossip round.
     await wait(ROUND_MS * (1 + Math.random()));
     times.push(await time(index));
   }
@@ -76,7 +79,7 @@ async function queryMs(cluster: BenchCluster, index: number): Promise<number> {
   return NEWS_LIMIT_MS;
 }
 
-/** Read from the logs, since agents coalesce the events about members. */
+/** Times a tag update. It watches the logs, because coalescing delays member events. */
 function newTagMs(cluster: BenchCluster, index: number): Promise<number> {
   const { agent, client } = cluster.memberAt(index);
   const mark = new RegExp(`EventMemberUpdate: ${agent.node}\\s`);

@@ -1,18 +1,18 @@
-/** Sends user events, and measures when the last member has each. */
+/** Measures the time until a user event has reached every member. */
 import { allHeard, type BenchCluster } from "../bench-cluster.ts";
 import { NEWS_LIMIT_MS } from "../metric-definitions.ts";
 
 const PAYLOAD = new Uint8Array(32).fill(0x78);
 
-/** Sends one event. The members take turns as `index` grows. */
+/** Sends one event. `index` selects the sender in round-robin order. */
 export function sendEvent(cluster: BenchCluster, index: number, name: string): Promise<void> {
   return cluster.memberAt(index).client.userEvent(name, PAYLOAD, { coalesce: false });
 }
 
 /**
- * Watches the events of all members from now on, which costs them some processor time.
+ * Subscribes to user events on all members, which adds to their CPU usage.
  *
- * @returns a function that sends an event, and resolves to the milliseconds until all have it.
+ * @returns a function that sends an event and resolves to its dissemination time in milliseconds.
  */
 export async function startEventClock(cluster: BenchCluster): Promise<() => Promise<number>> {
   const waiting = new Map<string, (member: number) => void>();

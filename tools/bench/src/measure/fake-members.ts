@@ -1,6 +1,6 @@
 /**
- * Thousands of members that exist only as messages to one real agent. They all have the address of one
- * socket, which answers the agent's pings.
+ * Simulates thousands of members by sending alive messages to one real agent. The fake members
+ * share one UDP socket, which acks the agent's pings.
  */
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
@@ -42,14 +42,14 @@ export class FakeMembers {
     );
   }
 
-  /** @param agentPort - where the agent gossips, on loopback. */
+  /** @param agentPort - the agent's gossip port on 127.0.0.1. */
   static async open(agentPort: number): Promise<FakeMembers> {
     const socket = createSocket("udp4").bind(0, "127.0.0.1");
     await once(socket, "listening");
     return new FakeMembers(socket, agentPort);
   }
 
-  /** Tells the agent of a new member, or of a member's new tags. */
+  /** Sends an alive message that adds a member or updates its tags. */
   announce(node: string, tags: Readonly<Record<string, string>>): void {
     this.#incarnation += 1;
     this.#send(

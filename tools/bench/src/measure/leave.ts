@@ -1,4 +1,4 @@
-/** Measures how long it takes until all members know that one has left. */
+/** Measures how long a graceful leave takes to reach all members. */
 import { BenchCluster } from "../bench-cluster.ts";
 import { GONE_LIMIT_MS } from "../metric-definitions.ts";
 import { wait, type Measurement } from "./measurement.ts";
@@ -20,7 +20,7 @@ export const leave: Measurement = {
       for (let count = MEMBER_COUNT; times.length < LEAVER_COUNT; count -= 1) {
         await wait(scaled(PAUSE_MS));
         const { agent, client } = cluster.memberAt(count - 1);
-        // The member that leaves logs it too.
+        // `count` includes the leaving member, which also logs this line.
         const line = new RegExp(`EventMemberLeave.*: ${agent.node} `);
         times.push(await cluster.untilLogged(line, count, GONE_LIMIT_MS, () => client.leave()));
       }

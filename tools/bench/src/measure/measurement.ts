@@ -3,31 +3,31 @@ import type { Program } from "../../../interop/src/programs.ts";
 import type { FigureName } from "../metric-definitions.ts";
 import type { Subject } from "../results.ts";
 
-/** The values of one turn. */
+/** The samples from one call to `measure`, keyed by metric. */
 export type Figures = Partial<Record<FigureName, readonly number[]>>;
 
-/** One program's turn in one run of a measurement. */
+/** Parameters for measuring one subject in one run. */
 export interface Turn {
   readonly subject: Subject;
   readonly program: Program;
-  /** Counts from 0. */
+  /** Zero-based run index. */
   readonly run: number;
-  /** Returns a count or a duration as it is, or a tenth of it in a short trial. */
+  /** Divides a count or duration by ten with `--short`, and otherwise returns it unchanged. */
   readonly scaled: (amount: number) => number;
 }
 
 export interface Measurement {
   readonly name: string;
-  /** How many turns each program gets. */
+  /** Number of times that each subject is measured. */
   readonly runs: number;
-  /** About how long the turns of one run take together, on two quiet cores. */
+  /** Estimated duration of one run of all subjects, on two idle cores. */
   readonly runSeconds: number;
-  /** By default our installed package and HashiCorp's program. */
+  /** Defaults to our npm package and HashiCorp Serf. */
   readonly subjects?: readonly Subject[];
   measure(turn: Turn): Promise<Figures>;
 }
 
-/** Time limit for every step of a measurement. */
+/** Timeout for each step of a measurement. */
 export const waitTimeoutMs = 60_000;
 
 export function wait(ms: number): Promise<void> {

@@ -18,7 +18,7 @@ export const memberCalls: Measurement = {
       const answerBytes = await rpc.answerBytes(request);
       const requests = Array.from({ length: scaled(CALL_COUNT) }, () => request);
       const rate = (): Promise<number> => rpc.rate(requests, answerBytes, 1);
-      // Programs that poll run for a long time, so the first calls are not counted.
+      // Discard a warm-up batch, because long-running clients see the steady-state rate.
       await rate();
       const calls = [await rate(), await rate()];
       rpc.close();

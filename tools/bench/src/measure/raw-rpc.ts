@@ -1,15 +1,15 @@
 /**
- * An RPC client that needs very little time, so that the agent is measured and not the client.
- * Requests are encoded in advance, and the bytes of the answers are only counted.
+ * A minimal RPC client that keeps client overhead out of the benchmarks. Requests are encoded in
+ * advance, and response bytes are counted without being decoded.
  *
  * Source: RPC specification §3, §5.
  */
 import { connect, type Socket } from "node:net";
 import { waitTimeoutMs } from "./measurement.ts";
 
-/** Every request has the same number, so that the length of its answer does not change. */
+/** All requests share a sequence number, so that their responses have a constant length. */
 const sequenceNumber = 1;
-/** After this time without data, an answer is complete. */
+/** A response is considered complete after this long without data. */
 const quietMs = 100;
 
 /** @param body - the encoded map after the header, for commands that have one. */
@@ -24,12 +24,12 @@ export function memberRequest(name: string): Uint8Array {
   return rpcRequest("members-filtered", Uint8Array.from([0x83, ...fields, ...text(name)]));
 }
 
-/** Encodes a short text in MessagePack. */
+/** Encodes a string of up to 31 bytes as a MessagePack fixstr. */
 function text(words: string): number[] {
   return [0xa0 | words.length, ...Buffer.from(words, "latin1")];
 }
 
-/** A connection for requests whose answers have a known length. */
+/** A connection for requests whose responses have a known length. */
 export class RawRpc {
   readonly #socket: Socket;
   #onBytes: (count: number) => void = () => {};
@@ -59,14 +59,14 @@ export class RawRpc {
     return connection;
   }
 
-  /** Connects to an agent, and makes the handshake. */
+  /** Connects to an agent and performs the RPC handshake. */
   static async connect(port: number): Promise<RawRpc> {
     const rpc = await RawRpc.open(port);
     await rpc.answerBytes(rpcRequest("handshake", Uint8Array.from([0x81, ...text("Version"), 1])));
     return rpc;
   }
 
-  /** Measures the length of the answer to a request. */
+  /** Sends a request and returns the length of its response in bytes. */
   async answerBytes(request: Uint8Array): Promise<number> {
     let received = 0;
     const complete = new Promise<void>((resolve) => {
@@ -83,11 +83,11 @@ export class RawRpc {
   }
 
   /**
-   * Sends all requests. At most `inFlight` wait for their answers at the same time.
+   * Sends all requests, pipelining up to `inFlight` at a time.
    *
-   * @param answerBytes - length of each answer.
-   * @returns answers per second.
-   * @throws {Error} if some answers are missing.
+   * @param answerBytes - length of each response.
+   * @returns responses per second.
+   * @throws {Error} on timeout.
    */
   async rate(
     requests: readonly Uint8Array[],

@@ -1,7 +1,7 @@
 /**
- * Measures how long a cluster needs after all its members have lost power and start again with
- * their snapshots. Either they have the address of a member that starts first, or all start at the
- * same time and find each other with their snapshots alone.
+ * Measures convergence after all members are killed and restarted from their snapshots. In one
+ * variant, the members join a seed that starts first. In the second variant, they start
+ * simultaneously and rely on their snapshots alone.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,15 +13,15 @@ import { RESTART_LIMIT_MS } from "../metric-definitions.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const names = Array.from({ length: 16 }, (_, index) => `m${index}`);
-/** The reference writes its snapshot every half second. */
+/** Time allowed for snapshots to reach disk. HashiCorp Serf flushes every 500 ms. */
 const WRITTEN_MS = 1_500;
-/** A member that has missed another one hears of it at the next push/pull. */
+/** Long enough for a push/pull to repair a missed join. */
 const JOIN_LIMIT_MS = 90_000;
 
 export const restart: Measurement = {
   name: "restart",
   runs: 3,
-  // Without an address, HashiCorp's members do not agree within the limit.
+  // The estimate includes the full timeout, which HashiCorp Serf reaches when it has no seed.
   runSeconds: 2 * 7 + 2 * 3 + RESTART_LIMIT_MS / 1_000,
   measure: async ({ program }) => ({
     restart: [await restartMs(program, true)],
@@ -30,19 +30,21 @@ export const restart: Measurement = {
 };
 
 /**
- * One restart, until all agree.
+ * Restarts a cluster and returns the time until it converges.
  *
- * @param hasSeed - whether the others get the address of the first member.
+ * @param hasSeed - whether the members restart with `-join` pointing at the first member.
  */
 async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "serf-restart-"));
   const [before, after] = [new AgentGroup(), new AgentGroup()];
-  const own = (node: string): string[] => [`-snapshot=${join(folder, node)}`];
+  const snapshotFlags = (node: string): string[] => [`-snapshot=${join(folder, node)}`];
   try {
-    const seed = await before.start(program, { node: "m0", flags: own("m0") });
+    const seed = await before.start(program, { node: "m0", flags: snapshotFlags("m0") });
     const join = `-join=${seed.bind}`;
     const others = await Promise.all(
-      names.slice(1).map((node) => before.start(program, { node, flags: [join, ...own(node)] })),
+      names
+        .slice(1)
+        .map((node) => before.start(program, { node, flags: [join, ...snapshotFlags(node)] })),
     );
     await until("all know all", () => [seed, ...others].every(knowsAll), JOIN_LIMIT_MS);
     await wait(WRITTEN_MS);
@@ -51,7 +53,7 @@ async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
     const startMs = performance.now();
     const again = ({ node, bindPort, rpcPort }: AgentProcess): Promise<AgentProcess> => {
       const isJoining = hasSeed && node !== "m0";
-      const words = isJoining ? [join, ...own(node)] : own(node);
+      const words = isJoining ? [join, ...snapshotFlags(node)] : snapshotFlags(node);
       return after.launch(program, { node, flags: words, bindPort, rpcPort });
     };
     const first = await again(seed);
@@ -67,7 +69,7 @@ async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
   }
 }
 
-/** Read from the log, so that the question costs the agent nothing. */
+/** Whether the agent has seen every member join. Reads the log to avoid adding RPC load. */
 function knowsAll({ output }: AgentProcess): boolean {
   return names.every((name) => output.includes(`EventMemberJoin: ${name} `));
 }

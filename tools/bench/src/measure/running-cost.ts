@@ -1,16 +1,13 @@
-/**
- * Measures what a member needs at rest and while the members send events in turn, and how soon these
- * events arrive.
- */
+/** Measures per-member CPU time, traffic, memory and event latency, when idle and under load. */
 import { BenchCluster } from "../bench-cluster.ts";
 import { cpuMs, networkCounters, residentMib } from "../resource-usage.ts";
 import { sendEvent, startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const MEMBER_COUNT = 16;
-/** The interval of push/pull, so that each window has one for each member. */
+/** Equals the push/pull interval, so that each window includes one push/pull per member. */
 const WINDOW_MS = 30_000;
-/** HashiCorp's first push/pull comes after a random part of the interval plus a whole one. */
+/** HashiCorp Serf's first push/pull happens between one and two intervals after startup. */
 const SETTLE_MS = 2 * WINDOW_MS;
 /** Events are timed for this long at each rate. */
 const TIMED_MS = 6_000;
@@ -31,7 +28,7 @@ export const runningCost: Measurement = {
       const at1 = await costOf(cluster, () => sending(1));
       const at10 = await costOf(cluster, () => sending(10));
       const memory = cluster.members.map(({ agent }) => residentMib(agent.pid));
-      // Only now, since clients that watch events cost the agents something too.
+      // Subscribe after measuring resource usage, because event streams add load to the agents.
       const timeEvent = await startEventClock(cluster);
       return {
         "cpu-at-rest": [atRest.cpuMs],
@@ -47,7 +44,7 @@ export const runningCost: Measurement = {
     }),
 };
 
-/** What the cluster uses while `during` runs, per member and minute. */
+/** Measures resource usage per member per minute while `during` runs. */
 async function costOf(
   { members }: BenchCluster,
   during: () => Promise<unknown>,
@@ -65,7 +62,7 @@ async function costOf(
   return { cpuMs: rate("cpuMs"), datagrams: rate("datagrams"), octets: rate("octets") };
 }
 
-/** Makes calls at a constant rate, however long each takes. */
+/** Open-loop load: makes calls at a fixed rate without waiting for earlier calls to finish. */
 async function steadily<Result>(
   perSecond: number,
   durationMs: number,
@@ -76,7 +73,7 @@ async function steadily<Result>(
   const calls: Promise<Result>[] = [];
   for (let index = 0; index * pauseMs < durationMs; index += 1) {
     const pending = call(index);
-    // A failure is thrown at the end, and must not count as unhandled until then.
+    // Prevent an unhandled rejection. `Promise.all` below still reports the error.
     pending.catch(() => {});
     calls.push(pending);
     await wait(Math.max(0, startMs + (index + 1) * pauseMs - performance.now()));

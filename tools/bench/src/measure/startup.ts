@@ -1,4 +1,4 @@
-/** Measures a single agent: its start, one short command, and its memory when it is idle. */
+/** Measures an agent's startup time and idle memory, and the run time of `serf members`. */
 import { connect } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
@@ -7,9 +7,9 @@ import { residentMib } from "../resource-usage.ts";
 import { type Figures, type Measurement, waitTimeoutMs, type Turn, wait } from "./measurement.ts";
 
 const subjects = ["ours", "reference", "one-file", "node"] as const;
-/** Lets the agent finish its start before a command competes with it. */
+/** Lets the agent finish starting, so that it does not compete with the command for CPU. */
 const BEFORE_COMMAND_MS = 300;
-/** How long an agent rests before its memory is measured. */
+/** Idle time before the agent's memory is measured. */
 const IDLE_MS = 5_000;
 
 export const start: Measurement = {
@@ -39,7 +39,7 @@ export const memory: Measurement = {
     }),
 };
 
-/** Starts an agent, and calls `use` when it has answered its first call. */
+/** Starts an agent, and calls `use` after the agent's first RPC response. */
 async function withAgent(
   { program, subject }: Turn,
   use: (agent: AgentProcess, readyMs: number) => Promise<Figures>,

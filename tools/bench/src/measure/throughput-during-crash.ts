@@ -1,26 +1,27 @@
 /**
- * One of four members sends events of 100 bytes at a constant rate, and another one crashes meanwhile.
- * Measures how many events per second reach all three that stay. The figure is the best of several rates.
+ * Measures event throughput while one of four members crashes. One member sends 100-byte events at
+ * a fixed rate, and an event counts only if it reaches all three survivors. The result is the best
+ * throughput over several send rates.
  */
 import { BenchCluster } from "../bench-cluster.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const RATES_PER_SECOND = [300, 1_000, 4_000];
 const SENDING_S = 5;
-/** If nothing new arrives for this time, the rest is lost. */
+/** Missing events count as lost after this long without a delivery. */
 const QUIET_MS = 10_000;
-/** A sender that has fallen behind catches up in steps, since the client limits its open calls. */
+/** Maximum batch size, because the RPC client limits the number of pending requests. */
 const CALLS_AT_ONCE = 1_000;
 
 export const throughputDuringCrash: Measurement = {
   name: "through-crash",
   runs: 2,
-  // HashiCorp's program loses events, and delivers others up to half a minute late.
+  // The extra time allows for HashiCorp Serf, which delivers some events up to 30 s late.
   runSeconds: RATES_PER_SECOND.length * (2 * (2 + SENDING_S) + QUIET_MS / 1_000) + 40,
   async measure({ program, run, scaled }) {
     const rates: number[] = [];
     for (const [index, perSecond] of RATES_PER_SECOND.entries()) {
-      // The member that crashes has another place in the ring each time.
+      // Rotate the victim, so that crashes hit different positions in the broadcast tree.
       const victim = 1 + ((run + index) % 3);
       const outcome = await BenchCluster.during({ program, memberCount: 4 }, (cluster) =>
         streamEvents(cluster, {
@@ -42,7 +43,7 @@ export interface EventStream {
   readonly count: number;
   /** Default 100. */
   readonly payloadBytes?: number;
-  /** The member that need not get the events. */
+  /** Index of the member to exclude from the delivery results. */
   readonly victim?: number;
   /** Called after a fifth of the events. */
   readonly fault?: () => void;
@@ -51,14 +52,14 @@ export interface EventStream {
 }
 
 export interface StreamOutcome {
-  /** For each member but the victim, the numbers of its events in the order of delivery. */
+  /** The event numbers that each member except the victim received, in delivery order. */
   readonly received: readonly (readonly number[])[];
   readonly reachedAllCount: number;
-  /** Longer than planned if the agent has slowed the sender. */
+  /** Time taken to send all events, including any delay from backpressure. */
   readonly sendingMs: number;
 }
 
-/** The first member sends numbered events. Waits until the others have them. */
+/** Sends numbered events from the first member, and waits for their delivery. */
 export async function streamEvents(
   cluster: BenchCluster,
   stream: EventStream,

@@ -1,4 +1,4 @@
-/** Emulates the least that a developer's machine may offer. Needs Linux and root. */
+/** Emulates a developer's machine with minimal tools and networking. Needs Linux and root. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -75,7 +75,7 @@ export class MinimalHost {
     return new RunningProgram("unshare", words, {}, command);
   }
 
-  /** Starts a shell command in the network of a running one, as if in a second terminal. */
+  /** Starts a shell command in a running program's network namespace, like a second terminal. */
   startBeside({ pid }: RunningProgram, command: string): RunningProgram {
     const words = [`--net=/proc/${pid}/ns/net`, ...this.#asUser(command)];
     return new RunningProgram("nsenter", words, {}, command);

@@ -1,10 +1,10 @@
-/** Runs under Jest, where Node's own errors and objects are of another realm than the packages. */
+/** Tests cross-realm values. Jest loads the packages in a different realm from Node's built-ins. */
 import { mkdtempSync } from "node:fs";
 import { expect, test } from "@jest/globals";
 import { createTestNetwork } from "@x/serf/testing";
 import { defineQuery } from "@x/serf/typed";
 
-test("a member makes a new snapshot, and carries a cloned Date", async () => {
+test("a member creates a snapshot file and round-trips a Date from another realm", async () => {
   const network = createTestNetwork();
   const serf = await network.start({ name: "blue", snapshotPath: `${mkdtempSync("state-")}/new` });
   const echo = defineQuery("echo");

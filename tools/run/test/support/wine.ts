@@ -1,4 +1,4 @@
-/** Windows' Node under Wine, with a drive C of its own. */
+/** Runs the Windows build of Node in a temporary Wine prefix. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,19 +20,19 @@ export class WineProgram {
     return readFileSync(this.#outputFile, "utf8").replaceAll("\r\n", "\n");
   }
 
-  /** Waits until it has printed this. @returns the first group of the expression, or all of it. */
+  /** Waits for matching output. Returns the first capture group, or else the whole match. */
   async sees(text: RegExp): Promise<string> {
     await this.#until(`it prints ${text}`, () => text.test(this.output));
     const [all = "", group = all] = text.exec(this.output) ?? [];
     return group;
   }
 
-  /** Wine passes this signal on as the console's Ctrl-C. */
+  /** Sends SIGINT, which Wine translates to a console Ctrl-C event. */
   pressCtrlC(): void {
     this.#child.kill("SIGINT");
   }
 
-  /** @returns its exit code. */
+  /** Waits for the program to exit and returns its exit code. */
   async ends(): Promise<number | null> {
     await this.#until("it ends", () => (this.#child.exitCode ?? this.#child.signalCode) !== null);
     return this.#child.exitCode;
@@ -50,12 +50,12 @@ export class Wine {
   readonly #env = cleanEnvironment({
     WINEPREFIX: this.#prefix,
     WINEDEBUG: "-all",
-    // Wine would offer to download .NET and a browser.
+    // Suppress Wine's prompts to download .NET and a browser engine.
     WINEDLLOVERRIDES: "mscoree,mshtml=",
     WINEPATH: String.raw`C:\node`,
   });
   #programCount = 0;
-  /** The folder in which programs start, as Linux names it. Its name has a blank, as many have there. */
+  /** Linux path of the working directory. It contains a space, as many Windows paths do. */
   readonly folder = join(this.#prefix, "drive_c", "My Cluster");
 
   /** Needs Debian's `wine64` and `wine`, and `micromamba`, which gets Node from conda-forge. */
@@ -79,7 +79,7 @@ export class Wine {
     mkdirSync(this.folder);
   }
 
-  /** Starts `node.exe`. Its output goes to a file, since it cannot use a pipe of Linux. */
+  /** Starts `node.exe`. Output goes to a file, because Node under Wine cannot use a Linux pipe. */
   node(...words: readonly string[]): WineProgram {
     this.#programCount += 1;
     const file = join(this.#prefix, `output-${this.#programCount}.txt`);
@@ -93,14 +93,14 @@ export class Wine {
     return new WineProgram(child, file);
   }
 
-  /** Ends all programs on this drive, and removes it. */
+  /** Kills all programs in the Wine prefix and deletes the prefix. */
   remove(): void {
     this.#run("sh", "-c", "wineserver --kill; wineserver --wait");
     rmSync(this.#prefix, { recursive: true });
   }
 
   #run(command: string, ...words: readonly string[]): void {
-    // No pipes: Wine's server would keep them open.
+    // Avoid pipes, because wineserver would inherit them and keep them open.
     execFileSync(command, words, { env: this.#env, stdio: ["ignore", "ignore", "inherit"] });
   }
 }
