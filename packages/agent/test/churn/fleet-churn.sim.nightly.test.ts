@@ -1,6 +1,7 @@
 /**
- * Four days in which every machine is replaced, seeds included, while a second cluster without a label takes over
- * each address that has expired or was removed. Every day has the same operations in a random order.
+ * Simulates four days of churn in which every machine is replaced, including the seeds. A second,
+ * unlabelled cluster reuses the address of each expired or removed member. Every day runs the same
+ * operations in a random order.
  */
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import fc from "fast-check";
@@ -46,7 +47,8 @@ class Churn {
   async begin(): Promise<void> {
     for (let count = 0; count < 6; count += 1)
       await this.add(count < 2 ? this.#seeds : this.#workers);
-    // Each rebuild is a cluster merge, and every push/pull lists the last 64 of those. Fill that table first.
+    // Each rebuild is a cluster merge, and a push/pull carries the last 64 merges. Fill that table
+    // first so that its growth does not affect the measurements.
     for (let count = 0; count < 64; count += 1) {
       await this.fleet.converge(SETTLE_MS);
       await this.#rebuildSeeds();
@@ -75,7 +77,7 @@ class Churn {
     this.#released.set(old.host, { atMs, why: how === "crash" ? "expired" : "removed" });
   }
 
-  /** The second cluster keeps its three newest members. */
+  /** Starts a member of the second cluster on each released host, keeping the newest three. */
   async takeReleasedHosts(): Promise<void> {
     const { network } = this.fleet;
     for (const [host, { atMs, why }] of this.#released) {
@@ -123,7 +125,8 @@ it("a fleet in constant churn heals, never merges with another cluster, and has 
   await using fleet = churn.fleet;
   const { network } = fleet;
   const { operations } = churn;
-  // Two machines are replaced only at the end. One accumulates all history in memory, and one in its snapshot.
+  // Two machines are replaced only at the end. One never restarts and accumulates state in memory.
+  // The other restarts regularly and accumulates state in its snapshot.
   const elders: Machine[] = [];
   await churn.begin();
   for (let count = 0; count < 2; count += 1) await churn.add(elders);

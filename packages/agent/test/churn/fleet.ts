@@ -1,4 +1,7 @@
-/** A fleet on a virtual network whose machines use snapshots and catalogues as agents do, with counters for their cost. */
+/**
+ * Simulates a fleet whose machines keep snapshots and catalogues as agents do, and counts the bytes
+ * that they send and write.
+ */
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +10,7 @@ import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { membersJson } from "../../src/formats/json.ts";
 import { LocalCatalogue } from "../../src/services/reader/local-catalogue.ts";
 
-/** Slow probes make days affordable. The expiries keep their defaults. */
+/** Long intervals make it cheap to simulate days. Expiry timeouts keep their defaults. */
 export const SLOW_PROBES = { probeIntervalMs: 10_000, gossipIntervalMs: 5_000, compress: false };
 
 export interface Machine {
@@ -21,7 +24,7 @@ export class Fleet {
   readonly network: SerfTestNetwork;
   readonly machines = new Set<Machine>();
   readonly cost = { sentBytes: 0, snapshotBytes: 0, catalogueBytes: 0 };
-  /** The hosts in everybody's `retryJoin`. */
+  /** The hosts in every machine's `retryJoin`. */
   seeds: readonly string[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), "fleet-"));
   readonly #snapshots = new Map<string, { ino: number; size: number }>();
@@ -71,7 +74,7 @@ export class Fleet {
     this.machines.delete(machine);
   }
 
-  /** Waits until every machine lists exactly the running ones as alive. */
+  /** Waits until every machine lists exactly the running machines as alive. */
   async converge(withinMs: number): Promise<void> {
     const machines = [...this.machines];
     const wanted = machines
@@ -90,7 +93,7 @@ export class Fleet {
     }
   }
 
-  /** A compaction replaces the file, so all of a new file counts. */
+  /** Counts the growth of each snapshot, or its full size if compaction has replaced the file. */
   countSnapshotWrites(): void {
     for (const { name } of this.machines) {
       const [before, now] = [this.#snapshots.get(name), statSync(join(this.#folder, name))];
@@ -104,7 +107,10 @@ export class Fleet {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** Counts what `CatalogueFile` would write, since that class runs in real time. */
+  /**
+   * Creates a catalogue and counts the bytes that `CatalogueFile` would write. That class cannot be
+   * used here because it runs in real time.
+   */
   #keepCatalogue(serf: LocalSerf): LocalCatalogue {
     const { clock } = this.network;
     const catalogue = new LocalCatalogue({ serf, clock, knowledge: () => undefined, warn() {} });

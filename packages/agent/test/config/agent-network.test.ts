@@ -22,14 +22,14 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
     ["[::1]:21000", "::1", 21000],
     ["[fe80::1%eth0]:21000", "fe80::1%eth0", 21000],
     ["10.0.0.1:https", "10.0.0.1", 443],
-  ])("takes the bind address %s", async (bind, address, port) => {
+  ])("accepts the bind address %s", async (bind, address, port) => {
     expect(await resolve({ bind })).toEqual({ bind: { address, port } });
   });
 
   it("resolves a host name, and takes an advertised address", async () => {
     const network = await resolve({ bind: "localhost:1", advertise: "[fd00::1]:2" });
 
-    // The usual /etc/hosts has both addresses for this name.
+    // /etc/hosts usually maps localhost to both 127.0.0.1 and ::1. IPv4 must be preferred.
     expect(network.bind.address).toBe("127.0.0.1");
     expect(network.advertise).toEqual({ address: "fd00::1", port: 2 });
   });
@@ -63,7 +63,7 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
       "nosuch0",
       "Invalid mDNS network interface: route ip+net: no such network interface",
     ],
-  ])("refuses %s %s in the reference's words", async (field, value, message) => {
+  ])("rejects %s %s with HashiCorp Serf's message", async (field, value, message) => {
     await expect(resolve({ [field]: value })).rejects.toThrow(
       expect.objectContaining({ name: "NetworkError", message, field }) as Error,
     );
@@ -73,14 +73,14 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
 describe.skipIf(loopback === undefined)("resolveNetwork with -iface", () => {
   const interfaceName = loopback ?? "";
 
-  it("binds a wildcard to the first address of the interface, port kept, and says so", async () => {
+  it("replaces a wildcard with the interface's first address, and returns a notice", async () => {
     expect(await resolve({ interfaceName, bind: "0.0.0.0:21000" })).toEqual({
       bind: { address: "127.0.0.1", port: 21000 },
       notice: `Using interface '${interfaceName}' address '127.0.0.1'`,
     });
   });
 
-  it("keeps a bind address that is on the interface, and refuses one that is not", async () => {
+  it("accepts a bind address only if it is on the interface", async () => {
     expect((await resolve({ interfaceName, bind: "127.0.0.1:1" })).bind).toEqual({
       address: "127.0.0.1",
       port: 1,

@@ -8,7 +8,9 @@ import {
   createFilteredSocket,
 } from "../../src/discovery/mdns-packet-filter.ts";
 
-/** Found by fuzzing: four records are there, 121,112 are claimed, and all were decoded. */
+/**
+ * Found by fuzzing: this short packet claims 121,112 records, and the decoder processed them all.
+ */
 const LIAR = Buffer.from(
   "000080000000000400ffffd90a5f736572665f636c7573045f746370056c6f63616c00000c000100000078001d056f74" +
     "6865720a5f736572665f636c7573045f746370056c6f63616c00056f746865720a5f736572665f636c7573045f746370" +
@@ -24,7 +26,7 @@ function header(questions: number, answers: number, lengthBytes: number): Uint8A
 }
 
 describe("a plausible mDNS packet", () => {
-  it("is as long as its questions and records take at least, and no longer than RFC 6762 §17 says", () => {
+  it("is long enough for its record counts, and within the size limit of RFC 6762 §17", () => {
     expect(isPlausiblePacket(header(2, 0, 12 + 10))).toBe(true);
     expect(isPlausiblePacket(header(2, 0, 12 + 9))).toBe(false);
     expect(isPlausiblePacket(header(1, 2, 12 + 27))).toBe(true);
@@ -35,7 +37,7 @@ describe("a plausible mDNS packet", () => {
     expect(isPlausiblePacket(LIAR)).toBe(false);
   });
 
-  it("is whatever the library writes", () => {
+  it("can be a minimal packet from the DNS encoder", () => {
     const question = { name: ".", type: "PTR" } as const;
     const answer = { name: ".", type: "TXT", ttl: 1, data: [] } as const;
 

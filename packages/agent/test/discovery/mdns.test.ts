@@ -36,7 +36,7 @@ describe("answersTo (agent specification §10)", () => {
   });
 
   it.each(["x".repeat(200), "é".repeat(40), "web..1", "ip-10-0-1-185.eu-west-1.compute.internal"])(
-    "gives an answer that can be read for the member %s",
+    "produces a decodable response for the member %s",
     (memberName) => {
       const answers = answersTo(
         { name: "_serf_clus._tcp.local", type: "PTR" },
@@ -48,7 +48,7 @@ describe("answersTo (agent specification §10)", () => {
     },
   );
 
-  it("names the service to a browser, says AAAA for IPv6, and is silent about others", () => {
+  it("supports service enumeration and IPv6, and ignores unrelated queries", () => {
     const browse = answersTo({ name: "_services._dns-sd._udp.local", type: "PTR" }, me);
     const v6 = { ...me, advertised: { address: "fd00::1", port: 1 } };
 
@@ -60,7 +60,7 @@ describe("answersTo (agent specification §10)", () => {
 });
 
 describe("announcedHost", () => {
-  it("reads what answersTo says, and nothing from a strange or broken response", () => {
+  it("parses the output of answersTo, and ignores unrelated or malformed responses", () => {
     const answers = answersTo({ name: "_serf_clus._tcp.local", type: "PTR" }, me);
     const packet = { type: "response", answers, additionals: [] } as unknown as ResponsePacket;
 
@@ -70,7 +70,7 @@ describe("announcedHost", () => {
   });
 });
 
-/** Sends one packet of questions, and waits for the answer. */
+/** Sends one DNS query and waits for the response. */
 async function ask(port: number, questions: readonly Question[]): Promise<Packet> {
   const socket = createSocket("udp4");
   try {
@@ -87,7 +87,10 @@ async function ask(port: number, questions: readonly Question[]): Promise<Packet
 
 const flockSize = 50;
 
-/** Answers with this many different hosts, some at each question, so that no socket overflows. */
+/**
+ * Starts a responder that announces `hostCount` hosts, one batch per query so that no socket buffer
+ * overflows.
+ */
 async function floodOf(
   port: number,
   hostCount: number,
@@ -183,7 +186,7 @@ describe("MdnsDiscovery", () => {
     const name = "_serf_clus._tcp.local";
     const types = ["PTR", "ANY", "A", "TXT"] as const;
 
-    // The library's types leave out ANY, which it can write.
+    // The DNS library can encode ANY, but its types omit it, hence the cast below.
     const questions = Array.from({ length: 200 }, (_, index) => ({ name, type: types[index % 4] }));
 
     const answer = await ask(port, questions as Question[]);
@@ -191,7 +194,7 @@ describe("MdnsDiscovery", () => {
     expect(answer.answers?.map(({ type }) => type)).toEqual(["PTR", "SRV", "A", "TXT"]);
   });
 
-  it("answers over a family it does not ask over", async () => {
+  it("responds over IPv4 even if IPv4 queries are disabled", async () => {
     const port = await freePort();
     const found = { foo: new Set<string>(), bar: new Set<string>() };
     const joinInto = (hosts: Set<string>) => (addresses: readonly string[]) => {
@@ -209,13 +212,13 @@ describe("MdnsDiscovery", () => {
     expect([...found.foo]).toEqual([]);
   });
 
-  it("refuses to start where no family can be used, and names the reasons", async () => {
+  it("fails to start, with the reasons, if no address family is usable", async () => {
     await expect(start({ port: await freePort(), interfaceName: "nosuch0" })).rejects.toThrow(
       "No multicast listeners could be started (ipv4: no IPv4 address on nosuch0",
     );
   });
 
-  it("names the reason, and nothing crashes, when another program holds the port", async () => {
+  it("fails with EADDRINUSE if another process holds the port", async () => {
     const port = await freePort();
     const holder = createSocket("udp4");
     await new Promise<void>((resolve) => holder.bind(port, "0.0.0.0", resolve));

@@ -1,4 +1,4 @@
-/** Queues of events are limited in bytes, long before their number is reached. */
+/** With large events, a queue reaches its byte limit long before its limit on the event count. */
 import { expect, it } from "vitest";
 import { HandlerRunner } from "../../src/handler/handler-runner.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
@@ -8,7 +8,7 @@ import { member, userEvent } from "../support/members.ts";
 
 const large = userEvent("n", "x".repeat(65_000));
 
-it("a script that is slow gets at most 8 MiB of waiting events", () => {
+it("queues at most 8 MiB of events for a slow script", () => {
   const lines: string[] = [];
   const runner = new HandlerRunner([parseHandlerSpec("user=true")].flat(), {
     self: () => member({ name: "s" }),
@@ -26,7 +26,7 @@ it("a script that is slow gets at most 8 MiB of waiting events", () => {
   ]);
 });
 
-it("an RPC stream that is not read keeps 4 MiB, and takes events again after it was read", () => {
+it("an unread RPC stream buffers 4 MiB, and accepts events again once it is read", () => {
   const pendingQueries = new PendingQueries(1);
   const stream = new EventStream({
     seq: 1n,

@@ -29,7 +29,7 @@ describe("readJoinList", () => {
     expect(await find(entries)).toEqual(entries);
   });
 
-  it("takes the members of SRV records", async () => {
+  it("resolves SRV records", async () => {
     expect(await find(["_serf._tcp.example"])).toEqual(["a.example:7946", "b.example:1234"]);
   });
 
@@ -42,7 +42,7 @@ describe("readJoinList", () => {
     ]);
   });
 
-  it("reads a file as people write it, again each time", async () => {
+  it("rereads a file each time, accepting comments, commas, CRLF and a BOM", async () => {
     const path = join(folder, "seeds");
     writeFileSync(
       path,
@@ -54,7 +54,7 @@ describe("readJoinList", () => {
     expect(await find([`file:${path}`])).toEqual(["10.0.0.3"]);
   });
 
-  it("refuses a word that is too long for an address without quoting it, and takes the rest", async () => {
+  it("rejects an overlong entry without quoting it, and keeps the other entries", async () => {
     const path = join(folder, "long");
     writeFileSync(path, `${"x".repeat(1_000_000)} 10.0.0.1`);
 
@@ -71,7 +71,7 @@ describe("readJoinList", () => {
     ]);
   });
 
-  it("says what it cannot look up, and goes on", async () => {
+  it("reports the sources that fail, and continues", async () => {
     const broken = [
       `file:${folder}/none`,
       "exec:echo no >&2; exit 3",
@@ -90,7 +90,7 @@ describe("readJoinList", () => {
     ]);
   });
 
-  it("refuses a device, and a file or an output above the limit", async () => {
+  it("rejects a device, and an oversized file or command output", async () => {
     writeFileSync(join(folder, "large"), Buffer.alloc(SOURCE_LIMIT_BYTES + 1, " "));
 
     const lists = await Promise.all(
@@ -104,13 +104,13 @@ describe("readJoinList", () => {
     ]);
   });
 
-  it("shows the start of a command's complaint, in one line", async () => {
+  it("reports the start of a failed command's stderr on one line", async () => {
     const { unresolved } = await read(["exec:seq 1 100000 >&2; exit 1"]);
 
     expect(unresolved[0]?.message).toMatch(/^exit status 1: 1\\n2\\n.{200,300}$/);
   });
 
-  it("ends a command, and what it has started, when it is no longer needed", async () => {
+  it("kills a command and its children when aborted", async () => {
     const stop = new AbortController();
     const pipe = join(folder, "pipe");
     execFileSync("mkfifo", [pipe]);
@@ -119,12 +119,12 @@ describe("readJoinList", () => {
 
     stop.abort();
 
-    // The pipe ends when `sleep` has ended.
+    // The pipe reaches EOF only when `sleep` has exited.
     expect(await held.readFile("utf8")).toBe("");
     expect((await list).unresolved).toMatchObject([{ message: "no longer needed" }]);
   });
 
-  it("tries a random part of a long list each time", async () => {
+  it("takes a random sample of a long list", async () => {
     const addresses = await find([`exec:seq 1 ${2 * ADDRESS_LIMIT}`]);
 
     expect(addresses).toHaveLength(ADDRESS_LIMIT);

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { retryJoin, type RetryJoinOptions } from "../../src/joining/retry-join.ts";
 
-/** A join that fails as often as said, waits of no time, and what was logged. */
+/**
+ * Starts `retryJoin` with a join that fails `failures` times. Records log lines and delays without
+ * waiting.
+ */
 function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
   const lines: string[] = [];
   const waits: number[] = [];
@@ -30,7 +33,7 @@ function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
 }
 
 describe("retryJoin (agent specification §9)", () => {
-  it("stops at the first success, and logs each try", async () => {
+  it("stops at the first success, and logs each attempt", async () => {
     const run = start(1);
 
     expect(await run.joined).toBe(true);
@@ -54,7 +57,7 @@ describe("retryJoin (agent specification §9)", () => {
     expect(run.lines.at(-1)).toBe("[ERR] maximum retry join attempts made, exiting");
   });
 
-  it("keeps the interval for ten tries, then waits longer, up to eight times", async () => {
+  it("backs off exponentially after ten attempts, up to eight times the interval", async () => {
     const run = start(14);
 
     expect(await run.joined).toBe(true);
@@ -68,7 +71,7 @@ describe("retryJoin (agent specification §9)", () => {
     ]);
   });
 
-  it("spreads long waits by a quarter, so that members do not try in step", async () => {
+  it("adds jitter of a quarter to long delays, so that members do not retry in lockstep", async () => {
     const [early, late] = [start(15, { random: () => 0 }), start(15, { random: () => 1 })];
 
     await Promise.all([early.joined, late.joined]);
@@ -76,7 +79,7 @@ describe("retryJoin (agent specification §9)", () => {
     expect([early.waits.at(-1), late.waits.at(-1)]).toEqual([180_000, 300_000]);
   });
 
-  it("ends silently when it is told to stop", async () => {
+  it("stops silently when aborted", async () => {
     const run = start(99, {
       wait: (_, signal) => {
         run.abort.abort();

@@ -7,7 +7,7 @@ import { member } from "../support/members.ts";
 const bar = { address: "127.0.0.1", port: 21001 };
 const other = { address: "fd00::1", port: 7946 };
 
-/** One of each kind, so that a new kind without a line does not compile. */
+/** Keyed by report kind, so that adding a kind without an expected log line fails to compile. */
 const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport, string] } = {
   "probe-failed": [
     { kind: "probe-failed", name: "bar", endpoint: bar },
@@ -345,7 +345,7 @@ describe("swimReportText (agent specification §4)", () => {
     expect(swimReportText(report)).toBe(text);
   });
 
-  it("names nobody when a foreign alive is refuted", () => {
+  it("omits the sender when an alive message is refuted", () => {
     const report = { kind: "refuting", claim: "alive", from: "", incarnation: 1 } as const;
 
     expect(swimReportText(report)).toBe("Refuting an alive message");
@@ -364,7 +364,7 @@ describe("serfReportText (agent specification §4)", () => {
     expect(serfReportText(report)).not.toMatch(/agent| -[a-z]/);
   });
 
-  it("says when a conflict about the own name is left to the operator", () => {
+  it("reports that resolution is disabled in a conflict over the local name", () => {
     const conflict = { kind: "name-conflict", name: "foo", isOwn: true, existing: bar } as const;
 
     expect(serfReportText({ ...conflict, other, isPutToVote: false })).toContain(
@@ -376,7 +376,7 @@ describe("serfReportText (agent specification §4)", () => {
     ["snapshot", "timeout while writing the leave to the snapshot"],
     ["intent", "timeout while waiting for graceful leave"],
     ["membership", "timeout waiting for leave broadcast"],
-  ] as const)("says that a leave waited too long for its %s", (stage, text) => {
+  ] as const)("reports a leave timeout in the %s stage", (stage, text) => {
     expect(serfReportText({ kind: "leave-timed-out", stage })).toBe(text);
   });
 

@@ -4,7 +4,7 @@ import { ServiceChangeLog } from "../../src/log/service-change-log.ts";
 
 const WEB = { "service.web": "80:passing" };
 
-/** The lines after the first of these tags, in an agent without a catalogue. */
+/** Applies each set of tags as a member update, without a catalogue, and returns the log lines. */
 function linesOf(...history: readonly Tags[]): string[] {
   const lines: string[] = [];
   const log = new ServiceChangeLog("lb", (_, text) => lines.push(text));
@@ -22,7 +22,7 @@ const letters = (text: string, more: Tags = {}): Tags => ({
 });
 
 describe("the log of an agent that has no documents", () => {
-  it("tells a deploy without positions", () => {
+  it("describes a deployment by instance counts instead of instance indexes", () => {
     expect(
       linesOf(
         WEB,

@@ -55,7 +55,7 @@ function say(to: LogSink, text: string, level: LogLevel = "INFO"): void {
   to.write({ time: new Date(), level, component: "agent", text });
 }
 
-/** A socket file where nobody takes a stream, as with a daemon that reads datagrams. */
+/** Creates a socket file that refuses stream connections, like that of a datagram-only daemon. */
 async function refusingSocket(): Promise<string> {
   const path = join(folder, "datagrams");
   const server = createServer();
@@ -65,7 +65,7 @@ async function refusingSocket(): Promise<string> {
   return path;
 }
 
-/** Puts a program called `logger` first on the path. It notes its arguments, its pid and its input. */
+/** Puts a fake `logger` first on PATH, which records its arguments, PID and input. */
 function installLogger(version: string): void {
   const script = `#!/bin/sh
 [ "$1" = --version ] && ${version}
@@ -84,7 +84,7 @@ function textOf(name: string): string {
 }
 
 describe("openSyslog", () => {
-  it("writes to a stream socket and refuses a machine without syslog", async () => {
+  it("writes to a stream socket, and fails if there is no syslog socket", async () => {
     const path = join(folder, "log");
     daemon = await StreamDaemon.listen(path);
 
@@ -147,7 +147,7 @@ describe("openSyslog", () => {
     expect(textOf("arguments")).not.toContain("--id");
   });
 
-  it("starts that program again when it was killed", async () => {
+  it("restarts the logger process if it is killed", async () => {
     installLogger("echo logger from util-linux 2.38 && exit 0");
     sink = await openSyslog("LOCAL0", [await refusingSocket()]);
     await until("it runs", () => textOf("pids") !== "");
@@ -159,7 +159,7 @@ describe("openSyslog", () => {
     await until("the line arrives", () => textOf("lines").includes("agent: hello"));
   });
 
-  it("works with a logger that knows no more than a tag and a priority (Alpine)", async () => {
+  it("works with a logger that supports only a tag and a priority (Alpine)", async () => {
     installLogger("exit 1");
     sink = await openSyslog("local3", [await refusingSocket()]);
 

@@ -24,7 +24,7 @@ beforeEach(() => {
   const { clock } = network;
   kept = new AgentCatalogue({
     clock,
-    // Nobody answers.
+    // Every query times out without a response.
     ask: async ({ timeoutMs }) => ({
       close() {},
       async *[Symbol.asyncIterator]() {
@@ -38,7 +38,7 @@ beforeEach(() => {
   return () => kept.close();
 });
 
-/** @returns the members in the catalogue, if it can be trusted. */
+/** Applies a member list. Returns the catalogue's members, or undefined if it is not trusted. */
 function observe(
   members: readonly TaggedMember[],
   knowledge?: AgentView<TaggedMember>["knowledge"],
@@ -56,8 +56,8 @@ function shown(): string | undefined {
     : undefined;
 }
 
-describe("the catalogue of our agent", () => {
-  it("is trusted only after an exchange: neither a member that it has met nor the timeout will do", async () => {
+describe("the catalogue of an agent that reports its readiness", () => {
+  it("is trusted only after a push/pull, not after merely seeing a member or timing out", async () => {
     expect(observe([own], lonely)).toBeUndefined();
     expect(kept.link.fault).toBe("it has met nobody");
     expect(observe([own, other], { ...ready, hasExchanged: false })).toBeUndefined();
@@ -73,12 +73,12 @@ describe("the catalogue of our agent", () => {
     expect(kept.link.incomplete).toBeUndefined();
   });
 
-  it("does not wait again for an agent that has waited long enough", () => {
+  it("is ready immediately if the agent's readiness timeout has already passed", () => {
     expect(observe([own], { ...lonely, isReady: true })).toBeUndefined();
     expect(kept.link).toMatchObject({ isReady: true, doubt: "it has met nobody" });
   });
 
-  it("counts what a restarted agent lacks as failed, also after an exchange, until it has left", () => {
+  it("keeps members that a restarted agent lacks as failed until they are removed", () => {
     observe([own, web, other], ready);
     kept.noteLoss();
 
@@ -91,7 +91,7 @@ describe("the catalogue of our agent", () => {
     expect(shown()).toBe("other alive,own alive");
   });
 
-  it("forgets an absent member after the time of failed ones", async () => {
+  it("removes an absent member after absentMs", async () => {
     observe([own, web], ready);
     kept.noteLoss();
     kept.update({ absentMs: 10_000 });
@@ -102,7 +102,7 @@ describe("the catalogue of our agent", () => {
     expect(shown()).toBe("own alive");
   });
 
-  it("is complete when the documents of the first list have been given up, whoever comes later", async () => {
+  it("becomes complete when the initial document fetches time out, and stays so after new joins", async () => {
     const silent = { ...web, tags: { "serf.services": "nobody-has-it:p" } };
 
     expect(observe([own, silent], ready)).toBeUndefined();
@@ -137,7 +137,7 @@ describe("the catalogue of our agent", () => {
     ]);
   });
 
-  it("says once that the agent may be cut off, and when that is over", () => {
+  it("logs the start and the end of a possible partition once each", () => {
     const failed = { ...web, status: "failed" };
 
     for (const each of [web, failed, failed, web]) observe([own, each], ready);

@@ -29,7 +29,7 @@ beforeEach(async () => {
   return () => rm(folder, { recursive: true });
 });
 
-it("gives back the members that had not left, as failed", async () => {
+it("restores members as failed, except members that had left", async () => {
   const saved = await readCatalogueFile(path, own);
 
   expect(saved?.hasFullList).toBe(true);
@@ -44,7 +44,7 @@ it.each([
   ["changed", (text: string) => text.replace("7946", "7947"), "corrupt"],
   ["empty", () => "", "corrupt"],
   ["of a later version", (text: string) => text.replace('"version":1', '"version":2'), "version 1"],
-])("a file that is %s is no memory, and the log says so", async (_, change, reason) => {
+])("ignores a file that is %s, and logs a warning", async (_, change, reason) => {
   await writeFile(path, change(await readFile(path, "utf8")));
 
   expect(await readCatalogueFile(path, own)).toBeUndefined();
@@ -57,12 +57,12 @@ it.each([
     "the line breaks and the mark of Windows",
     (text: string) => `\uFEFF${text.replaceAll("\n", "\r\n")}\r\n`,
   ],
-])("a file that was copied with %s is the same", async (_, change) => {
+])("accepts a file that was copied with %s", async (_, change) => {
   await writeFile(path, change(await readFile(path, "utf8")));
 
   expect((await readCatalogueFile(path, own))?.parts).toHaveLength(1);
 });
 
-it("a missing file is no fault", async () => {
+it("a missing file is not an error", async () => {
   expect([await readCatalogueFile(`${path}.none`, own), lines]).toEqual([undefined, []]);
 });

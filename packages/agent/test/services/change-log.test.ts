@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { ChangeLog, TOMBSTONE_LIMIT } from "../../src/services/reader/change-log.ts";
 
-/** A table of members with its log, and a reader that copies it in pages. */
+/** Creates a member table, its change log, and a consumer that replicates the table in pages. */
 function start() {
   const [table, copy] = [new Map<string, number>(), new Map<string, number>()];
   const log = new ChangeLog((name) => table.has(name));
@@ -27,7 +27,7 @@ function start() {
   return { table, copy, change, read };
 }
 
-it("a reader ends with the same table, however pages and changes follow each other", () => {
+it("the replica converges for any interleaving of page reads and changes", () => {
   const change = fc.tuple(fc.constantFrom(..."abcdef"), fc.option(fc.nat(), { nil: undefined }));
   const steps = fc.array(fc.oneof(change, fc.integer({ min: 1, max: 3 })), { size: "medium" });
   const property = fc.property(steps, (history) => {
@@ -42,7 +42,7 @@ it("a reader ends with the same table, however pages and changes follow each oth
   fc.assert(property, { seed: 51 });
 });
 
-it("gives only what has changed, and each name once", () => {
+it("returns only changed names, each once", () => {
   const { change, read } = start();
   for (let at = 0; at < 5_000; at += 1) change(`m${at}`, 0);
   read(Infinity);
@@ -53,7 +53,7 @@ it("gives only what has changed, and each name once", () => {
   expect(read(Infinity).names).toEqual([]);
 });
 
-it("forgets names that are gone, and makes a reader that has missed them begin anew", () => {
+it("compacts tombstones, and makes a consumer that missed them start again", () => {
   const { table, copy, change, read } = start();
   change("first", 1);
   read(Infinity);

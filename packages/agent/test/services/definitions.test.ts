@@ -27,8 +27,8 @@ function folderWith(files: Record<string, unknown>): string {
   return folder;
 }
 
-describe("a folder of Consul's files", () => {
-  it("loads as it is", () => {
+describe("a directory of Consul service files", () => {
+  it("loads unmodified", () => {
     const folder = folderWith({
       "a.json": { service: web({ http: "/" }), services: [{ name: "db", check: { ttl: "9s" } }] },
       "b.json": { service: [{ name: "job" }] },
@@ -55,7 +55,7 @@ describe("a folder of Consul's files", () => {
     });
   });
 
-  it("stops no reader that never got its HCL", () => {
+  it("does not fail on an HCL file that the caller cannot use", () => {
     const folder = folderWith({
       "a.json": { services: ["db:5432"] },
       "b.hcl": { service: web({ ttl: "5s" }) },
@@ -68,13 +68,13 @@ describe("a folder of Consul's files", () => {
     });
   });
 
-  it("is told how to write a service that has no key around it", () => {
+  it("fails with a hint if a definition lacks the enclosing 'service' key", () => {
     const folder = folderWith({ "a.json": { Name: "api", Port: 9000 } });
 
     expect(() => readDefinitionFiles([folder], [])).toThrow('Use {"service": {"name"');
   });
 
-  it("has each fault named with its file", () => {
+  it("reports each error with its file name", () => {
     const folder = folderWith({
       "a.json": { service: web({ udp: "localhost:1" }) },
       "b.json": { service: { name: "job" } },
@@ -89,7 +89,7 @@ describe("a warning", () => {
     ["db:3306", /MariaDB and MySQL block an address/],
     [web({ script: "/no/such/check --deep" }), /runs \/no\/such\/check, which does not exist/],
     [web({ args: ["./no such/check", "a"] }), /runs \.\/no such\/check, which/],
-  ])("names the trap in %j", (entry, text) => {
+  ])("describes the pitfall in %j", (entry, text) => {
     expect(entryWarnings(entry)).toEqual([expect.stringMatching(text)]);
   });
 
@@ -110,7 +110,7 @@ describe("ownAddress", () => {
 });
 
 describe("the released entry @x/agent/checks", () => {
-  it("reads, runs and announces services as it did", async () => {
+  it("still reads, checks and announces services", async () => {
     const check = { Script: "exit 1", interval: "2s", timeout: "30s", RISE: 3, fall: 1 };
     const services = readServices([{ Name: "redis", port: 6379, check }, "web:1:/up"]);
     const checks = new ServiceChecks({ onChange: () => {}, log: () => {} });

@@ -12,7 +12,7 @@ import {
 
 const WEB = { "service.web": "80:passing" };
 
-/** The answer of a reader that has heard these tags of `web-1`, and knows a second member. */
+/** Returns the response of a consumer whose catalogue has `web-1`, with `tags`, and `web-2`. */
 function answerOf(
   tags: Tags | undefined,
   target: Omit<ConfirmRequest, "member">,
@@ -31,7 +31,7 @@ function answerOf(
   return answer && parseConfirmResponse(answer);
 }
 
-describe("a reader that is asked about a drain", () => {
+describe("the response to a drain confirmation query", () => {
   it.each([
     [{ ...WEB, "serf.drain": "" }, {}, true],
     [{ ...WEB, "serf.drain": "" }, { id: "web" }, true],
@@ -39,20 +39,20 @@ describe("a reader that is asked about a drain", () => {
     [{ ...WEB, "serf.drain.web": "x" }, {}, false],
     [{ ...WEB, "serf.drain.db": "x" }, { service: "web" }, false],
     [WEB, { id: "web" }, false],
-    // It has not heard of this instance, or of this member.
+    // The consumer does not know the instance (first row) or the member (second row).
     [WEB, { id: "blue" }, false],
     [undefined, {}, false],
-  ])("with the tags %j says of %j that it shows it: %s", (tags, target, showsDrain) => {
+  ])("with tags %j and target %j has showsDrain: %s", (tags, target, showsDrain) => {
     expect(answerOf(tags, target)).toEqual({ hasList: true, showsDrain, emptyServices: [] });
   });
 
-  it("names a service that has no usable instance left in its own list", () => {
+  it("lists services that have no usable instance left", () => {
     const others = { "service.web": "80:critical" };
 
     expect(answerOf({ ...WEB, "serf.drain": "" }, {}, { others })?.emptyServices).toEqual(["web"]);
   });
 
-  it("says when its list is unknown", () => {
+  it("reports that the consumer's list is unknown", () => {
     expect(answerOf({ "serf.drain": "" }, {}, { state: "unknown" })?.hasList).toBe(false);
   });
 
@@ -62,7 +62,7 @@ describe("a reader that is asked about a drain", () => {
     [CONFIRM_QUERY, '{"member":1}'],
     [CONFIRM_QUERY, '{"member":"a","service":{}}'],
     ["uptime", '{"member":"a"}'],
-  ])("neither answers nor begins to read for %s %s", (name, text) => {
+  ])("is omitted, without reading the catalogue, for %s %s", (name, text) => {
     const read = (): never => expect.unreachable();
 
     expect(confirmResponse({ name, payload: Buffer.from(text) }, read)).toBeUndefined();

@@ -1,4 +1,4 @@
-/** Instances in a real agent, through its RPC port: register, heartbeat, drain, hold and restart. */
+/** Tests registration, heartbeats, drains, flap damping and restarts on a real agent over RPC. */
 import { once } from "node:events";
 import {
   existsSync,
@@ -65,7 +65,7 @@ const [blue, green] = [
 const job = { name: "job", port: 9, check: { ttl: "1h" } };
 
 describe("registered instances", () => {
-  it("have a letter each, and older readers see the first usable one", async () => {
+  it("each have a state letter, and older consumers see the first usable instance", async () => {
     const { services, tags, letters } = await start();
 
     expect((await services.register([blue, green])).ids).toEqual(["blue", "green"]);
@@ -79,7 +79,7 @@ describe("registered instances", () => {
     expect((await services.list()).drains).toEqual([]);
   });
 
-  it("are in a document of 64 KiB that another member fetches at once, without their checks", async () => {
+  it("are published without their checks in a 64 KiB document that one query can fetch", async () => {
     const check = { http: "/", header: { Authorization: ["secret"] }, interval: "1h" };
     const many = Array.from({ length: 255 }, (_, n) => ({
       name: `s${n}`,
@@ -104,7 +104,7 @@ describe("registered instances", () => {
     [[blue, { name: "a", tags: ["x".repeat(70_000)] }], "(64 KiB)"],
     [[{ name: "a", check: { id: "service:job", ttl: "1s" } }], "check ids must be unique"],
     [[], "no service to register"],
-  ])("are refused as a whole (%#)", async (entries, text) => {
+  ])("are all rejected if the request is invalid (%#)", async (entries, text) => {
     const { services, tags } = await start({ services: [job] });
 
     await expect(services.register(entries)).rejects.toMatchObject({
@@ -114,7 +114,7 @@ describe("registered instances", () => {
     expect(tags()).toEqual({ "service.job": "9:critical" });
   });
 
-  it("hide a configured one across a reload, which cannot be deregistered itself", async () => {
+  it("shadow a configured instance across a reload, until they are deregistered", async () => {
     const { agent, services, tags } = await start({ services: [{ name: "web", port: 80 }] });
 
     const { warnings } = await services.register([{ name: "WEB", port: 81 }]);
@@ -137,19 +137,22 @@ describe("registered instances", () => {
       true,
       "the configured instance blue is restored, and it is drained: run 'serf drain -off -id=blue' to end the drain.",
     ],
-  ])("say that the configured one is back (drained: %s)", async (isDrained, text) => {
-    const { services, letters } = await start({ services: [blue] });
-    await services.register([{ ...blue, port: 28_084 }, green]);
-    if (isDrained) await services.drain({ id: "blue" });
-    const warnings: string[] = [];
+  ])(
+    "warn on deregistration that the configured instance is restored (drained: %s)",
+    async (isDrained, text) => {
+      const { services, letters } = await start({ services: [blue] });
+      await services.register([{ ...blue, port: 28_084 }, green]);
+      if (isDrained) await services.drain({ id: "blue" });
+      const warnings: string[] = [];
 
-    for (const id of ["green", "blue"])
-      await services.deregister(id, { onWarning: (each) => warnings.push(each) });
+      for (const id of ["green", "blue"])
+        await services.deregister(id, { onWarning: (each) => warnings.push(each) });
 
-    expect([warnings, letters()]).toEqual([[text], isDrained ? "d" : "p"]);
-  });
+      expect([warnings, letters()]).toEqual([[text], isDrained ? "d" : "p"]);
+    },
+  );
 
-  it("apply at once and in order, while their answers wait for the first results", async () => {
+  it("take effect immediately and in order, while the calls wait for the first check results", async () => {
     const silent = createServer((socket) => void socket.resume().on("error", () => {}));
     onTestFinished(() => void silent.close());
     await once(silent.listen(0, "127.0.0.1"), "listening");
@@ -169,13 +172,13 @@ describe("registered instances", () => {
     );
     await services.deregister("w19");
 
-    // The call for the instance that is gone has no result to wait for, and may be answered already.
+    // The call that registered w19 no longer waits for a check, so it may already have resolved.
     const ids = (await services.list()).instances.map(({ id }) => id);
     expect([ids.length, ids.filter((id) => !waiting.has(id))]).toEqual([19, []]);
     await Promise.all(calls);
   });
 
-  it("go when they have been critical for their time", async () => {
+  it("are removed after deregister_critical_service_after", async () => {
     const { services, tags } = await start();
     const check = {
       ttl: "50ms",
@@ -192,7 +195,7 @@ describe("registered instances", () => {
 
 describe("a restart", () => {
   it.each(["snapshotPath", "tagsFile"])(
-    "keeps instances, drains and reports with a %s",
+    "keeps instances, drains and heartbeats with a %s",
     async (key) => {
       const [config, file] = [{ [key]: join(folder, "file") }, join(folder, "file.instances")];
       const first = await start(config);
@@ -219,7 +222,7 @@ describe("a restart", () => {
     },
   );
 
-  it("finds no removed instance behind a link, and writes there again", async () => {
+  it("uses a symlinked instances file, whose target is deleted and recreated as needed", async () => {
     const target = join(folder, "elsewhere");
     symlinkSync(target, join(folder, "s.instances"));
     const { services } = await start({ snapshotPath: join(folder, "s") });
@@ -232,7 +235,7 @@ describe("a restart", () => {
     expect(readFileSync(target, "utf8")).toContain("green");
   });
 
-  it("ends a drain whose time has passed meanwhile", async () => {
+  it("ends a drain that expired while the agent was down", async () => {
     const [config, file] = [{ snapshotPath: join(folder, "s") }, join(folder, "s.instances")];
     await (await start(config)).services.drain({ forMs: 3_600_000 });
     await agents.close();
@@ -258,7 +261,7 @@ describe("a restart", () => {
       "script",
     ],
   ])(
-    "sets the file %j aside, of which a validation warns and the doctor tells",
+    "moves the damaged file %j aside, and both validation and the doctor report it",
     async (text, fault) => {
       const config = {
         snapshotPath: join(folder, "s"),
@@ -301,7 +304,7 @@ describe("a restart", () => {
     ]);
   });
 
-  it("finds what could not be written at first, of which the doctor has told meanwhile", async () => {
+  it("is protected by retrying a failed write, which the doctor reports until it succeeds", async () => {
     const [config, file] = [{ snapshotPath: join(folder, "s") }, join(folder, "s.instances")];
     const { agent, services } = await start(config);
     const problems = async () =>
@@ -318,7 +321,7 @@ describe("a restart", () => {
     expect([readFileSync(file, "utf8").includes("blue"), await problems()]).toEqual([true, []]);
   });
 
-  it("would undo changes that cannot be written, and each names the cause", async () => {
+  it("would undo unsaved changes, so each call warns with the write error", async () => {
     const { services } = await start({ snapshotPath: join(folder, "s") });
     await services.register([blue, green, job]);
     for (const target of [{ id: "blue" }, {}]) await services.drain(target);
@@ -345,7 +348,7 @@ describe("a restart", () => {
     );
   });
 
-  it("keeps a drain whichever way the tags file comes and goes, and brings no ended one back", async () => {
+  it("keeps active drains and revives no ended drain when the tags file is added or removed", async () => {
     const snapshot = { snapshotPath: join(folder, "s") };
     const both = { ...snapshot, tagsFile: join(folder, "tags") };
     const seen: (string | undefined)[] = [];
@@ -373,7 +376,7 @@ describe("a restart", () => {
     expect(existsSync(join(folder, "s.drain"))).toBe(false);
   });
 
-  it("with a new snapshot names the file of instances that it no longer reads", async () => {
+  it("warns that the old instances file is ignored after a snapshot path is added", async () => {
     const tagsFile = join(folder, "tags");
     await (await start({ tagsFile })).services.register([blue]);
     await agents.close();
@@ -383,16 +386,19 @@ describe("a restart", () => {
     expect(log()).toMatch(/\[WARN\] .*tags\.instances is ignored.* rename it to .*s\.instances/);
   });
 
-  it.runIf(process.platform !== "win32")("finds no file beside the null device", async () => {
-    const { services } = await start({ snapshotPath: "/dev/null" });
+  it.runIf(process.platform !== "win32")(
+    "has no state files if the snapshot path is /dev/null",
+    async () => {
+      const { services } = await start({ snapshotPath: "/dev/null" });
 
-    expect((await services.drain()).warnings).toEqual([expect.stringContaining("will be lost")]);
-    expect(["drain", "instances"].some((end) => existsSync(`/dev/null.${end}`))).toBe(false);
-  });
+      expect((await services.drain()).warnings).toEqual([expect.stringContaining("will be lost")]);
+      expect(["drain", "instances"].some((end) => existsSync(`/dev/null.${end}`))).toBe(false);
+    },
+  );
 });
 
 describe("a ttl check", () => {
-  it("is critical until a report, and again when none comes", async () => {
+  it("is critical before the first heartbeat and after the TTL expires", async () => {
     const { services, tags, log } = await start({ services: [{ ...job, check: { ttl: "50ms" } }] });
     expect(tags()).toEqual({ "service.job": "9:critical" });
 
@@ -402,7 +408,7 @@ describe("a ttl check", () => {
     await until("that is announced", () => tags()["service.job"] === "9:critical");
   });
 
-  it("counts with the worst other check, and keeps its state when it is registered again", async () => {
+  it("combines with other checks to the worst state, and keeps its state on re-registration", async () => {
     const { services, tags } = await start();
     const entry = { name: "job", port: 9, checks: [{ ttl: "1h" }, { id: "b", ttl: "1h" }] };
     await services.register([entry, { name: "ntp", port: 123 }]);
@@ -427,7 +433,7 @@ describe("a ttl check", () => {
   });
 });
 
-describe("the hold for flapping", () => {
+describe("flap damping", () => {
   async function flap(services: ServiceCalls, other: "warning" | "critical"): Promise<void> {
     for (let round = 0; round < 4; round += 1) {
       await services.heartbeat({ id: "job", state: other });
@@ -435,7 +441,7 @@ describe("the hold for flapping", () => {
     }
   }
 
-  it("is announced while the last check passed, and the log says until when", async () => {
+  it("announces the instance as held while its check passes, and logs when the hold ends", async () => {
     const { services, tags, log } = await start({ services: [job] });
 
     await flap(services, "critical");
@@ -446,7 +452,7 @@ describe("the hold for flapping", () => {
     expect(tags()).toEqual({ "service.job": "9:critical" });
   });
 
-  it("is not there in Consul's form, whose changes still cost the cluster few updates", async () => {
+  it("is off for Consul-format definitions, whose state changes are still batched", async () => {
     const { agent, tags, log } = await start();
     await agent.services.register([{ service: job }]);
 
@@ -497,7 +503,7 @@ describe("a drain", () => {
     ]);
   });
 
-  it.each([{}, { id: "blue" }])("of %j ends by itself, and both agents log it", async (target) => {
+  it.each([{}, { id: "blue" }])("of %j expires, and both agents log it", async (target) => {
     const owner = await start({ services: [blue] });
     const other = await start({ startJoin: [owner.address] }, "lb-01");
     await owner.services.drain({ ...target, reason: "ticket-4711", account: "ops" });
@@ -510,7 +516,7 @@ describe("a drain", () => {
     expect([owner.letters(), owner.tags()["serf.drain"]]).toEqual(["p", undefined]);
   });
 
-  it("tells others since when it lasts and for whom, beside a check's output", async () => {
+  it("exposes its start time and user to other members, along with the check output", async () => {
     const owner = await start({ services: [blue, { ...job, id: "nightly" }] });
     const { client } = await start({ startJoin: [owner.address] }, "reader");
     const startMs = Date.now();
@@ -542,7 +548,7 @@ describe("a drain", () => {
     ).toBeGreaterThanOrEqual(startMs + 60_000);
   });
 
-  it("of the configuration stays ended across a reload, until it changes there", async () => {
+  it("from the configuration stays ended across reloads until its configured value changes", async () => {
     const { agent, services, tags } = await start({ tags: { "serf.drain": "new machine" } });
     await services.endDrain();
 
@@ -554,7 +560,7 @@ describe("a drain", () => {
     expect(tags()).toEqual({ "serf.drain": "again" });
   });
 
-  it("that ends warns of those that remain", async () => {
+  it("warns about the remaining drains when it is ended", async () => {
     const { services } = await start({ services: [blue, green, job] });
     for (const target of [{ id: "blue" }, { service: "web" }, { service: "job" }]) {
       await services.drain(target);
@@ -570,7 +576,7 @@ describe("a drain", () => {
 });
 
 describe("many instances that fail together", () => {
-  it("cost the cluster a few updates, not one each", async () => {
+  it("are batched into a few member updates", async () => {
     const check = { ttl: "300ms", status: "passing" } as const;
     const services = Array.from({ length: 200 }, (_, n) => ({ name: `s${n}`, port: 1, check }));
     const { letters, log } = await start({ services });
@@ -582,7 +588,7 @@ describe("many instances that fail together", () => {
 });
 
 describe("the log of another agent", () => {
-  it("has each change of a state", async () => {
+  it("records service state changes", async () => {
     const owner = await start({ services: [job] });
     const { log } = await start({ startJoin: [owner.address] }, "lb-01");
 

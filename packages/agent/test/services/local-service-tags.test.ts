@@ -1,4 +1,4 @@
-/** Services and drains in a real agent: its start, changes of tags, reloads and restarts. */
+/** Tests the service and drain tags of a real agent across tag updates, reloads and restarts. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -35,7 +35,7 @@ function tagsOf(agent: Agent): Record<string, string> {
 }
 
 describe("services of an agent", () => {
-  it("are announced with their first result, and follow their checks", async () => {
+  it("are announced with their first check result, and updated when the result changes", async () => {
     const { agent, log } = await agents.start("a", {
       services: [web(), { name: "ntp", port: 123 }],
     });
@@ -47,7 +47,7 @@ describe("services of an agent", () => {
     expect(log()).toContain('Service web is critical: "disk full (exit status 2)"');
   });
 
-  it("overrule a client, and stay out of the tags file", async () => {
+  it("override a client's tag changes, and are not saved in the tags file", async () => {
     const tagsFile = join(folder, "tags");
     const { agent } = await agents.start("a", { tagsFile, services: [web()] });
 
@@ -58,7 +58,7 @@ describe("services of an agent", () => {
     expect(JSON.parse(readFileSync(tagsFile, "utf8"))).toEqual({ a: "b" });
   });
 
-  it("stop the start unless there is room for their longest state and a drain", async () => {
+  it("prevent startup unless the tags have room for their longest state and a drain", async () => {
     const start = (length: number): ReturnType<RunningAgents["start"]> =>
       agents.start("a", { tags: { a: "x".repeat(length) }, services: [web()] });
     await expect(start(435)).rejects.toThrow(/limit of 512 bytes: .* no room for a drain/);
@@ -73,7 +73,7 @@ describe("services of an agent", () => {
     await until("web is critical", () => tagsOf(agent)["service.web"] === "80:critical");
   });
 
-  it("keep a tag that the program has set on the member itself", async () => {
+  it("preserve a tag that the application set directly on the Serf member", async () => {
     const { agent } = await agents.start("a", { tags: { old: "1" }, services: [web()] });
     const { old: _, ...others } = tagsOf(agent);
     await agent.serf.setTags({ ...others, own: "1" });
@@ -90,7 +90,7 @@ describe("services of an agent", () => {
     );
   });
 
-  it("tell their output to whoever asks, also between long names, and not to handlers", async () => {
+  it("serve check output by query, even with long member names, without notifying handlers", async () => {
     breakService(`${"é".repeat(1_000)}the end`);
     const checked = await agents.start("a".repeat(250), { services: [web()] });
     const { agent } = await agents.start("b".repeat(250), { startJoin: [checked.address] });
@@ -134,7 +134,7 @@ describe("a reload", () => {
       "used by both a and job",
     ],
     [{ tags: { long: "x".repeat(500) } }, "limit of 512 bytes"],
-  ])("that is refused applies nothing, also no handler (%#)", async (changed, fault) => {
+  ])("changes nothing, including handlers, if it is rejected (%#)", async (changed, fault) => {
     const { agent } = await agents.start("a", { tags: { az: "a" } });
     await agent.services.register([{ name: "job", port: 9, check: { id: "beat", ttl: "1h" } }]);
     const [config, tags] = [agent.config, tagsOf(agent)];
@@ -169,7 +169,7 @@ describe("a reload", () => {
     expect(log()).toContain('Reload discards tags set at run time: "service.x=2:passing".');
   });
 
-  it("keeps drains, and names the other tags that it discards", async () => {
+  it("keeps drains, and logs the other run-time tags that it discards", async () => {
     const tags = { redis: "replica", old: "1", "serf.drain.db": "configured" };
     const { agent, log } = await agents.start("a", { tags });
     const set = { redis: "primary", extra: "x", "serf.drain": "disk" };
@@ -203,7 +203,7 @@ describe("a drain", () => {
     expect(existsSync(join(folder, "file.drain"))).toBe(false);
   });
 
-  it("works without a file that can be written, and the agent says that it will not last", async () => {
+  it("works without a writable file, but is reported as not surviving a restart", async () => {
     const plain = await agents.start("a");
     const broken = await agents.start("b", { snapshotPath: join(folder, "file") });
     mkdirSync(join(folder, "file.drain"));

@@ -36,7 +36,7 @@ async function firstResult(entry: object): Promise<string> {
   return `${check.lastResult?.state}: ${check.lastResult?.output}`;
 }
 
-/** @returns `host:port`. */
+/** Starts an HTTP server and returns its `host:port`. */
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener);
   servers.push(server);
@@ -44,7 +44,7 @@ async function serve(listener: RequestListener): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** A server that sends these bytes for every request. @returns its URL. */
+/** Starts a TCP server that responds to every request with `bytes`, and returns its URL. */
 async function serveBytes(bytes: string, { staysOpen = false } = {}): Promise<string> {
   const server = createTcpServer((socket) => {
     socket.on("error", () => {}).once("data", () => socket[staysOpen ? "write" : "end"](bytes));
@@ -54,7 +54,7 @@ async function serveBytes(bytes: string, { staysOpen = false } = {}): Promise<st
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-/** A process that has ended counts as gone before its parent has collected it. */
+/** A zombie process does not count as running. */
 function isRunning(pid: string): boolean {
   try {
     return !readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
@@ -70,13 +70,16 @@ describe("an HTTP check", () => {
     [429, "warning", "429 Too Many Requests: why"],
     [302, "critical", "302 Found: why"],
     [500, "critical", "500 Internal Server Error: why"],
-  ])("takes %i for %s, and shows neither password nor query", async (status, state, output) => {
-    const address = await serve((_, response) => response.writeHead(status).end("why\n"));
+  ])(
+    "maps status %i to %s, and omits the password and query string from the output",
+    async (status, state, output) => {
+      const address = await serve((_, response) => response.writeHead(status).end("why\n"));
 
-    expect(await firstResult({ http: `http://me:secret@${address}/health?token=secret` })).toBe(
-      `${state}: HTTP GET http://${address}/health: ${output}`,
-    );
-  });
+      expect(await firstResult({ http: `http://me:secret@${address}/health?token=secret` })).toBe(
+        `${state}: HTTP GET http://${address}/health: ${output}`,
+      );
+    },
+  );
 
   it("is critical if the server hangs before its status", async () => {
     const http = `http://${await serve(() => {})}/`;
@@ -118,13 +121,13 @@ describe("an HTTP check", () => {
     ],
     ["SSH-2.0-OpenSSH_9.2\r\n", /^critical: .*: the response is not HTTP$/],
     [`HTTP/1.1 200 OK\r\nX: ${"x".repeat(300_000)}`, /^critical: .*exceed 256 KiB$/],
-  ])("ends although the server keeps the connection open (%#)", async (bytes, result) => {
+  ])("finishes even if the server keeps the connection open (%#)", async (bytes, result) => {
     expect(await firstResult({ http: await serveBytes(bytes, { staysOpen: true }) })).toMatch(
       result,
     );
   });
 
-  it("keeps only the start of a response without an end", async () => {
+  it("truncates an endless response body", async () => {
     const address = await serve((_, response) => response.writeHead(503).write("é".repeat(1e6)));
 
     const output = (await firstResult({ http: `http://${address}/` })).replace("critical: ", "");
@@ -171,7 +174,7 @@ describe("an HTTP check", () => {
     );
   });
 
-  it("sends its body again to the same host, and to no other", async () => {
+  it("resends the body on a redirect only to the same host", async () => {
     const address: string = await serve((request, response) => {
       const host = request.url === "/away" ? address.replace("127.0.0.1", "localhost") : address;
       if (request.url !== "/end")
@@ -184,7 +187,7 @@ describe("an HTTP check", () => {
     expect(await firstResult({ ...check, http: `http://${address}/away` })).toContain("got []");
   });
 
-  it("names the key of a time-out that it has by default", async () => {
+  it("suggests the 'timeout' setting only when the default timeout expires", async () => {
     const http = `http://${await serve(() => {})}/`;
 
     expect(await firstResult({ http, timeout: undefined })).toMatch(
@@ -227,9 +230,9 @@ describe("a gRPC check", () => {
     );
   });
 
-  it("reads every printable character, and trailers behind headers of several frames", async () => {
+  it("decodes every printable character, and trailers after headers that span several frames", async () => {
     const printable = String.fromCharCode(...Array.from({ length: 95 }, (_, at) => 32 + at));
-    // Frequent letters make the server choose Huffman's code.
+    // Pad with a common letter so that the server uses HPACK Huffman coding.
     const message = `e${printable}${"e".repeat(200)}`;
     const grpc = await serveStreams((stream) => {
       const headers = { "grpc-message": message, "x-long": "~".repeat(20_000), "x-last": "é" };
@@ -253,7 +256,7 @@ describe("a gRPC check", () => {
     );
   });
 
-  it("ends if the server hangs, or speaks HTTP/1", async () => {
+  it("is critical if the server hangs or speaks HTTP/1", async () => {
     expect(await firstResult({ grpc: await serveStreams(() => {}), timeout: "100ms" })).toMatch(
       /^critical.*timed out/,
     );
@@ -287,11 +290,11 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     ["echo slow >&2; exit 1", "warning: slow (exit status 1)"],
     ["exit 2", "critical: exit status 2"],
     ["kill -9 $$", "critical: signal: killed"],
-  ])("takes `%s` for %s", async (script, result) => {
+  ])("reports `%s` as %s", async (script, result) => {
     expect(await firstResult({ script })).toBe(result);
   });
 
-  it("runs `args` without reading them as a command", async () => {
+  it("runs `args` without shell interpretation", async () => {
     expect(await firstResult({ args: ["printf", "%s", "$HOME; 'a b'"] })).toBe(
       "passing: $HOME; 'a b'",
     );
@@ -300,12 +303,15 @@ describe.runIf(process.platform === "linux")("a script check", () => {
   it.each([
     ["head -c 5000 /dev/zero | tr '\\0' '\\377'; exit 2", /\(exit status 2\)$/],
     ["echo standby; seq 1000; exit 2", /^standby\n1\n/],
-  ])("keeps 512 bytes of `%s`, with what matters", async (script, kept) => {
-    const output = (await firstResult({ script })).replace("critical: ", "");
+  ])(
+    "truncates the output of `%s` to 512 bytes, keeping the relevant part",
+    async (script, kept) => {
+      const output = (await firstResult({ script })).replace("critical: ", "");
 
-    expect(output).toMatch(kept);
-    expect(Buffer.byteLength(output)).toBeLessThanOrEqual(512);
-  });
+      expect(output).toMatch(kept);
+      expect(Buffer.byteLength(output)).toBeLessThanOrEqual(512);
+    },
+  );
 
   it.each([
     ["exceeds its time", "", "wait", "300ms", /^critical: script: timed out/],
@@ -313,7 +319,7 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     ["hangs in timeout", "timeout 600", "wait", "300ms", /^critical: script: timed out/],
     ["hangs in setsid", "setsid -w", "wait", "300ms", /^critical: script: timed out/],
     ["leaves timeout behind", "timeout 600", "true", "30s", /^passing/],
-  ])("is ended with its descendants when it %s", async (title, wrapper, last, timeout, result) => {
+  ])("is killed with its descendants when it %s", async (title, wrapper, last, timeout, result) => {
     const file = join(folder, title.replaceAll(" ", "-"));
 
     const child = `${wrapper} sh -c 'echo $$ > ${file}; exec sleep 600' >/dev/null 2>&1`;

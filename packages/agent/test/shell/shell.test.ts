@@ -11,7 +11,7 @@ function outputOf({ stdout }: ChildProcess): Promise<string> {
   return stdout === null ? Promise.reject(new Error("no output")) : text(stdout);
 }
 
-/** Windows, as far as this file uses it: its programs are scripts that print their arguments. */
+/** Fakes Windows by providing `cmd` and `taskkill` as shell scripts. */
 function windows(shellScript: string): ShellSystem & { readonly killedPath: string } {
   const folder = mkdtempSync(join(tmpdir(), "serf-shell-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -29,13 +29,13 @@ describe("startShell", () => {
     expect(await outputOf(child)).toBe("1\n2\n3\n");
   });
 
-  it("gives a quoted word to the command unchanged", async () => {
+  it("passes a quoted argument to the command unchanged", async () => {
     const word = `it's "$HOME" \\ *`;
 
     expect(await outputOf(startShell(`printf %s ${shellWord(word)}`))).toBe(word);
   });
 
-  it("gives cmd.exe the command with its own quotes on Windows", async () => {
+  it("preserves the command's quotes for cmd.exe on Windows", async () => {
     const system = windows(String.raw`printf '%s\n' "$@"`);
     const command = `nginx -t -c ${shellWord(String.raw`C:\Program Files\a.conf`, system)}`;
 
@@ -46,15 +46,15 @@ describe("startShell", () => {
 });
 
 describe("killShell", () => {
-  it("ends the children of a command too", async () => {
+  it("also kills the command's child processes", async () => {
     const child = startShell("sleep 60 & echo started; wait", { hasOwnGroup: true });
     child.stdout?.once("data", () => killShell(child));
 
-    // The output closes only when `sleep` has ended.
+    // `sleep` holds the output pipe open, so "close" proves that it has exited.
     expect(await once(child, "close")).toEqual([null, "SIGKILL"]);
   });
 
-  it("asks taskkill to end the whole tree on Windows", async () => {
+  it("kills the process tree with taskkill on Windows", async () => {
     const system = windows("exec sleep 60");
     const child = startShell("wait", { hasOwnGroup: true }, system);
 
@@ -64,7 +64,7 @@ describe("killShell", () => {
     expect(readFileSync(system.killedPath, "utf8")).toBe(`/pid ${child.pid} /t /f\n`);
   });
 
-  it("ends the shell itself if taskkill fails, and says so", async () => {
+  it("kills the shell and warns if taskkill fails", async () => {
     const system = windows("exec sleep 60");
     const taskkill = join(system.env["PATH"] ?? "", "taskkill");
     writeFileSync(taskkill, "#!/bin/sh\necho Access is denied. >&2; exit 1\n");

@@ -36,7 +36,7 @@ describe("Metrics (agent specification §12)", () => {
     );
   });
 
-  it("keeps one minute and forgets what is older", () => {
+  it("retains only the last minute of intervals", () => {
     let nowMs = 0;
     const metrics = new Metrics(() => nowMs, "host");
 
@@ -48,7 +48,7 @@ describe("Metrics (agent specification §12)", () => {
     expect(metrics.dump().trimEnd().split("\n")).toHaveLength(METRIC_INTERVAL_LIMIT);
   });
 
-  it("gives totals since the start that never fall, with the last minute beside them", () => {
+  it("reports cumulative totals alongside the last minute's values", () => {
     let nowMs = 0;
     const metrics = new Metrics(() => nowMs, "host");
     metrics.count(["serf", "events"]);
@@ -88,7 +88,7 @@ describe("Metrics (agent specification §12)", () => {
     });
   });
 
-  it("names gauges in a snapshot alike with and without a daemon to send to", () => {
+  it("adds the host name to gauges for sinks, but not in snapshots", () => {
     const metrics = new Metrics(() => 0, "host");
     const sent: string[] = [];
     metrics.addSink({ write: (_kind, name) => sent.push(name), close: () => {} });
@@ -185,7 +185,7 @@ describe("Metrics (agent specification §12)", () => {
     for (const packet of packets) expect(packet.length).toBeLessThanOrEqual(STATSD_PACKET_BYTES);
   });
 
-  it("drops lines a statsite daemon does not take, beyond its limit", async () => {
+  it("drops lines when the statsite buffer is full", async () => {
     let receivedBytes = 0;
     let hasEnded = false;
     const server = createServer((socket) => {
@@ -196,7 +196,7 @@ describe("Metrics (agent specification §12)", () => {
     const sink = openStatsite(`127.0.0.1:${(server.address() as AddressInfo).port}`);
     const name = "x".repeat(64 * 1024);
 
-    // All at once: nothing is sent before the loop is over.
+    // The loop is synchronous, so nothing is sent until all lines have been written.
     for (let count = 0; count < 256; count += 1) sink.write("counter", name, 1);
     sink.close();
     await until("the end", () => hasEnded);
@@ -207,7 +207,7 @@ describe("Metrics (agent specification §12)", () => {
   });
 
   it.runIf(hasIpv6)(
-    "looks a daemon's name up once for many packets, and finds one that has only IPv6",
+    "resolves the daemon's name once for many packets, and supports an IPv6-only daemon",
     async () => {
       const socket = createSocket("udp6");
       const packets: string[] = [];
@@ -222,7 +222,8 @@ describe("Metrics (agent specification §12)", () => {
 
       for (let count = 0; count <= 100; count += 1) sink.write("counter", "x".repeat(700), count);
 
-      // Only so many wait for the lookup. The last line is sent later.
+      // Only STATSD_WAITING_LIMIT packets are queued during the lookup. The last line is sent
+      // later.
       await until("the last line", () => packets.at(-1)?.includes(":100.") === true);
       expect(packets).toHaveLength(STATSD_WAITING_LIMIT + 1);
       sink.close();
@@ -231,7 +232,7 @@ describe("Metrics (agent specification §12)", () => {
     },
   );
 
-  it("says once that metrics do not reach their daemon", async () => {
+  it("reports a send failure only once per sink", async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -269,7 +270,7 @@ describe("Metrics (agent specification §12)", () => {
   });
 
   it.each(["localhost", "127.0.0.1:", "127.0.0.1:foo", "127.0.0.1:99999", "127.0.0.1:0"])(
-    "refuses %s, to which nothing can be sent",
+    "rejects the invalid address %s",
     (address) => {
       expect(() => openStatsd(address)).toThrow();
       expect(() => openStatsite(address)).toThrow();

@@ -1,4 +1,7 @@
-/** Faults of a test network that last for a whole history. `anchor` has a service, and `lb-2` only reads. */
+/**
+ * Network faults that last for a whole simulated history. The machine `anchor` provides a service,
+ * and `lb-2` is only a consumer.
+ */
 import type { SerfTestNetwork } from "@x/serf/testing";
 import { TokenBucket } from "@x/swim/core/internal";
 
@@ -18,10 +21,10 @@ const dropping =
   (packet) =>
     isDropped(packet) ? "dropped" : "passes";
 
-/** The firewall that rejects does so in the last 4 s of each such period. */
+/** The intermittent firewall rejects traffic during the last 4 s of each period. */
 export const PERIOD_MS = 40_000;
 
-/** By title. Each history gets a firewall of its own. */
+/** Firewall factories by title, so that histories share no firewall state. */
 export const NETWORK_FAULTS: Readonly<Record<string, () => Firewall>> = {
   "only TCP gets through": () => dropping(({ kind }) => kind === "datagram"),
   "long datagrams are dropped": () => dropping(({ bytes }) => bytes > 1_200),
@@ -61,7 +64,7 @@ export function impair(network: SerfTestNetwork, firewall: Firewall): void {
     };
     transport.openStream = (streamId, target, timeoutMs) => {
       const verdict = verdictOn("connection", target.address, 0);
-      // Nothing listens on port 1.
+      // Simulate a refused connection by dialling port 1, where nothing listens.
       if (verdict !== "dropped")
         dial(streamId, verdict === "passes" ? target : { ...target, port: 1 }, timeoutMs);
     };

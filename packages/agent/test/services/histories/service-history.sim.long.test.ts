@@ -1,4 +1,7 @@
-/** A share of the histories of `service-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+/**
+ * Runs a subset of the histories in `service-history.sim.nightly.test.ts`, and injects bugs to show
+ * that the invariant checks can fail.
+ */
 import { Catalogue } from "@x/services";
 import { CatalogueReader } from "@x/services/node/internal";
 import { Campaign } from "@x/simulator";
@@ -21,7 +24,7 @@ async function tellAll(): Promise<void> {
 
 afterEach(() => vi.restoreAllMocks());
 
-it("the promises about services hold in random histories", { timeout: 300_000 }, async () => {
+it("service discovery invariants hold in random histories", { timeout: 300_000 }, async () => {
   await tellAll();
 
   const wanted = [
@@ -42,23 +45,19 @@ it("the promises about services hold in random histories", { timeout: 300_000 },
   expect(wanted.filter((what) => campaign.counted(what) === 0)).toEqual([]);
 });
 
-it("they are broken if a restart forgets", { timeout: 300_000 }, async () => {
+it("detects a catalogue that is lost on restart", { timeout: 300_000 }, async () => {
   vi.spyOn(LocalCatalogue.prototype, "parts").mockImplementation(function* () {});
 
   await expect(tellAll()).rejects.toThrow(/has an empty list/);
 });
 
-it(
-  "they are broken if members go by time before the first exchange",
-  { timeout: 300_000 },
-  async () => {
-    vi.spyOn(Catalogue.prototype, "keepsMissing", "set").mockImplementation(() => {});
+it("detects members that expire before the first push/pull", { timeout: 300_000 }, async () => {
+  vi.spyOn(Catalogue.prototype, "keepsMissing", "set").mockImplementation(() => {});
 
-    await expect(tellAll()).rejects.toThrow(/has an empty list/);
-  },
-);
+  await expect(tellAll()).rejects.toThrow(/has an empty list/);
+});
 
-it("they are broken if a list counts before it is complete", { timeout: 300_000 }, async () => {
+it("detects a list that is reported as complete too early", { timeout: 300_000 }, async () => {
   vi.spyOn(CatalogueReader.prototype, "state", "get").mockReturnValue("complete");
 
   await expect(tellAll()).rejects.toThrow(/has an empty list/);

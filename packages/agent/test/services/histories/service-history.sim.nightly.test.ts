@@ -9,7 +9,7 @@ const campaign = new Campaign({
 });
 
 it.each(campaign.batches)(
-  "the promises about services hold in a random history ($title)",
+  "service discovery invariants hold in a random history ($title)",
   (batch) => campaign.runWaiting(batch, async (seed) => void (await runHistory(seed))),
   600_000,
 );

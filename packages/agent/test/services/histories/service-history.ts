@@ -1,18 +1,22 @@
 /**
- * A random history of five machines: registrations, reloads, drains, bursts of them, restarts with and
- * without files or from an image, downtimes of hours and days, lost packets, and cuts that may outlast an
- * hour or a day, several at once. Every other history has a poor network throughout. Each machine is also
- * a reader. Ten times a second, every reader whose list is not unknown must keep these promises:
+ * Randomised simulation test of service discovery on five machines.
  *
- * 1. It shows no instance that never was, and misses nobody of its image.
- * 2. `web` is not empty. `anchor` has a usable instance throughout, though not always the same one.
- * 3. `db`, which only `anchor` has, is not empty.
+ * A history is a seeded sequence of registrations, reloads and drains (single or in bursts),
+ * restarts (with state files, without them, or from a machine image), packet loss, and downtimes
+ * and partitions of up to many days. Faults can overlap, and about half of the histories also have
+ * a permanent network fault. Every machine is a service consumer too. These invariants are checked
+ * every 100 ms:
  *
- * The last two hold for a reader while it has been able to reach `anchor` for a while. The third also
- * holds during cuts, for a reader that has once seen `db` and has not lost its files since. It ends only
- * when the list is complete, and the reader has known `anchor` as failed or missing for a day.
+ * 1. A consumer lists no instance that never existed, and reports no member of an image as missing.
+ * 2. `web` is not empty, because the machine `anchor` always has some usable instance of it.
+ * 3. `db`, which runs only on `anchor`, is not empty.
  *
- * In the end all readers must be complete, and show exactly what the machines have.
+ * Invariants 2 and 3 apply once a consumer has been able to reach `anchor` for `CALM_MS`, unless
+ * its list state is unknown. Invariant 3 also applies during partitions, if the consumer has seen
+ * `db` and has kept its state files. That guarantee ends only when the list is complete and the
+ * consumer has regarded `anchor` as failed or missing for a day.
+ *
+ * At the end, every consumer must have a complete list of exactly the instances that exist.
  */
 import { createTestNetwork } from "@x/serf/testing";
 import { SeededRandom } from "@x/simulator";
@@ -23,17 +27,21 @@ import { SkippingClock } from "./skipping-clock.ts";
 const NAMES = ["anchor", "web-1", "web-2", "lb-1", "lb-2"];
 const SEEDS = ["anchor", "lb-1"];
 const STEP_COUNT = 30;
-/** The time in which news reaches every member that can be reached, also with 20 % loss. */
+/** Time allowed for an update to spread to all reachable members, even with 20% packet loss. */
 const CALM_MS = 45_000;
 const HOUR_MS = 3_600_000;
 const LONG_TIMES_MS = [1.1, 2, 5, 30, 24 * 40].map((hours) => hours * HOUR_MS);
-/** `reconnect_timeout`, less what passes without a skip. */
+/** `reconnect_timeout`, minus a margin for the time that passes between clock skips. */
 const FORGET_MS = 22 * HOUR_MS;
-/** In one of so many histories, gossip too runs through the first long cut. */
+/** One history in this many simulates its first long partition instead of skipping the time. */
 const UNSKIPPED_EVERY = 50;
 const DB = { name: "db", id: "db-main", port: 5432 };
 
-/** @returns how often each thing has happened. @throws with the story if a promise is broken. */
+/**
+ * Runs the history for a seed.
+ * @returns how often each kind of step and check occurred.
+ * @throws if an invariant is violated. The message lists the steps so far.
+ */
 export async function runHistory(seed: number): Promise<ReadonlyMap<string, number>> {
   const history = new History(seed);
   try {
@@ -50,15 +58,15 @@ class History {
   readonly #network;
   readonly #machines: readonly Machine[];
   readonly #story: string[] = [];
-  /** For each reader: from when on it must know the services of `anchor`. */
+  /** The time from which each consumer must list the services of `anchor`. */
   readonly #dueMs = new Map<Machine, number>();
-  /** For each reader: since when it has had `db`, without a loss of its files. */
+  /** When each consumer first listed `db`. Reset when the consumer loses its state files. */
   readonly #sawDbMs = new Map<Machine, number>();
-  /** For each reader: the long times since `anchor` was last alive in its list and its file. */
+  /** Total duration of the long outages since each consumer last saved `anchor` as alive. */
   readonly #lostMs = new Map<Machine, number>();
-  /** For each reader that lists `anchor` as alive: since when. */
+  /** The time since which each consumer has continuously listed `anchor` as alive. */
   readonly #aliveMs = new Map<Machine, number>();
-  /** The readers whose last start was from an image. */
+  /** The machines that were last started from an image. */
   readonly #clones = new Set<Machine>();
   readonly #judgedRevisions = new WeakMap<object, number>();
   readonly #calendar: SkippingClock;
@@ -94,7 +102,7 @@ class History {
     this.#network.lossRatio = 0;
     for (const machine of this.#machines) if (!machine.reader) await this.#start(machine, "own");
     await this.#wait(2 * CALM_MS);
-    // The end must not fall into an outage of a poor network, or right after one.
+    // Time the final check so that it is not during or just after a periodic firewall outage.
     await this.#wait((1.75 * PERIOD_MS - (this.#nowMs % PERIOD_MS)) % PERIOD_MS);
     for (const machine of this.#machines) this.#judgeEnd(machine);
   }
@@ -159,7 +167,7 @@ class History {
     this.#tell("cut", this.#cutOff.join());
   }
 
-  /** Hours or days pass, once gossip has noticed the faults. */
+  /** Waits for failure detection, then advances the time by hours or days. */
   async #passLong(kind: string): Promise<void> {
     await this.#wait(CALM_MS / 2);
     const isSkipped = this.#skipsNextCut || kind !== "long cut";
@@ -175,7 +183,7 @@ class History {
   #change(machine: Machine): void {
     const kind = this.#pick(["reload", "register", "deregister", "drain", "end-drain"] as const);
     const ids = machine.state.instances.map(({ definition }) => definition.fields.id);
-    // What is in the configuration of `anchor` stays usable.
+    // Never drain or deregister the configured instances of `anchor`: the invariants need them.
     const id = this.#pick(
       ids.filter((each) => machine.name !== "anchor" || each.startsWith("added")),
     );
@@ -194,7 +202,7 @@ class History {
 
   #configOf(name: string): readonly object[] {
     if (name.startsWith("lb")) return [];
-    // Only one that has nothing but a name and a port fits into a tag.
+    // Cover both encodings: an instance fits in a tag only if it has just a name and a port.
     const web =
       this.#random() < 0.3
         ? { name: "web", port: (this.#port += 1) }
@@ -225,7 +233,8 @@ class History {
       this.#lostMs.set(machine, Infinity);
     }
     if (this.#cutOff.length > 0) this.#tell("start during a cut", machine.name);
-    // Two members that know nothing may take each other for the cluster. Only files help then.
+    // Two members without state files may join each other and assume that they are the whole
+    // cluster, so allow time to converge after a recent fault.
     if (!hasFiles && this.#nowMs < this.#lastFaultMs + CALM_MS)
       this.#dueMs.set(machine, this.#nowMs + CALM_MS);
     if (!hasFiles) this.#sawDbMs.delete(machine);
@@ -237,7 +246,7 @@ class History {
     this.#judge(machine);
     this.#aliveMs.delete(machine);
     this.#tell("crash", machine.name);
-    // The file may be a few seconds old.
+    // The catalogue is saved every 3 s, so the file may not contain `db` yet.
     if (this.#nowMs - (this.#sawDbMs.get(machine) ?? 0) <= 3_000) this.#sawDbMs.delete(machine);
     machine.crash();
     this.#noteFaults();
@@ -280,7 +289,7 @@ class History {
     if (state === "complete" && (this.#lostMs.get(machine) ?? 0) >= FORGET_MS)
       this.#sawDbMs.delete(machine);
     const has = (name: string): boolean => (catalogue.service(name)?.serving.length ?? 0) > 0;
-    // A machine that reaches no seed knows no more than its image.
+    // Until a cloned machine reaches a seed, it knows only the catalogue from its image.
     const hasOnlyImage = state === "remembered" && this.#lostMs.get(machine) === Infinity;
     const isDue = this.#nowMs >= (this.#dueMs.get(machine) ?? 0) && !hasOnlyImage;
     if (isDue && !has("web")) this.#fail(`${machine.name} has an empty list of web`);
@@ -314,7 +323,7 @@ class History {
     }
     const sinceMs = this.#aliveMs.get(machine) ?? this.#nowMs;
     this.#aliveMs.set(machine, sinceMs);
-    // The file may be a few seconds old.
+    // The catalogue is saved every 3 s, so wait until the file also lists `anchor` as alive.
     if (this.#nowMs - sinceMs > 3_000) this.#lostMs.delete(machine);
   }
 

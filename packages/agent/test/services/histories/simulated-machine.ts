@@ -1,4 +1,7 @@
-/** An agent's services on a test network: the real member, announcer, readiness and catalogue. */
+/**
+ * Simulates an agent's service discovery on a test network, using the real Serf member, tag
+ * announcer, readiness tracker and catalogue.
+ */
 import { respondWithin } from "@x/serf/services";
 import { TagAnnouncer } from "@x/serf/services/internal";
 import type { SerfTestNetwork } from "@x/serf/testing";
@@ -23,7 +26,7 @@ import { LocalCatalogue } from "../../../src/services/reader/local-catalogue.ts"
 const JOIN_MS = 10_000;
 const SAVE_MS = 3_000;
 
-/** A member that every image remembers. It was removed from the cluster long ago. */
+/** A member that was removed from the cluster long ago but is still in every machine image. */
 export const RETIRED = {
   name: "retired",
   address: "10.9.9.9",
@@ -41,17 +44,17 @@ export interface SavedFile {
   readonly node: string;
 }
 
-/** What a machine finds at its start: its own files, none, or the catalogue file of another one. */
+/** The disk at startup: the machine's own state files, no files, or another machine's catalogue. */
 export type Disk = "own" | "empty" | SavedFile;
 
 export class Machine {
   readonly name: string;
-  /** The entries of its configuration. */
+  /** The service entries in the machine's configuration. */
   config: readonly object[];
   state: MemberState = emptyMember({ hash: documentHash, keeps: "drains" });
-  /** While its agent runs. */
+  /** Undefined while the agent is down. */
   reader: CatalogueReader<RpcMember> | undefined;
-  /** Every instance that it has ever had, as `service port`. */
+  /** Every instance that this machine has ever had, as `service port`. */
   readonly everHad = new Set<string>();
   readonly #network: SerfTestNetwork;
   readonly #calendar: Clock;
@@ -70,13 +73,13 @@ export class Machine {
     this.config = config;
   }
 
-  /** Its catalogue file, for other machines to start from. */
+  /** Returns the catalogue file with `RETIRED` added, as an image for starting other machines. */
   takeImage(): SavedFile | undefined {
     const line = JSON.stringify({ members: [{ member: RETIRED }], documents: [] });
     return this.#file && { ...this.#file, lines: [...this.#file.lines, line] };
   }
 
-  /** @returns whether it was applied. */
+  /** @returns whether the change was applied. */
   apply(change: MemberChange): boolean {
     const nowMs = this.#network.clock.nowMs();
     const { state } = applyChange(this.state, change, {
@@ -124,7 +127,7 @@ export class Machine {
     });
     const config = { startJoin: [], retryJoin: seeds, discover: "", readyTimeoutMs: 60_000 };
     const watch = new ReadinessTracker({ serf, config, log() {} });
-    // Services go on working whatever happens to agents and gossip.
+    // Connection tests succeed except for `RETIRED`: faults affect agents and gossip, not services.
     const own = new LocalCatalogue({
       serf,
       clock: this.#calendar,

@@ -1,9 +1,11 @@
 import type { Clock } from "@x/swim/node";
 
-/** The clock of catalogues and their files. It can skip days, which gossip would take minutes to simulate. */
+/**
+ * A clock for catalogues that can jump ahead by days. Simulating days of gossip would take minutes.
+ */
 export class SkippingClock implements Clock {
   readonly #base: Clock;
-  /** For each running timer: what sets it anew. */
+  /** One callback per pending timer, which reschedules the timer after a skip. */
   readonly #timers = new Set<() => void>();
   #skippedMs = 0;
 
