@@ -1,7 +1,10 @@
 /** Recognises attempts to select a network interface through `bind` or `advertise`. */
 import { networkInterfaces } from "node:os";
 
-/** Common names are recognised too, because `serf validate` may run on another machine. */
+/**
+ * Common interface names are recognised even if this machine lacks them, because `serf validate`
+ * may not run on the agent's machine.
+ */
 const INTERFACE_NAME = /^(?:eth|en[opsx]?|wlan|wlp|bond|br|tun|wg)\d\w*$/;
 const USE_IFACE = "To use the address of a network interface, specify -iface=NAME";
 

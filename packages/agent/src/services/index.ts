@@ -1,5 +1,6 @@
 /**
- * Services for the clients of an agent: `followServices`, `serviceClient`, and the types of `client.services`.
+ * Service discovery for clients of an agent: `followServices`, `serviceClient`, and the types of
+ * `client.services`.
  *
  * @packageDocumentation
  */

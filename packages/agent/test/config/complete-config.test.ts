@@ -4,7 +4,7 @@ import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { completeConfig } from "../../src/config/complete-config.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 
-it("leaves out a misspelt field of a program's configuration, and warns of it", async () => {
+it("ignores a misspelt configuration field, with a warning", async () => {
   const warnings: string[] = [];
   const listener = ({ message }: Error): void => void warnings.push(message);
   process.on("warning", listener);

@@ -12,7 +12,7 @@ const specs: readonly FlagSpec[] = [
   { name: "timeout", kind: "duration", help: "" },
 ];
 
-function faultOf(words: readonly string[]): string {
+function errorOf(words: readonly string[]): string {
   try {
     parseFlags(words, specs);
   } catch (error) {
@@ -35,7 +35,7 @@ describe("parseFlags (CLI specification §2)", () => {
     expect(parseFlags(words, specs).values.get("name")).toBe(value);
   });
 
-  it("never lets a boolean take the next word", () => {
+  it("never consumes the next argument as a boolean flag's value", () => {
     const parsed = parseFlags(["-coalesce", "false"], specs);
 
     expect(parsed.values.get("coalesce")).toBe(true);
@@ -56,14 +56,14 @@ describe("parseFlags (CLI specification §2)", () => {
       ["-", "-name=a"],
     ],
     [["--", "-name=a"], ["-name=a"]],
-  ])("stops at the first plain word of %j", (words, positional) => {
+  ])("stops at the first positional argument of %j", (words, positional) => {
     const parsed = parseFlags(words, specs);
 
     expect(parsed.positional).toEqual(positional);
     expect(parsed.values.size).toBe(0);
   });
 
-  it("appends lists and keeps the order of a shared one", () => {
+  it("accumulates repeated flags, preserving order across flags that share a list", () => {
     const parsed = parseFlags(
       ["-node", "a", "-config-file=1", "-config-dir=2", "-node=b", "-config-file=3"],
       specs,
@@ -85,8 +85,8 @@ describe("parseFlags (CLI specification §2)", () => {
       'invalid value "99999999999999999999" for flag -relay-factor: value out of range',
     ],
     [["-coalesce=maybe"], 'invalid boolean value "maybe" for -coalesce: parse error'],
-  ])("refuses %j in the reference's words", (words, message) => {
-    expect(faultOf(words)).toBe(message);
+  ])("rejects %j with HashiCorp Serf's message", (words, message) => {
+    expect(errorOf(words)).toBe(message);
   });
 });
 
@@ -104,7 +104,7 @@ describe("parseIntegerText", () => {
     expect(parseIntegerText(text)).toBe(value);
   });
 
-  it.each(["", "a", "1__0", "_1", "1_", "0x", "1.5"])("refuses %j", (text) => {
+  it.each(["", "a", "1__0", "_1", "1_", "0x", "1.5"])("rejects %j", (text) => {
     expect(() => parseIntegerText(text)).toThrow("parse error");
   });
 });

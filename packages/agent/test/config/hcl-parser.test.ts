@@ -47,21 +47,21 @@ describe("HCL", () => {
     ["/* a = 1", "unterminated comment"],
     ["a = <<END\n", "expected a line with only END"],
     [`a = ${"[".repeat(100_000)}`, `more than ${HCL_DEPTH_LIMIT} levels`],
-  ])("refuses a mistake with its line (%#)", (text, why) => {
+  ])("reports a syntax error with its line number (%#)", (text, why) => {
     expect(() => parseHcl(`# first\n${text}`)).toThrow(
       text.includes("<<") ? "line 3: " : "line 2: ",
     );
     expect(() => parseHcl(text)).toThrow(why);
   });
 
-  it("takes a text of the largest size, and no longer one", () => {
+  it("accepts input up to the size limit, and rejects longer input", () => {
     const text = "a{}\n".repeat(HCL_LENGTH_LIMIT / 4);
 
     expect(parseHcl(text)["a"]).toHaveLength(HCL_LENGTH_LIMIT / 4);
     expect(() => parseHcl(`${text} `)).toThrow("1 MiB");
   });
 
-  it("reads back any value, however it is spaced", () => {
+  it("round-trips any value, regardless of whitespace and comments", () => {
     const text = fc.string({ unit: "binary", maxLength: 6 }).filter((each) => !each.includes("${"));
     const { block } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -93,7 +93,7 @@ describe("HCL", () => {
     );
   });
 
-  it("reads any text, or refuses it with a line", () => {
+  it("either parses arbitrary input or throws an HclError with a line number", () => {
     const piece = fc.constantFrom(
       ...'a = { } [ ] , " \\ \n 1 . ${ <<E E /* */ # \\u12 true'.split(" "),
       " ",
@@ -128,7 +128,7 @@ function examine(
 }
 
 describe("an .hcl file", () => {
-  it("gives its services and checks, and a warning of its other keys", () => {
+  it("provides services and checks, and causes a warning about other settings", () => {
     const text =
       'bind_addr = "::"\nservices { name = "a" }\nservices { name = "b" }\ncheck { name = "c", ttl = "5s" }';
 
@@ -158,7 +158,7 @@ describe("an .hcl file", () => {
       'service { name = "a" }\ncheck { name = "c", service_id = "a", udp = ":53" }',
       /a service and its checks.*"udp"/,
     ],
-  ])("in a folder stops no start if it %s", (_, text, warning) => {
+  ])("in a directory does not prevent startup if it %s", (_, text, warning) => {
     const files = {
       "a.hcl": text,
       "b.hcl": 'service { name = "hcl" }',
@@ -181,15 +181,18 @@ describe("an .hcl file", () => {
     'check { name = "c", service_id = "json", tcp = ":80", intervall = "5s" }',
     'check { name = "c", service_id = "jsn", ttl = "5s" }',
     'check { name = "c", udp = ":53" }',
-  ])("in a folder is broken, though it stops no start, if a check may be lost: %j", (text) => {
-    expect(examine({ "a.hcl": text, "c.json": '{"services": ["json:80"]}' })).toMatchObject({
-      services: ["json:80"],
-      faults: [],
-      brokenFiles: [{ fault: expect.stringContaining("a.hcl") as string }],
-    });
-  });
+  ])(
+    "in a directory is reported as broken, without preventing startup, if a check may be lost: %j",
+    (text) => {
+      expect(examine({ "a.hcl": text, "c.json": '{"services": ["json:80"]}' })).toMatchObject({
+        services: ["json:80"],
+        faults: [],
+        brokenFiles: [{ fault: expect.stringContaining("a.hcl") as string }],
+      });
+    },
+  );
 
-  it("that is named by itself must be right", () => {
+  it("must be valid if it is passed with -config-file", () => {
     const { faults } = examine({ "a.hcl": "service {" }, (folder) => [
       `-config-file=${folder}/a.hcl`,
     ]);
@@ -198,8 +201,8 @@ describe("an .hcl file", () => {
   });
 });
 
-describe("a Consul agent's own file", () => {
-  it("is refused with our key for each of its keys", () => {
+describe("a Consul agent configuration file", () => {
+  it("is rejected with advice for each Consul setting", () => {
     const { faults } = examine({
       "consul.json": '{"bind_addr": "::", "data_dir": "/opt/consul", "server": true}',
     });

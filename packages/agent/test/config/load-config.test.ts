@@ -24,7 +24,7 @@ function load(...words: string[]): AgentConfig {
   return loadConfig(words, () => "this-host").config;
 }
 
-function faultsOf(...words: string[]): readonly string[] {
+function errorsOf(...words: string[]): readonly string[] {
   try {
     loadConfig(words, () => "this-host");
   } catch (error) {
@@ -117,7 +117,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     });
   });
 
-  it("takes 0, false and an empty text as not set only for the keys that released agents read so", () => {
+  it("treats 0, false and an empty string as unset only where earlier releases did", () => {
     const first = file("1.json", {
       label: "a",
       disable_rpc: true,
@@ -159,7 +159,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     ]);
   });
 
-  it("takes the gateway's options from files and flags; the TTL as seconds or as a duration", () => {
+  it("reads gateway settings from files and flags, with the TTL in seconds or as a duration", () => {
     const path = file("a.json", { http_names: ["one.example"], dns_ttl: 5, dns_domain: "x." });
 
     expect(load()).toMatchObject({ httpAddress: "", dnsAddress: "", dnsDomain: "serf." });
@@ -180,7 +180,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
       dnsDomain: "cluster.",
       dnsTtlSeconds: 60,
     });
-    expect(faultsOf("-dns-ttl=1500ms")).toEqual([
+    expect(errorsOf("-dns-ttl=1500ms")).toEqual([
       "Invalid TTL: 1.5s. It must be whole seconds, 0 to 2147483647 (flag -dns-ttl)",
     ]);
   });
@@ -202,7 +202,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect(load(`-config-file=${path}`)).toMatchObject({ nodeName: "x", bind: "0.0.0.0" });
   });
 
-  it("asks for the name of the machine only when none is given", () => {
+  it("looks up the host name only if no node name is given", () => {
     let askedCount = 0;
     const hostName = (): string => `asked ${(askedCount += 1)}`;
 
@@ -212,7 +212,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect([named, unnamed, askedCount]).toEqual(["given", "asked 1", 1]);
   });
 
-  it("turns the old role into a tag and says so", () => {
+  it("converts the deprecated role to a tag, with a warning", () => {
     const { config, notices } = loadConfig(["-role=web", "-tag=role=db", "-rejoin"], () => "h");
 
     expect(config.tags).toEqual({ role: "web" });
@@ -222,7 +222,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     ]);
   });
 
-  it("warns of a zero that counts as not set, where its writer would expect another result", () => {
+  it("warns if treating a zero value as unset changes the result", () => {
     const [site, host] = [join(folder, "site.json"), join(folder, "host.json")];
     writeFileSync(site, '{"http_addr": ":8373", "enable_syslog": true, "dns_prefer": "zone"}');
     writeFileSync(
@@ -264,8 +264,8 @@ describe("loadConfig (agent specification §1, §2)", () => {
     [["-bind=::1"], "Invalid bind address: address ::1: too many colons in address: use [::1]"],
     [["-encrypt=*"], "Invalid encryption key: illegal base64 data at input byte 0"],
     [["-profile=bogus"], "Unknown profile: bogus"],
-  ])("refuses %j in the reference's words, and names the flag", (words, fault) => {
-    const faults = faultsOf(...words);
+  ])("rejects %j with HashiCorp Serf's message and the flag name", (words, fault) => {
+    const faults = errorsOf(...words);
 
     expect(faults).toHaveLength(1);
     expect(faults[0]?.slice(0, fault.length)).toBe(fault);
@@ -283,26 +283,26 @@ describe("loadConfig (agent specification §1, §2)", () => {
     ],
     ["user_event_size_limit", -1, "Invalid size limit: -1"],
     ["dns_ttl", "1500ms", "Invalid TTL: 1.5s. It must be whole seconds, 0 to 2147483647"],
-  ])("refuses %s = %j with the key and its file", (key, value, fault) => {
+  ])("rejects %s = %j, reporting the setting and its file", (key, value, fault) => {
     const path = file("a.json", { [key]: value });
 
-    expect(faultsOf(`-config-file=${path}`)).toEqual([`${fault} (key '${key}' in '${path}')`]);
+    expect(errorsOf(`-config-file=${path}`)).toEqual([`${fault} (key '${key}' in '${path}')`]);
   });
 
-  it("says that a file in the configuration directory has another purpose", () => {
+  it("explains that an unrelated JSON file in the directory is loaded as configuration", () => {
     for (const content of [["a key"], { role2: "web", rack: "7" }]) {
       const path = file("other.json", content);
 
-      expect(faultsOf(`-config-dir=${folder}`).at(-1)).toContain(
+      expect(errorsOf(`-config-dir=${folder}`).at(-1)).toContain(
         `This file is not an agent configuration, but every *.json file in '${folder}' is loaded as configuration.`,
       );
-      expect(faultsOf(`-config-file=${path}`).join()).not.toContain("loaded as configuration");
+      expect(errorsOf(`-config-file=${path}`).join()).not.toContain("loaded as configuration");
     }
     file("other.json", { bind: "127.0.0.1", bogus: 1 });
-    expect(faultsOf(`-config-dir=${folder}`).join()).not.toContain("loaded as configuration");
+    expect(errorsOf(`-config-dir=${folder}`).join()).not.toContain("loaded as configuration");
   });
 
-  it("reads UTF-16, and names the line of a file that is no text", () => {
+  it("reads UTF-16, and reports the line number of invalid UTF-8", () => {
     const path = join(folder, "a.json");
     writeFileSync(path, Buffer.from('\ufeff{"node_name": "café"}\r\n', "utf16le"));
     expect(load(`-config-file=${path}`).nodeName).toBe("café");
@@ -341,17 +341,17 @@ describe("loadConfig (agent specification §1, §2)", () => {
       "1 error(s) decoding:\n\n* '' has invalid keys: EVENT_HANDLERS",
     ],
     ['{"a" 1}', "invalid character '1' after object key (line 1, column 6)"],
-  ])("says what is wrong with the file %s", (content, why) => {
+  ])("reports the decoding error for %s", (content, why) => {
     const path = file("a.json", content);
 
-    expect(faultsOf(`-config-file=${path}`)).toEqual([`Error decoding '${path}': ${why}`]);
+    expect(errorsOf(`-config-file=${path}`)).toEqual([`Error decoding '${path}': ${why}`]);
   });
 
-  it("truncates a fraction where a whole number is wanted", () => {
+  it("truncates a fractional value of an integer setting", () => {
     expect(load(`-config-file=${file("a.json", '{"protocol": 4.5}')}`).protocol).toBe(4);
   });
 
-  it("names every fault of every file and flag at once, with file and key", () => {
+  it("reports all errors together, each with its flag or its file and setting", () => {
     const bad = file(
       "bad.json",
       '{"bogus": true, "retry_interval": "x", "reconnect_timeout": "5"}',
@@ -362,7 +362,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     );
     const missing = join(folder, "missing.json");
 
-    const faults = faultsOf(
+    const faults = errorsOf(
       `-config-file=${bad}`,
       `-config-file=${missing}`,
       `-config-file=${good}`,

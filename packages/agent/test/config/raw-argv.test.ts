@@ -5,7 +5,7 @@ const commandLine = (...words: readonly string[]): Uint8Array =>
   Buffer.from(words.map((word) => `${word}\0`).join(""), "latin1");
 
 describe("exactWords", () => {
-  it("restores the bytes that Node has replaced", () => {
+  it("restores the bytes that Node replaced with U+FFFD", () => {
     const original = commandLine("node", "serf.js", "event", "x", "caf\xe9", "");
 
     expect(exactWords(["event", "x", "caf\ufffd", ""], () => original)).toEqual([
@@ -25,7 +25,7 @@ describe("exactWords", () => {
     expect(exactWords(words, refuse)).toBe(words);
   });
 
-  it("keeps Node's words if the system shows no or another command line", () => {
+  it("keeps Node's arguments if the raw command line is unavailable or does not match", () => {
     const words = ["event", "caf\ufffd"];
 
     expect(exactWords(words, () => commandLine("serf"))).toBe(words);

@@ -5,7 +5,7 @@ import { maskSecrets } from "../../src/config/secret-args.ts";
 import { shownConfig } from "../../src/config/redacted-config.ts";
 
 describe("shownConfig", () => {
-  it("is a configuration file that gives the same configuration", () => {
+  it("round-trips through decodeConfig", () => {
     const config = {
       ...defaultAgentConfig,
       retryIntervalMs: 1_500,
@@ -17,7 +17,7 @@ describe("shownConfig", () => {
     expect(decodeConfig(shownConfig(config))).toEqual(config);
   });
 
-  it("hides keys, tokens, and passwords in URLs", () => {
+  it("redacts keys, tokens, and passwords in URLs", () => {
     const services = [
       { name: "web", port: 80, check: { http: "http://me:s3cret@@localhost/a@b" } },
     ];
@@ -56,13 +56,13 @@ describe("shownConfig", () => {
     expect(shownConfig(config)["services"]).toEqual([shown]);
   });
 
-  it("treats every key that sounds like a secret as one", () => {
+  it("marks every setting whose name suggests a secret as secret", () => {
     const sounding = fieldKeys.filter(({ key }) => /(?:key|token|auth|password|secret)$/.test(key));
 
     expect(sounding.filter(({ isSecret }) => isSecret !== true)).toEqual([]);
   });
 
-  it("has no secret whose flag stays in the process list", () => {
+  it("has every secret flag masked in the process list", () => {
     const words = fieldKeys.flatMap(({ isSecret, flag }) => (isSecret && flag ? [flag] : []));
 
     expect(maskSecrets(words)).toEqual(words.map((word) => word.replace(/<.*>/, "***")));

@@ -21,20 +21,20 @@ describe("maskSecrets", () => {
 });
 
 describe("readSecret", () => {
-  it("accepts a typed key, one in a file, and one on standard input", async () => {
+  it("reads a key from the argument, a file or standard input", async () => {
     expect(await readSecret("c2VjcmV0")).toBe("c2VjcmV0");
     expect(await readSecret(`@${keyFile}`)).toBe("c2VjcmV0");
     expect(await readSecret("-", () => Promise.resolve(Buffer.from("key\n")))).toBe("key");
   });
 
-  it("refuses an empty file, with which an agent would not encrypt", async () => {
+  it("rejects empty or missing input, which would disable encryption", async () => {
     const nothing = () => Promise.resolve(new Uint8Array());
 
     await expect(readSecret("-", nothing)).rejects.toThrow("standard input contains no key");
     await expect(readSecret("@/nosuch")).rejects.toThrow("/nosuch");
   });
 
-  it("reads what PowerShell writes, and names a file that is no text", async () => {
+  it("reads PowerShell's UTF-16, and rejects invalid UTF-8 with the file name", async () => {
     const utf16 = () => Promise.resolve(Buffer.from("\ufeffc2VjcmV0\r\n", "utf16le"));
     const latin1 = () => Promise.resolve(Buffer.from("caf\u00e9", "latin1"));
 
@@ -46,7 +46,7 @@ describe("readSecret", () => {
 });
 
 describe("readEncryptWord", () => {
-  it("replaces the key's location by the key itself", async () => {
+  it("replaces an @file argument with the key in that file", async () => {
     expect(await readEncryptWord(["-encrypt", `@${keyFile}`, "-node=a"])).toEqual([
       "-encrypt=c2VjcmV0",
       "-node=a",
@@ -57,7 +57,7 @@ describe("readEncryptWord", () => {
 });
 
 describe.skipIf(process.platform !== "linux")("hideSecrets", () => {
-  it("takes a typed key out of the process list, and keeps the rest and the short name", async () => {
+  it("masks a key in the process list, keeping the other arguments and the short process name", async () => {
     const source = new URL("../../src/config/secret-args.ts", import.meta.url).href;
     const code = `import(${JSON.stringify(source)}).then((m) => { m.hideSecrets(); console.log("hidden"); setInterval(() => {}, 1000); });`;
     const script = join(folder, "program.mjs");

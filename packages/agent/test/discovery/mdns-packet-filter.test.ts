@@ -11,7 +11,7 @@ import {
 /**
  * Found by fuzzing: this short packet claims 121,112 records, and the decoder processed them all.
  */
-const LIAR = Buffer.from(
+const INFLATED_COUNTS = Buffer.from(
   "000080000000000400ffffd90a5f736572665f636c7573045f746370056c6f63616c00000c000100000078001d056f74" +
     "6865720a5f736572665f636c7573045f746370056c6f63616c00056f746865720a5f736572665f636c7573045f746370" +
     "056c6f63616c0000210001000000780013000a00011f0a056f74686572056c6f63616c00",
@@ -34,7 +34,7 @@ describe("a plausible mDNS packet", () => {
     expect(isPlausiblePacket(header(0, 0, MDNS_PACKET_BYTES_LIMIT))).toBe(true);
     expect(isPlausiblePacket(header(0, 0, MDNS_PACKET_BYTES_LIMIT + 1))).toBe(false);
     expect(isPlausiblePacket(new Uint8Array(11))).toBe(false);
-    expect(isPlausiblePacket(LIAR)).toBe(false);
+    expect(isPlausiblePacket(INFLATED_COUNTS)).toBe(false);
   });
 
   it("can be a minimal packet from the DNS encoder", () => {
@@ -62,20 +62,20 @@ describe("a plausible mDNS packet", () => {
   });
 
   it("is required for every packet that a socket accepts", async () => {
-    const [socket, stranger] = [createFilteredSocket("udp4"), createSocket("udp4")];
+    const [socket, sender] = [createFilteredSocket("udp4"), createSocket("udp4")];
     try {
       socket.bind(0, "127.0.0.1");
       await once(socket, "listening");
       const heard = once(socket, "message") as Promise<[Buffer]>;
       const { port } = socket.address();
-      stranger.send(LIAR, port, "127.0.0.1");
-      stranger.send(encode({ type: "query", id: 9, questions: [] }), port, "127.0.0.1");
+      sender.send(INFLATED_COUNTS, port, "127.0.0.1");
+      sender.send(encode({ type: "query", id: 9, questions: [] }), port, "127.0.0.1");
       const [bytes] = await heard;
 
       expect(decode(bytes).id).toBe(9);
     } finally {
       socket.close();
-      stranger.close();
+      sender.close();
     }
   });
 });

@@ -85,25 +85,25 @@ async function ask(port: number, questions: readonly Question[]): Promise<Packet
   }
 }
 
-const flockSize = 50;
+const batchSize = 50;
 
 /**
  * Starts a responder that announces `hostCount` hosts, one batch per query so that no socket buffer
  * overflows.
  */
-async function floodOf(
+async function startResponder(
   port: number,
   hostCount: number,
-): Promise<{ askedCount: () => number; close: () => void }> {
+): Promise<{ queryCount: () => number; close: () => void }> {
   const socket = createSocket({ type: "udp4", reuseAddr: true });
-  let askedCount = 0;
+  let queryCount = 0;
   await new Promise<void>((resolve) => socket.bind(port, "0.0.0.0", resolve));
   socket.addMembership("224.0.0.251", "127.0.0.1");
   socket.on("message", (bytes, source) => {
     if (decode(bytes).type !== "query") return;
-    const first = (askedCount * flockSize) % hostCount;
-    askedCount += 1;
-    for (let index = first; index < Math.min(first + flockSize, hostCount); index += 1) {
+    const first = (queryCount * batchSize) % hostCount;
+    queryCount += 1;
+    for (let index = first; index < Math.min(first + batchSize, hostCount); index += 1) {
       const advertised = { address: `10.1.${index >> 8}.${index & 255}`, port: 7946 };
       const answers = answersTo(
         { name: "_serf_clus._tcp.local", type: "PTR" },
@@ -112,7 +112,7 @@ async function floodOf(
       socket.send(encode({ type: "response", id: 0, answers }), source.port, source.address);
     }
   });
-  return { askedCount: () => askedCount, close: () => socket.close() };
+  return { queryCount: () => queryCount, close: () => socket.close() };
 }
 
 describe("MdnsDiscovery", () => {
@@ -158,7 +158,7 @@ describe("MdnsDiscovery", () => {
   it("remembers no more hosts than its limit, itself included", async () => {
     const port = await freePort();
     const joined = new Set<string>();
-    const answerer = await floodOf(port, DISCOVERED_HOST_LIMIT + 50);
+    const answerer = await startResponder(port, DISCOVERED_HOST_LIMIT + 50);
     try {
       await start({
         port,
@@ -171,8 +171,8 @@ describe("MdnsDiscovery", () => {
       });
 
       await until("as many hosts as it remembers", () => joined.size >= DISCOVERED_HOST_LIMIT - 1);
-      const asked = answerer.askedCount();
-      await until("all hosts once more", () => answerer.askedCount() >= asked + 23);
+      const asked = answerer.queryCount();
+      await until("all hosts once more", () => answerer.queryCount() >= asked + 23);
 
       expect(joined.size).toBe(DISCOVERED_HOST_LIMIT - 1);
     } finally {

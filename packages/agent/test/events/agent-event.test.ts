@@ -25,7 +25,7 @@ describe("a partition", () => {
     ["*", false],
     ["", false],
     ["member-partition-healed", false],
-  ])("comes to scripts and streams that ask for %j: %s", (filter, isWanted) => {
+  ])("matches the handler and stream filter %j: %s", (filter, isWanted) => {
     const event = { kind: "member-partition", members } as const;
 
     expect(parseEventFilter(filter)?.(event)).toBe(isWanted);
@@ -34,7 +34,7 @@ describe("a partition", () => {
     ).toBe(isWanted);
   });
 
-  it("travels to clients like any member event", () => {
+  it("is encoded for RPC clients like any member event", () => {
     const published = new PublishedEvent({ kind: "member-partition", members }, 0);
 
     expect(decodeEvent(published.encode(undefined as never, 0))).toMatchObject({
@@ -45,16 +45,21 @@ describe("a partition", () => {
 });
 
 describe("a suspicion", () => {
-  it.each(["member-suspected", "suspicion-refuted"] as const)("%s is told by name only", (kind) => {
-    const event = reportedEvent({ kind, member: member({ name: "foo" }) });
+  it.each(["member-suspected", "suspicion-refuted"] as const)(
+    "%s needs an explicit filter",
+    (kind) => {
+      const event = reportedEvent({ kind, member: member({ name: "foo" }) });
 
-    expect(event).toEqual({ kind, members });
-    if (event === undefined) return;
-    expect(parseEventFilter(kind)?.(event)).toBe(true);
-    expect(parseEventFilter("*")?.(event)).toBe(false);
-    expect(decodeEvent(new PublishedEvent(event, 0).encode(undefined as never, 0))).toMatchObject({
-      kind,
-      members: [{ name: "foo" }],
-    });
-  });
+      expect(event).toEqual({ kind, members });
+      if (event === undefined) return;
+      expect(parseEventFilter(kind)?.(event)).toBe(true);
+      expect(parseEventFilter("*")?.(event)).toBe(false);
+      expect(decodeEvent(new PublishedEvent(event, 0).encode(undefined as never, 0))).toMatchObject(
+        {
+          kind,
+          members: [{ name: "foo" }],
+        },
+      );
+    },
+  );
 });

@@ -3,7 +3,7 @@ import { EventFanout, EVENT_LINE_LIMIT, EVENT_WINDOW_MS } from "../../src/events
 import { joinOf, member, query, userEvent } from "../support/members.ts";
 
 describe("EventFanout (agent specification §4, §5)", () => {
-  it("logs each event once, and hands it to everybody who still listens", () => {
+  it("logs each event once, and delivers it to all current subscribers", () => {
     const lines: string[] = [];
     const heard: string[] = [];
     const events = new EventFanout((level, text) => lines.push(`[${level}] ${text()}`));
@@ -32,7 +32,7 @@ describe("EventFanout (agent specification §4, §5)", () => {
     expect(lines).toEqual([`[DEBUG] Received event: ${kind}`]);
   });
 
-  it("passes on and logs nothing after it was closed", () => {
+  it("neither delivers nor logs events after close()", () => {
     const lines: string[] = [];
     const heard: string[] = [];
     const events = new EventFanout((_, text) => lines.push(text()));
@@ -53,7 +53,7 @@ describe("EventFanout (agent specification §4, §5)", () => {
     expect(lines[0]).not.toContain("\n");
   });
 
-  it("shortens long names, and counts the events of a flood", () => {
+  it("truncates long names, and logs only a count of events above the rate limit", () => {
     const lines: string[] = [];
     let nowMs = 0;
     const events = new EventFanout(

@@ -14,7 +14,7 @@ describe("isValidFilter", () => {
     ["member", false],
     ["Query", false],
     [" user", false],
-  ])("judges %j", (text, valid) => {
+  ])("validates %j", (text, valid) => {
     expect(parseEventFilters(text).every(isValidFilter)).toBe(valid);
   });
 });
@@ -34,11 +34,11 @@ describe("matchesFilter", () => {
     ["query:serf.check", "query", "serf.check", true],
     ["*", "user", "serf.check", true],
     ["*", "query", "serf.deploy", true],
-  ])("lets filter %j pass %s %s: %s", (filter, event, name, passes) => {
+  ])("filter %j matches %s %s: %s", (filter, event, name, passes) => {
     expect(parseEventFilters(filter).some((item) => matchesFilter(item, event, name))).toBe(passes);
   });
 
-  it.each([...SERVICE_QUERIES, VERSION_QUERY])("keeps %s from filters for all queries", (name) => {
+  it.each([...SERVICE_QUERIES, VERSION_QUERY])("excludes %s from wildcard filters", (name) => {
     const filters = parseEventFilters("*,query,query:");
 
     expect(filters.filter((item) => matchesFilter(item, "query", name))).toEqual([]);

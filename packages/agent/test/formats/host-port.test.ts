@@ -4,7 +4,7 @@ import { findService } from "../../src/formats/named-ports.ts";
 
 describe("splitHostPort", () => {
   it.each(["010.001.002.003", "10.1.2", "127.1", "0x7f.0.0.1", "2130706433"])(
-    "refuses %s, which the C library would take for another address",
+    "rejects %s, which libc would parse as a legacy IPv4 notation",
     (host) => {
       expect(() => splitHostPort(`${host}:7946`)).toThrow(AddressError);
       expect(() => splitHostPort(`${host}:7946`)).toThrow(`lookup ${host}: no such host`);
@@ -12,7 +12,7 @@ describe("splitHostPort", () => {
   );
 
   it.each(["10.1.0.2", "seed-1", "1a", "3.example.test", "123456789012", "fd00::1"])(
-    "takes the host %s",
+    "accepts the host %s",
     (host) => {
       const text = host.includes(":") ? `[${host}]:1` : `${host}:1`;
 
@@ -32,7 +32,7 @@ describe("parsePort", () => {
     expect(parsePort(text)).toBe(port);
   });
 
-  it("refuses a name that no list of services has", () => {
+  it("rejects an unknown service name", () => {
     expect(() => parsePort("nosuchservice")).toThrow("lookup tcp/nosuchservice: unknown port");
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { jsonText, sortedKeys } from "../../src/formats/json.ts";
 
 describe("jsonText (CLI specification §4)", () => {
-  it("indents by two blanks, and keeps null, nesting and empty objects", () => {
+  it("indents by two spaces, and preserves null, nesting and empty objects", () => {
     expect(jsonText({ a: null, b: { c: [1, "x"], d: {} }, e: [] })).toBe(`{
   "a": null,
   "b": {
@@ -32,7 +32,7 @@ describe("jsonText (CLI specification §4)", () => {
     expect(Object.keys(sortedKeys({ b: 1, a: 2, C: 3 }))).toEqual(["C", "a", "b"]);
   });
 
-  it("law: what it writes, a JSON reader reads back", () => {
+  it("round-trips any value through JSON.parse", () => {
     const value = fc.jsonValue({ maxDepth: 3 });
     fc.assert(
       fc.property(value, (written) => {

@@ -53,7 +53,7 @@ async function captured(
 }
 
 describe("HandlerRunner (agent specification §6)", () => {
-  it("gives a member script the recorded line and variables", async () => {
+  it("passes a member event to the script through stdin and environment variables", async () => {
     const tags = { role: "web", "1num": "2", k: "tab\there", "my-tag.x": "v 1" };
     const self = member({ name: "foo", tags });
 
@@ -71,7 +71,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     });
   });
 
-  it("writes one line per member, with tabs, quotes, newlines and emoji in place", async () => {
+  it("writes one line per member, escaping tabs and newlines but not quotes or emoji", async () => {
     const odd = member({
       name: 'a\tb"c\nd 🦊',
       endpoint: { address: "::1", port: 1 },
@@ -101,7 +101,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(environment.get("SERF_SELF_ROLE")).toBe("");
   });
 
-  it("answers a query with what the script prints, error output included and in order", async () => {
+  it("responds to a query with the script's stdout and stderr, in order", async () => {
     const answers: string[] = [];
     const { runner } = handlers(
       ["query:load=cat; echo two >&2; echo three"],
@@ -114,7 +114,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(answers).toEqual(["one\ntwo\nthree\n"]);
   });
 
-  it("does not answer when the script fails or prints nothing, and tells the failure", async () => {
+  it("sends no response if the script fails or prints nothing, and logs the failure", async () => {
     const answers: string[] = [];
     const self = member({ name: "s" });
     const { runner, lines } = handlers(["query=echo out of order; exit 3", "query=true"], self);
@@ -132,7 +132,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     );
   });
 
-  it("answers with the first handler's output, though a later one is ready sooner", async () => {
+  it("responds with the first handler's output, even if a later handler finishes first", async () => {
     const answers: string[] = [];
     const { runner, lines } = handlers(
       [
@@ -148,7 +148,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(answers).toEqual(["one\n"]);
   });
 
-  it("reports that a second script has answered too", async () => {
+  it("warns if a second script also responds", async () => {
     const answers: string[] = [];
     const { runner, lines } = handlers(["query=echo a", "query=echo b"], member({ name: "s" }));
 
@@ -170,7 +170,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(lines.filter((line) => line.includes("\n[INFO]"))).toEqual([]);
   });
 
-  it("keeps the last 8192 bytes of a long output and says so", async () => {
+  it("keeps the last 8192 bytes of long output, with a warning", async () => {
     const answers: string[] = [];
     const script = "head -c 20000 /dev/zero | tr '\\0' a; echo end";
     const { runner, lines } = handlers([`query=${script}`], member({ name: "s" }));
@@ -185,7 +185,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     );
   });
 
-  it("continues after a script's end, even if a remaining process holds its output", async () => {
+  it("continues after a script exits, even if a background process holds its output open", async () => {
     const first: string[] = [];
     const second: string[] = [];
     const script = "sleep 30 & echo $! >> PIDS; echo started".replace("PIDS", `${folder}/pids`);
@@ -204,7 +204,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     );
   });
 
-  it("does not block a remaining process that writes output", async () => {
+  it("does not block a background process that writes output", async () => {
     const script = `(sleep 0.5; head -c 200000 /dev/zero; touch ${folder}/written) & true`;
     const { runner } = handlers([`user=${script}`], member({ name: "s" }));
 
@@ -256,7 +256,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(readFileSync(all, "utf8")).toBe(expected);
   });
 
-  it("drops events beyond the queue of a hanging script, with one warning", () => {
+  it("drops events when a hanging script's queue is full, with one warning", () => {
     const { runner, lines } = handlers(["user=sleep 3"], member({ name: "s" }));
 
     for (let index = 0; index < HANDLER_QUEUE_LIMIT + 10; index += 1) runner.handle(userEvent("n"));
@@ -266,7 +266,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(warnings).toHaveLength(1);
   });
 
-  it("says how many waiting events a script does not get when the agent stops", () => {
+  it("logs how many queued events are discarded at shutdown", () => {
     const { runner, lines } = handlers(["user=true"], member({ name: "s" }));
     for (let index = 0; index < 4; index += 1) runner.handle(userEvent("n"));
 
@@ -277,7 +277,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     ]);
   });
 
-  it("survives a script whose input nobody reads", async () => {
+  it("tolerates a script that does not read its input", async () => {
     const { runner, lines } = handlers(["user=exit 0"], member({ name: "s" }));
 
     runner.handle(userEvent("n", "x".repeat(1_000_000)));

@@ -30,7 +30,7 @@ describe("parseHandlerSpec (agent specification §6)", () => {
     ["FOO=1 ./x.sh", "Invalid event script: Event 'FOO' invoking '1 ./x.sh'"],
     ["member-join,=x", "Invalid event script: Event '' invoking 'x'"],
     ["member-join:a=x", "Invalid event script: Event 'member-join:a' invoking 'x'"],
-  ])("refuses %s", (text, message) => {
+  ])("rejects %s", (text, message) => {
     expect(() => parseHandlerSpec(text)).toThrow(new InvalidHandlerError(message));
   });
 });

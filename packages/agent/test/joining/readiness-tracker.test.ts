@@ -21,8 +21,8 @@ function watch(): ReadinessTracker {
   });
 }
 
-describe("ReadinessWatch", () => {
-  it("names a suspect until it refutes or fails", () => {
+describe("ReadinessTracker", () => {
+  it("lists a suspected member until it refutes the suspicion or fails", () => {
     const readiness = watch();
     for (const name of ["a", "b", "c"])
       readiness.handleReport({ kind: "member-suspected", member: member(name) });
@@ -38,7 +38,7 @@ describe("ReadinessWatch", () => {
     expect(readiness.readiness.suspects).toEqual(["c"]);
   });
 
-  it("keeps the latest outcomes up to its limit, and names three of them", () => {
+  it("keeps a bounded number of recent join outcomes, and quotes three in the reason", () => {
     const readiness = watch();
 
     for (let port = 0; port <= OUTCOME_LIMIT; port += 1) {

@@ -32,7 +32,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(lines[1]).toBe(lines[0]);
   });
 
-  it("formats waiting lines when the gate opens, and prints them only once", () => {
+  it("formats buffered lines when the gate opens, and prints them only once", () => {
     const { log, shown } = terminalLog();
     let askedCount = 0;
     log.log("INFO", "agent", () => `asked ${(askedCount += 1)}`);
@@ -45,7 +45,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(shown).toEqual(["    2026/11/23 21:02:54 [INFO] agent: asked 1\n"]);
   });
 
-  it("holds lines back until the gate opens, then shows them in order", () => {
+  it("buffers lines until the gate opens, then prints them in order", () => {
     const { log, shown } = terminalLog();
     log.log("INFO", "agent", "one");
     log.log("WARN", "serf", "two");
@@ -62,7 +62,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     );
   });
 
-  it("shows only lines of its level, but remembers all for monitors", () => {
+  it("filters printed lines by level, but retains all lines for monitors", () => {
     const { log, shown } = terminalLog();
     log.openGate();
 
@@ -86,7 +86,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(shown).toEqual(["    2026/11/23 21:02:54 [INFO] agent: a\nb\n"]);
   });
 
-  it("writes JSON for machines", () => {
+  it("supports the JSON format", () => {
     const { log, shown } = terminalLog("json");
     log.openGate();
 
@@ -109,7 +109,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(shown[0]).toContain("EventMemberJoin: \\x1b[2Jx\\x0d\n");
   });
 
-  it("shows bytes that are no text as such, and leaves all other characters alone", () => {
+  it("escapes invalid UTF-8 bytes, and leaves valid characters unchanged", () => {
     const { log, shown } = terminalLog();
     log.openGate();
 
@@ -118,7 +118,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(shown[0]).toContain("user-event: caf\\xe9 \u{1f4e9}\n");
   });
 
-  it("forgets the oldest line when more wait behind the gate than its limit", () => {
+  it("drops the oldest line if the buffer overflows before the gate opens", () => {
     const { log, shown } = terminalLog();
 
     for (let index = 0; index <= GATED_LINE_LIMIT; index += 1) log.log("INFO", "agent", `${index}`);
@@ -131,7 +131,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
 });
 
 describe("LogRing", () => {
-  it("gives the last lines, oldest first, and the new ones to listeners until they end", () => {
+  it("retains the latest lines in order, and notifies listeners until they unsubscribe", () => {
     const ring = new LogRing(4);
     const heard: string[] = [];
     const end = ring.subscribe((entry) => heard.push(entry.line));
@@ -144,7 +144,7 @@ describe("LogRing", () => {
     expect(heard).toEqual(["a", "b", "c", "d", "e"]);
   });
 
-  it("refuses a limit that holds nothing", () => {
+  it("rejects a limit of 0", () => {
     expect(() => new LogRing(0)).toThrow("log ring limit must be an integer >= 1, got 0");
   });
 });
@@ -180,7 +180,7 @@ describe("syslog lines (agent specification §11)", () => {
     ["AUTHPRIV", 10],
     ["FTP", 11],
     ["FOO", undefined],
-  ])("numbers the facility %s", (name, number) => {
+  ])("maps the facility %s to its number", (name, number) => {
     expect(facilityNumber(name)).toBe(number);
   });
 });

@@ -9,7 +9,7 @@ import { LINE_LIMIT } from "../../src/log/line-limit.ts";
 import { member } from "../support/scripted-backend.ts";
 
 const source = { address: "10.0.0.1", port: 1 };
-const provoked = { kind: "ping-misaddressed", source, name: "x" } as const;
+const peerTriggered = { kind: "ping-misaddressed", source, name: "x" } as const;
 
 function start(): { log: ReportLog; lines: string[] } {
   const lines: string[] = [];
@@ -34,14 +34,15 @@ describe("ReportLog", () => {
     ]);
   });
 
-  it("limits lines that other members can cause, and later logs the number of the others", () => {
+  it("rate-limits lines that peers can trigger, and later logs how many were suppressed", () => {
     const { log, lines } = start();
 
-    for (let count = 0; count < PEER_TRIGGERED_LINE_LIMIT; count += 1) log.handle(provoked, 1_000);
+    for (let count = 0; count < PEER_TRIGGERED_LINE_LIMIT; count += 1)
+      log.handle(peerTriggered, 1_000);
     expect(lines).toHaveLength(20);
-    for (let count = 0; count < 7; count += 1) log.handle(provoked, 1_001);
+    for (let count = 0; count < 7; count += 1) log.handle(peerTriggered, 1_001);
     expect(lines).toHaveLength(20);
-    log.handle(provoked, 1_000 + PEER_TRIGGERED_WINDOW_MS);
+    log.handle(peerTriggered, 1_000 + PEER_TRIGGERED_WINDOW_MS);
 
     expect(lines.slice(20)).toEqual([
       expect.stringContaining(
@@ -51,7 +52,7 @@ describe("ReportLog", () => {
     ]);
   });
 
-  it("limits refused streams", () => {
+  it("rate-limits lines about rejected streams", () => {
     const { log, lines } = start();
     const refused = {
       kind: "stream-refused",
@@ -67,13 +68,13 @@ describe("ReportLog", () => {
     );
   });
 
-  it("limits a member's updates, still logs failures, and says with the next line what is missing", () => {
+  it("rate-limits member updates without hiding failures, and logs the suppressed count", () => {
     const { log, lines } = start();
     const changed = { kind: "member-changed", member: member("web-1"), isForced: false } as const;
 
     for (let count = 0; count < 1_000; count += 1) log.handle({ ...changed, change: "update" }, 0);
     log.handle({ ...changed, change: "failed" }, 1);
-    log.handle(provoked, PEER_TRIGGERED_WINDOW_MS);
+    log.handle(peerTriggered, PEER_TRIGGERED_WINDOW_MS);
 
     expect(lines.slice(UPDATE_LINE_LIMIT)).toEqual([
       expect.stringContaining("EventMemberFailed: web-1"),
@@ -82,7 +83,7 @@ describe("ReportLog", () => {
     ]);
   });
 
-  it("has a limit for every other kind too", () => {
+  it("applies a default rate limit to other report kinds", () => {
     const { log, lines } = start();
 
     for (let count = 0; count < 1_000; count += 1)
@@ -95,7 +96,7 @@ describe("ReportLog", () => {
     const { log, lines } = start();
 
     for (let count = 0; count < 50; count += 1) {
-      log.handle(provoked, 0);
+      log.handle(peerTriggered, 0);
       log.handle({ kind: "probe-failed", name: "bar", endpoint: source }, 0);
     }
     log.handle({ kind: "answer-unexpected", source, reason: "unknown" }, 0);
@@ -103,7 +104,7 @@ describe("ReportLog", () => {
     expect(lines).toHaveLength(PEER_TRIGGERED_LINE_LIMIT + 50 + 1);
   });
 
-  it("does not let a conflict about one name hide that about another", () => {
+  it("rate-limits name conflicts separately for each name", () => {
     const { log, lines } = start();
     const conflict = (name: string) => {
       const other = { address: "10.0.0.2", port: 1 };
@@ -129,7 +130,7 @@ describe("ReportLog", () => {
     expect(lines[0]).toContain("x\\n2026/01/01 [INFO] agent: y");
   });
 
-  it("logs a name conflict of both layers, but not the stop of the member", () => {
+  it("logs name conflicts from both SWIM and Serf, but not the shut-down report", () => {
     const { log, lines } = start();
     const existing = { address: "10.0.0.2", port: 2 };
 

@@ -26,7 +26,7 @@ async function writeTagsFile(to: string, tags: Record<string, string>): Promise<
 }
 
 describe("tags file (agent specification §8)", () => {
-  it("has the reference's form", async () => {
+  it("uses HashiCorp Serf's format", async () => {
     await writeTagsFile(path, { y: 'a"b<c>', x: "1" });
 
     expect(readFileSync(path, "utf8")).toBe('{\n  "x": "1",\n  "y": "a\\"b\\u003cc\\u003e"\n}');
@@ -50,7 +50,7 @@ describe("tags file (agent specification §8)", () => {
     expect(statSync(path).mode & 0o777).toBe(0o644);
   });
 
-  it("takes an absent file for no tags yet", async () => {
+  it("returns undefined for a missing file", async () => {
     expect(await readTagsFile(path)).toBeUndefined();
   });
 
@@ -62,19 +62,19 @@ describe("tags file (agent specification §8)", () => {
       '{"a":"1"} {"b":"2"}',
       "Failed to decode tags file: invalid character '{' after top-level value (line 1, column 11)",
     ],
-  ])("refuses %s", async (content, message) => {
+  ])("rejects %s", async (content, message) => {
     writeFileSync(path, content);
 
     await expect(readTagsFile(path)).rejects.toThrow(message);
   });
 
-  it("takes null for an empty value, as the reference does", async () => {
+  it("treats null as an empty value, as HashiCorp Serf does", async () => {
     writeFileSync(path, '{"a": null, "b": "2"}');
 
     expect(await readTagsFile(path)).toEqual({ tags: { a: "", b: "2" } });
   });
 
-  it("reads what PowerShell writes, and says where a file is no text", async () => {
+  it("reads PowerShell's UTF-16, and reports the line number of invalid UTF-8", async () => {
     writeFileSync(path, Buffer.from('\ufeff{"a": "ü"}\r\n', "utf16le"));
     expect(await readTagsFile(path)).toEqual({ tags: { a: "ü" } });
 

@@ -11,7 +11,7 @@ function countersOf(metrics: Metrics): Record<string, number> {
 }
 
 describe("CoreMetrics (Serf specification §16 rule 8)", () => {
-  it("counts an event once in all and once under its name", () => {
+  it("counts an event in the total and under its name", () => {
     const metrics = new Metrics(() => 0, "h");
     const core = new CoreMetrics(metrics, () => 0);
 
@@ -41,7 +41,7 @@ describe("CoreMetrics (Serf specification §16 rule 8)", () => {
     ]);
   });
 
-  it("tells the health score with each probe, whether it has changed or not", () => {
+  it("reports the health score on every probe, even if it is unchanged", () => {
     const metrics = new Metrics(() => 0, "h");
     const core = new CoreMetrics(metrics, () => 0);
 
@@ -55,7 +55,7 @@ describe("CoreMetrics (Serf specification §16 rule 8)", () => {
     ]);
   });
 
-  it("counts events beyond its limit of names in the total only", () => {
+  it("counts an event only in the total if its name exceeds the length or cardinality limit", () => {
     const metrics = new Metrics(() => 0, "h");
     const core = new CoreMetrics(metrics, () => 0);
 

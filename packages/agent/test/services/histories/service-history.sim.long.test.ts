@@ -14,7 +14,7 @@ const campaign = new Campaign({
   seedCount: 15,
 });
 
-async function tellAll(): Promise<void> {
+async function runAllHistories(): Promise<void> {
   for (const batch of campaign.batches) {
     await campaign.runWaiting(batch, async (seed) => {
       for (const [what, count] of await runHistory(seed)) campaign.count(what, count);
@@ -25,7 +25,7 @@ async function tellAll(): Promise<void> {
 afterEach(() => vi.restoreAllMocks());
 
 it("service discovery invariants hold in random histories", { timeout: 300_000 }, async () => {
-  await tellAll();
+  await runAllHistories();
 
   const wanted = [
     "register",
@@ -48,17 +48,17 @@ it("service discovery invariants hold in random histories", { timeout: 300_000 }
 it("detects a catalogue that is lost on restart", { timeout: 300_000 }, async () => {
   vi.spyOn(LocalCatalogue.prototype, "parts").mockImplementation(function* () {});
 
-  await expect(tellAll()).rejects.toThrow(/has an empty list/);
+  await expect(runAllHistories()).rejects.toThrow(/has an empty list/);
 });
 
 it("detects members that expire before the first push/pull", { timeout: 300_000 }, async () => {
   vi.spyOn(Catalogue.prototype, "keepsMissing", "set").mockImplementation(() => {});
 
-  await expect(tellAll()).rejects.toThrow(/has an empty list/);
+  await expect(runAllHistories()).rejects.toThrow(/has an empty list/);
 });
 
 it("detects a list that is reported as complete too early", { timeout: 300_000 }, async () => {
   vi.spyOn(CatalogueReader.prototype, "state", "get").mockReturnValue("complete");
 
-  await expect(tellAll()).rejects.toThrow(/has an empty list/);
+  await expect(runAllHistories()).rejects.toThrow(/has an empty list/);
 });

@@ -11,7 +11,7 @@
  * 2. `web` is not empty, because the machine `anchor` always has some usable instance of it.
  * 3. `db`, which runs only on `anchor`, is not empty.
  *
- * Invariants 2 and 3 apply once a consumer has been able to reach `anchor` for `CALM_MS`, unless
+ * Invariants 2 and 3 apply once a consumer has been able to reach `anchor` for long enough, unless
  * its list state is unknown. Invariant 3 also applies during partitions, if the consumer has seen
  * `db` and has kept its state files. That guarantee ends only when the list is complete and the
  * consumer has regarded `anchor` as failed or missing for a day.
@@ -28,7 +28,7 @@ const NAMES = ["anchor", "web-1", "web-2", "lb-1", "lb-2"];
 const SEEDS = ["anchor", "lb-1"];
 const STEP_COUNT = 30;
 /** Time allowed for an update to spread to all reachable members, even with 20% packet loss. */
-const CALM_MS = 45_000;
+const CONVERGENCE_MS = 45_000;
 const HOUR_MS = 3_600_000;
 const LONG_TIMES_MS = [1.1, 2, 5, 30, 24 * 40].map((hours) => hours * HOUR_MS);
 /** `reconnect_timeout`, minus a margin for the time that passes between clock skips. */
@@ -57,7 +57,7 @@ class History {
   readonly #random: () => number;
   readonly #network;
   readonly #machines: readonly Machine[];
-  readonly #story: string[] = [];
+  readonly #trace: string[] = [];
   /** The time from which each consumer must list the services of `anchor`. */
   readonly #dueMs = new Map<Machine, number>();
   /** When each consumer first listed `db`. Reset when the consumer loses its state files. */
@@ -68,11 +68,11 @@ class History {
   readonly #aliveMs = new Map<Machine, number>();
   /** The machines that were last started from an image. */
   readonly #clones = new Set<Machine>();
-  readonly #judgedRevisions = new WeakMap<object, number>();
+  readonly #checkedRevisions = new WeakMap<object, number>();
   readonly #calendar: SkippingClock;
   #image: SavedFile | undefined;
-  #skipsNextCut: boolean;
-  #cutOff: readonly string[] = [];
+  #skipsNextPartition: boolean;
+  #partitioned: readonly string[] = [];
   #lastFaultMs = 0;
   #port = 1_000;
 
@@ -80,19 +80,19 @@ class History {
     this.#random = new SeededRandom(seed).toFunction();
     this.#network = createTestNetwork({ seed, latencyMs: this.#pick([1, 5, 40]) });
     this.#calendar = new SkippingClock(this.#network.clock);
-    this.#skipsNextCut = seed % UNSKIPPED_EVERY !== 0;
+    this.#skipsNextPartition = seed % UNSKIPPED_EVERY !== 0;
     const world = { network: this.#network, calendar: this.#calendar };
     this.#machines = NAMES.map((name) => new Machine(world, name, this.#configOf(name)));
     const networks = new SeededRandom(seed).fork("network");
     if (networks.chance(0.5)) return;
     const [title, firewall] = networks.pick(Object.entries(NETWORK_FAULTS));
-    this.#tell("poor network", title);
+    this.#record("poor network", title);
     impair(this.#network, firewall());
   }
 
   async run(): Promise<void> {
     for (const machine of this.#machines) await this.#start(machine, "empty");
-    await this.#wait(CALM_MS);
+    await this.#wait(CONVERGENCE_MS);
     for (let step = 0; step < STEP_COUNT; step += 1) {
       if (step % 10 === 0) this.#image = this.#pick(this.#machines).takeImage();
       await this.#step();
@@ -101,10 +101,10 @@ class History {
     this.#heal();
     this.#network.lossRatio = 0;
     for (const machine of this.#machines) if (!machine.reader) await this.#start(machine, "own");
-    await this.#wait(2 * CALM_MS);
+    await this.#wait(2 * CONVERGENCE_MS);
     // Time the final check so that it is not during or just after a periodic firewall outage.
     await this.#wait((1.75 * PERIOD_MS - (this.#nowMs % PERIOD_MS)) % PERIOD_MS);
-    for (const machine of this.#machines) this.#judgeEnd(machine);
+    for (const machine of this.#machines) this.#checkFinalState(machine);
   }
 
   async close(): Promise<void> {
@@ -130,12 +130,12 @@ class History {
       this.#pick(["long cut", "downtime"]),
     ]);
     if (kind === "long cut") {
-      if (this.#cutOff.length === 0) this.#cut();
-      await this.#passLong(kind);
+      if (this.#partitioned.length === 0) this.#partition();
+      await this.#runLongOutage(kind);
     } else if (kind === "downtime") {
       if (machine.reader) this.#crash(machine);
-      await this.#passLong(kind);
-      if (this.#cutOff.length === 0 && this.#random() < 0.5) this.#cut();
+      await this.#runLongOutage(kind);
+      if (this.#partitioned.length === 0 && this.#random() < 0.5) this.#partition();
       await this.#start(machine, "own");
     } else if (machine.reader === undefined || kind === "restart") {
       if (machine.reader) this.#crash(machine);
@@ -148,11 +148,11 @@ class History {
     } else if (kind === "crash") {
       this.#crash(machine);
     } else if (kind === "cut") {
-      if (this.#cutOff.length > 0) return this.#heal();
-      this.#cut();
+      if (this.#partitioned.length > 0) return this.#heal();
+      this.#partition();
     } else if (kind === "loss") {
       this.#network.lossRatio = this.#pick([0, 0.1, 0.2]);
-      this.#tell("loss", String(this.#network.lossRatio));
+      this.#record("loss", String(this.#network.lossRatio));
     } else {
       for (let left = kind === "burst" ? 12 : 1; left > 0; left -= 1) {
         this.#change(machine);
@@ -161,20 +161,20 @@ class History {
     }
   }
 
-  #cut(): void {
-    this.#cutOff = NAMES.slice(1).filter(() => this.#random() < 0.5);
-    this.#network.partition(this.#cutOff);
-    this.#tell("cut", this.#cutOff.join());
+  #partition(): void {
+    this.#partitioned = NAMES.slice(1).filter(() => this.#random() < 0.5);
+    this.#network.partition(this.#partitioned);
+    this.#record("cut", this.#partitioned.join());
   }
 
   /** Waits for failure detection, then advances the time by hours or days. */
-  async #passLong(kind: string): Promise<void> {
-    await this.#wait(CALM_MS / 2);
-    const isSkipped = this.#skipsNextCut || kind !== "long cut";
+  async #runLongOutage(kind: string): Promise<void> {
+    await this.#wait(CONVERGENCE_MS / 2);
+    const isSkipped = this.#skipsNextPartition || kind !== "long cut";
     const durationMs = isSkipped ? this.#pick(LONG_TIMES_MS) : 1.1 * HOUR_MS;
-    this.#tell(`${kind} of ${durationMs < 24 * HOUR_MS ? "hours" : "days"}`, `${durationMs}`);
+    this.#record(`${kind} of ${durationMs < 24 * HOUR_MS ? "hours" : "days"}`, `${durationMs}`);
     for (const [machine, lostMs] of this.#lostMs) this.#lostMs.set(machine, lostMs + durationMs);
-    this.#skipsNextCut ||= !isSkipped;
+    this.#skipsNextPartition ||= !isSkipped;
     if (isSkipped) this.#calendar.skip(durationMs);
     else await this.#wait(durationMs);
     await this.#wait(100);
@@ -197,7 +197,7 @@ class History {
               services: [this.#instance(this.#pick(["web", "cache"]), "added")],
             })
           : id !== undefined && machine.apply({ kind, id });
-    if (isApplied) this.#tell(kind, machine.name);
+    if (isApplied) this.#record(kind, machine.name);
   }
 
   #configOf(name: string): readonly object[] {
@@ -223,29 +223,29 @@ class History {
   async #start(machine: Machine, disk: Disk): Promise<void> {
     const hasFiles = disk === "own";
     if (typeof disk === "string") {
-      this.#tell(hasFiles ? "start with files" : "start without files", machine.name);
+      this.#record(hasFiles ? "start with files" : "start without files", machine.name);
       this.#clones.delete(machine);
     } else {
-      this.#tell("start from an image", `${machine.name}, of ${disk.node}`);
+      this.#record("start from an image", `${machine.name}, of ${disk.node}`);
       this.#clones.add(machine);
       // An image may be of any age, and lacks the services of the machine that made it.
-      this.#dueMs.set(machine, this.#nowMs + CALM_MS);
+      this.#dueMs.set(machine, this.#nowMs + CONVERGENCE_MS);
       this.#lostMs.set(machine, Infinity);
     }
-    if (this.#cutOff.length > 0) this.#tell("start during a cut", machine.name);
+    if (this.#partitioned.length > 0) this.#record("start during a cut", machine.name);
     // Two members without state files may join each other and assume that they are the whole
     // cluster, so allow time to converge after a recent fault.
-    if (!hasFiles && this.#nowMs < this.#lastFaultMs + CALM_MS)
-      this.#dueMs.set(machine, this.#nowMs + CALM_MS);
+    if (!hasFiles && this.#nowMs < this.#lastFaultMs + CONVERGENCE_MS)
+      this.#dueMs.set(machine, this.#nowMs + CONVERGENCE_MS);
     if (!hasFiles) this.#sawDbMs.delete(machine);
     await machine.start(SEEDS, disk);
     this.#lastFaultMs = this.#nowMs;
   }
 
   #crash(machine: Machine): void {
-    this.#judge(machine);
+    this.#checkInvariants(machine);
     this.#aliveMs.delete(machine);
-    this.#tell("crash", machine.name);
+    this.#record("crash", machine.name);
     // The catalogue is saved every 3 s, so the file may not contain `db` yet.
     if (this.#nowMs - (this.#sawDbMs.get(machine) ?? 0) <= 3_000) this.#sawDbMs.delete(machine);
     machine.crash();
@@ -254,9 +254,9 @@ class History {
 
   #heal(): void {
     this.#noteFaults();
-    this.#cutOff = [];
+    this.#partitioned = [];
     this.#network.heal();
-    this.#tell("heal", "");
+    this.#record("heal", "");
   }
 
   #noteFaults(): void {
@@ -264,26 +264,26 @@ class History {
     for (const machine of this.#machines) {
       const isLate =
         machine.reader === undefined && (this.#dueMs.get(machine) ?? 0) > this.#nowMs - 3_000;
-      if (isAnchorDown || isLate || this.#cutOff.includes(machine.name))
-        this.#dueMs.set(machine, this.#nowMs + CALM_MS);
+      if (isAnchorDown || isLate || this.#partitioned.includes(machine.name))
+        this.#dueMs.set(machine, this.#nowMs + CONVERGENCE_MS);
     }
-    if (this.#cutOff.length > 0 || this.#machines.some(({ reader }) => !reader))
+    if (this.#partitioned.length > 0 || this.#machines.some(({ reader }) => !reader))
       this.#lastFaultMs = this.#nowMs;
   }
 
   async #wait(durationMs: number): Promise<void> {
     for (let leftMs = durationMs; leftMs >= 0; leftMs -= 100) {
       this.#noteFaults();
-      for (const machine of this.#machines) this.#judge(machine);
+      for (const machine of this.#machines) this.#checkInvariants(machine);
       await this.#network.advance(Math.min(leftMs, 100));
     }
   }
 
-  #judge(machine: Machine): void {
+  #checkInvariants(machine: Machine): void {
     if (machine.reader === undefined) return;
     const { catalogue, state } = machine.reader;
-    if (this.#judgedRevisions.get(catalogue) !== catalogue.revision) this.#judgeOrigins(machine);
-    this.#judgedRevisions.set(catalogue, catalogue.revision);
+    if (this.#checkedRevisions.get(catalogue) !== catalogue.revision) this.#checkOrigins(machine);
+    this.#checkedRevisions.set(catalogue, catalogue.revision);
     this.#noteAnchor(machine);
     if (state === "unknown") return;
     if (state === "complete" && (this.#lostMs.get(machine) ?? 0) >= FORGET_MS)
@@ -302,7 +302,7 @@ class History {
       this.#count("looks at a server that has been out of reach for over an hour");
   }
 
-  #judgeOrigins(machine: Machine): void {
+  #checkOrigins(machine: Machine): void {
     const catalogue = machine.reader?.catalogue;
     const instances = catalogue?.services().flatMap((service) => service.instances) ?? [];
     for (const { member, service, port } of instances) {
@@ -327,7 +327,7 @@ class History {
     if (this.#nowMs - sinceMs > 3_000) this.#lostMs.delete(machine);
   }
 
-  #judgeEnd({ name, reader }: Machine): void {
+  #checkFinalState({ name, reader }: Machine): void {
     const truth = this.#machines.flatMap(({ name: member, state }) =>
       state.instances.map(({ definition: { fields } }) => `${member} ${fields.id} ${fields.port}`),
     );
@@ -353,12 +353,12 @@ class History {
     this.counts.set(what, (this.counts.get(what) ?? 0) + 1);
   }
 
-  #tell(what: string, detail: string): void {
+  #record(what: string, detail: string): void {
     this.#count(what);
-    this.#story.push(`${this.#nowMs} ${what} ${detail}`);
+    this.#trace.push(`${this.#nowMs} ${what} ${detail}`);
   }
 
   #fail(text: string): never {
-    throw new Error(`At ${this.#nowMs} ms ${text}:\n${this.#story.join("\n")}`);
+    throw new Error(`At ${this.#nowMs} ms ${text}:\n${this.#trace.join("\n")}`);
   }
 }

@@ -3,8 +3,8 @@ import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { isValidFilter, matchesFilter, parseEventFilters } from "../../../formats/event-filter.ts";
 
 /**
- * How many items a filter may have. Each is compared with each event, so a long filter slows the
- * agent down.
+ * The maximum number of items in a filter. Every event is compared with every item, so a long
+ * filter slows the agent down.
  */
 export const FILTER_ITEM_LIMIT = 1024;
 
