@@ -135,7 +135,7 @@ describe("MdnsDiscovery", () => {
     running.push(discovery);
   }
 
-  it("finds another member and joins it once, but never itself, and tries a failed host again", async () => {
+  it("joins a discovered member, never itself, and retries a failed join", async () => {
     const port = await freePort();
     const joins: string[][] = [];
     const lines: string[] = [];
@@ -155,10 +155,10 @@ describe("MdnsDiscovery", () => {
     expect(lines).toContain("[ERR] Failed to join: no route");
   });
 
-  it("remembers no more hosts than its limit, itself included", async () => {
+  it("limits the number of known hosts, counting the local host", async () => {
     const port = await freePort();
     const joined = new Set<string>();
-    const answerer = await startResponder(port, DISCOVERED_HOST_LIMIT + 50);
+    const responder = await startResponder(port, DISCOVERED_HOST_LIMIT + 50);
     try {
       await start({
         port,
@@ -171,12 +171,12 @@ describe("MdnsDiscovery", () => {
       });
 
       await until("as many hosts as it remembers", () => joined.size >= DISCOVERED_HOST_LIMIT - 1);
-      const asked = answerer.queryCount();
-      await until("all hosts once more", () => answerer.queryCount() >= asked + 23);
+      const asked = responder.queryCount();
+      await until("all hosts once more", () => responder.queryCount() >= asked + 23);
 
       expect(joined.size).toBe(DISCOVERED_HOST_LIMIT - 1);
     } finally {
-      answerer.close();
+      responder.close();
     }
   });
 

@@ -265,7 +265,7 @@ describe("a gRPC check", () => {
 });
 
 describe("a hosts file", () => {
-  it("gives the addresses of a name in any letter case, IPv4 first", () => {
+  it("resolves a name case-insensitively, with IPv4 addresses first", () => {
     const text =
       "# 10.0.0.9 db\r\nfd00::5 db\r\n10.0.0.5\tdb.internal  DB # primary\r\n10.0.0.6 db2\r\n";
 
