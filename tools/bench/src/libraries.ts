@@ -35,12 +35,12 @@ const comparisons: readonly Comparison[] = [
   },
   {
     what: "Fill a packet from 100 queued broadcasts",
-    ours: ["gossip-broadcast", "100 rumours wait", "fill one packet of 1400 bytes"],
+    ours: ["gossip-broadcast", "100 queued broadcasts", "fill one packet of 1400 bytes"],
     go: "TakePacket100",
   },
   {
     what: "Fill a packet from 100,000 queued broadcasts",
-    ours: ["gossip-broadcast", "100000 rumours wait", "fill one packet of 1400 bytes"],
+    ours: ["gossip-broadcast", "100000 queued broadcasts", "fill one packet of 1400 bytes"],
     go: "TakePacket100000",
   },
   {
@@ -65,12 +65,12 @@ const comparisons: readonly Comparison[] = [
   },
   {
     what: "Encrypt a 1,400-byte packet",
-    ours: ["sealing", "AES-256-GCM, 1400", "seal a packet"],
+    ours: ["encryption", "AES-256-GCM, 1400", "seal a packet"],
     go: "Seal1400",
   },
   {
     what: "Decrypt a 1,400-byte packet",
-    ours: ["sealing", "AES-256-GCM, 1400", "open a packet"],
+    ours: ["encryption", "AES-256-GCM, 1400", "open a packet"],
     go: "Open1400",
   },
 ];
@@ -88,7 +88,7 @@ interface BenchReport {
 function measureOurs(): BenchReport {
   const folder = mkdtempSync(join(tmpdir(), "serf-bench-"));
   const report = join(folder, "report.json");
-  const files = ["observe-rtt", "take-broadcasts", "packet-codec", "lzw", "sealing"];
+  const files = ["observe-rtt", "take-broadcasts", "packet-codec", "lzw", "encryption"];
   const words = ["vitest", "bench", "--run", `--outputJson=${report}`, ...files];
   execFileSync("npx", words, { cwd: root, stdio: ["ignore", "ignore", "inherit"] });
   const text = readFileSync(report, "utf8");
