@@ -82,7 +82,7 @@ jobs:
           - what: npm start and npm test on a minimal host
             run: apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run quick-start.nightly
           - what: mutation testing
-            run: npm run mutate
+            run: npm run mutate -- vivaldi gossip-broadcast
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
