@@ -16,7 +16,7 @@ export interface Plot {
   readonly series: readonly Series[];
   /** Vertical lines at the times of events. */
   readonly marks?: readonly { readonly x: number; readonly label: string }[];
-  /** Whether it is a map: x and y may be negative and have the same scale. */
+  /** Whether the axes fit the data, as on a map, instead of always including zero. */
   readonly isMap?: boolean;
   /** The placeholder to show when there are no points. */
   readonly empty: string;

@@ -54,5 +54,7 @@ describe("SuspicionDeduplicator", () => {
     expect(deduplicator.isNews({ ...suspect, atMs: 90_000 })).toBe(false);
     expect(deduplicator.isNews({ kind: "member-join", atMs: 91_000, names: ["b"] })).toBe(true);
     expect(deduplicator.isNews({ ...suspect, atMs: 92_000 })).toBe(true);
+    deduplicator.isNews({ kind: "member-reap", atMs: 93_000, names: ["b"] });
+    expect(deduplicator.isNews({ ...suspect, atMs: 94_000 })).toBe(true);
   });
 });

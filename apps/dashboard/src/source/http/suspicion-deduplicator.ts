@@ -17,7 +17,7 @@ export class SuspicionDeduplicator {
     const { atMs, kind, names } = happening;
     const [name = ""] = names;
     if (kind === "member-failed") this.#sameUntilMs.set(name, Infinity);
-    if (kind === "member-join") this.#sameUntilMs.delete(name);
+    if (kind === "member-join" || kind === "member-reap") this.#sameUntilMs.delete(name);
     if (kind !== "member-suspected") return true;
     const isSame = atMs < (this.#sameUntilMs.get(name) ?? 0);
     if (this.#sameUntilMs.get(name) !== Infinity) this.#sameUntilMs.set(name, atMs + SAME_MS);
