@@ -18,48 +18,48 @@ const server = inFile("packages/gateway/test/http/http-server");
 const consul = inFile("packages/gateway/test/consul/consul-server");
 const instances = inFile("packages/agent/test/services/local-instances");
 
-const CONTROL = tokens("gives the keys, the handlers and the agent's end to the RPC token");
-const PRIVATE_RPC = inFile("tools/interop/test/gateway-access.long")("does not give every account");
-const SHOWN = tokens("shows members, tags, events, outputs and the addresses of a command");
-const HANDLERS = tokens("runs no handler for all queries, except on HashiCorp's agent");
+const CONTROL = tokens("the RPC token can access keys and trigger handlers over RPC and HTTP, and stop the agent");
+const PRIVATE_RPC = inFile("tools/interop/test/gateway-access.long")("rejects unauthenticated keyring requests if RPC is disabled or uses a Unix socket");
+const SHOWN = tokens("the read and services tokens can see members, tags, events, check output and seed addresses");
+const HANDLERS = tokens("cannot trigger catch-all query handlers on our agent, unlike on HashiCorp Serf");
 const ENVIRONMENT = instances("gets the RPC address and token");
-const WARNING = inFile("packages/agent/test/node/agent")("who can use it without a token");
-const SOCKET = inFile("packages/agent/test/node/rpc-unix-socket")("with the file's mode");
-const OWN_SERVICES = tokens("registers, reports, drains and reads over RPC");
-const ANY_ADDRESS = tokens("sends the secret of a check to no other address");
-const FILES = inFile("packages/cli/test/agent-connection")("shows the token by flag, file");
+const WARNING = inFile("packages/agent/test/node/agent")("logs security warnings at startup");
+const SOCKET = inFile("packages/agent/test/node/rpc-unix-socket")("serves clients and sets the file mode for %j");
+const OWN_SERVICES = tokens("allows registration, heartbeats, drains and reads over RPC");
+const ANY_ADDRESS = tokens("cannot redirect a check's secret header to another address through any API");
+const FILES = inFile("packages/cli/test/agent-connection")("reads the token from a flag, file or variable, and both prefers and hides the flag");
 
 /**
  * The test for each statement, keyed by its opening words. Advice needs no test, and has
  * `undefined`.
  */
 const TESTS: Readonly<Record<string, Test | undefined>> = {
-  "RPC port": inFile("tools/interop/test/agent-start.long")("takes the RPC token from a file"),
+  "RPC port": inFile("tools/interop/test/agent-start.long")("reads the RPC token from a file in both the agent and the CLI"),
   "HTTP API and dashboard": server("does not listen at %s with the tokens"),
-  "Cross-site requests are rejected": access("is refused for a foreign one"),
-  "Consul-compatible API": consul("takes a token in any of its places"),
-  "Three endpoints need no token": consul("answers three requests without a valid token"),
-  "Writes are limited to": consul("refuses %s %s whatever the token is"),
+  "Cross-site requests are rejected": access("is rejected from a foreign origin: %j"),
+  "Consul-compatible API": consul("rejects foreign origins and hosts, and accepts a token in every supported location"),
+  "Three endpoints need no token": consul("serves three endpoints without a valid token, and never blocks on them"),
+  "Writes are limited to": consul("rejects %s %s regardless of the token, and logs the rejection once"),
   "Access to the RPC port gives": CONTROL,
   "A client can read and change": CONTROL,
   "Without a token, every local user": WARNING,
   "A Unix socket restricts": SOCKET,
   "If a TCP port has no token": WARNING,
   "The HTTP port gives the same": CONTROL,
-  "Without a token, it is open": server("warns at its start if it is open to accounts"),
+  "Without a token, it is open": server("warns at startup if it is less restricted than the RPC server"),
   "This is true even if": PRIVATE_RPC,
   "In that configuration only the key": PRIVATE_RPC,
   "Give Prometheus and dashboards": undefined,
   "The read token can see": SHOWN,
-  "It cannot see encryption keys": secrets("is in no answer of the %s to a reader"),
+  "It cannot see encryption keys": secrets("appears in no HTTP response of the %s without the full token"),
   "The standard output of an `exec:`": SHOWN,
-  "Clients with the read token cannot": readers("leaves streams for the full token"),
+  "Clients with the read token cannot": readers("cannot use the reserved streams, and can reuse the slots that it frees"),
   "`/readyz` needs no token": access("are needed for everything but the health requests"),
-  "It explains why an agent is not ready": readers("learns what is the matter, but no place"),
+  "It explains why an agent is not ready": readers("sees why the agent is not ready, without paths or addresses"),
   "Give the services token": undefined,
   "It adds to the read token": OWN_SERVICES,
   "Its holder can therefore announce": ANY_ADDRESS,
-  "It cannot access keys": tokens("nothing about keys, membership, events or the log"),
+  "It cannot access keys": tokens("denies access to keys, membership changes, events and the log (CLI: $name)"),
   "The services token can send": HANDLERS,
   "Our agents deliver these queries": HANDLERS,
   "On HashiCorp Serf agents": HANDLERS,
@@ -67,19 +67,19 @@ const TESTS: Readonly<Record<string, Test | undefined>> = {
   "Restrict such handlers": undefined,
   "The services token cannot change": ANY_ADDRESS,
   "However, if the token has": inFile("packages/services/test/member/registrations")(
-    "inherits what a reload adds",
+    "cannot redirect a secret through any sequence of changes",
   ),
   "Deregister the moved instance": undefined,
   "Every member can read a check": SHOWN,
   "Make sure that check scripts": undefined,
-  "Script checks can be defined only": instances("are refused as a whole"),
+  "Script checks can be defined only": instances("are all rejected if the request is invalid (%#)"),
   "Anyone who can register a service": ANY_ADDRESS,
   "Pass keys and tokens in files": FILES,
   "Checks and handlers receive the RPC token": ENVIRONMENT,
   "Replace the RPC token": undefined,
   "Like check scripts, they receive": ENVIRONMENT,
   "If a command mistakes a name": inFile("packages/cli/test/agent-connection")(
-    "which does not get its token",
+    "defaults to a script's parent agent, and never sends that agent's token elsewhere",
   ),
 };
 

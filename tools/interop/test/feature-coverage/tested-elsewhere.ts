@@ -5,7 +5,7 @@
 const agentStart = "tools/interop/test/agent-start.long.test.ts";
 const encryption = "packages/agent/test/node/encryption-rollout.test.ts";
 const turnsOn =
-  "turns encryption on in a running cluster: each agent finds the others at every step";
+  "keeps a running cluster connected at every step of enabling encryption";
 const operating = "tools/interop/test/operator-commands.long.test.ts";
 const changes = [
   operating,
@@ -17,36 +17,36 @@ const versions = [
 ] as const;
 const healthy = [
   operating,
-  "is told by the doctor that an agent is alone, and of no problems after its remedy",
+  "learns from serf doctor that an agent is alone, and gets a working fix",
 ] as const;
 const remedies = [
   "tools/faults/test/doctor.long.test.ts",
-  "names the cause once on each host, and its remedy ends it: %s",
+  "reports the cause once per host and suggests a working fix: %s",
 ] as const;
 const syslog = "packages/agent/test/log/syslog-socket.test.ts";
 const httpAccess = "tools/interop/test/gateway-access.long.test.ts";
-const readsOnly = "gives Prometheus less than everything, in the agent and beside HashiCorp's";
-const renews = "takes a renewed certificate and token at a reload, and keeps them after a bad one";
+const readsOnly = "restricts the read token, both in our agent and in a sidecar for HashiCorp Serf";
+const renews = "reloads the certificate and token, and keeps them if a later reload fails";
 const servicesToken = "tools/interop/test/services-token.long.test.ts";
-const reports = [servicesToken, "registers, reports, drains and reads over RPC"] as const;
+const reports = [servicesToken, "allows registration, heartbeats, drains and reads over RPC"] as const;
 const mdns = "packages/agent/test/discovery/mdns.test.ts";
 const services = "tools/interop/test/services.long.test.ts";
-const announces = [services, "announces the services of flags, files and directories"] as const;
+const announces = [services, "announces services defined in flags, files and directories"] as const;
 const drains = [services, "drains one service or all, waits, and ends the drain"] as const;
 const instances = "tools/interop/test/instances.long.test.ts";
-const switches = [instances, "switches from blue to green, also for an earlier release"] as const;
-const beats = [instances, "takes heartbeats, and has everything again after a crash"] as const;
+const switches = [instances, "switches from blue to green, and an earlier release sees the switch"] as const;
+const beats = [instances, "accepts heartbeats, and restores instances and drains after a crash"] as const;
 const blueGreen = "tools/interop/test/blue-green.long.test.ts";
 const confirmedDrain = "tools/interop/test/confirmed-drain.long.test.ts";
 const consul = [
   "tools/interop/test/consul-agent.long.test.ts",
-  "has its datacenter in the API and in DNS, also beside the agent",
+  "uses the configured datacenter in the API and DNS, including in sidecars",
 ] as const;
 
 export const testedElsewhere: Readonly<Record<string, readonly [file: string, title: string]>> = {
   "key log_format": [agentStart, "writes JSON log lines on request"],
-  "key rpc_auth_file": [agentStart, "takes the RPC token from a file on both sides"],
-  "key disable_rpc": [agentStart, "runs without an RPC server when told so"],
+  "key rpc_auth_file": [agentStart, "reads the RPC token from a file in both the agent and the CLI"],
+  "key disable_rpc": [agentStart, "runs without an RPC server if disable_rpc is set"],
   "key disable_eager_gossip": [
     "tools/bench/test/event-delivery-guarantee.long.test.ts",
     "with disable_eager_gossip an event waits for the next round",
@@ -63,20 +63,20 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "key services_token_file": reports,
   "command ui -services-token-file": [
     servicesToken,
-    "drains through serf ui beside HashiCorp's agent",
+    "allows drains through a serf ui sidecar for HashiCorp Serf",
   ],
   // Needs a syslog daemon, which this machine may not have.
-  "key enable_syslog": [syslog, "writes to a stream socket and refuses a machine without syslog"],
+  "key enable_syslog": [syslog, "writes to a stream socket, and fails if there is no syslog socket"],
   "key syslog_facility": [
     syslog,
-    "works with a logger that knows no more than a tag and a priority (Alpine)",
+    "works with a logger that supports only a tag and a priority (Alpine)",
   ],
-  "key mdns.disable_ipv4": [mdns, "answers over a family it does not ask over"],
-  "key mdns.disable_ipv6": [mdns, "answers over a family it does not ask over"],
+  "key mdns.disable_ipv4": [mdns, "responds over IPv4 even if IPv4 queries are disabled"],
+  "key mdns.disable_ipv6": [mdns, "responds over IPv4 even if IPv4 queries are disabled"],
   // Needs a cluster whose members are restarted one after the other.
   "key encrypt_verify_incoming": [encryption, turnsOn],
   "key encrypt_verify_outgoing": [encryption, turnsOn],
-  "key label": [encryption, "keeps clusters with other labels apart, and says what may be wrong"],
+  "key label": [encryption, "isolates clusters with different labels, and suggests the cause"],
   "key consul_addr": consul,
   "key consul_datacenter": consul,
   "command ui -consul-addr": consul,
@@ -90,7 +90,7 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "command services": announces,
   "command services -format": [
     services,
-    "follows a service that fails, and tells why as text, as JSON and in top",
+    "detects a failing service, and shows the reason in JSON output and in serf top",
   ],
   "command drain": drains,
   "command drain -service": drains,
@@ -103,11 +103,11 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "command register -service": switches,
   "command register -id": switches,
   "command register -wait": [blueGreen, "keeps blue if green never starts"],
-  "command drain -confirm-tag": [confirmedDrain, "goes on while a worker is dead"],
-  "command drain -strict": [confirmedDrain, "goes on while a worker is dead"],
+  "command drain -confirm-tag": [confirmedDrain, "succeeds despite an unrelated failed member, unless -strict is set"],
+  "command drain -strict": [confirmedDrain, "succeeds despite an unrelated failed member, unless -strict is set"],
   "command drain -confirm-node": [
     blueGreen,
-    "stops before blue goes if the balancer has just been cut off",
+    "aborts before deregistering blue if the load balancer has just become unreachable",
   ],
   "command deregister": switches,
   "command heartbeat": beats,
@@ -118,7 +118,7 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "rpc deregister": switches,
   "rpc deregister-check": [
     "tools/interop/test/consul-definitions.long.test.ts",
-    "changes checks beside the agent too, wakes their readers, and logs an unknown id",
+    "updates checks through serf ui, wakes blocking queries, and logs an unknown service ID",
   ],
   "rpc drain": switches,
   "rpc end-drain": beats,
@@ -130,15 +130,15 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   ],
   "key ready_timeout": [
     "packages/agent/test/node/readiness.test.ts",
-    "comes with a warning after ready_timeout, and stays in doubt only if an address is silent",
+    "is ready with a warning after ready_timeout, and sets isInDoubt only if a seed is unresponsive",
   ],
   "rpc catalogue": [
     "tools/interop/test/catalogue-persistence.long.test.ts",
-    "an agent with a snapshot restarts without its cluster, and all its readers keep their server",
+    "an agent that restarts without its cluster serves the persisted catalogue to all consumers",
   ],
   "rpc readiness": [
     "packages/agent/test/node/readiness.test.ts",
-    "begins when the agent has met another member, and is the same over RPC",
+    "is ready after finding a peer, and reports the same over RPC",
   ],
   "command doctor": healthy,
   "command doctor -format": remedies,
@@ -166,11 +166,11 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   ],
   "command keys -format": [
     "packages/cli/test/commands/keys.test.ts",
-    "-format=json prints the gateway's object alone, with the exit code of the text",
+    "-format=json prints only the gateway's JSON object, and keeps the exit code",
   ],
   // Needs a terminal.
   "command members -watch": [
     "packages/cli/test/commands/members.test.ts",
-    "paints the list again after an event, and ends with 0 on Ctrl-C",
+    "redraws the list after an event, and exits with 0 on Ctrl-C",
   ],
 };

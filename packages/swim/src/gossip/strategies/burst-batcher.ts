@@ -11,7 +11,7 @@
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `tools/scenarios/test/storms.sim.long.test.ts`,
- * "send fewer datagrams than events if all send one at once, and lose none".
+ * "batch simultaneous events into fewer datagrams without losing any".
  */
 import type { TimerTable } from "../../core/timer-table.ts";
 import { TokenBucket } from "../../core/token-bucket.ts";

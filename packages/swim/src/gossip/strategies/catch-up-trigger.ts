@@ -12,7 +12,7 @@
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/push-pull-scheduling.test.ts`,
- * "is not the only one if many join at once: then all members catch up afterwards".
+ * "also runs on existing members after a mass join".
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 import type { UpdateTopic } from "../gossip-queue.ts";

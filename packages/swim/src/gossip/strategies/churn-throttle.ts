@@ -8,7 +8,7 @@
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
- * "news waits a moment for more, and half of its transmissions are left to regular rounds".
+ * "updates are batched, and half of their transmissions are left to periodic rounds".
  *
  * Deviation: memberlist always tries to compress.
  */

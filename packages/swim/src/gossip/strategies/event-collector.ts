@@ -11,7 +11,7 @@
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `tools/scenarios/test/steady-events.sim.long.test.ts`,
- * "share packets if there are a hundred per second, and still need less than half a second".
+ * "are batched at 100 per second, with a median latency below 500 ms".
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 
