@@ -49,7 +49,7 @@ try {
   const publish = (...flags) => node("tools/run/publish.mjs", "dist/packages", ...flags);
   assert.throws(
     () => step("The workflow refuses to create packages", clone, publish(), env),
-    /does not know @x\//,
+    /Not found in the registry: @x\//,
   );
   step("Publish, as a maintainer does the first time", clone, publish("--first"), env);
   const again = step("Publish again, as the workflow does", clone, publish(), env);
