@@ -7,7 +7,7 @@ const words = process.argv.slice(2);
 Object.defineProperty(process, "title", {
   get: () => "serf",
   set(title) {
-    require("../../apps/cli/src/standalone-binary/process-title.ts").showTitle(title);
+    require("../../apps/cli/src/standalone-binary/process-title.ts").setProcessTitle(title);
   },
 });
 // `serf agent` skips the CLI bundle, unless it must print the help or the version.
@@ -17,7 +17,7 @@ if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test
   require("../../apps/cli/dist/bundle/agent.cjs").main(words.slice(1));
   // Release startup memory after two seconds, when the initial join has probably finished.
   setTimeout(() => {
-    require("../../apps/cli/src/standalone-binary/release-startup-memory.ts").giveBackStartPages();
+    require("../../apps/cli/src/standalone-binary/release-startup-memory.ts").releaseStartupPages();
   }, 2_000).unref();
 } else if (words[0] === "licenses") {
   // The binary embeds the licence notices, which the npm package ships as a separate file.

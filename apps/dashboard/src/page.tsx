@@ -48,8 +48,8 @@ export function showPage(root: Element, source: ClusterSource, extras?: PageExtr
   const model = new ClusterModel();
   const { memory } = source;
   if (memory !== undefined) {
-    model.figureHistory.restore(memory.read() ?? "[]");
-    addEventListener("pagehide", () => memory.write(model.figureHistory.save()));
+    model.statsHistory.restore(memory.read() ?? "[]");
+    addEventListener("pagehide", () => memory.write(model.statsHistory.save()));
   }
   source.watch(model);
   render(<Page model={model} source={source} extras={extras} />, root);

@@ -12,7 +12,7 @@ import type { Outage } from "@x/simulator";
 import { Keyring } from "@x/swim";
 import type { Aead } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
-import type { Happening, SourceMember } from "@x/dashboard/source";
+import type { Activity, SourceMember } from "@x/dashboard/source";
 import { knownTo, knowsAll } from "./partial-membership.ts";
 import { plannedMember, roundTrips } from "./network-topology.ts";
 import type { LabSetup } from "./worker-messages.ts";
@@ -26,7 +26,7 @@ export class LabCluster {
   readonly #cluster: Cluster;
   readonly #names: readonly string[];
   readonly #startMs: number;
-  readonly #onEvent: (happening: Happening) => void;
+  readonly #onEvent: (happening: Activity) => void;
   readonly #encryption: { readonly aead: Aead; readonly keyring: Keyring };
   readonly #paused = new Map<string, Outage>();
   readonly #suspects = new Set<string>();
@@ -40,7 +40,7 @@ export class LabCluster {
   constructor(
     { memberCount, seed }: LabSetup,
     startMs: number,
-    onEvent: (happening: Happening) => void,
+    onEvent: (happening: Activity) => void,
   ) {
     this.#startMs = startMs;
     this.#onEvent = onEvent;

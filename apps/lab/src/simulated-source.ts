@@ -128,7 +128,7 @@ export class SimulatedSource implements ClusterSource {
       case "coordinates":
         return observer?.coordinatesKnown(update.coordinates);
       case "figures":
-        return observer?.figuresRead(update.figures, update.atMs);
+        return observer?.statsRead(update.figures, update.atMs);
       case "answer":
         return this.#calls.get(update.id)?.answered?.(update.answer);
       case "result":

@@ -1,9 +1,9 @@
 /** The messages between the page and the worker that runs the simulation. */
 import type { Coordinate } from "@x/vivaldi";
 import type {
-  AgentFigures,
+  AgentStats,
   Answer,
-  Happening,
+  Activity,
   KeyChange,
   KeyResult,
   SourceMember,
@@ -54,9 +54,9 @@ export interface LabState {
 export type WorkerUpdate =
   | { readonly kind: "state"; readonly state: LabState }
   | { readonly kind: "members"; readonly members: readonly SourceMember[]; readonly atMs: number }
-  | { readonly kind: "happened"; readonly happening: Happening }
+  | { readonly kind: "happened"; readonly happening: Activity }
   | { readonly kind: "coordinates"; readonly coordinates: ReadonlyMap<string, Coordinate> }
-  | { readonly kind: "figures"; readonly figures: AgentFigures; readonly atMs: number }
+  | { readonly kind: "figures"; readonly figures: AgentStats; readonly atMs: number }
   | { readonly kind: "answer"; readonly id: number; readonly answer: Answer }
   | { readonly kind: "result"; readonly id: number; readonly keys?: KeyResult }
   | { readonly kind: "refused"; readonly id: number; readonly reason: string };

@@ -35,7 +35,7 @@ export interface BroadcastQueuesOptions {
   /** The longest message that fits into a packet of this member. */
   readonly payloadBytesLimit: number;
   /** Whether received duplicates count as local transmissions. Only true with eager gossip. */
-  readonly isOverhearing: boolean;
+  readonly countsDuplicates: boolean;
   /** The time of the current call. */
   readonly nowMs: () => number;
   readonly report: (report: SerfReport) => void;
@@ -181,13 +181,13 @@ export class BroadcastQueues {
 
   /** Counts a received duplicate of an event or query, and returns the verdict for SWIM. */
   noteDuplicate(queue: "event" | "query", key: string): NewsVerdict {
-    if (this.#options.isOverhearing) this.#queues[queue].noteDuplicate(key);
+    if (this.#options.countsDuplicates) this.#queues[queue].noteDuplicate(key);
     return DUPLICATE;
   }
 
   /** Counts a received duplicate of a member's latest join intent as one transmission. */
   noteDuplicateJoin(intent: IntentSubject): void {
-    if (this.#options.isOverhearing) this.#queues.intent.overhear(intentKey(intent), 1, 1);
+    if (this.#options.countsDuplicates) this.#queues.intent.overhear(intentKey(intent), 1, 1);
   }
 
   /**
@@ -258,7 +258,7 @@ export class BroadcastQueues {
     const queue = this.#queues[name];
     if (queue instanceof FifoBroadcastQueue) {
       queue.add(key, payload);
-      if (this.#options.isOverhearing) queue.limitBacklog(this.#options.nowMs());
+      if (this.#options.countsDuplicates) queue.limitBacklog(this.#options.nowMs());
     } else queue.enqueue({ key, payload });
     const limit = this.#options.depthLimit();
     if (queue.size > limit) {

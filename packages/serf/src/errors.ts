@@ -59,7 +59,7 @@ export type SerfErrorCode =
 /**
  * HashiCorp Serf's message prefix for a rejected response. Source: RPC specification §5.1, respond.
  */
-export const RESPOND_ERROR_MESSAGES = "failed to respond to key query:";
+export const RESPOND_ERROR_PREFIX = "failed to respond to key query:";
 
 /** An operation of Serf failed. */
 export class SerfError extends Error {

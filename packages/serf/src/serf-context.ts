@@ -219,7 +219,7 @@ export class SerfContext {
           : options.maxQueueDepth,
       depthWarning: options.queueDepthWarning,
       payloadBytesLimit: swim.broadcastBytesLimit,
-      isOverhearing: options.swim.eagerGossip,
+      countsDuplicates: options.swim.eagerGossip,
       nowMs: () => this.nowMs,
       report: (report) => this.report(report),
       measure: (quantity, value) => this.measure(quantity, value),

@@ -346,7 +346,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
   /** Removes a member from `missingMembers` and from the snapshot. @internal */
   giveUpMissing(name: string): void {
-    this.#context.missing.giveUp(name);
+    this.#context.missing.remove(name);
   }
 
   member(name: string): Member | undefined {

@@ -7,7 +7,7 @@ function queuesOf(
     memberCount?: number;
     depthLimit?: number;
     bytes?: number;
-    isOverhearing?: boolean;
+    countsDuplicates?: boolean;
     nowMs?: () => number;
   } = {},
 ): {
@@ -23,7 +23,7 @@ function queuesOf(
     depthLimit: () => overrides.depthLimit ?? 4_096,
     depthWarning: 128,
     payloadBytesLimit: overrides.bytes ?? 1_395,
-    isOverhearing: overrides.isOverhearing ?? true,
+    countsDuplicates: overrides.countsDuplicates ?? true,
     nowMs: overrides.nowMs ?? (() => 0),
     report: (report) => reports.push(report),
   });
@@ -125,7 +125,7 @@ describe("BroadcastQueues, duplicate suppression", () => {
   });
 
   it("ignores duplicates without eager gossip", () => {
-    const { queues } = queuesOf({ isOverhearing: false });
+    const { queues } = queuesOf({ countsDuplicates: false });
     queues.queueLocal("event", message("e", 1), "e1");
     queues.take(3, 1_395);
     for (let copy = 0; copy < 3; copy += 1) queues.noteDuplicate("event", "e1");

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { SwimDelegate } from "@x/swim";
 import { seededRandom } from "./support/cluster.ts";
 import { aliveOf, CoreHarness } from "./support/core-harness.ts";
-import { idleCore, drainRumours, fillTable, namesIn, news } from "./support/gossip-helpers.ts";
+import { idleCore, drainBroadcasts, fillTable, namesIn, news } from "./support/gossip-helpers.ts";
 
 const ROUNDS = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 
@@ -32,7 +32,7 @@ describe("periodic gossip rounds", () => {
 
     core.receive(aliveOf("m2", 2, { incarnation: 2 }));
     expect(isRoundScheduled(core)).toBe(true);
-    drainRumours(core);
+    drainBroadcasts(core);
     core.advance(1_000);
 
     expect(isRoundScheduled(core)).toBe(goesOn);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
-import { idleCore, drainRumours, EAGER, fillTable } from "./support/gossip-helpers.ts";
+import { idleCore, drainBroadcasts, EAGER, fillTable } from "./support/gossip-helpers.ts";
 
 const UNCOMPRESSED = { compress: false } as const;
 const CHECKSUM_BYTES = 5;
@@ -67,7 +67,7 @@ describe("packet space for the delegate", () => {
       },
     };
     const core = new CoreHarness({ ...UNCOMPRESSED, delegate, datagramBytes: 512 });
-    drainRumours(core);
+    drainBroadcasts(core);
     limits.length = 0;
 
     for (ackBytes = 450; ackBytes < 520; ackBytes += 1) ping(core);
@@ -166,7 +166,7 @@ describe("the checksum", () => {
 
     ping(core);
     const withBroadcasts = core.takeSent();
-    drainRumours(core);
+    drainBroadcasts(core);
     ping(core);
 
     for (const { bytes } of [...withBroadcasts, ...core.takeSent()])

@@ -165,7 +165,7 @@ export class CoordinateClient {
         ? coordinate.error
         : Math.min(Math.max(coordinate.error, defence.errorMin), errorMax);
     this.#moveTo({ ...coordinate, error });
-    this.#updateRule.handlePlaced();
+    this.#updateRule.handleCoordinateSet();
     return ACCEPTED;
   }
 

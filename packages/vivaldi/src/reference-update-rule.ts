@@ -65,7 +65,7 @@ export class ReferenceUpdateRule implements UpdateRule {
   handleReset(): void {}
 
   /** Keeps the adjustment window, so the next observation overwrites the caller's adjustment. */
-  handlePlaced(): void {}
+  handleCoordinateSet(): void {}
 
   #rawDistanceSeconds(other: Coordinate): number {
     const position = this.#position;

@@ -86,7 +86,7 @@ export class RefinedUpdateRule implements UpdateRule {
     this.#adjustmentBefore = 0;
   }
 
-  handlePlaced(): void {
+  handleCoordinateSet(): void {
     this.#observations = 0;
     this.#adjustmentBefore = this.#position.adjustment;
   }

@@ -14,7 +14,7 @@ export interface UpdateRule {
   /** Called when the position was set back to the origin. */
   handleReset(): void;
   /** Called when the caller has set the position. */
-  handlePlaced(): void;
+  handleCoordinateSet(): void;
 }
 
 /**

@@ -107,7 +107,7 @@ describe("RefinedUpdateRule", () => {
               position.moveTo({ ...scalars, error, vector });
               Object.assign(model.at, { ...scalars, error, vector: [...vector] });
               for (const each of [rule, model]) {
-                if (taken.kind === "placed") each.handlePlaced();
+                if (taken.kind === "placed") each.handleCoordinateSet();
                 else each.handleReset();
               }
             }

@@ -13,7 +13,7 @@ export interface Figure {
 }
 
 /** Timeout for an update to reach all members. */
-export const NEWS_LIMIT_MS = 10_000;
+export const PROPAGATION_TIMEOUT_MS = 10_000;
 /** Timeout for convergence after a restart. */
 export const RESTART_LIMIT_MS = 10_000;
 /** Timeout for detecting a failure or a leave. */
@@ -26,7 +26,7 @@ export const DETECTION_RUNS_MIN = 20;
 /** The agent configuration of the subject `tuned`. */
 export const TUNED_CONFIG = { probe_interval: "200ms" } as const;
 
-const spread = { section: "dissemination", unit: "ms", limitMs: NEWS_LIMIT_MS } as const;
+const spread = { section: "dissemination", unit: "ms", limitMs: PROPAGATION_TIMEOUT_MS } as const;
 const detection = { section: "detection", unit: "s", limitMs: GONE_LIMIT_MS } as const;
 const services = { section: "services", unit: "s", limitMs: GONE_LIMIT_MS } as const;
 const restart = { section: "members", unit: "ms", limitMs: RESTART_LIMIT_MS } as const;

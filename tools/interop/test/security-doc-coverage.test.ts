@@ -18,48 +18,80 @@ const server = inFile("packages/gateway/test/http/http-server");
 const consul = inFile("packages/gateway/test/consul/consul-server");
 const instances = inFile("packages/agent/test/services/local-instances");
 
-const CONTROL = tokens("the RPC token can access keys and trigger handlers over RPC and HTTP, and stop the agent");
-const PRIVATE_RPC = inFile("tools/interop/test/gateway-access.long")("rejects unauthenticated keyring requests if RPC is disabled or uses a Unix socket");
-const SHOWN = tokens("the read and services tokens can see members, tags, events, check output and seed addresses");
-const HANDLERS = tokens("cannot trigger catch-all query handlers on our agent, unlike on HashiCorp Serf");
+const CONTROL = tokens(
+  "the RPC token can access keys and trigger handlers over RPC and HTTP, and stop the agent",
+);
+const PRIVATE_RPC = inFile("tools/interop/test/gateway-access.long")(
+  "rejects unauthenticated keyring requests if RPC is disabled or uses a Unix socket",
+);
+const SHOWN = tokens(
+  "the read and services tokens can see members, tags, events, check output and seed addresses",
+);
+const HANDLERS = tokens(
+  "cannot trigger catch-all query handlers on our agent, unlike on HashiCorp Serf",
+);
 const ENVIRONMENT = instances("gets the RPC address and token");
 const WARNING = inFile("packages/agent/test/node/agent")("logs security warnings at startup");
-const SOCKET = inFile("packages/agent/test/node/rpc-unix-socket")("serves clients and sets the file mode for %j");
+const SOCKET = inFile("packages/agent/test/node/rpc-unix-socket")(
+  "serves clients and sets the file mode for %j",
+);
 const OWN_SERVICES = tokens("allows registration, heartbeats, drains and reads over RPC");
-const ANY_ADDRESS = tokens("cannot redirect a check's secret header to another address through any API");
-const FILES = inFile("packages/cli/test/agent-connection")("reads the token from a flag, file or variable, and both prefers and hides the flag");
+const ANY_ADDRESS = tokens(
+  "cannot redirect a check's secret header to another address through any API",
+);
+const FILES = inFile("packages/cli/test/agent-connection")(
+  "reads the token from a flag, file or variable, and both prefers and hides the flag",
+);
 
 /**
  * The test for each statement, keyed by its opening words. Advice needs no test, and has
  * `undefined`.
  */
 const TESTS: Readonly<Record<string, Test | undefined>> = {
-  "RPC port": inFile("tools/interop/test/agent-start.long")("reads the RPC token from a file in both the agent and the CLI"),
+  "RPC port": inFile("tools/interop/test/agent-start.long")(
+    "reads the RPC token from a file in both the agent and the CLI",
+  ),
   "HTTP API and dashboard": server("does not listen at %s with the tokens"),
   "Cross-site requests are rejected": access("is rejected from a foreign origin: %j"),
-  "Consul-compatible API": consul("rejects foreign origins and hosts, and accepts a token in every supported location"),
-  "Three endpoints need no token": consul("serves three endpoints without a valid token, and never blocks on them"),
-  "Writes are limited to": consul("rejects %s %s regardless of the token, and logs the rejection once"),
+  "Consul-compatible API": consul(
+    "rejects foreign origins and hosts, and accepts a token in every supported location",
+  ),
+  "Three endpoints need no token": consul(
+    "serves three endpoints without a valid token, and never blocks on them",
+  ),
+  "Writes are limited to": consul(
+    "rejects %s %s regardless of the token, and logs the rejection once",
+  ),
   "Access to the RPC port gives": CONTROL,
   "A client can read and change": CONTROL,
   "Without a token, every local user": WARNING,
   "A Unix socket restricts": SOCKET,
   "If a TCP port has no token": WARNING,
   "The HTTP port gives the same": CONTROL,
-  "Without a token, it is open": server("warns at startup if it is less restricted than the RPC server"),
+  "Without a token, it is open": server(
+    "warns at startup if it is less restricted than the RPC server",
+  ),
   "This is true even if": PRIVATE_RPC,
   "In that configuration only the key": PRIVATE_RPC,
   "Give Prometheus and dashboards": undefined,
   "The read token can see": SHOWN,
-  "It cannot see encryption keys": secrets("appears in no HTTP response of the %s without the full token"),
+  "It cannot see encryption keys": secrets(
+    "appears in no HTTP response of the %s without the full token",
+  ),
   "The standard output of an `exec:`": SHOWN,
-  "Clients with the read token cannot": readers("cannot use the reserved streams, and can reuse the slots that it frees"),
+  "Clients with the read token cannot": readers(
+    "cannot use the reserved streams, and can reuse the slots that it frees",
+  ),
   "`/readyz` needs no token": access("are needed for everything but the health requests"),
-  "It explains why an agent is not ready": readers("sees why the agent is not ready, without paths or addresses"),
+  "It explains why an agent is not ready": readers(
+    "sees why the agent is not ready, without paths or addresses",
+  ),
   "Give the services token": undefined,
   "It adds to the read token": OWN_SERVICES,
   "Its holder can therefore announce": ANY_ADDRESS,
-  "It cannot access keys": tokens("denies access to keys, membership changes, events and the log (CLI: $name)"),
+  "It cannot access keys": tokens(
+    "denies access to keys, membership changes, events and the log (CLI: $name)",
+  ),
   "The services token can send": HANDLERS,
   "Our agents deliver these queries": HANDLERS,
   "On HashiCorp Serf agents": HANDLERS,

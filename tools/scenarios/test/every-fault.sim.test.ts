@@ -1,6 +1,6 @@
 import { Campaign } from "@x/simulator";
 import { describe, expect, it } from "vitest";
-import { FAULT_KINDS, playSeed, scenarioOf } from "../src/explore/random-scenario.ts";
+import { FAULT_KINDS, runSeed, scenarioOf } from "../src/explore/random-scenario.ts";
 
 const campaign = new Campaign({
   file: "tools/scenarios/test/every-fault.sim.test.ts",
@@ -13,7 +13,7 @@ describe("random scenarios with every kind of fault and mixed protocol versions"
     "converge without violating an invariant ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
-        const played = playSeed(seed);
+        const played = runSeed(seed);
         if ("smallest" in played) {
           const { message, smallest } = played;
           throw new Error(`${message}\nsmallest plan that fails: ${JSON.stringify(smallest)}`);

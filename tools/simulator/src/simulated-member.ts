@@ -24,7 +24,7 @@ import { TimedEvent, type VirtualClock } from "./virtual-clock.ts";
 export type StepCause = "datagram" | "datagram-failure" | "stream" | "timeout" | "call";
 
 /** The services that the simulation provides to a member. */
-export interface MemberSurroundings<Event, Report> {
+export interface MemberEnvironment<Event, Report> {
   readonly clock: VirtualClock;
   /** Carries out one directive. */
   perform(member: NetworkPort, directive: Directive<Event, Report>): void;
@@ -59,7 +59,7 @@ export class SimulatedMember<
   isMachineUp = true;
   isProcessUp = true;
   core: Core;
-  readonly #host: MemberSurroundings<Event, Report>;
+  readonly #host: MemberEnvironment<Event, Report>;
   readonly #localClock: LocalClock;
   readonly #receiveBufferBytes: number;
   readonly #inputMs: number;
@@ -86,7 +86,7 @@ export class SimulatedMember<
     endpoint: Endpoint;
     core: Core;
     random: SeededRandom;
-    surroundings: MemberSurroundings<Event, Report>;
+    surroundings: MemberEnvironment<Event, Report>;
     clockOffsetMs: number;
     receiveBufferBytes: number;
     inputMs: number;

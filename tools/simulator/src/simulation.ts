@@ -15,7 +15,7 @@ import { SeededRandom } from "./seeded-random.ts";
 import { SimulatedMember, type Input, type StepCause } from "./simulated-member.ts";
 import { SimulationError, type SimulationErrorCode } from "./simulation-error.ts";
 import type { Checker, MemberOptions, SimulationOptions, Step } from "./simulation-options.ts";
-import { USUAL_SOCKET_BYTES } from "./socket-buffer.ts";
+import { DEFAULT_SOCKET_BYTES } from "./socket-buffer.ts";
 import { StreamNetwork } from "./stream-network.ts";
 import { Timeline } from "./timeline.ts";
 import { Traffic } from "./traffic-counters.ts";
@@ -102,7 +102,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
         stepped: (port, cause, input) => this.#stepped(port, cause, input),
       },
       clockOffsetMs: options.clockOffsetMs ?? 0,
-      receiveBufferBytes: this.#options.network?.socketBufferBytes ?? USUAL_SOCKET_BYTES,
+      receiveBufferBytes: this.#options.network?.socketBufferBytes ?? DEFAULT_SOCKET_BYTES,
       inputMs: this.#options.network?.inputMs ?? DEFAULT_INPUT_MS,
     });
     this.#addresses.attach(options.endpoint, member);

@@ -6,7 +6,7 @@
  */
 
 /** `net.core.rmem_max` is 208 KiB on most machines, and the kernel doubles it. */
-export const USUAL_SOCKET_BYTES: number = 2 * 208 * 1024;
+export const DEFAULT_SOCKET_BYTES: number = 2 * 208 * 1024;
 
 /** The headers and kernel metadata that are allocated together with the payload. */
 const OVERHEAD_BYTES = 379;

@@ -16,7 +16,9 @@ const kindNames: Readonly<Record<SettingKind, string>> = {
 };
 
 export function settingsPage(): string {
-  const exact = configKeys.filter(({ usual, ignores }) => typeof usual !== "object" && !ignores);
+  const exact = configKeys.filter(
+    ({ defaultValue, ignores }) => typeof defaultValue !== "object" && !ignores,
+  );
   return [
     "# Agent configuration",
     "",

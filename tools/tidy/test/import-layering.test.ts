@@ -18,7 +18,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
     folders: [
       "wire",
       "core",
-      "words",
+      "formatting",
       "members",
       "gossip",
       "gossip/strategies",

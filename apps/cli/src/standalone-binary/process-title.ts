@@ -24,7 +24,7 @@ export function argvRange(stat: string): { readonly start: bigint; readonly byte
 }
 
 /** Overwrites the command line with `title`. Does nothing on unsupported platforms. */
-export function showTitle(title: string): void {
+export function setProcessTitle(title: string): void {
   try {
     const { start, byteCount } = argvRange(readFileSync("/proc/self/stat", "latin1"));
     const shown = Buffer.alloc(byteCount);

@@ -38,7 +38,7 @@ export function droppableRanges(smaps: string, file: string): AddressRange[] {
 }
 
 /** Releases the binary's read-only pages. Does nothing on unsupported platforms. */
-export function giveBackStartPages(): void {
+export function releaseStartupPages(): void {
   try {
     const ranges = droppableRanges(
       readFileSync("/proc/self/smaps", "latin1"),

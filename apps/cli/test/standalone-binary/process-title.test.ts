@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { showTitle, argvRange } from "../../src/standalone-binary/process-title.ts";
+import { setProcessTitle, argvRange } from "../../src/standalone-binary/process-title.ts";
 
 describe("argvRange", () => {
   it("handles a process name that contains spaces and parentheses", () => {
@@ -9,8 +9,8 @@ describe("argvRange", () => {
   });
 });
 
-describe("showTitle", () => {
+describe("setProcessTitle", () => {
   it("does nothing outside Bun", () => {
-    expect(showTitle("serf")).toBeUndefined();
+    expect(setProcessTitle("serf")).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
   droppableRanges,
-  giveBackStartPages,
+  releaseStartupPages,
 } from "../../src/standalone-binary/release-startup-memory.ts";
 
 function mapping(head: string, anonymousKb = 0): string {
@@ -31,8 +31,8 @@ describe("droppableRanges", () => {
   });
 });
 
-describe("giveBackStartPages", () => {
+describe("releaseStartupPages", () => {
   it("does nothing outside Bun", () => {
-    expect(giveBackStartPages()).toBeUndefined();
+    expect(releaseStartupPages()).toBeUndefined();
   });
 });

@@ -5,12 +5,12 @@
 import type { ServiceJson } from "@x/serf/services";
 import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi";
 import type {
-  AgentFigures,
+  AgentStats,
   AgentStatus,
   Connection,
-  Happening,
-  MemberHappening,
-  MemberHappeningKind,
+  Activity,
+  MemberActivity,
+  MemberActivityKind,
   SourceMember,
   SourceObserver,
 } from "../source/cluster-source.ts";
@@ -23,7 +23,7 @@ import { shortNamesOf } from "./short-names.ts";
 import { TagChanges } from "./tag-changes.ts";
 import { Timeline } from "./timeline.ts";
 
-const CONDITION_AFTER: Partial<Record<MemberHappeningKind, Condition>> = {
+const CONDITION_AFTER: Partial<Record<MemberActivityKind, Condition>> = {
   "member-join": "alive",
   "member-leave": "left",
   "member-failed": "failed",
@@ -48,10 +48,10 @@ interface Change {
 
 export class ClusterModel implements SourceObserver {
   readonly timeline = new Timeline();
-  readonly figureHistory = new StatsHistory();
+  readonly statsHistory = new StatsHistory();
   readonly log = new LogBuffer();
   connection: Connection = { kind: "connecting" };
-  figures: AgentFigures = {};
+  figures: AgentStats = {};
   services: ServiceList = new ServiceList([], new Map());
   status: AgentStatus = { doubt: "", missing: [], may: { change: true, keys: true, logs: true } };
   /** Whether a list of members was received. */
@@ -116,7 +116,7 @@ export class ClusterModel implements SourceObserver {
   connectionChanged(connection: Connection): void {
     this.connection = connection;
     if (connection.kind !== "live") {
-      this.figureHistory.interrupt();
+      this.statsHistory.interrupt();
       this.#comparedServices = undefined;
     }
     this.#changed();
@@ -133,7 +133,7 @@ export class ClusterModel implements SourceObserver {
       if (!listed.has(name) && condition !== "missing") this.#remove(name);
     }
     this.isLoaded = true;
-    this.figureHistory.countMembers(this.#counts, atMs);
+    this.statsHistory.countMembers(this.#counts, atMs);
     this.#changed();
   }
 
@@ -151,7 +151,7 @@ export class ClusterModel implements SourceObserver {
         false,
       );
     }
-    if (this.isLoaded) this.figureHistory.countMembers(this.#counts, atMs);
+    if (this.isLoaded) this.statsHistory.countMembers(this.#counts, atMs);
     this.#changed();
   }
 
@@ -160,13 +160,13 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
-  happened(received: Happening, isPast: boolean): void {
+  happened(received: Activity, isPast: boolean): void {
     if (received.kind === "query" && INTERNAL_QUERY.test(received.name)) return;
     const happening = isPast ? received : this.#withoutStaleSuspicions(received);
     if (happening === undefined) return;
     if (!("names" in happening)) {
       this.timeline.add(happening);
-      if (!isPast && "payload" in happening) this.figureHistory.countMessage(happening.atMs);
+      if (!isPast && "payload" in happening) this.statsHistory.countMessage(happening.atMs);
       this.#changed();
       return;
     }
@@ -179,7 +179,7 @@ export class ClusterModel implements SourceObserver {
       for (const record of happening.members ?? []) {
         if (happening.kind !== "member-reap") this.#mergeListed(record, happening.atMs, true);
       }
-      this.figureHistory.countMembers(this.#counts, happening.atMs);
+      this.statsHistory.countMembers(this.#counts, happening.atMs);
     }
     this.#changed();
   }
@@ -208,10 +208,10 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
-  figuresRead(figures: AgentFigures, atMs: number): void {
+  statsRead(figures: AgentStats, atMs: number): void {
     const isRenamed = figures["agent"]?.["name"] !== this.ownName;
     this.figures = figures;
-    this.figureHistory.read(figures, atMs);
+    this.statsHistory.read(figures, atMs);
     if (isRenamed)
       for (const member of this.#members.values()) this.#put(this.#withCoordinate(member));
     this.#changed();
@@ -226,7 +226,7 @@ export class ClusterModel implements SourceObserver {
    * Drops suspicions of members that are not alive, and refutations by members that are not
    * suspect.
    */
-  #withoutStaleSuspicions(happening: Happening): Happening | undefined {
+  #withoutStaleSuspicions(happening: Activity): Activity | undefined {
     const { kind } = happening;
     if (kind !== "member-suspected" && kind !== "suspicion-refuted") return happening;
     const before = kind === "member-suspected" ? "alive" : "suspect";
@@ -270,7 +270,7 @@ export class ClusterModel implements SourceObserver {
     this.#put(this.#withCoordinate({ ...view, coordinate: undefined, rttMs: undefined }));
   }
 
-  #setCondition(name: string, { kind, atMs }: MemberHappening, isPast: boolean): void {
+  #setCondition(name: string, { kind, atMs }: MemberActivity, isPast: boolean): void {
     const condition = CONDITION_AFTER[kind];
     if (condition === undefined) return;
     const last = this.#lastChanges.get(name);

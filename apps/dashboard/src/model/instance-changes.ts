@@ -3,7 +3,7 @@
  * for this, because their tags do not contain instance IDs.
  */
 import { type ServiceJson, shownState } from "@x/serf/services";
-import type { MemberHappening } from "../source/cluster-source.ts";
+import type { MemberActivity } from "../source/cluster-source.ts";
 import { instanceLabel, type InstanceView } from "./services.ts";
 import { numberText } from "./format-time.ts";
 
@@ -22,7 +22,7 @@ export function instanceChanges(
   before: readonly ServiceJson[],
   after: readonly ServiceJson[],
   atMs: number,
-): readonly MemberHappening[] {
+): readonly MemberActivity[] {
   const [old, now] = [instancesByKey(before), instancesByKey(after)];
   const changes = [...new Set([...now.keys(), ...old.keys()])].flatMap(
     (key) => changeOf(old.get(key), now.get(key)) ?? [],

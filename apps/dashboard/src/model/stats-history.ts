@@ -2,7 +2,7 @@
  * Time series for the charts. The browser tab collects them because the agent keeps no history. A
  * `null` in a series marks a period without data.
  */
-import type { AgentFigures } from "../source/cluster-source.ts";
+import type { AgentStats } from "../source/cluster-source.ts";
 import type { Condition } from "./member-view.ts";
 
 /** Maximum number of samples. At the limit, the older half is downsampled by a factor of two. */
@@ -75,7 +75,7 @@ export class StatsHistory {
     this.#messageTimes.push(atMs);
   }
 
-  read(figures: AgentFigures, atMs: number): void {
+  read(figures: AgentStats, atMs: number): void {
     const serf = figures["serf"] ?? {};
     for (const [name, key] of Object.entries(FROM_AGENT)) {
       const value = Number(serf[key]);

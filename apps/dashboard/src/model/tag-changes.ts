@@ -6,7 +6,7 @@
  */
 import { instancesOf, shownState } from "@x/serf/services";
 import { isDrainTag, readDocumentTag } from "@x/services/internal";
-import type { MemberHappening, SourceMember } from "../source/cluster-source.ts";
+import type { MemberActivity, SourceMember } from "../source/cluster-source.ts";
 import { isServiceTag } from "./services.ts";
 
 type Tags = SourceMember["tags"];
@@ -34,7 +34,7 @@ export class TagChanges {
    *
    * @param isPast - whether the event is older than the first member list.
    */
-  explain(happening: MemberHappening, isPast: boolean): readonly MemberHappening[] {
+  explain(happening: MemberActivity, isPast: boolean): readonly MemberActivity[] {
     const { atMs, kind, members = [] } = happening;
     const byDetail = new Map<string | undefined, string[]>();
     for (const { name, tags } of members) {

@@ -1,9 +1,9 @@
 /** Describes events in words, for the timeline, for copies and for screen readers. */
-import type { KeyHappening, MemberHappeningKind } from "../source/cluster-source.ts";
+import type { KeyActivity, MemberActivityKind } from "../source/cluster-source.ts";
 import { countText } from "./format-time.ts";
 import type { TimelineEntry } from "./timeline.ts";
 
-const VERBS: Readonly<Record<MemberHappeningKind, string>> = {
+const VERBS: Readonly<Record<MemberActivityKind, string>> = {
   "member-join": "joined",
   "member-leave": "left",
   "member-failed": "failed",
@@ -16,7 +16,7 @@ const VERBS: Readonly<Record<MemberHappeningKind, string>> = {
   "instances-changed": "changed instances",
 };
 
-const KEY_STEPS: Readonly<Record<KeyHappening["step"], string>> = {
+const KEY_STEPS: Readonly<Record<KeyActivity["step"], string>> = {
   install: "installed",
   use: "made primary",
   remove: "removed",

@@ -7,16 +7,16 @@
  * Entries are immutable, so that a paused view does not change.
  */
 import type {
-  Happening,
-  KeyHappening,
-  MemberHappening,
-  MemberHappeningKind,
+  Activity,
+  KeyActivity,
+  MemberActivity,
+  MemberActivityKind,
 } from "../source/cluster-source.ts";
 
 /** A timeline entry for a member event. */
 export interface MemberEntry {
   readonly id: number;
-  readonly kind: MemberHappeningKind;
+  readonly kind: MemberActivityKind;
   readonly atMs: number;
   readonly names: readonly string[];
   /** A more specific description than `kind`, if available. */
@@ -39,7 +39,7 @@ export type TimelineEntry =
       readonly kind: "key";
       readonly atMs: number;
       /** The steps of a key rotation, in order. */
-      readonly steps: readonly KeyHappening["step"][];
+      readonly steps: readonly KeyActivity["step"][];
     }
   | { readonly id: number; readonly kind: "gap"; readonly atMs: number; readonly count: number };
 
@@ -59,7 +59,7 @@ const COALESCE_MS: Partial<Record<TimelineEntry["kind"], number>> = {
   key: 60_000,
 };
 /** Maps each kind of event to the kind of earlier entry that it supersedes. */
-const REPLACES: Partial<Record<MemberHappeningKind, MemberHappeningKind>> = {
+const REPLACES: Partial<Record<MemberActivityKind, MemberActivityKind>> = {
   "member-failed": "member-suspected",
   "suspicion-refuted": "member-suspected",
   "member-partition": "member-failed",
@@ -79,7 +79,7 @@ export class Timeline {
     return this.#entries;
   }
 
-  add(received: Happening): void {
+  add(received: Activity): void {
     const entries = [...this.#entries];
     const happening = "names" in received ? replaceEarlier(entries, received) : received;
     const at = insertionIndex(entries, happening.atMs);
@@ -104,7 +104,7 @@ export class Timeline {
  *
  * @returns the event to display. Partitions and heals are backdated to the first superseded entry.
  */
-function replaceEarlier(entries: TimelineEntry[], happening: MemberHappening): MemberHappening {
+function replaceEarlier(entries: TimelineEntry[], happening: MemberActivity): MemberActivity {
   const { kind } = happening;
   const replaced = REPLACES[kind];
   if (replaced === undefined) return happening;
@@ -135,7 +135,7 @@ function insertionIndex(entries: readonly TimelineEntry[], atMs: number): number
 function mergeTargetIndex(
   entries: readonly TimelineEntry[],
   at: number,
-  happening: Happening,
+  happening: Activity,
 ): number {
   for (let index = at - 1; index >= Math.max(0, at - LOOK_BACK); index -= 1) {
     const entry = entries[index];
@@ -148,7 +148,7 @@ function mergeTargetIndex(
   return -1;
 }
 
-function belongsTo(entry: TimelineEntry, happening: Happening): boolean {
+function belongsTo(entry: TimelineEntry, happening: Activity): boolean {
   if ("payload" in entry && "payload" in happening) {
     const { kind, name, payload } = happening;
     return entry.kind === kind && entry.name === name && entry.payload === payload;
@@ -161,12 +161,12 @@ function belongsTo(entry: TimelineEntry, happening: Happening): boolean {
   return isLate || (entry.kind === happening.kind && entry.detail === happening.detail);
 }
 
-function shareMembers(entry: MemberEntry, { names }: MemberHappening): boolean {
+function shareMembers(entry: MemberEntry, { names }: MemberActivity): boolean {
   const changed = new Set(names);
   return entry.names.some((name) => changed.has(name));
 }
 
-function entryOf(happening: Happening, id: number): TimelineEntry {
+function entryOf(happening: Activity, id: number): TimelineEntry {
   if (happening.kind === "gap") return { id, ...happening };
   const { atMs } = happening;
   if (happening.kind === "key") return { id, kind: "key", atMs, steps: [happening.step] };
@@ -175,7 +175,7 @@ function entryOf(happening: Happening, id: number): TimelineEntry {
   return { id, kind, atMs, names, detail };
 }
 
-function joined(entry: TimelineEntry, happening: Happening): TimelineEntry {
+function joined(entry: TimelineEntry, happening: Activity): TimelineEntry {
   if ("names" in entry) {
     if (!("names" in happening)) return entry;
     return { ...entry, names: [...new Set([...entry.names, ...happening.names])] };

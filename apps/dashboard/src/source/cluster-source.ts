@@ -22,7 +22,7 @@ export interface SourceMember {
 }
 
 /** The kinds of changes that a member can have. The first five are the agent's events. */
-export type MemberHappeningKind =
+export type MemberActivityKind =
   | "member-join"
   | "member-leave"
   | "member-failed"
@@ -37,8 +37,8 @@ export type MemberHappeningKind =
   /** The member added, drained or removed instances. The dashboard derives this event. */
   | "instances-changed";
 
-export interface MemberHappening {
-  readonly kind: MemberHappeningKind;
+export interface MemberActivity {
+  readonly kind: MemberActivityKind;
   readonly atMs: number;
   readonly names: readonly string[];
   /** The members after the change, if the source knows them. */
@@ -48,13 +48,13 @@ export interface MemberHappening {
 }
 
 /** A key operation that the agent received. `refused` means that the previous operation failed. */
-export interface KeyHappening {
+export interface KeyActivity {
   readonly kind: "key";
   readonly atMs: number;
   readonly step: KeyChange | "refused";
 }
 
-export interface MessageHappening {
+export interface MessageActivity {
   readonly kind: "user" | "query";
   readonly atMs: number;
   readonly name: string;
@@ -63,16 +63,16 @@ export interface MessageHappening {
 }
 
 /** Some events were lost. `count` says how many; 0 if unknown. */
-export interface GapHappening {
+export interface ActivityGap {
   readonly kind: "gap";
   readonly atMs: number;
   readonly count: number;
 }
 
-export type Happening = MemberHappening | MessageHappening | KeyHappening | GapHappening;
+export type Activity = MemberActivity | MessageActivity | KeyActivity | ActivityGap;
 
 /** Statistics of the agent, in groups, as from `serf info -format=json`. */
-export type AgentFigures = Readonly<Record<string, Readonly<Record<string, string>>>>;
+export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /** The completeness of the agent's member list, and the permissions of the user's token. */
 export interface AgentStatus {
@@ -105,9 +105,9 @@ export interface SourceObserver {
   /** Replaces the service list, which does not include check outputs. */
   servicesListed(services: readonly ServiceJson[], atMs: number): void;
   /** Reports an event. `isPast` marks replayed history, which does not change a member's status. */
-  happened(happening: Happening, isPast: boolean): void;
+  happened(happening: Activity, isPast: boolean): void;
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void;
-  figuresRead(figures: AgentFigures, atMs: number): void;
+  statsRead(figures: AgentStats, atMs: number): void;
   statusRead(status: AgentStatus, atMs: number): void;
   /** Reports one line of the agent's log. Lines arrive oldest first. */
   logged(line: string): void;

@@ -80,7 +80,7 @@ interface ChartBoxProps {
 }
 
 function ChartBox({ chart, model }: ChartBoxProps): ComponentChild {
-  const { figureHistory } = model;
+  const { statsHistory } = model;
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
   useEffect(() => {
@@ -103,7 +103,7 @@ function ChartBox({ chart, model }: ChartBoxProps): ComponentChild {
       plot.current?.destroy();
     };
   }, [chart, model]);
-  const lastSecond = figureHistory.lastSecond;
+  const lastSecond = statsHistory.lastSecond;
   useEffect(() => plot.current?.setData(dataOf(chart, model)), [lastSecond, chart, model]);
   return (
     <figure class="panel chart">
@@ -115,7 +115,7 @@ function ChartBox({ chart, model }: ChartBoxProps): ComponentChild {
               <span
                 class={`stroke stroke-${line.colour}${line.isDashed === true ? " dashed" : ""}`}
               />
-              <Value line={line} value={figureHistory.latest(line.figure)} />
+              <Value line={line} value={statsHistory.latest(line.figure)} />
             </li>
           ))}
         </ul>
@@ -140,8 +140,8 @@ function healthScoreText(score: number): string {
   return score === 0 ? "0 (healthy)" : `${score} of 7`;
 }
 
-function dataOf({ lines }: Chart, { figureHistory }: ClusterModel): uPlot.AlignedData {
-  return [figureHistory.times, ...lines.map(({ figure }) => figureHistory.column(figure))];
+function dataOf({ lines }: Chart, { statsHistory }: ClusterModel): uPlot.AlignedData {
+  return [statsHistory.times, ...lines.map(({ figure }) => statsHistory.column(figure))];
 }
 
 function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedData): uPlot {

@@ -7,7 +7,7 @@ import { durationText, shortClockText } from "../model/format-time.ts";
 import { ConditionIcon } from "./condition-icon.tsx";
 
 /** Maps each instance state to the member condition whose icon and colour it reuses. */
-export const stateSigns: Readonly<Record<DisplayState, Condition>> = {
+export const stateIcons: Readonly<Record<DisplayState, Condition>> = {
   passing: "alive",
   warning: "suspect",
   held: "suspect",
@@ -26,7 +26,7 @@ export interface InstanceStateProps {
 
 export function InstanceState({ instance, label }: InstanceStateProps): ComponentChild {
   const state = shownState(instance);
-  const sign = stateSigns[state];
+  const sign = stateIcons[state];
   return (
     <span class={`condition condition-${sign}`}>
       <ConditionIcon condition={sign} />

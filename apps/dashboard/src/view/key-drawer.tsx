@@ -198,8 +198,8 @@ function RotationForm({ model, source, listed, changed }: RotationFormProps): Co
 
 /** Warns that unreachable members will miss the new key and be unable to rejoin after rotation. */
 function Absent({ model }: { readonly model: ClusterModel }): ComponentChild {
-  const absent = model.memberList.filter(
-    ({ condition }) => ["failed", "suspect", "missing"].includes(condition),
+  const absent = model.memberList.filter(({ condition }) =>
+    ["failed", "suspect", "missing"].includes(condition),
   );
   if (absent.length === 0) return null;
   return (

@@ -13,7 +13,7 @@ import {
 import { countText, numberText } from "../model/format-time.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useInstanceDetails } from "./instance-details.ts";
-import { InstanceFacts, InstanceState, stateSigns } from "./instance-state.tsx";
+import { InstanceFacts, InstanceState, stateIcons } from "./instance-state.tsx";
 import { MemberLink, MemberLinks } from "./member-name.tsx";
 
 const CARDS_SHOWN = 8;
@@ -118,7 +118,7 @@ function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
 /** A stacked bar of instance states, starting with passing. */
 function Bar({ service }: { readonly service: ServiceView }): ComponentChild {
   const { instances } = service;
-  const pieces = Object.entries(stateSigns).flatMap(([state, sign]) => {
+  const pieces = Object.entries(stateIcons).flatMap(([state, sign]) => {
     const { length } = instances.filter((instance) => shownState(instance) === state);
     if (instances.length <= PIECES_LIMIT) return Array.from({ length }, () => ({ sign, size: 1 }));
     return length === 0 ? [] : [{ sign, size: length }];

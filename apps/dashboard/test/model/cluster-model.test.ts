@@ -114,7 +114,7 @@ describe("ClusterModel", () => {
   it("has no RTT for a failed member", () => {
     const model = loaded(2);
     const place = (x: number) => ({ vector: [x], error: 0.1, adjustment: 0, height: 0 });
-    model.figuresRead({ agent: { name: "m0" } }, 1_000);
+    model.statsRead({ agent: { name: "m0" } }, 1_000);
     model.coordinatesKnown(
       new Map([
         ["m0", place(0)],
@@ -135,7 +135,7 @@ describe("ClusterModel", () => {
   ])("shows the map by default only if RTTs vary: %s", (_, places, isWorth) => {
     const model = loaded(places.length);
     const at = (ms: number) => ({ vector: [ms / 1_000], error: 0.1, adjustment: 0, height: 0 });
-    model.figuresRead({ agent: { name: "m0" } }, 1_000);
+    model.statsRead({ agent: { name: "m0" } }, 1_000);
     model.coordinatesKnown(new Map(places.map((ms, index) => [`m${index}`, at(ms)])));
 
     expect(areSpreadOut(model.memberList)).toBe(isWorth);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { entryText } from "../../src/model/timeline-entry-text.ts";
 import { Timeline, TIMELINE_LIMIT } from "../../src/model/timeline.ts";
-import type { Happening, MemberHappeningKind } from "../../src/source/cluster-source.ts";
+import type { Activity, MemberActivityKind } from "../../src/source/cluster-source.ts";
 
 describe("Timeline", () => {
   it("coalesces member events of the same kind within one second", () => {
@@ -51,12 +51,12 @@ describe("Timeline", () => {
 });
 
 describe("an incident in the timeline", () => {
-  const texts = (happenings: readonly Happening[]): readonly string[] => {
+  const texts = (happenings: readonly Activity[]): readonly string[] => {
     const timeline = new Timeline();
     for (const happening of happenings) timeline.add(happening);
     return timeline.entries.map(entryText).map(({ subject, verb }) => `${subject} ${verb}`);
   };
-  const at = (second: number, kind: MemberHappeningKind, ...names: string[]): Happening => ({
+  const at = (second: number, kind: MemberActivityKind, ...names: string[]): Activity => ({
     kind,
     atMs: second * 1_000,
     names,

@@ -44,7 +44,7 @@ class RecordingObserver implements SourceObserver {
   servicesListed(): void {}
   happened(): void {}
   coordinatesKnown(): void {}
-  figuresRead(): void {}
+  statsRead(): void {}
   statusRead(): void {}
   logged(): void {}
 }

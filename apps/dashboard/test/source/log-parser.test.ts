@@ -48,13 +48,13 @@ describe("SuspicionDeduplicator", () => {
     const deduplicator = new SuspicionDeduplicator();
     const suspect = { kind: "member-suspected", names: ["b"] } as const;
 
-    expect(deduplicator.isNews({ ...suspect, atMs: 1_000 })).toBe(true);
-    expect(deduplicator.isNews({ ...suspect, atMs: 3_000 })).toBe(false);
-    expect(deduplicator.isNews({ kind: "member-failed", atMs: 4_000, names: ["b"] })).toBe(true);
-    expect(deduplicator.isNews({ ...suspect, atMs: 90_000 })).toBe(false);
-    expect(deduplicator.isNews({ kind: "member-join", atMs: 91_000, names: ["b"] })).toBe(true);
-    expect(deduplicator.isNews({ ...suspect, atMs: 92_000 })).toBe(true);
-    deduplicator.isNews({ kind: "member-reap", atMs: 93_000, names: ["b"] });
-    expect(deduplicator.isNews({ ...suspect, atMs: 94_000 })).toBe(true);
+    expect(deduplicator.isNew({ ...suspect, atMs: 1_000 })).toBe(true);
+    expect(deduplicator.isNew({ ...suspect, atMs: 3_000 })).toBe(false);
+    expect(deduplicator.isNew({ kind: "member-failed", atMs: 4_000, names: ["b"] })).toBe(true);
+    expect(deduplicator.isNew({ ...suspect, atMs: 90_000 })).toBe(false);
+    expect(deduplicator.isNew({ kind: "member-join", atMs: 91_000, names: ["b"] })).toBe(true);
+    expect(deduplicator.isNew({ ...suspect, atMs: 92_000 })).toBe(true);
+    deduplicator.isNew({ kind: "member-reap", atMs: 93_000, names: ["b"] });
+    expect(deduplicator.isNew({ ...suspect, atMs: 94_000 })).toBe(true);
   });
 });

@@ -17,7 +17,7 @@ import {
   linkOf,
   type ListVerdict,
   starting,
-  toOriginal,
+  toUpstreamStatus,
   toVerdict,
 } from "../services/reader/list-state-conversion.ts";
 
@@ -82,7 +82,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
     this.#reader.observe(
       { ...news, suspects: knowledge?.suspects ?? [] },
       agentFacts(knowledge, news.members?.length),
-      verdict && toOriginal(verdict),
+      verdict && toUpstreamStatus(verdict),
     );
     return this.link;
   }

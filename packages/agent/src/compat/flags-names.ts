@@ -8,7 +8,7 @@ export {
   parseDuration,
   /** @deprecated Import it from `@x/agent/formats`. */
   type Duration,
-} from "@x/swim/words/internal";
+} from "@x/swim/formatting/internal";
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   TagError,

@@ -22,7 +22,7 @@ export {
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   didYouMean,
-} from "@x/swim/words/internal";
+} from "@x/swim/formatting/internal";
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   goQuote,

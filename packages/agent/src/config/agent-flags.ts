@@ -5,7 +5,7 @@
  */
 import { fieldKeys } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
-import { DurationError, parseDuration } from "@x/swim/words/internal";
+import { DurationError, parseDuration } from "@x/swim/formatting/internal";
 import { type FlagKind, type FlagSpec, parseFlags, valueFlag } from "./flag-syntax.ts";
 import { flagName, isSet, type Setting, type SettingKind } from "./settings/setting.ts";
 import { shownDefault } from "./redacted-config.ts";
@@ -97,7 +97,8 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
     if (kind === "list" || kind === "items") config[field] = list;
     else if (kind === "tags") config[field] = readTags(list, faults);
     else if (value === undefined) continue;
-    else if (kind === "boolean") config[field] = value === true ? !setting.usual : setting.usual;
+    else if (kind === "boolean")
+      config[field] = value === true ? !setting.defaultValue : setting.defaultValue;
     else if (kind === "text" || kind === "count") config[field] = value;
     else if (isSet(setting, value)) {
       config[field] = readDuration(flag, String(value), kind === "seconds" ? 1_000 : 1, faults);

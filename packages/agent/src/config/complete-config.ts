@@ -18,11 +18,11 @@ export function completeConfig(config: AgentConfig): CompleteAgentConfig {
   }
   checkOptions("a configuration", config, FIELDS);
   const complete: Record<string, unknown> = {};
-  for (const { field, usual, isSecret } of fieldKeys) {
-    const value: unknown = config[field] === undefined ? usual : config[field];
-    if (kindOf(value) !== kindOf(usual)) {
+  for (const { field, defaultValue, isSecret } of fieldKeys) {
+    const value: unknown = config[field] === undefined ? defaultValue : config[field];
+    if (kindOf(value) !== kindOf(defaultValue)) {
       const shown = isSecret ? kindOf(value) : shownValue(value);
-      throw new TypeError(`config.${field} must be ${kindOf(usual)}, got ${shown}`);
+      throw new TypeError(`config.${field} must be ${kindOf(defaultValue)}, got ${shown}`);
     }
     complete[field] = value;
   }

@@ -6,7 +6,7 @@
  */
 import { type ConfigKey, configKeys } from "./config-keys.ts";
 import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
-import { didYouMean, DurationError, parseDuration } from "@x/swim/words/internal";
+import { didYouMean, DurationError, parseDuration } from "@x/swim/formatting/internal";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { isSet } from "./settings/setting.ts";
 import { REDACTED, redactUrls } from "./redacted-config.ts";

@@ -19,7 +19,7 @@ import { defaultAgentConfig } from "./config-keys.ts";
 import { mergeConfig, type PartialAgentConfig } from "./config-merge.ts";
 import {
   type BrokenFile,
-  type EntryUser,
+  type EntryRestrictions,
   hasDefinitions,
   type OptionalEntry,
   readHclEntries,
@@ -51,7 +51,7 @@ export interface ConfigFiles {
  */
 export function readConfigFiles(
   paths: readonly string[],
-  { refusesTtl, ...flags }: PartialAgentConfig & EntryUser = {},
+  { refusesTtl, ...flags }: PartialAgentConfig & EntryRestrictions = {},
 ): ConfigFiles {
   const configs: { file: string; config: PartialAgentConfig }[] = [];
   const faults: string[] = [];

@@ -37,5 +37,5 @@ export const configKeys: readonly ConfigKey[] = [
 
 /** The configuration of an agent without files and flags. */
 export const defaultAgentConfig: CompleteAgentConfig = Object.fromEntries(
-  fieldKeys.map(({ field, usual }) => [field, usual]),
+  fieldKeys.map(({ field, defaultValue }) => [field, defaultValue]),
 ) as never;

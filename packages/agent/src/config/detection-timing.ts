@@ -6,7 +6,7 @@
  */
 import type { SwimProfile } from "@x/swim";
 import { type DetectionTiming, profileTiming } from "@x/swim/core/internal";
-import { exactDuration } from "@x/swim/words/internal";
+import { exactDuration } from "@x/swim/formatting/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 
 /** The maximum is that of `@x/swim`. */

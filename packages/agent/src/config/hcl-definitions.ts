@@ -29,7 +29,7 @@ const NAMED_KEY_LIMIT = 20;
 const DEFINITION_START = /(?:^|[\s{},"])(?:service|check)s?"?\s{0,80}(?:[=:]\s{0,80})?(?:[{[]|$)/i;
 
 /** Restrictions of the process that will use the entries. */
-export interface EntryUser {
+export interface EntryRestrictions {
   /** Rejects TTL checks. Set by `serf check`, which cannot receive heartbeats. */
   readonly refusesTtl?: boolean | undefined;
 }
@@ -104,7 +104,7 @@ export function readHclEntries(
  */
 export function rejectedEntries(
   optional: readonly OptionalEntry[],
-  config: Pick<CompleteAgentConfig, "tags" | "protocol" | "services"> & EntryUser,
+  config: Pick<CompleteAgentConfig, "tags" | "protocol" | "services"> & EntryRestrictions,
   found: { readonly notices: string[]; readonly brokenFiles: BrokenFile[] },
 ): ReadonlySet<ServiceEntry> {
   const { tags, protocol, refusesTtl = false } = config;

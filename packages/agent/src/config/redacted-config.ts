@@ -1,6 +1,6 @@
 /** Writes a configuration in the form of a configuration file, without its secrets. */
 import type { JsonValue } from "@x/serf/node/internal";
-import { exactDuration } from "@x/swim/words/internal";
+import { exactDuration } from "@x/swim/formatting/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 import type { Setting } from "./settings/setting.ts";
@@ -32,11 +32,11 @@ export function shownConfig(config: CompleteAgentConfig): ShownConfig {
 }
 
 /** Formats a setting's default for the help text and the manual. */
-export function shownDefault({ kind, usual, shownDefault: words }: Setting): string {
+export function shownDefault({ kind, defaultValue, shownDefault: words }: Setting): string {
   if (words !== undefined) return words;
-  if (kind === "duration") return exactDuration(Number(usual));
-  if (kind === "seconds") return exactDuration(Number(usual) * 1_000);
-  return typeof usual === "object" ? "" : String(usual as string | number | boolean);
+  if (kind === "duration") return exactDuration(Number(defaultValue));
+  if (kind === "seconds") return exactDuration(Number(defaultValue) * 1_000);
+  return typeof defaultValue === "object" ? "" : String(defaultValue as string | number | boolean);
 }
 
 function shownValue({ isSecret, kind }: Setting, value: unknown): JsonValue {

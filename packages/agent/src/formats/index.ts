@@ -9,7 +9,7 @@
  */
 
 export { joinHostPort } from "@x/swim/address/internal";
-export { type Duration, DurationError, parseDuration } from "@x/swim/words/internal";
+export { type Duration, DurationError, parseDuration } from "@x/swim/formatting/internal";
 export { jsonText } from "./json.ts";
 export { parseTag, TagError } from "./parse-tag.ts";
 

@@ -17,4 +17,4 @@ export { readInputFile, readSecret } from "./input-file.ts";
 export { journalPriorities, type WithPriority } from "./systemd-journal.ts";
 export { sortedKeys, unicodeJson } from "./json.ts";
 export { goQuote, parseBooleanText } from "./go-literals.ts";
-export { didYouMean } from "@x/swim/words/internal";
+export { didYouMean } from "@x/swim/formatting/internal";

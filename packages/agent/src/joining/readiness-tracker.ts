@@ -11,7 +11,7 @@ import { type AddressOutcome, endpointText } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import type { AgentKnowledge, Readiness } from "../readiness.ts";
-import { durationText } from "@x/swim/words/internal";
+import { durationText } from "@x/swim/formatting/internal";
 
 /** The settings that provide addresses to join. */
 export type JoinSetting = "start_join" | "retry_join" | "discover";

@@ -2,7 +2,7 @@
  * Retries a join, with HashiCorp Serf's log lines for `retry_join`. Source: agent specification §9.
  */
 import { type AttemptStep, joinWithBackoff } from "@x/swim/internal";
-import { durationText } from "@x/swim/words/internal";
+import { durationText } from "@x/swim/formatting/internal";
 import type { LogLevel } from "../log/log-level.ts";
 
 /** Options for `retryJoin`. */

@@ -55,7 +55,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     for (const entry of fieldKeys) {
       const samples = {
         text: ["x.example", "x.example"],
-        boolean: [!entry.usual, !entry.usual],
+        boolean: [!entry.defaultValue, !entry.defaultValue],
         count: [900, 900],
         duration:
           entry.key === "probe_timeout" ? (["0.4s", 400] as const) : (["1m", 60_000] as const),

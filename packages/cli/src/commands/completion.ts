@@ -6,7 +6,7 @@ import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, CommandEntry, Invocation } from "../command.ts";
 import {
   bashCompletion,
-  type CompletedCommand,
+  type CompletionSpec,
   fishCompletion,
   zshCompletion,
 } from "../format/completion-script.ts";
@@ -33,7 +33,7 @@ export function completionCommand(entries: readonly CommandEntry[]): Command {
       if (shell === "members") return printNames(invocation);
       const make = GENERATORS.get(shell);
       if (make === undefined) return fail(terminal, "Specify a shell: bash, zsh or fish");
-      const commands: CompletedCommand[] = [];
+      const commands: CompletionSpec[] = [];
       for (const { name, synopsis, load } of entries) {
         if (synopsis === undefined) continue;
         const { flags, takesMemberNames = false } = await load();

@@ -2,7 +2,7 @@
 import type { FlagSpec } from "@x/agent/flags";
 
 /** The properties of a command that shell completion needs. */
-export interface CompletedCommand {
+export interface CompletionSpec {
   readonly name: string;
   readonly synopsis: string;
   readonly flags: readonly FlagSpec[];
@@ -15,14 +15,14 @@ const LIST_MEMBERS_COMMAND = "SERF_ERRORS=stderr serf completion members 2>/dev/
 /** Flags whose value is the name of a member. */
 const MEMBER_FLAGS: ReadonlySet<string> = new Set(["node"]);
 
-function flagWords(command: CompletedCommand): string {
+function flagWords(command: CompletionSpec): string {
   return command.flags
     .map((flag) => (flag.kind === "boolean" ? `-${flag.name}` : `-${flag.name}=`))
     .join(" ");
 }
 
 function choiceLines(
-  command: CompletedCommand,
+  command: CompletionSpec,
   line: (flag: FlagSpec, words: string) => string,
 ): string {
   return command.flags
@@ -32,7 +32,7 @@ function choiceLines(
 }
 
 /** Generates the script for `source <(serf completion bash)`. */
-export function bashCompletion(commands: readonly CompletedCommand[]): string {
+export function bashCompletion(commands: readonly CompletionSpec[]): string {
   const names = commands.map((command) => command.name).join(" ");
   const cases = commands.map((command) => {
     const choices = choiceLines(
@@ -90,7 +90,7 @@ function zshText(text: string): string {
 }
 
 /** Generates the script for `source <(serf completion zsh)`. */
-export function zshCompletion(commands: readonly CompletedCommand[]): string {
+export function zshCompletion(commands: readonly CompletionSpec[]): string {
   const names = commands.map(
     (command) => `    '${zshText(command.name)}:${zshText(command.synopsis)}'\n`,
   );
@@ -140,7 +140,7 @@ function fishText(text: string): string {
  *
  * source`.
  */
-export function fishCompletion(commands: readonly CompletedCommand[]): string {
+export function fishCompletion(commands: readonly CompletionSpec[]): string {
   const lines = ["complete -c serf -f\n"];
   for (const command of commands) {
     const synopsis = fishText(command.synopsis);

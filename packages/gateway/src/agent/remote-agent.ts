@@ -121,12 +121,12 @@ export class RemoteAgent implements ClusterAgent {
   static async open(options: RemoteAgentOptions): Promise<RemoteAgent> {
     const agent = new this(options);
     await agent.#replicator.remote.attempted;
-    const { wasRefused, disconnectReason: fault } = agent.#replicator.remote;
+    const { wasRefused, disconnectReason } = agent.#replicator.remote;
     if (!wasRefused) return agent;
     await agent.close();
     throw new RpcError(
       "remote",
-      `The agent at ${options.address} rejected the connection: ${fault}`,
+      `The agent at ${options.address} rejected the connection: ${disconnectReason}`,
     );
   }
 

@@ -17,7 +17,7 @@ export interface BlockingQuery<Change> {
   readonly dependsOn: (change: Change) => boolean;
   readonly answer: () => Promise<string>;
   /** Returns extra state that affects the index but is not part of the response body. */
-  readonly unshown?: (() => string) | undefined;
+  readonly hiddenState?: (() => string) | undefined;
 }
 
 export interface IndexedResponse {
@@ -39,9 +39,9 @@ export class BlockingQueries<Change> {
   readonly #watches = new Map<string, Watch<Change>>();
   readonly #semaphore: Semaphore;
 
-  /** @param takeTurn - waits for a time slice in which to compute a response. */
-  constructor(takeTurn: () => Promise<void>) {
-    this.#semaphore = new Semaphore(takeTurn);
+  /** @param waitForTimeSlice - waits for a time slice in which to compute a response. */
+  constructor(waitForTimeSlice: () => Promise<void>) {
+    this.#semaphore = new Semaphore(waitForTimeSlice);
   }
 
   /** Resolves when the index changes or the wait times out. Rejects if `answer` fails. */
@@ -71,19 +71,19 @@ export class BlockingQueries<Change> {
 const CONCURRENCY_LIMIT = 4;
 
 class Semaphore {
-  readonly #takeTurn: () => Promise<void>;
+  readonly #waitForTimeSlice: () => Promise<void>;
   readonly #waiting: (() => void)[] = [];
   #count = 0;
 
-  constructor(takeTurn: () => Promise<void>) {
-    this.#takeTurn = takeTurn;
+  constructor(waitForTimeSlice: () => Promise<void>) {
+    this.#waitForTimeSlice = waitForTimeSlice;
   }
 
   /** Waits for a permit and a time slice. The caller must call `release` afterwards. */
   async acquire(): Promise<void> {
     if (this.#count < CONCURRENCY_LIMIT) this.#count += 1;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    await this.#takeTurn();
+    await this.#waitForTimeSlice();
   }
 
   release(): void {
@@ -178,7 +178,7 @@ class Watch<Change> {
     const readers = [...this.#readers];
     try {
       const body = await this.question.answer();
-      const whole = body + (this.question.unshown?.() ?? "");
+      const whole = body + (this.question.hiddenState?.() ?? "");
       const answer = { body, index: this.#indexes.of(this.question.key, whole) };
       for (const reader of readers) if (reader.index !== answer.index) reader.resolve(answer);
     } catch (error) {

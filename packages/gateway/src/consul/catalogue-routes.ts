@@ -77,14 +77,14 @@ interface ReadRules {
   readonly shape: Shape;
   /** Whether the route supports `?passing`. Other routes ignore the parameter, as in Consul. */
   readonly takesPassing?: true;
-  /** See `BlockingQuery.unshown`. */
-  readonly unshown?: (catalogue: ClusterCatalogue) => string;
+  /** See `BlockingQuery.hiddenState`. */
+  readonly hiddenState?: (catalogue: ClusterCatalogue) => string;
 }
 
 function get(
   path: string,
   needs: RequiredPermission,
-  { scopeOf, shape, takesPassing, unshown }: ReadRules,
+  { scopeOf, shape, takesPassing, hiddenState }: ReadRules,
   text: (material: ResponseInputs) => string | Promise<string>,
 ): ConsulRoute {
   return {
@@ -93,7 +93,7 @@ function get(
     needs,
     takesFilter: true,
     async answer(call) {
-      const { agent, name, datacenter, takeTurn } = call;
+      const { agent, name, datacenter, waitForTimeSlice } = call;
       const given = readSelection(call.query);
       const selection = { ...given, isPassingOnly: given.isPassingOnly && takesPassing === true };
       const kept = await call.catalogue();
@@ -109,7 +109,7 @@ function get(
         let isWanted = newFilter();
         for (const [position, subject] of ordered.entries()) {
           if (position > 0 && position % BATCH_SIZE === 0)
-            isWanted = await takeTurn().then(newFilter);
+            isWanted = await waitForTimeSlice().then(newFilter);
           for (const item of itemsOf(subject).filter(isWanted)) texts.push(JSON.stringify(item));
         }
         return `[${texts.join()}]`;
@@ -117,7 +117,7 @@ function get(
       return call.block({
         key: JSON.stringify([path, name, selection]),
         dependsOn: scope.hasChanged,
-        unshown: unshown && (() => unshown(catalogue)),
+        hiddenState: hiddenState && (() => hiddenState(catalogue)),
         async answer() {
           const needsChecks = path.startsWith("/v1/health/") && scope.hasOwnChecks();
           const ownChecks = needsChecks ? await call.localState.checks() : undefined;
@@ -173,7 +173,7 @@ const readRoutes: readonly ConsulRoute[] = [
   get(
     "/v1/catalog/services",
     "read",
-    { scopeOf: everything, shape: catalogServiceShape, unshown: registrationsFingerprint },
+    { scopeOf: everything, shape: catalogServiceShape, hiddenState: registrationsFingerprint },
     ({ reading, newFilter, datacenter }) => {
       const isWanted = newFilter();
       const hasInstance = (instance: ClusterInstance): boolean =>

@@ -26,7 +26,7 @@ export interface ConsulCall {
   /** Returns the current service list, and subscribes blocking queries to its changes. */
   readonly catalogue: () => Promise<ServiceList>;
   /** Waits for a time slice, so that a large response does not starve other work. */
-  readonly takeTurn: () => Promise<void>;
+  readonly waitForTimeSlice: () => Promise<void>;
   /** Runs a blocking query according to the request's `?index` and `?wait`. */
   readonly block: (question: BlockingQuery<CatalogueChange>) => Promise<HttpResponse>;
 }

@@ -81,7 +81,9 @@ class ConsulApp implements ServedApp {
     [...catalogueRoutes, ...agentRoutes, ...writeRoutes],
     unknownPath,
   );
-  readonly #blockingQueries = new BlockingQueries<CatalogueChange>(() => this.gate.takeTurn());
+  readonly #blockingQueries = new BlockingQueries<CatalogueChange>(() =>
+    this.gate.waitForTimeSlice(),
+  );
   readonly #localState: LocalState;
   #waitingCount = 0;
   #unsubscribe: (() => void) | undefined;
@@ -129,7 +131,7 @@ class ConsulApp implements ServedApp {
       });
     const { role, agent } = admitted ?? gate.admission("reader");
     gate.tokens.checkPermission(role, route.needs);
-    await gate.takeTurn();
+    await gate.waitForTimeSlice();
     const call: ConsulCall = {
       agent,
       role: admitted?.role,
@@ -141,7 +143,7 @@ class ConsulApp implements ServedApp {
       log: gate.log,
       body: async () => asObject(parseJson(await readBody(request, gate.limits.bodyBytes))),
       catalogue: () => this.#catalogue(agent),
-      takeTurn: () => gate.takeTurn(),
+      waitForTimeSlice: () => gate.waitForTimeSlice(),
       block: (question) => this.#block(question, query, client),
     };
     if (admitted === undefined) return route.answer(call).catch(refuseWithoutDetails);

@@ -94,7 +94,7 @@ export class HttpGate {
   }
 
   /** See `TimeSlicer.take`. */
-  takeTurn(): Promise<void> {
+  waitForTimeSlice(): Promise<void> {
     return this.#timeSlicer.take();
   }
 

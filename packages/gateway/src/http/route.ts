@@ -22,7 +22,7 @@ export interface Call<Query, Body> {
   /** The ID of the last record that a reconnecting client received. */
   readonly lastEventId: number | undefined;
   /** Waits for a time slice. Call this immediately before building a large response. */
-  readonly takeTurn: () => Promise<void>;
+  readonly waitForTimeSlice: () => Promise<void>;
   /**
    * Opens a streaming response.
    *

@@ -34,7 +34,7 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
   /** When this member received the event. For a fetched event, when the peer received it. */
   receivedMs: number;
   /** Whether to deliver this copy to the application. False for old events and duplicates. */
-  isShown: boolean;
+  shouldDeliver: boolean;
   /**
    * Set if a copy without an event ID was received: `old` if a join response listed the copy as
    * history, and `new` otherwise.
@@ -139,7 +139,7 @@ export function loggedEvent(message: UserEventMessage, receivedMs: number): Logg
     payloadIndex: payload === undefined ? -1 : head.length,
     bytes: eventBytes(message),
     receivedMs,
-    isShown: true,
+    shouldDeliver: true,
     plainCopy: undefined,
     isSkipped: false,
     isForwarded: false,

@@ -101,7 +101,7 @@ export class EventRateLimiter {
   }
 
   /** Counts an event against the cluster-wide rate limit. */
-  chargeRemoteEvent(event: OutgoingEvent, nowMs: number): void {
+  chargeEvent(event: OutgoingEvent, nowMs: number): void {
     this.#clusterBucket.charge(this.#costMs(event), nowMs);
   }
 
@@ -120,7 +120,7 @@ export class EventRateLimiter {
     if (!queues.isAlone) {
       const isInTime = this.#clusterBucket.left(nowMs) > 0 || this.#fairShareAvailableMs <= nowMs;
       if (!isInTime || !this.#sink.accepts(event)) return false;
-      this.chargeRemoteEvent(event, nowMs);
+      this.chargeEvent(event, nowMs);
       this.#fairShareAvailableMs = nowMs + this.#costMs(event) * registry.presentCount;
     }
     this.sentCount += 1;

@@ -209,7 +209,7 @@ export class EventRepair {
     const sinceMs = this.#context.registry.find(partner.name)?.firstSeenMs ?? nowMs;
     this.mergePeerLineage(
       message.lineage,
-      { name: partner.name, sinceMs, namesRuns: false },
+      { name: partner.name, sinceMs, listsSessions: false },
       nowMs,
     );
     return partner;
@@ -262,11 +262,11 @@ export class EventRepair {
   scheduleRound(nowMs: number): void {
     if (this.#isRoundScheduled || this.#delivery.incompleteSessions.size === 0) return;
     this.#isRoundScheduled = true;
-    const { incompleteSessions: incomplete } = this.#delivery;
+    const { incompleteSessions } = this.#delivery;
     // Stop repairing sessions that have been evicted from the table.
-    for (const session of incomplete)
-      if (this.#sessions.find(session.id) !== session) incomplete.delete(session);
-    const waits = [...incomplete].map((session) => {
+    for (const session of incompleteSessions)
+      if (this.#sessions.find(session.id) !== session) incompleteSessions.delete(session);
+    const waits = [...incompleteSessions].map((session) => {
       const { end, next } = session.window;
       const wait = this.#progress.get(session);
       const { goal, rounds } = wait && next < wait.goal ? wait : { goal: end, rounds: 0 };

@@ -209,7 +209,7 @@ export class FifoDelivery {
   #resumeAt(session: SenderSession, event: LoggedEvent, nowMs: number): void {
     const { clocks, options } = this.#context;
     const savedTime = this.#joinTimes.savedTimeFor() ?? 0n;
-    if (event.lamportTime <= savedTime) return void (event.isShown = false);
+    if (event.lamportTime <= savedTime) return void (event.shouldDeliver = false);
     session.markFollowing();
     const followsGap = session.goneBelow > 1 && session.goneBelow === event.serial?.number;
     // Peers retain all events of the last `eventBufferSlots` Lamport times, so none of those is
@@ -245,7 +245,7 @@ export class FifoDelivery {
     const { coalesce, lamportTime, name, payload = new Uint8Array(0), serial } = messageOf(event);
     const session = serial && this.#sessions.find(serial.run);
     if (serial && session) this.#savePosition(session, serial.number + 1);
-    if (!event.isShown) return;
+    if (!event.shouldDeliver) return;
     this.#context.measure("user-event", 1, name);
     this.#pipeline.raise({ kind: "user", lamportTime, name, payload, coalesce }, nowMs);
   }

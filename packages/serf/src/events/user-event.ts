@@ -148,10 +148,7 @@ export class UserEvents {
     }
     event.isForwarded = true;
     const { coalesce, name, payload } = message;
-    this.rateLimiter.chargeRemoteEvent(
-      { name, payload, coalesce, encodedBytes: encoded.length },
-      nowMs,
-    );
+    this.rateLimiter.chargeEvent({ name, payload, coalesce, encodedBytes: encoded.length }, nowMs);
     return queues.forward("event", encoded, queueKey(event));
   }
 
@@ -199,7 +196,7 @@ export class UserEvents {
       if (equal !== undefined) return equal;
       if (lamportTime < this.log.evictedBelow) return this.#rejectTooOld(message, way);
       event.isSkipped = way === "old";
-      event.isShown = !event.isSkipped;
+      event.shouldDeliver = !event.isSkipped;
       // Save a hash to detect a copy with an ID after a restart. Only push/pull can strip an ID, so
       // gossiped events do not need this.
       if (way === "fetched" && context.usesEventIds) {
@@ -207,12 +204,12 @@ export class UserEvents {
       }
     } else if (equal !== undefined && equal.serial === undefined) {
       event.plainCopy = equal.plainCopy;
-      event.isShown = !equal.isShown;
+      event.shouldDeliver = !equal.shouldDeliver;
     } else if (
       lamportTime < this.log.minimumTime &&
       this.#savedCopyHashes.delete(copyHash(event))
     ) {
-      event.isShown = false;
+      event.shouldDeliver = false;
     }
     this.log.add(event, nowMs);
     this.delivery.add(event, nowMs);

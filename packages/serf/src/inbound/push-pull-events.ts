@@ -134,19 +134,19 @@ export class PushPullEvents {
 
   #begin(state: PushPullStateMessage, { oldEvents }: MergeContext, nowMs: number): void {
     const { firstSync, lineage } = this.#context;
-    const { joinTimes, localSession: own, runs } = this.#events;
+    const { joinTimes, localSession, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
       joinTimes.noteStandardSeed(state, joinTimes.atMs);
       // Start piggybacking digests, so that peers with anti-entropy support discover this member.
       runs.changedMs = nowMs;
     }
     const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
-    if (isOwnCluster) own.restampAll(nowMs);
+    if (isOwnCluster) localSession.restampAll(nowMs);
     // An unrelated member is joining this one. Treat that as a cluster merge, so that the earlier
     // local events stay history.
-    else if (own.session !== undefined) {
+    else if (localSession.session !== undefined) {
       lineage.isNew = false;
-      own.confirmAll();
+      localSession.confirmAll();
     }
   }
 
@@ -159,10 +159,10 @@ export class PushPullEvents {
     const { lineage: own, registry } = this.#context;
     const isAcquainted = !own.has(lineage.cluster) && this.#listsSelf(state);
     const metMs = isAcquainted ? (registry.find(summary.from)?.firstSeenMs ?? nowMs) : nowMs;
-    const namesRuns = isFirst && !isReturn && runs !== undefined;
+    const listsSessions = isFirst && !isReturn && runs !== undefined;
     return this.#events.repair.mergePeerLineage(
       lineage,
-      { name: summary.from, sinceMs: isReturn ? -Infinity : metMs, namesRuns },
+      { name: summary.from, sinceMs: isReturn ? -Infinity : metMs, listsSessions },
       nowMs,
     );
   }

@@ -23,7 +23,7 @@ export function failedMemberSource(
     nextWaitMs: () => context.options.reconnectIntervalMs,
     // Skip members held by flap damping, because they are already reachable.
     due: () => [...context.registry.failed].filter(({ name }) => !membership.isHeld(name)),
-    tryingMembers: (failedCount) => failedCount,
+    attemptsPerRound: (failedCount) => failedCount,
     contact({ name, swimMember: { endpoint } }, nowMs) {
       context.report({ kind: "reconnect-attempted", name, endpoint });
       const target = { name, endpoint, text: `${name}/${endpointText(endpoint)}` };
@@ -55,6 +55,6 @@ export function recentlyFailedMemberSource(
       const chosen = oldestFirst.at(-Math.floor(1 / (1 - context.random())));
       return chosen === undefined ? [] : [chosen];
     },
-    tryingMembers: () => RECENT_ATTEMPTS,
+    attemptsPerRound: () => RECENT_ATTEMPTS,
   };
 }

@@ -19,7 +19,7 @@ export interface ReconnectSource<Target> {
   /** Returns the targets that are due for an attempt in this round. */
   due(nowMs: number): readonly Target[];
   /** How many members of the cluster make an attempt in this round, on average. */
-  tryingMembers(dueCount: number): number;
+  attemptsPerRound(dueCount: number): number;
   contact(target: Target, nowMs: number): void;
 }
 
@@ -36,7 +36,7 @@ export function startReconnectLoop<Target>(
     const due = source.due(nowMs);
     const isChosen =
       due.length > 0 &&
-      context.random() * context.registry.presentCount <= source.tryingMembers(due.length);
+      context.random() * context.registry.presentCount <= source.attemptsPerRound(due.length);
     const target = isChosen ? due[Math.floor(context.random() * due.length)] : undefined;
     startReconnectLoop(context, source);
     if (target !== undefined) source.contact(target, nowMs);

@@ -93,7 +93,7 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
     return this.#members;
   }
 
-  tryingMembers(): number {
+  attemptsPerRound(): number {
     return Math.min(MAX_ATTEMPTS_PER_ROUND, Math.max(MIN_ATTEMPTS_PER_ROUND, this.#backoff));
   }
 

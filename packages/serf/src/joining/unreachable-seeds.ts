@@ -102,7 +102,7 @@ export class UnreachableSeeds implements ReconnectSource<Seed> {
     return [...this.#unreachable.values()].filter(({ nextTryMs }) => nextTryMs <= nowMs);
   }
 
-  tryingMembers(): number {
+  attemptsPerRound(): number {
     return ATTEMPTS_PER_INTERVAL;
   }
 

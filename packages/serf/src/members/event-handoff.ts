@@ -23,14 +23,14 @@ export function handOffEvents(
   startMs: number,
   settled: (unsentCount: number) => void,
 ): void {
-  const { largeEventSender: large, localSession: own, rateLimiter, repair } = events;
+  const { largeEventSender, localSession, rateLimiter, repair } = events;
   // Ignore later events, so that an application that keeps sending cannot block the leave.
   const acceptedCount = rateLimiter.sentCount + rateLimiter.waitingCount;
   let offerMs = startMs;
   const check = (nowMs: number): void => {
     const { firstSync, queues, registry } = context;
     const laterCount = rateLimiter.sentCount - acceptedCount;
-    const openCount = Math.max(0, own.unconfirmedCount - Math.max(0, laterCount));
+    const openCount = Math.max(0, localSession.unconfirmedCount - Math.max(0, laterCount));
     const partner = openCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
     // A member that has just joined may still turn out to support confirmations.
@@ -40,13 +40,13 @@ export function handOffEvents(
     const isCutOff = mayFindPartner && (firstSync.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? openCount : 0;
     const isSent = laterCount > 0 || (laterCount === 0 && !queues.hasFreshEvents);
-    if (acceptedCount === 0 || (isSent && large.isDone && unconfirmedCount === 0)) {
+    if (acceptedCount === 0 || (isSent && largeEventSender.isDone && unconfirmedCount === 0)) {
       return settled(0);
     }
     if (nowMs >= startMs + context.options.broadcastTimeoutMs) {
       const unsentCount =
-        rateLimiter.dropBacklog() + Math.max(unconfirmedCount, large.dropQueued());
-      own.confirmAll();
+        rateLimiter.dropBacklog() + Math.max(unconfirmedCount, largeEventSender.dropQueued());
+      localSession.confirmAll();
       context.reportLostEvents("unsent", unsentCount);
       return settled(unsentCount);
     }

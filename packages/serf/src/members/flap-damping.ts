@@ -133,7 +133,7 @@ export class FlapDamping {
    *
    * @returns whether the application should still see the member as failed.
    */
-  holds(entry: RegistryEntry, nowMs: number): boolean {
+  holdIfFlapping(entry: RegistryEntry, nowMs: number): boolean {
     const { flapStableMs, flapWindowMs } = this.#context.options;
     const history = this.#histories.get(entry.name);
     if (history === undefined || !history.isFlapping) return false;

@@ -104,7 +104,7 @@ export class Membership {
     if (!this.#context.witness("member", message.lamportTime)) return false;
     const entry = registry.find(message.node);
     if (entry === undefined) {
-      this.#context.missing.giveUp(message.node);
+      this.#context.missing.remove(message.node);
       if (!this.pruned.has(message.node)) this.#onUnknownLeave(message);
       const isNews = this.#buffer(message, nowMs);
       if (isNews) this.#context.report({ kind: "stranger-left", name: message.node });
@@ -298,7 +298,7 @@ export class Membership {
     ) {
       this.#damping.forget(member.name);
     }
-    if (known?.status === "failed" && this.#damping.holds(known, nowMs)) {
+    if (known?.status === "failed" && this.#damping.holdIfFlapping(known, nowMs)) {
       registry.updated(member);
       return;
     }

@@ -71,7 +71,7 @@ export class MissingMembers {
     for (const { name, absentSinceMs = nowMs } of this.#byName.values()) {
       snapshot?.recordAbsent(name);
       timers.set(Math.max(nowMs, absentSinceMs + options.reconnectTimeoutMs), () =>
-        this.giveUp(name),
+        this.remove(name),
       );
     }
   }
@@ -85,7 +85,7 @@ export class MissingMembers {
     const graceEndMs = this.#startedMs + Math.min(START_GRACE_MS, options.reconnectTimeoutMs);
     for (const { name, absentSinceMs = Infinity } of this.#byName.values()) {
       const expiresMs = absentSinceMs + options.reconnectTimeoutMs;
-      if (nowMs >= (expiresMs > this.#startedMs ? expiresMs : graceEndMs)) this.giveUp(name);
+      if (nowMs >= (expiresMs > this.#startedMs ? expiresMs : graceEndMs)) this.remove(name);
     }
   }
 
@@ -111,7 +111,7 @@ export class MissingMembers {
   /**
    * Removes the member from this list and from the snapshot, so that a restart does not restore it.
    */
-  giveUp(name: string): void {
+  remove(name: string): void {
     if (this.#byName.delete(name)) this.#context.snapshot?.recordGone(name);
   }
 }

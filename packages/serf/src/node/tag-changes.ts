@@ -14,7 +14,7 @@ export type TagInterceptor = (wanted: Tags, deleted: readonly string[]) => Tags;
 const interceptors = new WeakMap<RunningSerf, TagInterceptor>();
 
 /** Registers an interceptor for all later changes to the member's tags. */
-export function keepTags(serf: RunningSerf, interceptor: TagInterceptor): void {
+export function interceptTags(serf: RunningSerf, interceptor: TagInterceptor): void {
   interceptors.set(serf, interceptor);
 }
 

@@ -46,7 +46,7 @@ export const RESPONSE_RELAY_COUNT = 2;
 /** Caps the retransmission backoff, so that a restarted member receives the query soon. */
 const MAX_BACKOFF_STEPS = 16;
 
-/** The minimum interval between query clock increments made by `noteUsedTime`. */
+/** The minimum interval between query clock increments made by `advanceClockPast`. */
 const CLOCK_STEP_MS = 10_000;
 
 /** Returns whether a query was sent straight to its targets instead of being gossiped. */
@@ -165,7 +165,7 @@ export class DirectQueries {
    *
    * Increments are rate-limited so that the rest of the cluster can keep up through push/pull.
    */
-  noteUsedTime(lamportTime: LamportTime, nowMs: number): void {
+  advanceClockPast(lamportTime: LamportTime, nowMs: number): void {
     const { clocks, timers } = this.#context;
     if (lamportTime < clocks.query.time || this.#clockStep?.isWaiting === true) return;
     this.#clockStep = timers.set(Math.max(nowMs, this.#nextStepMs), (atMs) => {

@@ -175,7 +175,7 @@ export class Queries {
     // Check the deadline here too, because its timer may fire late.
     if (nowMs > query.deadlineMs) return this.#end(query, "deadline");
     if (isDirect(query.message) && (message.flags & QueryResponseFlag.direct) === 0) {
-      this.#direct.noteUsedTime(message.lamportTime, nowMs);
+      this.#direct.advanceClockPast(message.lamportTime, nowMs);
     }
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
     if (isAck && !query.wantsAcks) {

@@ -8,7 +8,7 @@
  * Source: Serf specification §10.3.
  */
 import { payloadBytes, type Payload } from "../core/arguments.ts";
-import { RESPOND_ERROR_MESSAGES, SerfError } from "../errors.ts";
+import { RESPOND_ERROR_PREFIX, SerfError } from "../errors.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { DIRECT_BYTES_LIMIT, QueryResponseFlag, type QueryMessage } from "../wire/message.ts";
@@ -63,20 +63,14 @@ export class Reply {
     if (encoded.length > bytesLimit) {
       throw new SerfError(
         "response-too-large",
-        `${RESPOND_ERROR_MESSAGES} response exceeds limit of ${bytesLimit} bytes`,
+        `${RESPOND_ERROR_PREFIX} response exceeds limit of ${bytesLimit} bytes`,
       );
     }
     if (this.#hasResponded) {
-      throw new SerfError(
-        "response-already-sent",
-        `${RESPOND_ERROR_MESSAGES} response already sent`,
-      );
+      throw new SerfError("response-already-sent", `${RESPOND_ERROR_PREFIX} response already sent`);
     }
     if (nowMs > this.deadlineMs) {
-      throw new SerfError(
-        "past-deadline",
-        `${RESPOND_ERROR_MESSAGES} response is past the deadline`,
-      );
+      throw new SerfError("past-deadline", `${RESPOND_ERROR_PREFIX} response is past the deadline`);
     }
     this.#hasResponded = true;
     this.#send("answer", encoded, nowMs);

@@ -260,11 +260,11 @@ describe("DeliveryPipeline", () => {
     const recorded: object[] = [];
     const record = (event: object) => void recorded.push(event);
     const snapshot = { record };
-    const { pipeline: chain, context } = new SerfParts({ environment: { snapshot } });
+    const { pipeline, context } = new SerfParts({ environment: { snapshot } });
     const { time } = context.clocks.event;
 
-    for (const lamportTime of [time, time - 1n]) chain.raise(userEvent("u", lamportTime), 0);
-    chain.recordQuery(7n);
+    for (const lamportTime of [time, time - 1n]) pipeline.raise(userEvent("u", lamportTime), 0);
+    pipeline.recordQuery(7n);
 
     expect(recorded).toMatchObject([
       { kind: "member-join" },

@@ -62,7 +62,7 @@ describe("EventRateLimiter", () => {
   it("keeps a 1/n share of the rate during a remote flood, and recovers the full rate after 5 s", () => {
     const member = new RateLimitedMember(8);
     for (let index = 0; index < 2_000; index += 1)
-      member.limiter.chargeRemoteEvent(sized(BYTES), member.nowMs);
+      member.limiter.chargeEvent(sized(BYTES), member.nowMs);
 
     member.send(100, sized(BYTES + 1));
 

@@ -158,15 +158,15 @@ it.each([
   { sender: "anywhere, while it is alone", got: "" },
 ])("a first event from $sender is delivered at once as $got", ({ got, sender }) => {
   const parts = sender.endsWith("alone") ? new SerfParts() : new Listener();
-  const { joinTimes: arrival } = parts.userEvents;
+  const { joinTimes } = parts.userEvents;
   const meet = (cluster: number) =>
-    arrival.mergePeerLineage(
+    joinTimes.mergePeerLineage(
       { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] },
-      { name: "bar", sinceMs: parts.nowMs, namesRuns: true },
+      { name: "bar", sinceMs: parts.nowMs, listsSessions: true },
       parts.nowMs,
     );
   for (const cluster of [5, 6]) meet(cluster);
-  arrival.recordJoin(sender.startsWith("before") ? 9n : 1n);
+  joinTimes.recordJoin(sender.startsWith("before") ? 9n : 1n);
   const originCluster = sender.endsWith("met") ? 6 : sender.includes("unknown") ? 7 : 5;
 
   parts.receive({ ...event(A, 1), serial: { run: A, number: 1, originCluster } });

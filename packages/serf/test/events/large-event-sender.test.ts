@@ -108,8 +108,8 @@ describe("an event that is too large for a packet", () => {
 describe("a round of large events", () => {
   it("is idle once all transfers have started, and done once they have completed", () => {
     const sender = parts(17);
-    const { largeEventSender: large } = sender.userEvents;
-    const states = [[large.isIdle, large.isDone]];
+    const { largeEventSender } = sender.userEvents;
+    const states = [[largeEventSender.isIdle, largeEventSender.isDone]];
 
     for (const step of [
       () => send(sender, "a"),
@@ -119,7 +119,7 @@ describe("a round of large events", () => {
       () => completeTransfers(sender),
     ]) {
       step();
-      states.push([large.isIdle, large.isDone]);
+      states.push([largeEventSender.isIdle, largeEventSender.isDone]);
     }
 
     expect(states.join(" ")).toBe(

@@ -180,11 +180,11 @@ describe("a sender that has not reached its seeds", () => {
     "restamps the pre-join events of the last minute: %s, %s",
     (call, isBeforeJoin, expected) => {
       const sender = early(isBeforeJoin);
-      const { localSession: own } = sender.userEvents;
+      const { localSession } = sender.userEvents;
 
-      own[call](sender.nowMs);
+      localSession[call](sender.nowMs);
 
-      expect([events(sender), own.session?.report(0, sender.nowMs).beganAgeMs]).toEqual([
+      expect([events(sender), localSession.session?.report(0, sender.nowMs).beganAgeMs]).toEqual([
         expected,
         60_000,
       ]);
@@ -214,9 +214,9 @@ describe("a sender that has not reached its seeds", () => {
   });
 
   it("can stop waiting for confirmations, with or without events", () => {
-    const counts = [early(), new Sender()].map(({ userEvents: { localSession: own } }) => {
-      own.confirmAll();
-      return own.unconfirmedCount;
+    const counts = [early(), new Sender()].map(({ userEvents: { localSession } }) => {
+      localSession.confirmAll();
+      return localSession.unconfirmedCount;
     });
 
     expect(counts).toEqual([0, 0]);

@@ -24,7 +24,7 @@ import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
 const NOTHING = { arrivalAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
-const STRANGER = { name: "bar", sinceMs: Infinity, namesRuns: true };
+const STRANGER = { name: "bar", sinceMs: Infinity, listsSessions: true };
 
 /** Creates a member that joined a minute ago and has `bar` as an anti-entropy partner. */
 class Member extends Listener {
@@ -587,14 +587,14 @@ it("adopting a cluster ID from a repair response does not settle a member, as th
 
 it("pre-join events are restamped when their sender meets another cluster", () => {
   const member = new Member();
-  const { localSession: own } = member.userEvents;
-  own.isJoining = true;
+  const { localSession } = member.userEvents;
+  localSession.isJoining = true;
   member.userEvents.send("early", undefined, false, member.nowMs);
 
   const agesMs = [member.lineage.cluster, 9].map((cluster) => {
     const lineage = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
     member.repair.mergePeerLineage(lineage, STRANGER, member.advance(10).nowMs);
-    return own.session?.report(0, member.nowMs).lastAgeMs;
+    return localSession.session?.report(0, member.nowMs).lastAgeMs;
   });
 
   expect(agesMs).toEqual([10, 0]);

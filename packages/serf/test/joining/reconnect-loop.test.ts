@@ -104,9 +104,9 @@ describe("rejoining from a snapshot", () => {
     const [parts, members] = rejoining("a", "b");
     parts.joined("a").swim.joins.shift()?.settled(ANSWERED);
 
-    expect(members.tryingMembers()).toBe(2);
+    expect(members.attemptsPerRound()).toBe(2);
     parts.advance(600_000);
-    expect(members.tryingMembers()).toBe(16);
+    expect(members.attemptsPerRound()).toBe(16);
   });
 
   it("stops once the local member has left", () => {

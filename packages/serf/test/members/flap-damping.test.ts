@@ -452,7 +452,7 @@ describe("the flap history", () => {
       const { damping, fail } = alone();
       fail("bar", 0);
       const entry = fail("bar", 1_000);
-      return [damping.holds(entry, atMs), damping.heldCount];
+      return [damping.holdIfFlapping(entry, atMs), damping.heldCount];
     };
 
     expect([held(121_000), held(121_001)]).toEqual([
@@ -473,14 +473,14 @@ describe("the flap history", () => {
 
     const holds = ["c", "d"].map((name) => {
       fail(name, 200_000);
-      return damping.holds(fail(name, 201_000), 202_000);
+      return damping.holdIfFlapping(fail(name, 201_000), 202_000);
     });
 
     expect(holds).toEqual([true, true]);
     fail("f", 203_000);
     fail("f", 204_000);
-    expect(damping.holds(fail("e", 205_000), 205_000)).toBe(false);
-    expect(damping.holds(fail("f", 205_000), 206_000)).toBe(false);
+    expect(damping.holdIfFlapping(fail("e", 205_000), 205_000)).toBe(false);
+    expect(damping.holdIfFlapping(fail("f", 205_000), 206_000)).toBe(false);
   });
 
   it("evicts the oldest entry at its limit, but never a held member", () => {

@@ -209,7 +209,7 @@ export function readCheck(
     firstState: readState(fields, "status") ?? "critical",
     deregisterAfterMs: removalMs && Math.max(removalMs, shortestRemovalMs),
   };
-  return kind && { check: { ...settings, ...kind }, understood: fields.understood };
+  return kind && { check: { ...settings, ...kind }, understood: fields.normalised };
 }
 
 /**

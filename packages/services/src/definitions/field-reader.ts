@@ -1,5 +1,5 @@
 /** Validates the fields of a service or check definition, collecting all errors in one pass. */
-import { didYouMean, DurationError, parseDuration } from "@x/swim/words/internal";
+import { didYouMean, DurationError, parseDuration } from "@x/swim/formatting/internal";
 import { isWellFormed } from "../instance/strings.ts";
 
 /** The keys that are recognised in one type of object. */
@@ -25,7 +25,7 @@ const QUOTED_LENGTH = 60;
 /** Reads typed fields from an object. Missing and invalid values are returned as `undefined`. */
 export class FieldReader {
   /** A normalised copy of the input, with the values read so far under their canonical keys. */
-  readonly understood: Record<string, unknown> = {};
+  readonly normalised: Record<string, unknown> = {};
   readonly #values = new Map<string, unknown>();
   readonly #errors: string[];
 
@@ -78,7 +78,7 @@ export class FieldReader {
 
   /** Records a validated value in the normalised copy, `understood`. */
   keep<Value>(key: string, value: Value): Value {
-    if (value !== undefined) this.understood[key] = value;
+    if (value !== undefined) this.normalised[key] = value;
     return value;
   }
 
@@ -127,7 +127,7 @@ export class FieldReader {
     if (!isObject(value))
       return this.addInvalidValue(key, `an object with the keys ${keys.own.join(", ")}`);
     const inner = new FieldReader(`'${key}'`, value, keys, this.#errors);
-    this.keep(key, inner.understood);
+    this.keep(key, inner.normalised);
     return inner;
   }
 

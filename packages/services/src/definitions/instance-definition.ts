@@ -251,7 +251,7 @@ function readEntry(
     }
   }
   // The cast is safe because every field was validated above.
-  const understood = values.understood as unknown as InstanceEntry;
+  const understood = values.normalised as unknown as InstanceEntry;
   return fields && { fields, checks, form, entry: inForm(understood, form) };
 }
 

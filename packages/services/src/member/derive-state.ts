@@ -16,7 +16,7 @@ import {
 import { declaredChecks, declaredInstances } from "./merge-definitions.ts";
 import { drainOf } from "./drain-targets.ts";
 import { reconcileDrains } from "./drains.ts";
-import { announcementOf, checkDeclared, requireDrainRoom } from "./limits.ts";
+import { announcementOf, validateDeclaredChecks, requireDrainRoom } from "./limits.ts";
 import { fieldsOf, type MemberState } from "./member-state.ts";
 import type { SavedServices } from "./saved-services.ts";
 
@@ -89,7 +89,7 @@ function deriveInstances(
     id: definition.fields.id,
     checks: declared,
   }));
-  checkDeclared([...owned, { id: undefined, checks: ofMember }], draft);
+  validateDeclaredChecks([...owned, { id: undefined, checks: ofMember }], draft);
   const start = { ...context, host: draft.host };
   const byId = new Map(draft.instances.map((each) => [each.definition.fields.id, each]));
   const instances = all.map(({ definition, declared }) => {

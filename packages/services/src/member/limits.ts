@@ -68,7 +68,7 @@ export interface OwnedChecks {
  *
  * @throws {RangeError} if validation fails.
  */
-export function checkDeclared(
+export function validateDeclaredChecks(
   all: readonly OwnedChecks[],
   { registered, registeredChecks, settings: { protocol = TAGS_PROTOCOL } }: MemberState,
 ): void {

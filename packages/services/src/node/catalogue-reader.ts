@@ -64,7 +64,7 @@ export interface ReaderDuties {
 }
 
 /** The progress of the upstream catalogue that this reader replicates. @internal */
-export interface Original {
+export interface UpstreamStatus {
   readonly state: ListState;
   /** Whether any pending service document is not yet overdue. */
   readonly expectsDocument: boolean;
@@ -84,7 +84,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   readonly #unsubscribe: () => void;
   #duties: ReaderDuties;
   #facts: ListFacts;
-  #upstream: Original | undefined;
+  #upstream: UpstreamStatus | undefined;
   /** The members whose documents have been pending since the first push/pull. */
   #membersAwaitingDocuments: Set<string> | undefined;
   /** The changed services whose warnings have not been logged yet. */
@@ -193,7 +193,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /** Applies a membership update together with the agent's status at the same moment. */
-  observe(news: MemberNews<Member>, agent: AgentFacts, original?: Original): void {
+  observe(news: MemberNews<Member>, agent: AgentFacts, original?: UpstreamStatus): void {
     this.core.update(news, this.#options.clock.nowMs());
     this.#updateFacts({
       agent: this.agent?.exchange === "done" ? { ...agent, exchange: "done" } : agent,

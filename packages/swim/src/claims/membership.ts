@@ -201,7 +201,7 @@ export class Membership {
       incarnation: claim.incarnation,
       isSelf: claim.node === options.name,
       isLeaving: this.#isLeaving,
-      isOwnWord: claim.from === claim.node,
+      isSelfReported: claim.from === claim.node,
     });
     if (verdict === "stale") {
       this.#refuteAgain(row, claim, nowMs);
@@ -260,7 +260,7 @@ export class Membership {
       isReclaimable:
         (options.deadReclaimMs > 0 && deadMs > options.deadReclaimMs) ||
         (options.acceptNewAddress !== false && claim.incarnation > table.incarnation(row)),
-      keepsDeaths: (options.deathMemoryMs ?? 0) > 0,
+      keepsTombstones: (options.deathMemoryMs ?? 0) > 0,
     });
     switch (verdict) {
       case "stale":

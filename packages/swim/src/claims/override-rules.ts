@@ -29,7 +29,7 @@ export interface AliveClaimFacts {
    * Whether a member that has left needs a higher incarnation to rejoin from a new address.
    * memberlist accepts any incarnation in this case.
    */
-  readonly keepsDeaths: boolean;
+  readonly keepsTombstones: boolean;
 }
 
 export type AliveVerdict =
@@ -51,7 +51,7 @@ export type AliveVerdict =
 export function judgeAlive(known: KnownState, claim: AliveClaimFacts): AliveVerdict {
   const mayMove = known.state === "left" || (known.state === "dead" && claim.isReclaimable);
   if (!claim.isSameAddress && !mayMove) return "conflict";
-  const isReplacement = !claim.isSameAddress && !(known.state === "left" && claim.keepsDeaths);
+  const isReplacement = !claim.isSameAddress && !(known.state === "left" && claim.keepsTombstones);
   if (claim.isSelf) {
     if (claim.incarnation < known.incarnation) return "stale";
     const isEcho = claim.incarnation === known.incarnation && claim.isSameDescription;
@@ -86,7 +86,7 @@ export interface DeadClaimFacts {
   /** Whether the local member has announced its leave. */
   readonly isLeaving: boolean;
   /** Whether the member sent the claim itself, which distinguishes a leave from a failure. */
-  readonly isOwnWord: boolean;
+  readonly isSelfReported: boolean;
 }
 
 export type DeadVerdict = "stale" | "refute" | "dead" | "left";
@@ -96,5 +96,5 @@ export function judgeDead(known: KnownState | undefined, claim: DeadClaimFacts):
   if (known === undefined || claim.incarnation < known.incarnation) return "stale";
   if (known.state === "dead" || known.state === "left") return "stale";
   if (claim.isSelf && !claim.isLeaving) return "refute";
-  return claim.isOwnWord ? "left" : "dead";
+  return claim.isSelfReported ? "left" : "dead";
 }

@@ -4,7 +4,7 @@ import { LineLimit } from "../core/line-limit.ts";
 import { swimReportText } from "../report-text.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { type ReportLevel, type SwimReport, swimReportLevel } from "../swim-report.ts";
-import { harmless, oneLine, shortened } from "../words/untrusted-text.ts";
+import { harmless, oneLine, shortened } from "../formatting/untrusted-text.ts";
 import { type Clock, systemClock } from "./runtime/clock.ts";
 import { type Logger, logOptionWriter, type LogWriter } from "./runtime/logger.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";

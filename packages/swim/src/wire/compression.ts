@@ -5,7 +5,7 @@
  * Source: wire specification §7.
  */
 import { WireError } from "./errors.ts";
-import { compressLzw, decompressLzw, LzwExpansion } from "./lzw.ts";
+import { compressLzw, decompressLzw, LzwDecompression } from "./lzw.ts";
 import { MessageType } from "./message.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
@@ -60,14 +60,14 @@ export function openCompressEnvelope(bytes: Uint8Array, maxBytes: number): Uint8
 
 /** Decompresses an envelope incrementally, because its contents may be several megabytes. */
 export class CompressEnvelope {
-  readonly #expansion: LzwExpansion;
+  readonly #expansion: LzwDecompression;
 
   /**
    * @param bytes - must not be modified until decompression has finished.
    * @throws {WireError} if the envelope is malformed or uses an unknown algorithm.
    */
   constructor(bytes: Uint8Array, maxBytes: number) {
-    this.#expansion = new LzwExpansion(compressedBytes(bytes), maxBytes);
+    this.#expansion = new LzwDecompression(compressedBytes(bytes), maxBytes);
   }
 
   /** How many bytes have been decompressed so far. */

@@ -230,7 +230,7 @@ const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), allocate: sharedScratch
  *   or `too-large` if the output exceeds `maxBytes`.
  */
 export function decompressLzw(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  const expansion = new LzwExpansion(bytes, maxBytes, SHARED_MEMORY);
+  const expansion = new LzwDecompression(bytes, maxBytes, SHARED_MEMORY);
   expansion.advance(maxBytes + 1);
   return expansion.takeBytes();
 }
@@ -241,7 +241,7 @@ export function decompressLzw(bytes: Uint8Array, maxBytes: number): Uint8Array {
  * The table stores output offsets instead of strings. Each entry is an earlier code's string plus
  * the byte that followed it, so its bytes are already contiguous in the output.
  */
-export class LzwExpansion {
+export class LzwDecompression {
   readonly #input: DataView;
   readonly #bitLength: number;
   readonly #maxBytes: number;

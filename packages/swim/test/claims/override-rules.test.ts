@@ -24,7 +24,7 @@ function alive(state: MemberState, circumstances: Partial<AliveClaimFacts> = {})
         isSameDescription: true,
         isSameAddress: true,
         isReclaimable: false,
-        keepsDeaths: false,
+        keepsTombstones: false,
         ...circumstances,
       },
     ),
@@ -42,12 +42,12 @@ function suspect(state: MemberState, isSelf = false): SuspectVerdict[] {
 
 function dead(
   state: MemberState,
-  circumstances: { isOwnWord?: boolean; isSelf?: boolean; isLeaving?: boolean } = {},
+  circumstances: { isSelfReported?: boolean; isSelf?: boolean; isLeaving?: boolean } = {},
 ): DeadVerdict[] {
   return [4, 5, 6].map((incarnation) =>
     judgeDead(
       { state, incarnation: KNOWN },
-      { incarnation, isSelf: false, isLeaving: false, isOwnWord: false, ...circumstances },
+      { incarnation, isSelf: false, isLeaving: false, isSelfReported: false, ...circumstances },
     ),
   );
 }
@@ -72,7 +72,7 @@ describe("judgeAlive (behaviour specification §3.4)", () => {
   });
 
   it("requires a higher incarnation to change address after a leave, if tombstones are enabled", () => {
-    const moved = { isSameAddress: false, keepsDeaths: true };
+    const moved = { isSameAddress: false, keepsTombstones: true };
     expect(alive("left", moved)).toEqual(["stale", "stale", "accept"]);
   });
 
@@ -133,12 +133,12 @@ describe("judgeDead (behaviour specification §3.4)", () => {
     ["dead", ["stale", "stale", "stale"]],
     ["left", ["stale", "stale", "stale"]],
   ])("judges a graceful leave against state %s", (state, verdicts) => {
-    expect(dead(state, { isOwnWord: true })).toEqual(verdicts);
+    expect(dead(state, { isSelfReported: true })).toEqual(verdicts);
   });
 
   it("refutes a claim about the local member unless it is leaving", () => {
     expect(dead("alive", { isSelf: true })).toEqual(["stale", "refute", "refute"]);
-    expect(dead("alive", { isSelf: true, isLeaving: true, isOwnWord: true })).toEqual([
+    expect(dead("alive", { isSelf: true, isLeaving: true, isSelfReported: true })).toEqual([
       "stale",
       "left",
       "left",
@@ -146,7 +146,7 @@ describe("judgeDead (behaviour specification §3.4)", () => {
   });
 
   it("ignores a claim about an unknown member", () => {
-    const claim = { incarnation: 9, isSelf: false, isLeaving: false, isOwnWord: true };
+    const claim = { incarnation: 9, isSelf: false, isLeaving: false, isSelfReported: true };
     expect(judgeDead(undefined, claim)).toBe("stale");
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { asked, entries, joined, state, stepUntilAnswered } from "../support/push-pull-helpers.ts";
 import { CoreHarness } from "../support/core-harness.ts";
-import { drainRumours } from "../support/gossip-helpers.ts";
+import { drainBroadcasts } from "../support/gossip-helpers.ts";
 
 const HOUR_MS = 3_600_000;
 /** The high slice limit makes even a large state merge in a single step. */
@@ -37,7 +37,7 @@ describe("queued push/pull states", () => {
   it("are both forwarded", () => {
     const core = joined(40, SLICED);
     core.advance(1_000);
-    drainRumours(core);
+    drainBroadcasts(core);
 
     mergesTwo(core, 60);
 

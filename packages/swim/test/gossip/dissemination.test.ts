@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { MessageType } from "../../src/wire/index.ts";
 import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
-import { drainRumours, fillTable } from "../support/gossip-helpers.ts";
+import { drainBroadcasts, fillTable } from "../support/gossip-helpers.ts";
 
 const GOSSIP = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 
@@ -50,7 +50,7 @@ describe("gossip (behaviour specification §7)", () => {
     const count = (isHeardAgain: boolean): number => {
       const core = new CoreHarness(GOSSIP);
       fillTable(core, 100);
-      drainRumours(core);
+      drainBroadcasts(core);
       core.receive(aliveOf("m5", 5, { incarnation: 2 }));
       for (let round = 0; round < 20; round += 1) {
         core.advance(200);
@@ -247,7 +247,7 @@ describe("eager gossip", () => {
     const core = new CoreHarness(EAGER);
     fillTable(core, 5);
     core.advance(10_000);
-    drainRumours(core);
+    drainBroadcasts(core);
 
     core.receive(aliveOf("news", 20));
     core.advance(0);
@@ -261,7 +261,7 @@ describe("eager gossip", () => {
     const core = new CoreHarness(EAGER);
     fillTable(core, 5);
     core.advance(10_000);
-    drainRumours(core);
+    drainBroadcasts(core);
 
     core.receive([aliveOf("x", 20), aliveOf("y", 21)]);
     core.advance(0);
@@ -274,7 +274,7 @@ describe("eager gossip", () => {
       const core = new CoreHarness({ ...GOSSIP, eagerGossip });
       fillTable(core, 20);
       core.advance(60_000);
-      drainRumours(core);
+      drainBroadcasts(core);
       core.receive(aliveOf("news", 200));
       core.advance(60_000);
       return core.takeMessages().length;
@@ -303,7 +303,7 @@ describe("eager gossip", () => {
     const core = new CoreHarness({ ...EAGER, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.advance(1_000);
-    drainRumours(core);
+    drainBroadcasts(core);
 
     core.receive(aliveOf("x", 20));
     core.advance(0);
@@ -336,7 +336,7 @@ describe("eager gossip", () => {
     });
     fillTable(core, 1);
     core.advance(1_000);
-    drainRumours(core);
+    drainBroadcasts(core);
     waiting = 40;
 
     core.call(() => core.swim.requestGossip(core.nowMs));
@@ -351,7 +351,7 @@ describe("eager gossip", () => {
     const core = new CoreHarness({ ...EAGER, gossipIntervalMs: 60_000 });
     fillTable(core, 5);
     core.advance(10_000);
-    drainRumours(core);
+    drainBroadcasts(core);
     const packetsAfter = (count: number): number => {
       core.takeSent();
       for (let number = 0; number < count; number += 1) {
@@ -430,7 +430,7 @@ describe("gossip in a mass join", () => {
     const core = new CoreHarness(EAGER);
     fillTable(core, 100);
     core.advance(10_000);
-    drainRumours(core);
+    drainBroadcasts(core);
     for (let wave = 0; wave < 5; wave += 1) {
       for (let number = 0; number < 10; number += 1) core.receive(newcomer(wave * 10 + number));
       core.advance(5);

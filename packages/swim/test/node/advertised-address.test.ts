@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { describe, expect, it } from "vitest";
 import {
   advertisedAddress,
-  mustNameSource,
+  needsExplicitSource,
   whereFound,
 } from "../../src/node/addresses/advertised-address.ts";
 import { parseBindAddress } from "../../src/node/addresses/bind-address.ts";
@@ -192,7 +192,7 @@ describe("parseBindAddress", () => {
   });
 });
 
-describe("mustNameSource", () => {
+describe("needsExplicitSource", () => {
   it.each([
     ["10.0.0.1", 7_946, false],
     ["10.0.0.1", 7_947, true],
@@ -202,7 +202,7 @@ describe("mustNameSource", () => {
     (address, port, expected) => {
       const bound = { address: "10.0.0.1", port: 7_946 };
 
-      expect(mustNameSource(bound, { address, port })).toBe(expected);
+      expect(needsExplicitSource(bound, { address, port })).toBe(expected);
     },
   );
 
@@ -217,7 +217,7 @@ describe("mustNameSource", () => {
         defaultInterface: "eth0",
       });
 
-      expect(mustNameSource(bound, advertised)).toBe(true);
+      expect(needsExplicitSource(bound, advertised)).toBe(true);
     },
   );
 });

@@ -10,7 +10,7 @@ export function fillTable(core: CoreHarness, count: number): void {
 }
 
 /** Empties the broadcast queue by pinging the core, which piggybacks broadcasts on its acks. */
-export function drainRumours(core: CoreHarness): void {
+export function drainBroadcasts(core: CoreHarness): void {
   // Let a pending eager round run first, because acks do not carry the broadcasts reserved for it.
   core.advance(5);
   for (let round = 0; round < 2_000 && core.swim.broadcastQueueDepth > 0; round += 1) {
@@ -23,9 +23,9 @@ export function drainRumours(core: CoreHarness): void {
 export function idleCore(memberCount: number, settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ compress: false, ...settings });
   fillTable(core, memberCount);
-  drainRumours(core);
+  drainBroadcasts(core);
   core.advance(10_000);
-  drainRumours(core);
+  drainBroadcasts(core);
   return core;
 }
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
-import { compressLzw, decompressLzw, LzwExpansion } from "../../src/wire/lzw.ts";
+import { compressLzw, decompressLzw, LzwDecompression } from "../../src/wire/lzw.ts";
 import { xorshift32 } from "../support/vectors.ts";
 
 const mebibyte = 1_048_576;
@@ -56,7 +56,7 @@ describe("LZW", () => {
         fc.integer({ min: 1, max: 5_000 }),
         (one, two, more) => {
           const others = compressLzw(two);
-          const expansion = new LzwExpansion(compressLzw(one), one.length);
+          const expansion = new LzwDecompression(compressLzw(one), one.length);
           while (!expansion.advance(more)) decompressLzw(others, two.length);
 
           expect(Buffer.compare(expansion.takeBytes(), one)).toBe(0);

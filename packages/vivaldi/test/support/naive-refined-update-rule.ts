@@ -91,7 +91,7 @@ export class NaiveRefinedUpdateRule {
     this.#adjustmentBefore = 0;
   }
 
-  handlePlaced(): void {
+  handleCoordinateSet(): void {
     this.#observations = 0;
     this.#adjustmentBefore = this.at.adjustment;
   }

@@ -2,7 +2,7 @@
  * Measures how long an event, query or tag update takes to reach all members of an idle cluster.
  */
 import { BenchCluster } from "../bench-cluster.ts";
-import { NEWS_LIMIT_MS } from "../metric-definitions.ts";
+import { PROPAGATION_TIMEOUT_MS } from "../metric-definitions.ts";
 import { startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
@@ -66,7 +66,7 @@ async function queryMs(cluster: BenchCluster, index: number): Promise<number> {
   const { client } = cluster.memberAt(index);
   const startMs = performance.now();
   const stop = new AbortController();
-  const question = { name: "bench", ack: true, timeoutMs: NEWS_LIMIT_MS };
+  const question = { name: "bench", ack: true, timeoutMs: PROPAGATION_TIMEOUT_MS };
   const acked = new Set<string>();
   try {
     for await (const answer of client.query(question, { signal: stop.signal })) {
@@ -76,14 +76,14 @@ async function queryMs(cluster: BenchCluster, index: number): Promise<number> {
   } finally {
     stop.abort();
   }
-  return NEWS_LIMIT_MS;
+  return PROPAGATION_TIMEOUT_MS;
 }
 
 /** Times a tag update. It watches the logs, because coalescing delays member events. */
 function newTagMs(cluster: BenchCluster, index: number): Promise<number> {
   const { agent, client } = cluster.memberAt(index);
   const mark = new RegExp(`EventMemberUpdate: ${agent.node}\\s`);
-  return cluster.untilLogged(mark, cluster.members.length, NEWS_LIMIT_MS, () =>
+  return cluster.untilLogged(mark, cluster.members.length, PROPAGATION_TIMEOUT_MS, () =>
     client.updateTags({ set: { round: String(index) } }),
   );
 }

@@ -1,6 +1,6 @@
 /** Measures the time until a user event has reached every member. */
 import { allHeard, type BenchCluster } from "../bench-cluster.ts";
-import { NEWS_LIMIT_MS } from "../metric-definitions.ts";
+import { PROPAGATION_TIMEOUT_MS } from "../metric-definitions.ts";
 
 const PAYLOAD = new Uint8Array(32).fill(0x78);
 
@@ -21,7 +21,7 @@ export async function startEventClock(cluster: BenchCluster): Promise<() => Prom
   });
   return async () => {
     const index = waiting.size;
-    const { heard, lastMs } = allHeard(cluster.members.length, NEWS_LIMIT_MS);
+    const { heard, lastMs } = allHeard(cluster.members.length, PROPAGATION_TIMEOUT_MS);
     waiting.set(`timed-${index}`, heard);
     await sendEvent(cluster, index, `timed-${index}`);
     return lastMs;

@@ -103,9 +103,9 @@ export class RawRpc {
     };
     const startMs = performance.now();
     await new Promise<void>((resolve, reject) => {
-      const giveUp = (): void =>
+      const onTimeout = (): void =>
         reject(new Error(`${received} bytes instead of ${requests.length * answerBytes}`));
-      const timer = setTimeout(giveUp, waitTimeoutMs);
+      const timer = setTimeout(onTimeout, waitTimeoutMs);
       this.#onBytes = (count) => {
         const answeredBefore = Math.floor(received / answerBytes);
         received += count;

@@ -14,7 +14,7 @@ export type RouteName = "haproxy" | "traefik" | "dns";
 export type Routes = Readonly<Partial<Record<RouteName, () => Promise<Target | undefined>>>>;
 
 /** Request statistics for one route. */
-export interface RouteFigures {
+export interface RouteResults {
   readonly sentCount: number;
   readonly failedCount: number;
   /** From the start of the traffic until the last failed request was sent; 0 if none failed. */
@@ -40,7 +40,7 @@ export function answers(target: Target, method = "GET"): Promise<boolean> {
 export async function withTraffic(
   routes: Routes,
   during: () => Promise<void>,
-): Promise<Partial<Record<RouteName, RouteFigures>>> {
+): Promise<Partial<Record<RouteName, RouteResults>>> {
   const startMs = performance.now();
   const flows = Object.entries(routes).map(([name, find]) => {
     /** Each entry resolves to the send time of a failed request, or `undefined` on success. */
@@ -58,7 +58,7 @@ export async function withTraffic(
   } finally {
     for (const { timer } of flows) clearInterval(timer);
   }
-  const figures = flows.map(async ({ name, outcomes }): Promise<[string, RouteFigures]> => {
+  const figures = flows.map(async ({ name, outcomes }): Promise<[string, RouteResults]> => {
     const failures = (await Promise.all(outcomes)).filter((sentMs) => sentMs !== undefined);
     const lastFailureMs = failures.at(-1) ?? 0;
     return [name, { sentCount: outcomes.length, failedCount: failures.length, lastFailureMs }];

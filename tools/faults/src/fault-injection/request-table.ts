@@ -1,13 +1,13 @@
 /** Formats the failed requests of the fault-injection benchmark as a Markdown table. */
 import { aligned } from "../fault-table.ts";
 import type { Extras } from "./injected-faults.ts";
-import type { RouteFigures, RouteName } from "./load-generator.ts";
+import type { RouteResults, RouteName } from "./load-generator.ts";
 
 /** The result of injecting one fault into one product's site. */
 export interface Outcome {
   readonly product: string;
   readonly disturbance: string;
-  readonly routes: Partial<Record<RouteName, RouteFigures>>;
+  readonly routes: Partial<Record<RouteName, RouteResults>>;
   readonly extras: Extras;
 }
 

@@ -4,8 +4,7 @@
  */
 const agentStart = "tools/interop/test/agent-start.long.test.ts";
 const encryption = "packages/agent/test/node/encryption-rollout.test.ts";
-const turnsOn =
-  "keeps a running cluster connected at every step of enabling encryption";
+const turnsOn = "keeps a running cluster connected at every step of enabling encryption";
 const operating = "tools/interop/test/operator-commands.long.test.ts";
 const changes = [
   operating,
@@ -28,14 +27,23 @@ const httpAccess = "tools/interop/test/gateway-access.long.test.ts";
 const readsOnly = "restricts the read token, both in our agent and in a sidecar for HashiCorp Serf";
 const renews = "reloads the certificate and token, and keeps them if a later reload fails";
 const servicesToken = "tools/interop/test/services-token.long.test.ts";
-const reports = [servicesToken, "allows registration, heartbeats, drains and reads over RPC"] as const;
+const reports = [
+  servicesToken,
+  "allows registration, heartbeats, drains and reads over RPC",
+] as const;
 const mdns = "packages/agent/test/discovery/mdns.test.ts";
 const services = "tools/interop/test/services.long.test.ts";
 const announces = [services, "announces services defined in flags, files and directories"] as const;
 const drains = [services, "drains one service or all, waits, and ends the drain"] as const;
 const instances = "tools/interop/test/instances.long.test.ts";
-const switches = [instances, "switches from blue to green, and an earlier release sees the switch"] as const;
-const beats = [instances, "accepts heartbeats, and restores instances and drains after a crash"] as const;
+const switches = [
+  instances,
+  "switches from blue to green, and an earlier release sees the switch",
+] as const;
+const beats = [
+  instances,
+  "accepts heartbeats, and restores instances and drains after a crash",
+] as const;
 const blueGreen = "tools/interop/test/blue-green.long.test.ts";
 const confirmedDrain = "tools/interop/test/confirmed-drain.long.test.ts";
 const consul = [
@@ -45,7 +53,10 @@ const consul = [
 
 export const testedElsewhere: Readonly<Record<string, readonly [file: string, title: string]>> = {
   "key log_format": [agentStart, "writes JSON log lines on request"],
-  "key rpc_auth_file": [agentStart, "reads the RPC token from a file in both the agent and the CLI"],
+  "key rpc_auth_file": [
+    agentStart,
+    "reads the RPC token from a file in both the agent and the CLI",
+  ],
   "key disable_rpc": [agentStart, "runs without an RPC server if disable_rpc is set"],
   "key disable_eager_gossip": [
     "tools/bench/test/event-delivery-guarantee.long.test.ts",
@@ -66,7 +77,10 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
     "allows drains through a serf ui sidecar for HashiCorp Serf",
   ],
   // Needs a syslog daemon, which this machine may not have.
-  "key enable_syslog": [syslog, "writes to a stream socket, and fails if there is no syslog socket"],
+  "key enable_syslog": [
+    syslog,
+    "writes to a stream socket, and fails if there is no syslog socket",
+  ],
   "key syslog_facility": [
     syslog,
     "works with a logger that supports only a tag and a priority (Alpine)",
@@ -103,8 +117,14 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "command register -service": switches,
   "command register -id": switches,
   "command register -wait": [blueGreen, "keeps blue if green never starts"],
-  "command drain -confirm-tag": [confirmedDrain, "succeeds despite an unrelated failed member, unless -strict is set"],
-  "command drain -strict": [confirmedDrain, "succeeds despite an unrelated failed member, unless -strict is set"],
+  "command drain -confirm-tag": [
+    confirmedDrain,
+    "succeeds despite an unrelated failed member, unless -strict is set",
+  ],
+  "command drain -strict": [
+    confirmedDrain,
+    "succeeds despite an unrelated failed member, unless -strict is set",
+  ],
   "command drain -confirm-node": [
     blueGreen,
     "aborts before deregistering blue if the load balancer has just become unreachable",

@@ -4,7 +4,7 @@ import { readArguments } from "../arguments.ts";
 import { ProgressLine } from "../progress.ts";
 import { exploreAll } from "./model-checker.ts";
 import { exploreSwim, type Failure, type Sightings } from "./random-exploration.ts";
-import { playSeed } from "./random-scenario.ts";
+import { runSeed } from "./random-scenario.ts";
 import type { Budget } from "./three-member-model.ts";
 
 /** @returns the exit code: 1 if something went wrong. */
@@ -46,7 +46,7 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
 }
 
 function exploreSerf(seed: number, sightings: Sightings): Failure | undefined {
-  const played = playSeed(seed);
+  const played = runSeed(seed);
   if ("smallest" in played) return played;
   const { falseDeaths, refutations, suspicions, troubledDeaths } = played.measurements;
   sightings.faults += played.scenario.faults.length;

@@ -68,7 +68,7 @@ export function scenarioOf(seed: number): Scenario {
 }
 
 /** Runs a seed's scenario. Returns the outcome, or a failure with the shrunk fault plan. */
-export function playSeed(seed: number): Outcome | Failure {
+export function runSeed(seed: number): Outcome | Failure {
   const scenario = scenarioOf(seed);
   const replayHint = `pnpm sim explore --from ${seed} --seeds 1`;
   const options = { checkers: everyChecker, endsWhenAgreed: true, replayHint };

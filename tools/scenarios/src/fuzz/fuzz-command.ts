@@ -12,7 +12,9 @@ export function fuzzCommand(args: readonly string[]): number {
   const { numbers, words } = readArguments(args, ["cases", "seed"]);
   const unknown = words.filter((word) => !targetNames.some((name) => name === word));
   if (unknown.length > 0) {
-    throw new UsageError(`${unknown.join(", ")}: no door; there are ${targetNames.join(", ")}`);
+    throw new UsageError(
+      `${unknown.join(", ")}: unknown fuzz target. Choose from ${targetNames.join(", ")}`,
+    );
   }
   const targets = targetNames.filter((name) => words.length === 0 || words.includes(name));
   const percentOfAll = targets.reduce((sum, name) => sum + allTargets[name].percent, 0);

@@ -7,13 +7,13 @@
 import type { ServiceJson } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
 import type {
-  AgentFigures,
+  AgentStats,
   AgentStatus,
   Answer,
   Diagnosis,
-  Happening,
+  Activity,
   KeyResult,
-  MemberHappeningKind,
+  MemberActivityKind,
   SourceMember,
   MemberStatus,
 } from "../cluster-source.ts";
@@ -37,7 +37,7 @@ export function readMembers(answer: unknown): readonly SourceMember[] {
   return listOf(fieldsOf(answer)["members"]).map(readMember);
 }
 
-export function readStats(answer: unknown): AgentFigures {
+export function readStats(answer: unknown): AgentStats {
   return Object.fromEntries(
     Object.entries(fieldsOf(answer)).map(([group, figures]) => [group, textsOf(figures)]),
   );
@@ -96,7 +96,7 @@ export function recordId(record: unknown): number | undefined {
 }
 
 /** @returns `undefined` for kinds of records that this page does not know. */
-export function readHappening(record: unknown, defaultMs: number): Happening | undefined {
+export function readHappening(record: unknown, defaultMs: number): Activity | undefined {
   const fields = fieldsOf(record);
   const kind = textOf(fields["event"]);
   const atMs = timeOf(fields["time"]) ?? defaultMs;
@@ -107,7 +107,7 @@ export function readHappening(record: unknown, defaultMs: number): Happening | u
   if (!MEMBER_EVENTS.includes(kind)) return undefined;
   const members = listOf(fields["members"]).map(readMember);
   const names = members.map(({ name }) => name);
-  return { kind: kind as MemberHappeningKind, atMs, names, members };
+  return { kind: kind as MemberActivityKind, atMs, names, members };
 }
 
 export function readAnswer(record: unknown): Answer | undefined {

@@ -245,7 +245,7 @@ export class HttpSource implements ClusterSource {
       throw new GatewayFault(503, `The agent is not responding: ${status.fault}.`);
     }
     const figures = readStats(await this.#client.json("GET", "v1/agent", { signal }));
-    observer.figuresRead(figures, this.nowMs());
+    observer.statsRead(figures, this.nowMs());
     return status;
   }
 

@@ -5,9 +5,9 @@
  * An agent replays its last 512 lines to each new log subscriber. This implementation and HashiCorp
  * Serf log member events in the same format.
  */
-import type { Happening, KeyChange, MemberHappeningKind } from "../cluster-source.ts";
+import type { Activity, KeyChange, MemberActivityKind } from "../cluster-source.ts";
 
-const MEMBER_LINES: Readonly<Record<string, MemberHappeningKind>> = {
+const MEMBER_LINES: Readonly<Record<string, MemberActivityKind>> = {
   EventMemberJoin: "member-join",
   EventMemberLeave: "member-leave",
   EventMemberFailed: "member-failed",
@@ -25,7 +25,7 @@ const LINE = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d)(?:\.\d+)? \[\w+\] +(
  * @param line - the raw line, timestamped in the agent's time zone.
  * @param timeMs - the gateway's timestamp. Defaults to the line's time in the browser's time zone.
  */
-export function readLogLine(line: string, timeMs?: number): Happening | undefined {
+export function readLogLine(line: string, timeMs?: number): Activity | undefined {
   const [, year, month, day, hour, minute, second, text = ""] = LINE.exec(line) ?? [];
   if (year === undefined) return undefined;
   const [y = 0, mo = 0, d = 0, h = 0, mi = 0, s = 0] = [year, month, day, hour, minute, second].map(

@@ -4,7 +4,7 @@
  * Most changes appear in both the event stream and the log. Events have more detail, so a line is
  * added to the timeline only if it predates the event stream or has no equivalent event.
  */
-import type { Happening, SourceObserver } from "../cluster-source.ts";
+import type { Activity, SourceObserver } from "../cluster-source.ts";
 import { fieldsOf, textOf, timeOf } from "./gateway-records.ts";
 import { readLogLine } from "./log-parser.ts";
 import { SuspicionDeduplicator } from "./suspicion-deduplicator.ts";
@@ -26,7 +26,7 @@ export class LogReader {
   #mayRepeat = false;
   #eventsSinceMs: number | undefined;
   /** Events parsed from the log, buffered until `#eventsSinceMs` is known. */
-  readonly #waiting: Happening[] = [];
+  readonly #waiting: Activity[] = [];
 
   constructor(observer: SourceObserver) {
     this.#observer = observer;
@@ -39,7 +39,7 @@ export class LogReader {
   }
 
   /** Handles a `/v1/logs` record. Returns the event that a new line describes, if there is one. */
-  read(record: unknown): Happening | undefined {
+  read(record: unknown): Activity | undefined {
     const fields = fieldsOf(record);
     if (fields["event"] === "gap") {
       this.#mayRepeat = true;
@@ -51,7 +51,7 @@ export class LogReader {
     this.#remember(line);
     this.#observer.logged(line);
     const happening = readLogLine(line, timeOf(fields["time"]));
-    if (happening && this.#suspicions.isNews(happening)) this.#backfill(happening);
+    if (happening && this.#suspicions.isNew(happening)) this.#backfill(happening);
     return happening;
   }
 
@@ -61,7 +61,7 @@ export class LogReader {
     if (this.#known.size > KNOWN_LIMIT) this.#known.delete(oldest);
   }
 
-  #backfill(happening: Happening): void {
+  #backfill(happening: Activity): void {
     const earlierMs = "names" in happening ? EARLIER_MS.member : EARLIER_MS.message;
     // Key operations appear only in the log.
     if (happening.kind === "key") this.#observer.happened(happening, true);

@@ -3,7 +3,7 @@
  *
  * An agent repeats the line about a suspicion while it lasts, and also after the member has failed.
  */
-import type { Happening } from "../cluster-source.ts";
+import type { Activity } from "../cluster-source.ts";
 
 const SAME_MS = 30_000;
 
@@ -12,7 +12,7 @@ export class SuspicionDeduplicator {
   readonly #sameUntilMs = new Map<string, number>();
 
   /** Returns false for a duplicate suspicion. Must be called for every event, oldest first. */
-  isNews(happening: Happening): boolean {
+  isNew(happening: Activity): boolean {
     if (!("names" in happening)) return true;
     const { atMs, kind, names } = happening;
     const [name = ""] = names;

@@ -4,7 +4,7 @@
  * The agent logs a suspicion repeatedly while it lasts, but does not log the refutation. A
  * suspicion is therefore assumed to be refuted once its line stops appearing.
  */
-import type { MemberHappening, SourceObserver } from "../cluster-source.ts";
+import type { MemberActivity, SourceObserver } from "../cluster-source.ts";
 
 const LASTS_MS = 30_000;
 
@@ -21,7 +21,7 @@ export class SuspicionTracker {
     });
   }
 
-  add(happening: MemberHappening): void {
+  add(happening: MemberActivity): void {
     if (this.#signal.aborted) return;
     const [name = ""] = happening.names;
     const timer = this.#timers.get(name);

@@ -32,7 +32,7 @@ export interface Setting<Value = unknown> {
   readonly key: string;
   readonly kind: SettingKind;
   /** The default. */
-  readonly usual: Value;
+  readonly defaultValue: Value;
   /** A Markdown description. The help text shows it as plain text, with setting names as flags. */
   readonly help: string;
   /** The flag as shown in help, such as `-bind=<addr>`. Omit it for a file-only setting. */
@@ -41,7 +41,7 @@ export interface Setting<Value = unknown> {
   readonly flagHelp?: string;
   /** The values that help and completion offer. `config-validation.ts` rejects invalid values. */
   readonly choices?: readonly string[];
-  /** Describes the default if printing `usual` would be misleading. */
+  /** Describes the default if printing `defaultValue` would be misleading. */
   readonly shownDefault?: string;
   /** Whether a reload applies the setting. Otherwise a reload warns that a restart is needed. */
   readonly isReloaded?: true;
@@ -72,24 +72,24 @@ interface Values {
   tags: Readonly<Record<string, string>>;
 }
 
-type Details = Omit<Setting, "key" | "kind" | "usual">;
+type Details = Omit<Setting, "key" | "kind" | "defaultValue">;
 
 /** Makes an entry. The compiler checks that its kind and its default fit the field. */
 export function setting<Kind extends SettingKind>(
   key: string,
   kind: Kind,
-  usual: Values[Kind],
+  defaultValue: Values[Kind],
   details: Details,
 ): Setting<Values[Kind]> {
-  return { key, kind, usual, ...details };
+  return { key, kind, defaultValue, ...details };
 }
 
 /**
  * Makes an entry that ignores 0, `false` and `""`. Not for new settings: see {@link
  * Setting.ignores}.
  */
-export const legacySetting: typeof setting = (key, kind, usual, details) =>
-  setting(key, kind, usual, { ignores: (value) => !value, ...details });
+export const legacySetting: typeof setting = (key, kind, defaultValue, details) =>
+  setting(key, kind, defaultValue, { ignores: (value) => !value, ...details });
 
 /** Whether a value from a file or flag counts as set. */
 export function isSet({ ignores }: Setting, value: unknown): boolean {

@@ -3,7 +3,7 @@
  * agent.
  */
 import { readConfigFiles } from "../../config/config-file.ts";
-import type { BrokenFile, EntryUser } from "../../config/hcl-definitions.ts";
+import type { BrokenFile, EntryRestrictions } from "../../config/hcl-definitions.ts";
 import {
   type InstanceDefinition,
   type LoneCheck,
@@ -26,7 +26,7 @@ const FORM_ADVICE =
 export function readDefinitionFiles(
   paths: readonly string[],
   more: readonly unknown[],
-  user: EntryUser = {},
+  user: EntryRestrictions = {},
 ): {
   readonly definitions: readonly (InstanceDefinition | LoneCheck)[];
   readonly notices: readonly string[];

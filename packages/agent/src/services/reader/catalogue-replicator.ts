@@ -17,7 +17,7 @@ import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { type CataloguePage, withAddressBytes } from "./catalogue-page.ts";
 import { isSameEpoch } from "./change-log.ts";
-import { agentFacts, linkOf, toOriginal } from "./list-state-conversion.ts";
+import { agentFacts, linkOf, toUpstreamStatus } from "./list-state-conversion.ts";
 import { type Dialer, ReconnectingClient } from "./reconnecting-client.ts";
 import { ConnectionWatchdog } from "./connection-watchdog.ts";
 
@@ -271,7 +271,7 @@ export class CatalogueReplicator {
     this.reader.observe(
       { ...update, listed, isComplete: listed !== undefined, suspects },
       agentFacts(knowledge),
-      toOriginal(verdict),
+      toUpstreamStatus(verdict),
     );
   }
 

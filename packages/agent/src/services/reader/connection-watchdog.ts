@@ -51,14 +51,14 @@ export class ConnectionWatchdog {
     return new Promise((resolve, reject) => {
       silence.throwIfAborted();
       const answer = call(this.#client);
-      const giveUp = (): void => reject(silence.reason);
-      silence.addEventListener("abort", giveUp);
+      const onTimeout = (): void => reject(silence.reason);
+      silence.addEventListener("abort", onTimeout);
       this.#pendingCount += 1;
       if (this.#pendingCount === 1) this.#resetTimer();
       // Keep tracking the call after a timeout, because a late response shows that the agent has
       // recovered.
       const end = (): void => {
-        silence.removeEventListener("abort", giveUp);
+        silence.removeEventListener("abort", onTimeout);
         this.#noteEnd();
       };
       answer.finally(end).then(resolve, reject);

@@ -3,10 +3,10 @@
  * public API.
  */
 import { type AgentFacts, describeListReason, type TaggedMember } from "@x/services/internal";
-import type { CatalogueReader, Original } from "@x/services/node/internal";
+import type { CatalogueReader, UpstreamStatus } from "@x/services/node/internal";
 import type { AgentKnowledge, ReaderLink } from "../../readiness.ts";
 
-/** The RPC representation of the agent's list state (`Original`). */
+/** The RPC representation of the agent's list state (`UpstreamStatus`). */
 export interface ListVerdict {
   readonly isComplete: boolean;
   /** Whether the list state is `complete` or `remembered`. */
@@ -34,13 +34,17 @@ export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 
 }
 
 /** Encodes the list state for an RPC response. */
-export function toVerdict({ state, expectsDocument }: Original): ListVerdict {
+export function toVerdict({ state, expectsDocument }: UpstreamStatus): ListVerdict {
   const [isComplete, isTrusted] = [state === "complete", state !== "unknown"];
   return { isComplete, isTrusted, isStalled: !expectsDocument };
 }
 
 /** Decodes the list state from an RPC response. */
-export function toOriginal({ isComplete, isTrusted, isStalled }: ListVerdict): Original {
+export function toUpstreamStatus({
+  isComplete,
+  isTrusted,
+  isStalled,
+}: ListVerdict): UpstreamStatus {
   const state = isComplete ? "complete" : isTrusted ? "remembered" : "unknown";
   return { state, expectsDocument: !isStalled };
 }

@@ -34,10 +34,10 @@ const membersRoute = route({
       schema: z.object({ members: z.array(memberSchema).nullable() }),
     },
   },
-  async answer({ agent, takeTurn, query: { name, status, tag } }) {
+  async answer({ agent, waitForTimeSlice, query: { name, status, tag } }) {
     const filter = { name, status, tags: Object.fromEntries(tag) };
     const all = await agent.members();
-    await takeTurn();
+    await waitForTimeSlice();
     const members = filterMembers(all, filter);
     return jsonResponse({ members: members.length === 0 ? null : members.map(memberJson) });
   },

@@ -42,10 +42,10 @@ const targetsRoute = route({
     },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent, takeTurn, query: { service, port, tag, "port-tag": portTag } }) {
+  async answer({ agent, waitForTimeSlice, query: { service, port, tag, "port-tag": portTag } }) {
     const choice = { service, port, portTag, tags: Object.fromEntries(tag) };
     const list = await readyList(agent);
-    await takeTurn();
+    await waitForTimeSlice();
     const targets = prometheusTargets(list.catalogue, choice);
     if (targets.length === 0) requireKnown(list, agent);
     return jsonResponse(targets);
@@ -58,10 +58,10 @@ const metricsRoute = route({
   needs: "read",
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
-  async answer({ agent, takeTurn, certificateEndMs }) {
+  async answer({ agent, waitForTimeSlice, certificateEndMs }) {
     const catalogue = (await withFallback(currentList(agent), undefined))?.catalogue;
     const { link, stats, missing } = await agentState(agent);
-    await takeTurn();
+    await waitForTimeSlice();
     const snapshot = agent.metrics();
     const text = formatMetrics({ link, stats, catalogue, missingCount: missing.length, snapshot });
     return textResponse(text + certificateGauge(certificateEndMs), METRICS_TYPE);

@@ -96,7 +96,7 @@ const serviceRoute = route({
     404: { description: "No member offers the service" },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent, takeTurn, params: { name: asked = "" }, query }) {
+  async answer({ agent, waitForTimeSlice, params: { name: asked = "" }, query }) {
     const list = await (query.usable ? readyList(agent) : currentList(agent));
     const { catalogue } = list;
     const service = catalogue.service(asked);
@@ -107,7 +107,7 @@ const serviceRoute = route({
       throw new HttpProblem(404, text);
     }
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
-    await takeTurn();
+    await waitForTimeSlice();
     if (!query.usable) return jsonResponse(serviceJson(service, details));
     // A partitioned agent keeps treating previously usable instances as usable.
     const { lastResort, serving, instances: all } = service;

@@ -99,7 +99,7 @@ export class HttpApp {
     const bodyText =
       route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
     // Health requests are cheap, and must not wait behind costly ones.
-    if (!isOpen) await gate.takeTurn();
+    if (!isOpen) await gate.waitForTimeSlice();
     const lastEventId = readLastEventId(headerValue(headers, "last-event-id"));
     return route.answer({
       // Ignore the query of health checks, to which load balancers add cache-busting parameters.
@@ -110,7 +110,7 @@ export class HttpApp {
       rights,
       accept: headerValue(headers, "accept") ?? "",
       lastEventId,
-      takeTurn: () => gate.takeTurnAlone(),
+      waitForTimeSlice: () => gate.takeTurnAlone(),
       hold: (open) => gate.hold(client, open),
       stream: (open) => this.#stream(request, open, lastEventId),
     });

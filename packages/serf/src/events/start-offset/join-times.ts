@@ -25,7 +25,7 @@ export interface PeerInfo {
   /** When the peer and this member first listed each other as members. */
   readonly sinceMs: number;
   /** Whether the message also reports all of the peer's sessions, as a join response does. */
-  readonly namesRuns: boolean;
+  readonly listsSessions: boolean;
 }
 
 export class JoinTimes {
@@ -167,7 +167,7 @@ export class JoinTimes {
   /** Merges a peer's lineage, and updates the settling period. */
   mergePeerLineage(
     other: LineageReport,
-    { name, namesRuns, sinceMs }: PeerInfo,
+    { name, listsSessions, sinceMs }: PeerInfo,
     nowMs: number,
   ): LineageMergeResult {
     const { clocks, lineage, snapshot } = this.#context;
@@ -177,7 +177,7 @@ export class JoinTimes {
     const mergeResult = lineage.merge(other, sinceMs, nowMs, togetherMs);
     const settling = judgeSettling({
       knewAllClusters,
-      hasAllSessions: receivedAllSessions(mergeResult, { ...other, listsSessions: namesRuns }),
+      hasAllSessions: receivedAllSessions(mergeResult, { ...other, listsSessions }),
       unsettledForMs: nowMs - (this.#unsettledSinceMs ?? nowMs),
     });
     if (settling === "restart") this.#unsettledSinceMs = nowMs;

@@ -11,7 +11,7 @@ import { shownValue } from "@x/swim/core/internal";
 import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";
 import type { StartedSerf } from "../running-serf.ts";
-import { keepTags } from "../tag-changes.ts";
+import { interceptTags } from "../tag-changes.ts";
 import { isBroadcastTimeout, StandaloneServiceList } from "./standalone-service-list.ts";
 import { agentLists, otherTagsOf, type ServiceList } from "./service-list.ts";
 
@@ -29,7 +29,7 @@ export class ProgramServices {
   private constructor(serf: StartedSerf) {
     this.#serf = serf;
     this.#list = agentLists.get(serf) ?? new StandaloneServiceList(serf);
-    keepTags(serf, (wanted, deleted) => this.#fitTags(wanted, deleted));
+    interceptTags(serf, (wanted, deleted) => this.#fitTags(wanted, deleted));
     void serf.closed.then(() => {
       for (const controller of this.#abortControllers.values()) controller.abort();
     });

@@ -1,6 +1,6 @@
 /** Typed queries, whose requests and responses are encoded and decoded automatically. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
-import { RESPOND_ERROR_MESSAGES, SerfError } from "../../errors.ts";
+import { RESPOND_ERROR_PREFIX, SerfError } from "../../errors.ts";
 import type { QueryEvent } from "../../serf-event.ts";
 import { rejectNodeArgument } from "../unwrap-member.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, RunningSerf } from "../running-serf.ts";
@@ -159,7 +159,7 @@ export function defineQuery<Question, Answer>(
         } catch (cause) {
           const problem = problemOf("unanswered", { name, from: event.sourceNode }, cause);
           // Strip HashiCorp Serf's misleading "key query" prefix, which only its RPC clients need.
-          const message = problem.message.replace(`${RESPOND_ERROR_MESSAGES} `, "");
+          const message = problem.message.replace(`${RESPOND_ERROR_PREFIX} `, "");
           if (answer === undefined) respondWithError(event, cause);
           else if (cause instanceof SerfError && cause.code === "response-too-large") {
             respondWithError(

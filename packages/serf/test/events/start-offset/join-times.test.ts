@@ -37,10 +37,13 @@ class Member extends Listener {
   }
 
   /** Merges the lineage of a peer, given the ages of that peer's cluster merges. */
-  meet(cluster: number, { agesMs = [] as number[], name = "bar", namesRuns = true } = {}): this {
+  meet(
+    cluster: number,
+    { agesMs = [] as number[], name = "bar", listsSessions = true } = {},
+  ): this {
     const others = agesMs.map((ageMs, index) => ({ cluster: 100 + index, ageMs }));
     const clusters = [{ cluster, ageMs: Infinity }, ...others];
-    const acquaintance = { name, namesRuns, sinceMs: this.nowMs };
+    const acquaintance = { name, listsSessions, sinceMs: this.nowMs };
     this.arrival.mergePeerLineage({ cluster, isNew: false, clusters }, acquaintance, this.nowMs);
     return this;
   }
@@ -82,7 +85,7 @@ describe("the join time", () => {
   });
 
   it("uses the first Lamport time for the original cluster, and the latest for other clusters", () => {
-    const { arrival, saved } = new Member().meet(5).meet(6, { namesRuns: false });
+    const { arrival, saved } = new Member().meet(5).meet(6, { listsSessions: false });
     expect([arrival.lamportTimeIn(5), arrival.firstNewTime]).toEqual([0n, 0n]);
 
     for (const time of [0n, 9n, 4n]) arrival.recordJoin(time);
@@ -146,7 +149,7 @@ describe("a member is settled", () => {
   it.each([
     { met: { agesMs: [SETTLE_MS + 1] }, isSettled: true },
     { met: { agesMs: [SETTLE_MS] }, isSettled: false },
-    { met: { namesRuns: false }, isSettled: false },
+    { met: { listsSessions: false }, isSettled: false },
   ])("immediately if a settled peer reports all sessions: %j", ({ isSettled, met }) => {
     expect(new Member().meet(5, met).arrival.isSettled).toBe(isSettled);
   });
@@ -165,7 +168,7 @@ describe("a member is settled", () => {
 
   it("even without a snapshot", () => {
     const { nowMs, userEvents } = new Listener({ environment: { snapshot: undefined as never } });
-    const acquaintance = { name: "bar", namesRuns: true, sinceMs: nowMs };
+    const acquaintance = { name: "bar", listsSessions: true, sinceMs: nowMs };
 
     userEvents.joinTimes.mergePeerLineage(
       { cluster: 5, isNew: false, clusters: [] },

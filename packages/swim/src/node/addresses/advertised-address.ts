@@ -96,10 +96,10 @@ export function advertisedAddress(options: AdvertisedAddressOptions): Endpoint {
  *
  * @example
  * const bound = { address: "10.0.0.1", port: 7946 };
- * mustNameSource(bound, bound); // => false
- * mustNameSource({ address: "0.0.0.0", port: 7946 }, bound); // => true
+ * needsExplicitSource(bound, bound); // => false
+ * needsExplicitSource({ address: "0.0.0.0", port: 7946 }, bound); // => true
  */
-export function mustNameSource(bound: Endpoint, advertised: Endpoint): boolean {
+export function needsExplicitSource(bound: Endpoint, advertised: Endpoint): boolean {
   return bound.address !== advertised.address || bound.port !== advertised.port;
 }
 
@@ -136,7 +136,7 @@ export function whereFound(found: {
     isEncrypted: found.isEncrypted === true,
     ...(wanted && { advertiseAddress: wanted.address, advertisePort: wanted.port }),
   });
-  const nameSource = isForeign || mustNameSource(bound, advertiseEndpoint);
+  const nameSource = isForeign || needsExplicitSource(bound, advertiseEndpoint);
   const isChosen = wanted === undefined && isUnspecified(bound.address);
   const form = isChosen && { mappedAddress: true };
   return { bindPort: bound.port, advertiseEndpoint, nameSource, ...form };

@@ -5,7 +5,7 @@
  * becomes ready when it finds a peer, discovers that it is the only seed, or times out. The timeout
  * allows the first member of a cluster to start.
  */
-import { durationText } from "../../words/duration.ts";
+import { durationText } from "../../formatting/duration.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import type { AddressOutcome } from "./address-outcome.ts";

@@ -10,7 +10,7 @@ import {
 } from "../../support/core-harness.ts";
 import {
   idleCore,
-  drainRumours,
+  drainBroadcasts,
   EAGER,
   news,
   transmitCounts,
@@ -72,7 +72,7 @@ describe("an eager round", () => {
     const core = idleCore(7, EAGER);
     core.receive(["m2", "m3"].map((node) => ({ kind: "dead", incarnation: 9, node, from: "m7" })));
     core.receive({ kind: "dead", incarnation: 9, node: "m4", from: "m4" });
-    drainRumours(core);
+    drainBroadcasts(core);
     const receivers = (): string[] =>
       Array.from({ length: 20 }, () => {
         news(core, 5, 1);

@@ -1,5 +1,5 @@
 /**
- * `@x/swim/words/internal`: text parsing and formatting for the other packages of this project.
+ * `@x/swim/formatting/internal`: text parsing and formatting for the other packages of this project.
  * This API may change in any release.
  *
  * @internal
