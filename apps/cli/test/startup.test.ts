@@ -40,7 +40,7 @@ describe("serf members", async () => {
     expect(matching(/^packages\/(serf|vivaldi|gossip-broadcast)|node_modules/)).toEqual([]);
     expect(
       matching(
-        /^packages\/swim\/src\/(?!wire\/|words\/|address\.ts|core\/(unknown-option|bounded-queue)\.ts)/,
+        /^packages\/swim\/src\/(?!wire\/|formatting\/|address\.ts|core\/(unknown-option|bounded-queue)\.ts)/,
       ),
     ).toEqual([]);
     expect(
@@ -59,6 +59,6 @@ describe("serf members", async () => {
     const taken = matching(/\/swim\//).map((path) => basename(path, ".ts"));
 
     expect(taken).toContain("msgpack-reader");
-    expect(taken.filter((name) => /packet|lzw|seal|stream-frame|codec|crc/.test(name))).toEqual([]);
+    expect(taken.filter((name) => /packet|lzw|encryption|stream-frame|codec|crc/.test(name))).toEqual([]);
   });
 });
