@@ -124,9 +124,8 @@ export interface SerfOptions {
    */
   readonly reaskAt: readonly number[];
   /**
-   * The maximum number of members to which a query is resent at each time in `reaskAt`. The limit
-   * grows by this number for every further 256 members that are expected to respond. 0 disables
-   * retries. Default 64.
+   * Limits how many members a query is resent to in each retry round (see `reaskAt`). The limit
+   * applies per 256 expected responders. 0 disables retries. Default 64.
    */
   readonly reaskMemberLimit: number;
   /**

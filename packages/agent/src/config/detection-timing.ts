@@ -16,7 +16,7 @@ const INTERVAL_MS = { min: 200, max: 86_400_000 } as const;
  * `@x/swim`.
  */
 const MULTIPLIER = { min: 3, max: 1_000 } as const;
-/** A member that is unresponsive for less than this must never time out. */
+/** A member must be able to pause for this long without being declared failed. */
 const TOLERATED_PAUSE_MS = 1_000;
 
 /** The timing that the agent runs with: its settings, completed from its profile. */

@@ -32,7 +32,7 @@ export type ClusterCatalogue = CatalogueView<ClusterMember>;
 
 /** A catalogue and its list state. Both fields are updated in place. */
 export interface ServiceList {
-  /** Always the same object for one agent. */
+  /** The catalogue is updated in place, so this object stays the same for the agent's lifetime. */
   readonly catalogue: ClusterCatalogue;
   readonly state: ListState;
 }

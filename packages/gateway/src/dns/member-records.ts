@@ -82,7 +82,10 @@ export class MemberRecords {
     for (const table of [this.#nodes, this.#tags, this.#addresses]) table?.close();
   }
 
-  /** Includes failed members that serve as a last resort, because every SRV target must resolve. */
+  /**
+   * Whether the member may appear as an SRV target, and therefore needs an address record. A failed
+   * member qualifies if it hosts a last-resort instance.
+   */
   #mayGetTraffic(member: ClusterMember): boolean {
     if (member.status !== "failed") return member.status === "alive";
     const catalogue = this.#catalogue;

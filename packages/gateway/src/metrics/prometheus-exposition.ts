@@ -19,7 +19,7 @@ export interface MetricsParts {
   /** `undefined` if the agent was never reached. */
   readonly catalogue: ClusterCatalogue | undefined;
   readonly missingCount: number;
-  /** The groups of `serf info`; empty if no agent can be reached. */
+  /** The statistics that `serf info` prints, by section. Empty if the agent is unreachable. */
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Absent if the agent cannot send its metrics. */
   readonly snapshot: MetricsSnapshot | undefined;

@@ -18,7 +18,10 @@ export function parseTemplateSpec(text: string): TemplateSpec {
   return parseSpecOn(process.platform, text);
 }
 
-/** `C:/` is a drive only on Windows. Elsewhere it is parsed as the file `C` followed by a path. */
+/**
+ * Parses `source:target[:command]`. The colon in `C:\` is part of a path on every platform, whereas
+ * the colon in `C:/` is part of a path only on Windows.
+ */
 export function parseSpecOn(platform: NodeJS.Platform, text: string): TemplateSpec {
   const drive =
     String.raw`(?:\\\\[?.]\\)?[a-zA-Z]:` + (platform === "win32" ? String.raw`[\\/]` : "\\\\");

@@ -23,7 +23,7 @@ import type { Member } from "../member.ts";
 import type { MemberEvent, MemberEventKind, SerfEvent } from "../serf-event.ts";
 import type { CoalescePolicy } from "./coalescer.ts";
 
-/** The window closes early at this many members, which covers the largest known clusters. */
+/** Flush early if this many members have pending events. No known cluster is this large. */
 const PENDING_LIMIT = 65_536;
 /**
  * The maximum number of members whose last delivered event is remembered. An evicted member may get

@@ -61,7 +61,9 @@ export class EventRateLimiter {
   readonly #backlog = new Set<OutgoingEvent>();
   #backlogBytes = 0;
   readonly #waiters: (() => void)[] = [];
-  /** Charged for every member's events. One token is one millisecond at the full rate. */
+  /**
+   * The token bucket for the events of the whole cluster. See `#costMs` for the cost of an event.
+   */
   readonly #clusterBucket = new TokenBucket(1_000, {
     burst: BURST_MS,
     debtLimit: MAX_DEBT_MS - BURST_MS,

@@ -60,7 +60,7 @@ export interface MemberState {
    * they override.
    */
   readonly heirs: readonly string[];
-  /** Configured instances that were deregistered by their health checks. A reload restores them. */
+  /** Configured instances that a health check has deregistered. They return on the next reload. */
   readonly expired: readonly InstanceDefinition[];
   /**
    * The member's tags, excluding instance tags. They include member-wide and service-wide drains.

@@ -402,7 +402,7 @@ function isLateReturn({ receiver }: Life, sender: Life): boolean {
   );
 }
 
-/** Returns false if the sender never met a peer, or sent the event only to its island. */
+/** Whether the event was sent after its sender had joined or merged with the main cluster. */
 function isSentToAll(sent: Sent): boolean {
   return (sent.sender.island?.mergedMs ?? 0) <= sentMs(sent) && sentMs(sent) < Infinity;
 }

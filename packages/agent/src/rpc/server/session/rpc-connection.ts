@@ -123,8 +123,8 @@ export class RpcConnection {
   }
 
   /**
-   * The client has closed its side. Earlier commands are still answered. As in HashiCorp Serf, an
-   * incomplete header is not logged, but a request without its body is.
+   * Handles the end of the client's input. Pending commands still get their responses. As in
+   * HashiCorp Serf, an EOF error is logged only if a request body was expected.
    */
   handleEnd(): void {
     if (this.#isClosing || this.#hasInputEnded) return;
