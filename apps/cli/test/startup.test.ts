@@ -59,6 +59,8 @@ describe("serf members", async () => {
     const taken = matching(/\/swim\//).map((path) => basename(path, ".ts"));
 
     expect(taken).toContain("msgpack-reader");
-    expect(taken.filter((name) => /packet|lzw|encryption|stream-frame|codec|crc/.test(name))).toEqual([]);
+    expect(
+      taken.filter((name) => /packet|lzw|encryption|stream-frame|codec|crc/.test(name)),
+    ).toEqual([]);
   });
 });

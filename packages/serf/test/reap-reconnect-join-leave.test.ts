@@ -618,6 +618,18 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     expect(parts.story().at(-1)).toBe("member-leave bar");
   });
 
+  it("makes a prune newer than the leave time that HashiCorp Serf derives from a push/pull", () => {
+    const parts = new SerfParts().joined("bar").joined("baz").departed("bar");
+    const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);
+
+    for (const prune of [false, true]) departure.forceLeave("bar", { prune }, 0, () => undefined);
+
+    const intents = parts.packet().filter((message) => message.kind === "leave");
+    const timeOf = (prune: boolean) =>
+      Number(intents.find((each) => each.prune === prune)?.lamportTime);
+    expect(timeOf(true)).toBeGreaterThan(timeOf(false) + 1);
+  });
+
   it("queues force-leaves separately per member and prune flag", () => {
     const parts = new SerfParts().joined("bar").joined("baz");
     const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);

@@ -236,6 +236,12 @@ export class Membership {
   /** Creates and applies a leave intent for any member, and returns the encoded message. */
   issueLeave(node: string, prune: boolean, nowMs: number): Uint8Array {
     const { member } = this.#context.clocks;
+    const entry = this.#context.registry.find(node);
+    // After a push/pull, HashiCorp Serf records a leave one Lamport tick later than it happened.
+    // Skip that tick, or such peers would ignore the prune as a duplicate.
+    if (prune && entry?.status === "left" && member.time === entry.statusTime + 1n) {
+      member.increment();
+    }
     const message: LeaveIntentMessage = { kind: "leave", lamportTime: member.time, node, prune };
     member.increment();
     this.handleLeaveIntent(message, nowMs);
