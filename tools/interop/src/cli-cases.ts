@@ -16,7 +16,6 @@ export interface Line {
   readonly anyOrder?: boolean;
   /** Our expected output for a deliberate deviation. Explain the deviation in a comment. */
   readonly oursPrints?: string | RegExp;
-  readonly oursExits?: number;
   /** Extracts the part of the output that must match. */
   readonly only?: (text: string) => string;
   /** Whether our CLI or our agent causes the deviation. Default `cli`. */

@@ -14,7 +14,6 @@ export class EventRecorder implements AsyncDisposable {
   readonly agent: AgentProcess;
   readonly client: RpcClient;
   readonly #events: RpcEvent[] = [];
-  #lostCount = 0;
 
   private constructor(agent: AgentProcess, client: RpcClient) {
     this.agent = agent;
@@ -32,15 +31,9 @@ export class EventRecorder implements AsyncDisposable {
         for await (const event of stream) recorder.#events.push(event);
       } catch {
         // Tests may kill the agent. Their assertions will detect any missing events.
-        recorder.#lostCount += 1;
       }
     })();
     return recorder;
-  }
-
-  /** Whether the connection to the agent was lost. */
-  get isLost(): boolean {
-    return this.#lostCount > 0;
   }
 
   get events(): readonly RpcEvent[] {

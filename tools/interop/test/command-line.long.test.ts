@@ -120,7 +120,7 @@ describe.skipIf(reference === undefined)("every combination of CLI and agent", (
           (line.deviates === "agent" ? pairing.endsWith("our agent") : pairing.startsWith("our"));
         if (isDeviating) {
           expect(actual?.stdout).toMatch(line.oursPrints ?? "");
-          expect(actual?.exitCode).toBe(line.oursExits ?? expected?.exitCode);
+          expect(actual?.exitCode).toBe(expected?.exitCode);
           return;
         }
         expect(actual).toEqual(expected);

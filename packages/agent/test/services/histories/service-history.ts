@@ -127,9 +127,9 @@ class History {
       "crash",
       "cut",
       "loss",
-      this.#pick(["long cut", "downtime"]),
+      this.#pick(["long partition", "downtime"]),
     ]);
-    if (kind === "long cut") {
+    if (kind === "long partition") {
       if (this.#partitioned.length === 0) this.#partition();
       await this.#runLongOutage(kind);
     } else if (kind === "downtime") {
@@ -170,7 +170,7 @@ class History {
   /** Waits for failure detection, then advances the time by hours or days. */
   async #runLongOutage(kind: string): Promise<void> {
     await this.#wait(CONVERGENCE_MS / 2);
-    const isSkipped = this.#skipsNextPartition || kind !== "long cut";
+    const isSkipped = this.#skipsNextPartition || kind !== "long partition";
     const durationMs = isSkipped ? this.#pick(LONG_TIMES_MS) : 1.1 * HOUR_MS;
     this.#record(`${kind} of ${durationMs < 24 * HOUR_MS ? "hours" : "days"}`, `${durationMs}`);
     for (const [machine, lostMs] of this.#lostMs) this.#lostMs.set(machine, lostMs + durationMs);
@@ -232,7 +232,7 @@ class History {
       this.#dueMs.set(machine, this.#nowMs + CONVERGENCE_MS);
       this.#lostMs.set(machine, Infinity);
     }
-    if (this.#partitioned.length > 0) this.#record("start during a cut", machine.name);
+    if (this.#partitioned.length > 0) this.#record("start during a partition", machine.name);
     // Two members without state files may join each other and assume that they are the whole
     // cluster, so allow time to converge after a recent fault.
     if (!hasFiles && this.#nowMs < this.#lastFaultMs + CONVERGENCE_MS)
