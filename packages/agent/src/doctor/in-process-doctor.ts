@@ -97,7 +97,10 @@ function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
   };
 }
 
-/** Writes a marker before reading the log, because line ages are measured from the newest line. */
+/**
+ * Writes a line to the log, and then reads the log. Line ages are measured from the newest line, so
+ * without a fresh line, old lines would appear recent.
+ */
 function readMarkedLog(backend: ExaminedAgent["backend"]): readonly string[] {
   backend.log("DEBUG", "The doctor reads the log");
   return backend.recentLogLines();

@@ -2,8 +2,8 @@
  * Cluster diagnostics, returned as plain data for `serf doctor`, the dashboard and other
  * applications.
  *
- * `collect/` does all I/O and gathers the facts defined in `facts/examination.ts`. `rules/` turns
- * those facts into findings, starting in `diagnosis.ts`.
+ * `collect/` does all I/O and gathers the observations defined in `facts/examination.ts`. `rules/`
+ * turns those observations into findings, starting in `diagnosis.ts`.
  *
  * @packageDocumentation
  */

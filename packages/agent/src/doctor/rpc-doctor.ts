@@ -25,7 +25,11 @@ export interface DiagnoseOptions {
 
 const LOG_LINE_LIMIT = 8_192;
 
-/** @throws the client's error if the agent does not answer. */
+/**
+ * Runs the diagnostics in this process, and examines the agent through its RPC interface.
+ *
+ * @throws the client's error if the agent does not respond.
+ */
 export async function diagnoseOverRpc(
   client: RpcClient,
   { rpcAddress, signal }: DiagnoseOptions,

@@ -16,10 +16,12 @@ import { parsePort, splitHostPort } from "../../formats/host-port.ts";
 import { localAddresses } from "./collect-facts.ts";
 import type { AgentProcess } from "./host-resources.ts";
 
+/** The state code of a listening socket in `/proc/net/tcp`. */
 const LISTENING = "0A";
 
 /**
- * @param rpcAddress - the address of the agent's RPC port.
+ * Finds the local process that listens on an agent's RPC address, and reads its configuration.
+ *
  * @returns `undefined` if the agent is remote, or its process or settings cannot be read.
  */
 export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess | undefined> {
@@ -37,7 +39,10 @@ export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess
   }
 }
 
-/** The sockets that would accept a connection to one of the addresses. */
+/**
+ * Returns the listening sockets that would accept a connection to one of the addresses. Each has
+ * the form `socket:[inode]`, as in the links in `/proc/PID/fd`.
+ */
 function listeningSockets(addresses: readonly string[], port: number): ReadonlySet<string> {
   const wanted = addresses.map(procAddress);
   const inodes = new Set<string>();
@@ -74,7 +79,11 @@ function ownerOf(sockets: ReadonlySet<string>): number | undefined {
   });
 }
 
-/** Returns `undefined` if the process is not an agent, for example an SSH tunnel. */
+/**
+ * Reads an agent process's configuration and file permissions from `/proc`. Returns `undefined` if
+ * the process is not an agent (an SSH tunnel, for example), or if its configuration files have
+ * errors.
+ */
 function describe(pid: number): AgentProcess | undefined {
   const text = readFileSync(`/proc/${pid}/cmdline`, "utf8").replace(/\0+$/, "");
   // If the agent has overwritten its command line with a process title (see `secret-args.ts`), the
@@ -93,7 +102,8 @@ function describe(pid: number): AgentProcess | undefined {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   const numbersOf = (name: string): readonly number[] =>
     (new RegExp(`^${name}:(.*)$`, "m").exec(status)?.[1]?.match(/\d+/g) ?? []).map(Number);
-  // The line lists the real, effective, saved and file system IDs. File access uses the fourth.
+  // The `Uid` and `Gid` lines each list the real, effective, saved and file system IDs. The kernel
+  // checks file access against the fourth.
   const userId = numbersOf("Uid")[3] ?? 0;
   const groupIds = [numbersOf("Gid")[3] ?? 0, ...numbersOf("Groups")];
   const mayWrite = ({ uid, gid, mode }: Stats): boolean => {

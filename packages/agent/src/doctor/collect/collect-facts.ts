@@ -1,6 +1,7 @@
 /**
- * Collects the facts that the doctor's rules evaluate. Collection is almost instant in a healthy
- * cluster, and takes a few seconds otherwise.
+ * Collects the data that the doctor's rules evaluate: connectivity test results, host limits, log
+ * lines and service health. Collection is almost instant in a healthy cluster, and takes a few
+ * seconds otherwise.
  */
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
@@ -30,14 +31,18 @@ import { watchHost } from "./host-resources.ts";
 import { fetchPrograms } from "./member-versions.ts";
 import type { DoctorTarget } from "./doctor-target.ts";
 
-/** The paths to at most this many members are tested. */
+/** The maximum number of members whose connectivity is tested. */
 const TARGET_LIMIT = 256;
 /** The maximum number of non-member addresses to test. */
 const NON_MEMBER_LIMIT = 32;
 const DOCUMENT_WAIT_MS = 6_000;
 const CLOCKS = ["member_time", "event_time", "query_time"];
 
-/** @throws the error of the agent if it does not answer, or cannot send queries. */
+/**
+ * Tests an agent and its cluster, and returns the input for the doctor's rules.
+ *
+ * @throws the agent's error if it does not respond, or cannot send queries.
+ */
 export async function examine(doctorTarget: DoctorTarget): Promise<Examination> {
   const first = await examineOnce(doctorTarget);
   // If a member restarted or rejoined during the tests, run them again to see whether it has
@@ -50,8 +55,8 @@ export async function examine(doctorTarget: DoctorTarget): Promise<Examination> 
 }
 
 /**
- * Returns the facts, and the members whose results were discarded because they stopped or rejoined
- * during the tests.
+ * Runs all tests once. `returned` names the members that stopped, restarted or rejoined during the
+ * tests, and whose results were therefore discarded.
  */
 async function examineOnce(
   doctorTarget: DoctorTarget,
@@ -60,7 +65,8 @@ async function examineOnce(
   const [before, initialStats] = await Promise.all([doctorTarget.members(), doctorTarget.stats()]);
   const self = before.find(({ name }) => name === initialStats["agent"]?.["name"]);
   if (self === undefined) throw new Error("the agent is missing from its own member list");
-  // Read the log before the tests, because the tests make members connect to this agent.
+  // Find the non-members that keep connecting to this agent. Do so before the tests, which cause
+  // extra inbound connections that would also be counted.
   const known = new Set(before.map(({ address }) => address));
   const callers = frequentTcpPeers(readLog(doctorTarget.log())).filter(
     (address) => !known.has(address),
@@ -184,8 +190,8 @@ async function testNetwork(
 }
 
 /**
- * Detects agents that restarted during the tests. Such a member stays alive but passes only some
- * tests, which would otherwise be mistaken for a firewall.
+ * Detects agents that stopped or restarted during the tests. Such a member keeps the status `alive`
+ * but passes only some tests, which would otherwise be mistaken for the effect of a firewall.
  *
  * @returns the members that failed a test and whose port has since opened or closed.
  */
@@ -212,8 +218,9 @@ async function findUnsavedKeys(
 }
 
 /**
- * Whether a member's test results still apply. A change from alive to failed only confirms the
- * results, so it is ignored.
+ * Whether a member still has the address and status that it had when it was tested, so that its
+ * test results still apply. A change from alive to failed is ignored, because it only confirms the
+ * results.
  */
 function isUnchangedSinceTest(tested: ObservedMember, now: ObservedMember | undefined): boolean {
   if (now === undefined) return tested.status === "missing";

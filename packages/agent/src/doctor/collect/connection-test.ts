@@ -3,7 +3,8 @@ import { connect } from "node:net";
 import type { TcpOutcome } from "../facts/examination.ts";
 
 /**
- * The timeout for connecting. It applies again while waiting for the peer to close the connection.
+ * The timeout for connecting. Once connected, the test waits up to this long again for the peer to
+ * close the connection.
  */
 const DIAL_TIMEOUT_MS = 2_000;
 /** The maximum number of concurrent connection tests. */
@@ -18,7 +19,7 @@ export interface ConnectionTestTarget {
   readonly port: number;
 }
 
-/** The result of a test. */
+/** The result of a TCP connection test. */
 export interface ConnectionTestResult {
   readonly tcp: TcpOutcome;
   /** The local address of the connection, if it was established. */

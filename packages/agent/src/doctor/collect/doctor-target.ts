@@ -11,7 +11,7 @@ export interface PathTestInput {
   readonly members: readonly ObservedMember[];
   /** The members to test. */
   readonly targets: readonly ObservedMember[];
-  /** The acknowledgements of a gossiped query. */
+  /** The acks of a ping query that is gossiped to all members while the tests run. */
   readonly heard: Promise<Acks>;
   /** The results of the TCP connection tests, by member name. */
   readonly contacts: Promise<ReadonlyMap<string, TcpOutcome>>;
@@ -19,9 +19,12 @@ export interface PathTestInput {
 
 /** The agent under examination. */
 export interface DoctorTarget {
-  /** Whether the doctor sees the same network as the agent. */
+  /**
+   * Whether the doctor runs on the agent's machine, so that its own TCP connections test the
+   * agent's network.
+   */
   readonly isHere: boolean;
-  /** Undefined if the agent's process was not found on this machine. */
+  /** The agent's operating system process. Undefined if it was not found on this machine. */
   readonly process: AgentProcess | undefined;
   readonly ask: Ask;
   members(): Promise<readonly ObservedMember[]>;
@@ -29,7 +32,7 @@ export interface DoctorTarget {
   /** Returns the catalogue, after waiting up to `waitMs` for service documents. */
   followServices(options: { readonly waitMs: number }): Promise<FollowedServices>;
   readiness(): Readiness | undefined;
-  /** The records of the log so far, oldest first. */
+  /** Returns the agent's log records so far, oldest first. */
   log(): readonly string[];
   testPaths(input: PathTestInput): Promise<PathTests>;
 }

@@ -9,7 +9,10 @@ import type { FirewallChain } from "../facts/examination.ts";
 
 const TIMEOUT_MS = 2_000;
 
-/** Returns an empty array if `nft` is not installed or permission is denied. */
+/**
+ * Lists the input and output filter chains. Returns an empty array if `nft` is not installed or
+ * permission is denied.
+ */
 export function readFirewallChains(): Promise<readonly FirewallChain[]> {
   const listing = promisify(execFile)("nft", ["list", "chains"], { timeout: TIMEOUT_MS });
   return listing.then(({ stdout }) => parseChains(stdout)).catch(() => []);

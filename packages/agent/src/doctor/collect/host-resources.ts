@@ -10,7 +10,7 @@ import { certificateDates } from "../../formats/certificate-dates.ts";
 import { type WriterProcess, writeAccessError } from "../../config/write-access.ts";
 import type { Examination, Host } from "../facts/examination.ts";
 
-/** The process of an agent. */
+/** An agent's operating system process and its configuration. */
 export interface AgentProcess extends Pick<Host, "pid" | "userId" | "isLinux"> {
   readonly config: CompleteAgentConfig;
   /**
@@ -25,13 +25,15 @@ const DEFAULT_NEIGHBOUR_LIMIT = 1_024;
 /**
  * Records the UDP drop counters, so that drops during the examination can be measured.
  *
- * @returns a function that collects the host facts when the examination ends. It never rejects.
+ * @returns a function that inspects the agent's files and limits. Call it when the examination
+ *   ends. It never rejects.
  */
 export async function watchHost(
   agent: AgentProcess,
 ): Promise<(cluster: Pick<Examination, "self" | "members">) => Promise<Host>> {
   const { isLinux, pid, userId } = agent;
-  // Ignore a read error here, because the second read reports it.
+  // Ignore a read error here. The counters are read again at the end, and an error is reported
+  // then.
   const before = isLinux ? await readUdpDrops(pid).catch(() => undefined) : undefined;
   return async ({ self, members }) => {
     const unchecked: string[] = [];
@@ -95,7 +97,7 @@ async function readUdpDrops(pid: number): Promise<ReadonlyMap<number, number>> {
   return drops;
 }
 
-/** Returns `undefined` if the setting is not exposed, as in some containers. */
+/** Reads a numeric sysctl. Returns `undefined` if it is not exposed, as in some containers. */
 function readSysctl(name: string): Promise<number | undefined> {
   return readFile(`/proc/sys/${name.replaceAll(".", "/")}`, "utf8").then(Number, () => undefined);
 }

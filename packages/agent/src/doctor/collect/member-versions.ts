@@ -11,8 +11,8 @@ import {
 /** A member's self-reported software details. Treat all strings as untrusted input. */
 export interface MemberProgram {
   /**
-   * Absent if the member did not report it, because it runs HashiCorp Serf, an older release or the
-   * library.
+   * The name of the Serf implementation. Absent if the member does not report one: HashiCorp Serf,
+   * older releases and applications that embed the library do not.
    */
   readonly program?: string;
   readonly version?: string;
@@ -26,7 +26,7 @@ export interface MemberProgram {
   readonly keys?: KeyKeeping;
 }
 
-/** A query for all members, with acks. */
+/** A query that goes to all members and asks each one for an acknowledgement. */
 export interface AckedQuery {
   readonly name: string;
   readonly ack: true;

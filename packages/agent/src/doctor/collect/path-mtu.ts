@@ -11,7 +11,10 @@ export interface SizeTest {
   readonly probe: Prober;
   /** The agent's `packet_size`. */
   readonly ownBytes: number;
-  /** The members that small datagrams reach (`outward`) and arrive from (`inward`). */
+  /**
+   * The members to test in each direction. Small datagrams are known to reach the `outward`
+   * members, and to arrive from the `inward` members.
+   */
   readonly outward: readonly string[];
   readonly inward: readonly string[];
   /**
@@ -25,9 +28,12 @@ type Direction = "outward" | "inward";
 
 /** HashiCorp Serf always uses this packet size. */
 const DEFAULT_PACKET_BYTES = defaultAgentConfig.packetSizeBytes;
-/** Stays below 9,216 bytes, above which members reject a query. */
+/** The largest probe size. It stays below 9,216 bytes, because members reject larger queries. */
 const MAX_PROBE_BYTES = 9_000;
-/** A member switches to TCP if its response comes within this many bytes of its packet size. */
+/**
+ * Inbound probes are this much smaller than the peer's packet size. The peer would send a response
+ * that is any closer to its limit over TCP, which would not test UDP.
+ */
 const INBOUND_RESERVE_BYTES = 5;
 /**
  * The packet sizes that the doctor may recommend, largest first. 1,252 and 1,232 are the UDP
@@ -38,19 +44,22 @@ const CANDIDATE_SIZES = [
   600, 512,
 ];
 /**
- * A size counts as too large after it fails in this many rounds in which a smaller size succeeds.
+ * The number of rounds needed to conclude that a size is too large. In each of these rounds, that
+ * size must fail while a smaller size gets through.
  */
 const ROUNDS = 3;
 const ROUND_TIMEOUT_MS = 700;
 /** The timeout doubles after a round in which no size got through, up to this many times. */
 const MAX_TIMEOUT_DOUBLINGS = 3;
 /**
- * The maximum number of members to measure. Any other affected members probably have the same MTU.
+ * The maximum number of members whose working packet size is measured in one test. Any other
+ * affected members are assumed to have the same MTU.
  */
 const MEASURED_LIMIT = 8;
 /**
- * Matches the per-peer connection limit in `reliable-queue.ts` of `@x/swim`. With more requests
- * queued, a lost request would hold its connection for ten seconds and block later rounds.
+ * The maximum number of inbound probes in flight to one peer. Each is requested over TCP, so this
+ * matches the per-peer connection limit in `reliable-queue.ts` of `@x/swim`. A lost request holds
+ * its connection for ten seconds, so any requests queued behind it would block later rounds.
  */
 const MAX_CONCURRENT_REQUESTS = 8;
 
@@ -60,11 +69,15 @@ export interface PassingSizes {
   readonly passing: ReadonlyMap<string, number>;
   /** Members for which a direction could not be tested. */
   readonly undecided: readonly string[];
-  /** Whether any of those paths also drops large TCP messages. */
+  /** Whether any path in `passing` also drops large TCP messages. */
   readonly areStreamsLost: boolean;
 }
 
-/** @throws if the member has shut down. */
+/**
+ * Finds the paths that drop full-size datagrams, and a packet size that gets through on each.
+ *
+ * @throws if the local member has shut down.
+ */
 export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
   const ownBytes = Math.min(test.ownBytes, MAX_PROBE_BYTES);
   // If this agent uses the default packet size, assume that all members do, and skip the query.
@@ -116,8 +129,8 @@ async function findLosses(
   const sizes = [fullBytes, ...CANDIDATE_SIZES.filter((bytes) => bytes < fullBytes)];
   const losses = await measure(probe, path, suspects.slice(0, MEASURED_LIMIT), sizes);
   if (path === "inward") {
-    // Control test: the TCP request is larger than the datagram that it asks for, so check whether
-    // the request itself was lost.
+    // Control test: an inbound probe is requested over TCP, and that request is larger than the
+    // datagram that it asks for. Check whether the path lost the request rather than the datagram.
     const controls = [...losses].map(async ([name, bytes]) => {
       if (typeof bytes !== "number") return;
       const packetBytes = sizes.findLast((size) => size > bytes) ?? fullBytes;
@@ -133,8 +146,8 @@ async function findLosses(
 }
 
 /**
- * Probes large and small sizes concurrently, so that a load spike or random packet loss is not
- * mistaken for an MTU limit.
+ * Finds the largest packet size that gets through for each member. Large and small sizes are probed
+ * concurrently, so that a load spike or random packet loss is not mistaken for an MTU limit.
  *
  * @param sizes - the sizes in descending order, starting with the full size.
  */

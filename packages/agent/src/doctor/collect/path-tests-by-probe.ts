@@ -25,20 +25,32 @@ type Programs = () => Promise<ReadonlyMap<string, MemberProgram>>;
 
 const RELAY_FACTOR = 3;
 /**
- * Up to this cluster size, every member relays the ack of an unreachable member. Random relays often
- * miss the few members that reach both sides.
+ * Up to this cluster size, all members are asked to relay the ack of a member that cannot be
+ * reached directly. A random choice of relays often misses the few members that can reach both that
+ * member and this agent.
  */
 const FULL_RELAY_LIMIT = 16;
-/** Gossip occasionally misses a member that is behind a blocked link. */
+/**
+ * How many times to ping an unreachable member through other members. One attempt is not enough,
+ * because gossip occasionally misses a member that is behind a blocked link.
+ */
 const INDIRECT_ATTEMPTS = 3;
-/** Exceeds any common `packet_size`, so members of this implementation send it over TCP. */
+/**
+ * The size of the response that tests inbound TCP. It exceeds any common `packet_size`, so members
+ * that run this implementation send it over TCP.
+ */
 const STREAM_BYTES = 4_000;
 /** The maximum number of members that are asked to connect back. One success is enough. */
 const DIAL_BACK_LIMIT = 8;
 const HANDSHAKE: Probe = { path: "handshake", timeoutsMs: [3_000] };
 const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})`);
 
-/** @throws if the member has shut down. */
+/**
+ * Tests UDP in both directions and the path MTU for each target, and whether peers can open TCP
+ * connections to the agent.
+ *
+ * @throws if the local member has shut down.
+ */
 export async function probePaths(
   { probe, ask, packetSizeBytes, acceptedCount }: ProbeParts,
   { members, targets, heard, contacts }: PathTestInput,
@@ -79,14 +91,15 @@ export async function probePaths(
     if (refusal !== undefined)
       return { udp: "lost", refusal, hasNoKey: isUnencryptedResponse(failure) };
     if (unreachable.includes(name)) {
-      // A gossiped query arrives via other members but is acked directly, so it tests the inbound
-      // path.
+      // A gossiped query reaches the member through other members, but the member sends its ack
+      // directly. That ack therefore shows that the path from the member to this agent works.
       const [outward, isHeard] = [relayed.has(name), !relayed.has(name) && gossiped.has(name)];
       const worksWithOthers = outward || isHeard || indirectAcks.has(name);
       return { udp: stateOf({ outward, inward: isHeard }), worksWithOthers };
     }
-    // If no datagrams arrive from the member, its ack of the gossiped query must have used TCP. A
-    // member only acks over TCP after it receives a retry over UDP, so the outbound path works.
+    // Suppose that the member acked the gossiped query although none of its datagrams arrive. Then
+    // the ack must have come over TCP. A member acks over TCP only after this agent's retry reaches
+    // it over UDP, so the outbound path works.
     const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));
     const worksWithOthers = inward.has(name) ? gossiped.has(name) : relayed.has(name);
     return { udp: stateOf({ outward: isReached, inward: inward.has(name) }), worksWithOthers };
@@ -107,8 +120,8 @@ export async function probePaths(
     acceptsTcp = acceptedCount() > acceptedBefore || hasDialledBack;
   }
   const known = passing.size === 0 ? undefined : await programs();
-  // The inbound test cannot run if the member does not know this agent's current name and address,
-  // because the member then refuses to relay to it.
+  // The inbound test asks a member to relay a message to this agent. A member that does not know
+  // this agent's current name and address rejects that request, so its path stays untested.
   const untested = [
     ...undecided,
     ...[...acked.keys()].filter((name) => answers(name) && !inward.has(name)),
@@ -136,7 +149,7 @@ async function pingIndirectly(
   for (let attempt = 0; attempt < INDIRECT_ATTEMPTS; attempt += 1) {
     const only = targets.filter((name) => !acked.has(name));
     for (const name of (await pingAll(ask, alive, { relayFactor, only })).keys()) acked.add(name);
-    // If only the local member responds, no peer could forward a retry.
+    // Stop if only the local member has acked, because then there is no peer to forward a retry.
     if (acked.size <= 1) break;
   }
   return acked;
@@ -154,11 +167,13 @@ function refusalOf(failure: string): UdpPath["refusal"] {
 }
 
 /**
- * Tests inbound TCP by requesting a response that is too large for a datagram. HashiCorp Serf sends
- * a fragmented datagram instead, so its results are inconclusive. The members' implementations are
- * queried only if some member does not respond.
+ * Tests whether peers can open TCP connections to this agent, by requesting a response that is too
+ * large for a datagram. HashiCorp Serf sends a fragmented datagram instead, so its results are
+ * inconclusive. If some member does not respond, a version query finds out which implementation
+ * each member runs.
  *
  * @param relaying - the members that have passed the same test with a datagram.
+ * @returns `undefined` if the test is inconclusive.
  */
 async function testInboundTcp(
   probe: Prober,

@@ -17,29 +17,39 @@ const RELAY_FACTOR = 3;
 /** The minimum number of failed direct pings within 30 s that indicates a broken path. */
 const LOST_PINGS = 2;
 /**
- * Half of the 30 pings that an agent sends in 30 s by default. In a small cluster, each member is
- * pinged often, so at least half of its pings must fail.
+ * Half of the 30 pings that an agent sends in 30 s by default. Divided by the number of peers, it
+ * raises the `LOST_PINGS` threshold in a small cluster, where each peer is pinged often. A path
+ * there counts as broken only if at least half of its pings fail.
  */
 const HALF_OF_PINGS = 15;
 
 /**
- * The combined length of the padding filter and the agent's name. It keeps a query just within the
- * default limit of 1,024 bytes, even with an IPv6 address.
+ * The combined length of the agent's name and the tag filter that pads the large test query. This
+ * length keeps the query just within the default size limit of 1,024 bytes, even with an IPv6
+ * address.
  */
 const LARGE_FILTER_CHARACTERS = 860;
 /** The packet size that is assumed to work if the padded query is lost. */
 const ASSUMED_PASSING_BYTES = 850;
-/** A large query takes longer to spread: 0.3 to 0.8 s among four members on a busy machine. */
+/**
+ * The timeout multiplier for the large test query, which takes longer to spread than a small query:
+ * 0.3 to 0.8 s among four members on a busy machine.
+ */
 const LARGE_TIME_FACTOR = 2;
 /**
- * Loss is reported after this many consecutive rounds in which a large query is late and a small
- * query is on time.
+ * A member is reported as losing large packets after this many consecutive rounds in which it acks
+ * a small query on time, but not a large query.
  */
 const LARGE_ROUNDS = 3;
 
 type Ping = (options: PingOptions) => Promise<Acks>;
 
-/** @throws the client's error if the agent does not answer. */
+/**
+ * Infers the state of the UDP path to each target from query acks and from failed pings in the
+ * agent's log.
+ *
+ * @throws the client's error if the agent does not respond.
+ */
 export async function queryPaths(
   doctorTarget: Pick<DoctorTarget, "ask" | "log">,
   { self, members, targets, heard }: PathTestInput,
@@ -85,9 +95,9 @@ export async function queryPaths(
 }
 
 /**
- * Builds a tag filter that pads the ping query, which agents accept only without a payload. The
- * expression matches any value, even a missing tag. It is random so that compression cannot shrink
- * it.
+ * Builds a tag filter whose only purpose is to make the ping query large. A payload cannot do that,
+ * because agents accept the ping query only without one. The filter matches every member, even one
+ * without the tag, and is random so that compression cannot shrink it.
  */
 function largeFilter(agentName: string): Readonly<Record<string, string>> {
   const length = Math.max(1, LARGE_FILTER_CHARACTERS - Buffer.byteLength(agentName));

@@ -27,7 +27,8 @@ export type Prober = (
 ) => Promise<ReadonlyMap<string, ProbeResult>>;
 
 /**
- * Retries with increasing timeouts tolerate occasional packet loss, and busy or distant machines.
+ * The default timeout of each attempt. Retrying with longer timeouts tolerates occasional packet
+ * loss, and busy or distant machines.
  */
 const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
 

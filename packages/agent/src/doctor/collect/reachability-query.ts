@@ -2,7 +2,7 @@
 import type { RpcAnswer } from "../../rpc/client/client-records.ts";
 import { queryTimeoutMs } from "./member-versions.ts";
 
-/** A query to the cluster. */
+/** A query that the doctor sends to the cluster through the agent. */
 export interface DoctorQuery {
   readonly name: string;
   readonly payload?: Uint8Array;
@@ -15,7 +15,7 @@ export interface DoctorQuery {
 /** Sends a query, and yields responses until its deadline or until the caller stops iterating. */
 export type Ask = (query: DoctorQuery) => AsyncIterable<RpcAnswer> & { close(): unknown };
 
-/** The members that acknowledged a query. */
+/** The acknowledgements of a query, by member name. */
 export type Acks = ReadonlyMap<string, Ack>;
 
 /** A member's fastest acknowledgement. */
@@ -28,18 +28,22 @@ export interface Ack {
 /** Options for `pingAll`. */
 export interface PingOptions extends Pick<DoctorQuery, "relayFactor" | "filterTags"> {
   readonly timeFactor?: number;
-  /** Waits only for these members, and disables retries. */
+  /** If set, `pingAll` waits only for these members, and does not retry. */
   readonly only?: readonly string[];
 }
 
 /** An internal query that every agent acknowledges without running handlers. */
 export const PING_QUERY = "_serf_ping";
 
-/** The query is retried once, so that a single lost packet is not reported as a problem. */
+/**
+ * How many times the ping query is sent if a member does not ack it. The retry prevents a single
+ * lost packet from being reported as a problem.
+ */
 const ATTEMPTS = 2;
 /**
- * If all members respond but some are late, an extra attempt rules out a brief load spike. It is
- * cheap, because it does not wait for the full timeout.
+ * How many times the ping query is sent if all members ack it but some are late. The extra attempt
+ * rules out a brief load spike. It is cheap, because it ends at the last ack instead of at the
+ * timeout.
  */
 const ATTEMPTS_IF_LATE = 3;
 /**
@@ -53,7 +57,11 @@ export function isPrompt(acks: Acks, name: string): boolean {
   return acks.get(name)?.isPrompt === true;
 }
 
-/** @param names - the names of all alive members. */
+/**
+ * Gossips a ping query and returns each member's fastest ack. Retries if acks are missing or late.
+ *
+ * @param names - the names of all alive members.
+ */
 export async function pingAll(
   ask: Ask,
   names: readonly string[],

@@ -1,4 +1,4 @@
-/** The facts that the doctor collects. They are the only input to its rules. */
+/** The types of the data that the doctor collects. This data is the only input to its rules. */
 import type { MissingDocument, ServiceJson } from "@x/serf/services";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { CertificateDates } from "../../formats/certificate-dates.ts";
@@ -24,7 +24,9 @@ export type ObservedMember = Pick<RpcMember, "name" | "address" | "port" | "stat
 export type TcpOutcome = "answers" | "refused" | "unanswered" | "silent" | "untried";
 
 /**
- * The direction in which datagrams are lost. `lost` means both directions, or an unknown direction.
+ * Whether UDP works between the agent and a member. `outward-lost` means that datagrams to the
+ * member are lost, and `inward-lost` that datagrams from the member are lost. `lost` means both
+ * directions, or an unknown direction.
  */
 export type UdpState = "works" | "outward-lost" | "inward-lost" | "lost";
 
@@ -32,7 +34,10 @@ export type UdpState = "works" | "outward-lost" | "inward-lost" | "lost";
 export interface UdpPath {
   /** Absent if UDP could not be tested. */
   readonly udp?: UdpState;
-  /** Whether the failing direction works between that member and other members. */
+  /**
+   * Whether the member can exchange datagrams with other members in the direction that fails with
+   * this agent.
+   */
   readonly worksWithOthers?: boolean;
   /** The latency of the fastest acknowledgement. */
   readonly delayMs?: number;
@@ -54,7 +59,8 @@ export interface PathTests {
   /** Whether members can open TCP connections to the agent. Absent if that is not known. */
   readonly acceptsTcp?: boolean | undefined;
   /**
-   * Whether all members are known to support `packet_size`. Checked only if large packets are lost.
+   * Whether all members are known to support the `packet_size` setting, so that lowering it is a
+   * possible remedy. Checked only if large packets are lost.
    */
   readonly canShrinkPackets?: boolean;
   /** Whether a path that drops large datagrams also drops large TCP messages. */
@@ -78,7 +84,7 @@ export interface LocalNetwork {
   readonly tcp: TcpOutcome;
   /** The source address of this machine's connections to other members. */
   readonly sourceAddress: string | undefined;
-  /** Empty if the firewall configuration cannot be read. */
+  /** The machine's nftables filter chains. Empty if the firewall configuration cannot be read. */
   readonly chains: readonly FirewallChain[];
 }
 
@@ -93,7 +99,7 @@ export interface Host {
   readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;
   /** Datagrams that the system has dropped at the agent's socket during the examination. */
   readonly droppedCount?: number;
-  /** `net.core.rmem_max`. */
+  /** The kernel's limit on the size of a socket receive buffer (`net.core.rmem_max`). */
   readonly receiveBufferBytes?: number | undefined;
   /** The sysctl that limits the size of the neighbour (ARP) table. */
   readonly neighbours?: { readonly name: string; readonly limit: number } | undefined;
@@ -103,7 +109,7 @@ export interface Host {
 /** The last outcome of a join at one address. */
 export type JoinAttempt = Readiness["joinAddresses"][number];
 
-/** All facts about the cluster, as one agent sees it. */
+/** Everything that the doctor has observed about the cluster through one agent. */
 export interface Examination extends Omit<PathTests, "paths"> {
   /** Unix time in milliseconds. */
   readonly nowMs: number;
@@ -113,7 +119,10 @@ export interface Examination extends Omit<PathTests, "paths"> {
   /** The test results for the other members. In a large cluster, only a sample is tested. */
   readonly paths: readonly Path[];
   readonly isEncrypted: boolean;
-  /** The members whose keys have changed, and who have no keyring file. */
+  /**
+   * The members whose encryption keys have changed since startup, and that have no keyring file to
+   * save them in.
+   */
   readonly unsavedKeyHolders: readonly string[];
   /** The highest of the agent's three Lamport clocks. */
   readonly lamportTime: number;
@@ -125,10 +134,13 @@ export interface Examination extends Omit<PathTests, "paths"> {
   readonly answeringAddresses: ReadonlySet<string>;
   /** Non-member IP addresses that repeatedly connect to the agent. */
   readonly callers: readonly string[];
-  /** Absent if the doctor does not run on the agent's machine. */
+  /** The network of the agent's machine. Absent if the doctor runs on another machine. */
   readonly network: LocalNetwork | undefined;
   readonly fileFaults?: StateFileErrors | undefined;
-  /** Absent, like `settings`, if the agent's process was not found. */
+  /**
+   * The agent's files and resource limits. This field and `settings` are absent if the agent's
+   * process was not found.
+   */
   readonly host: Host | undefined;
   readonly settings: Pick<CompleteAgentConfig, "bind" | "advertise" | "keyringFile"> | undefined;
   /**
@@ -148,7 +160,10 @@ export function isLiving({ status }: Pick<ObservedMember, "status">): boolean {
   return status === "alive" || status === "leaving";
 }
 
-/** Whether a tested member is alive at the end of the run. Never advise `force-leave` for such a member. */
+/**
+ * Whether a member was alive both when it was tested and at the end of the examination. Rules must
+ * never advise `force-leave` for such a member.
+ */
 export function isStillAlive({ members }: Pick<Examination, "members">, { member }: Path): boolean {
   return (
     member.status === "alive" &&

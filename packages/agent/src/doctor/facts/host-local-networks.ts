@@ -16,8 +16,11 @@ export function hostLocalNetworkOf(address: string): string | undefined {
   return HOST_LOCAL_NETWORKS.find(([, addresses]) => addresses.test(address))?.[0];
 }
 
-/** Whether a machine can have this address without any real connectivity in its IP family. */
+/**
+ * Whether the address is a loopback, Docker bridge or link-local address. Any machine can have such
+ * an address, so it does not prove that the machine has connectivity in that IP family.
+ */
 export function isOnEveryMachine(address: string): boolean {
-  // The last two ranges are excluded, because real networks use them too.
+  // The virtual machine NAT and libvirt ranges are excluded, because real networks use them too.
   return HOST_LOCAL_NETWORKS.slice(0, 3).some(([, addresses]) => addresses.test(address));
 }

@@ -1,5 +1,5 @@
 /**
- * Extracts facts from the log of this agent or of HashiCorp Serf.
+ * Extracts diagnostic evidence from the log of this agent or of HashiCorp Serf.
  *
  * The log contains event names and member names that other members control. To prevent log
  * injection, every pattern must be anchored at the start of the line and include the component
@@ -12,7 +12,8 @@ import type { AddressOutcome } from "@x/swim/node";
 /** One record of the log. It may have several lines. */
 export interface LogLine {
   /**
-   * The age relative to the newest record, which is current because the examination itself logs.
+   * The record's age, measured from the newest record. The newest record is always current, because
+   * the examination itself makes the agent write to its log.
    */
   readonly ageSeconds: number;
   /** The text after the timestamp, such as `[INFO] agent: Serf agent starting`. */
@@ -23,11 +24,14 @@ export interface LogLine {
 export const ENDPOINT: string = String.raw`\[?([\da-fA-F:.]+?)(?:%[\w.-]+)?\]?:\d{1,5}`;
 
 const RECORD = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d) (\[[A-Z]+\] .*)$/s;
-/** Older lines are ignored, because their problems may have been resolved. */
+/**
+ * The age up to which a log line counts as recent. Older lines are ignored, because their problems
+ * may have been resolved.
+ */
 export const RECENT_SECONDS = 30;
 /**
- * This many connections suggest that a peer's UDP pings fail, since it then falls back to TCP for
- * each ping.
+ * A peer that has opened this many TCP connections recently probably cannot reach the agent over
+ * UDP. Peers fall back to TCP for each UDP ping that fails.
  */
 const FREQUENT_PEER_CONNECTIONS = 3;
 
@@ -78,7 +82,7 @@ export function isSendingForbidden(log: readonly LogLine[]): boolean {
   return log.some(({ ageSeconds, text }) => ageSeconds <= RECENT_SECONDS && pattern.test(text));
 }
 
-/** The IP addresses from which several connections have come recently. */
+/** Returns the IP addresses that have recently opened several TCP connections to the agent. */
 export function frequentTcpPeers(log: readonly LogLine[]): readonly string[] {
   const line = String.raw`^\[DEBUG\] memberlist: Stream connection from=${ENDPOINT}$`;
   const counts = [...countRecent(log, new RegExp(line))];
@@ -96,7 +100,10 @@ export function isUnencryptedResponse(failure: string): boolean {
     : failure.includes("remote state is not encrypted");
 }
 
-/** Matches a decryption error after the log level, and captures the sender's address. */
+/**
+ * A pattern for the text that follows the log level in a decryption error. It captures the sender's
+ * IP address.
+ */
 export const UNDECRYPTED: string = `memberlist: (?:failed to receive: (?:${KEY_ERRORS})|Decrypt packet failed: .*) from=${ENDPOINT}`;
 
 /** Returns the IP addresses involved in recent encryption key errors. */

@@ -8,7 +8,10 @@ import { joinHostPort } from "@x/swim/address/internal";
 import { shortened } from "../../log/log-line.ts";
 
 const SAFE_WORD = /^[\w@%+=:,./-]+$/;
-/** Control characters, those that change the direction of text, and bytes that are not text. */
+/**
+ * Matches control characters, formatting characters such as bidirectional overrides, line
+ * separators and lone surrogates (which represent invalid UTF-8).
+ */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 const NAME_LIMIT = 256;
 const TEXT_LIMIT = 400;

@@ -1,6 +1,6 @@
 /**
- * Applies the doctor's rules to the collected facts. Each cause produces one finding, and likely
- * root causes come first.
+ * Applies the doctor's rules to the results of an examination. Each cause produces one finding, and
+ * likely root causes come first.
  */
 import { currentInstanceCount } from "@x/services/internal";
 import type { Examination } from "../facts/examination.ts";
@@ -26,13 +26,18 @@ import { symptomsOf } from "./path-symptoms.ts";
 const HOST_UNCHECKED =
   "The agent's files and system limits: run serf doctor on the agent's machine (Linux), as root or as the agent's user.";
 
-/** @param rpcAddress - the RPC address to use in suggested commands. */
+/**
+ * Runs all rules on an examination and returns their findings.
+ *
+ * @param rpcAddress - the RPC address to use in suggested commands.
+ */
 export function diagnosisOf(examination: Examination, rpcAddress?: string): Diagnosis {
   const { host, members, self, services } = examination;
   const serf = agentCommand(rpcAddress);
   const cluster = clusterFindings(examination, serf);
-  // Two kinds of cluster finding can explain service failures, so they are listed first: a problem
-  // with this agent, and a failed member that ran the last instance of a service.
+  // Two kinds of cluster finding can explain why a service fails, so they are listed before the
+  // service findings: a problem with this agent, and a failed member that hosts a service with no
+  // usable instance left.
   const lost = services.flatMap(({ usable, instances }) => (usable === 0 ? instances : []));
   const causes = new Set(lost.filter(({ state }) => state === "failed").map(({ name }) => name));
   const isCause = ({ member }: Finding): boolean =>

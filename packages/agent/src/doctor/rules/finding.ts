@@ -36,7 +36,7 @@ export type FindingKind =
  */
 export interface Finding {
   readonly kind: FindingKind;
-  /** The affected member, or an address if it is not a member. */
+  /** The name of the affected member, or an address if the affected peer is not a member. */
   readonly member: string;
   /**
    * The affected service on that member, if any. If several are affected, this is the first that
@@ -59,7 +59,7 @@ export interface Finding {
 export interface ServiceCount {
   readonly name: string;
   readonly usable: number;
-  /** Excludes the instances of members that have left. */
+  /** The number of instances, excluding those of members that have left. */
   readonly total: number;
   readonly last_resort?: LastResort;
 }

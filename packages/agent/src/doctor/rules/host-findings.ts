@@ -5,9 +5,12 @@ import { shellWord, quoteIfNeeded } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy } from "./remedies.ts";
 
-/** The fraction of allowed open files above which a problem is reported. */
+/** A problem is reported if the agent uses more than this fraction of its open file limit. */
 const OPEN_FILES_SHARE = 0.8;
-/** A lower file descriptor limit is too small for the connections of a busy cluster. */
+/**
+ * The lowest acceptable open file limit. A lower limit is too small for the connections of a busy
+ * cluster.
+ */
 const MIN_OPEN_FILES = 256;
 /**
  * The UDP receive buffer size that this agent and HashiCorp Serf request. The kernel caps it at
@@ -16,7 +19,10 @@ const MIN_OPEN_FILES = 256;
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 const CERTIFICATE_WARNING_MS = 7 * 86_400_000;
 
-/** @returns nothing if the agent's process was not found. */
+/**
+ * Reports unwritable files, insufficient system limits and an HTTPS certificate that is invalid or
+ * about to expire. Returns no findings if the agent's process was not found.
+ */
 export function hostFindings(
   facts: Pick<Examination, "host" | "members" | "nowMs" | "self">,
 ): readonly Finding[] {
@@ -66,8 +72,9 @@ export function hostFindings(
 function certificateFindings({ certificate }: Host, member: string, nowMs: number): Finding[] {
   if (certificate === undefined) return [];
   const { path, startMs, endMs } = certificate;
-  // Automatic renewal happens when a third of the lifetime remains, so do not warn before the last
-  // quarter.
+  // Automatic renewal typically happens when a third of the certificate's lifetime remains. Warn
+  // only in the last quarter, so that a short-lived certificate that is renewed on time causes no
+  // warning.
   const warningMs = Math.min(CERTIFICATE_WARNING_MS, (endMs - startMs) / 4);
   if (nowMs >= startMs && nowMs < endMs - warningMs) return [];
   const fault =

@@ -20,7 +20,10 @@ export interface IpFamilyMismatch {
   readonly paths: readonly Path[];
 }
 
-/** Returns `undefined` if all members advertise the same IP family, or both families work. */
+/**
+ * Finds the paths that are broken because the agent and a member use different IP families. Returns
+ * `undefined` if all members advertise the same family, or both families work.
+ */
 export function findIpFamilyMismatch(
   examination: Examination,
   serf: AgentCommand,
@@ -44,8 +47,9 @@ export function findIpFamilyMismatch(
   // own family.
   if (usable.length === 0 || (sameFamily.length > 0 && sameFamily.every(isUnheard)))
     return undefined;
-  // If this machine lacks the other family, judge by TCP alone, because relayed datagrams can still
-  // arrive from an unreachable member.
+  // If this machine has no address in the members' IP family, judge by the TCP test alone. The UDP
+  // result would mislead, because other members can relay datagrams from a member that is
+  // unreachable.
   const broken = foreign.filter((path) =>
     address === undefined ? path.tcp === "unanswered" : path.tcp === "answers" && isUnheard(path),
   );

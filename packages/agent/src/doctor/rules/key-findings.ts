@@ -4,7 +4,10 @@ import { formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy, restartWith } from "./remedies.ts";
 
-/** A member without a keyring file is reported only after its keys have changed. */
+/**
+ * Reports the members whose keys have changed since startup and that have no keyring file to save
+ * them in.
+ */
 export function keyFindings({ unsavedKeyHolders }: Examination): readonly Finding[] {
   if (unsavedKeyHolders.length === 0) return [];
   const names = formatNameList(unsavedKeyHolders);

@@ -32,8 +32,9 @@ function addressFinding(examination: Examination): Finding | undefined {
   );
   if (network === undefined || isHeard || acceptsTcp === true) return undefined;
   const { interfaces, sourceAddress, tcp } = network;
-  // Behind NAT, the advertised address is on no local interface. An explicit address therefore
-  // counts as wrong only if there are other members and none responds.
+  // An advertised address that no local interface has is normal behind NAT. If the address was set
+  // with `advertise`, it therefore counts as wrong only if there are other members and none of them
+  // responds.
   const isVanished =
     !interfaces.has(self.address) &&
     tcp !== "answers" &&
@@ -71,8 +72,8 @@ export function addressFlags({ self, settings }: Examination, address: string): 
 }
 
 /**
- * Blames this agent's key or label if most responding members reject it. A minority that accepts it
- * may have the same misconfiguration.
+ * Reports this agent's key or label as wrong if most responding members reject it. The few members
+ * that accept it may just have the same misconfiguration.
  */
 function rejectionFinding(examination: Examination, serf: AgentCommand): Finding | undefined {
   const { isEncrypted, joinAttempts, paths, self, settings } = examination;
@@ -117,8 +118,8 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
 }
 
 /**
- * Untested live members count as reachable, because the tests skip healthy members in a large
- * cluster.
+ * Counts the members with which UDP works in at least one direction. Untested live members are
+ * included, because the members that the tests skip in a large cluster are the healthy ones.
  */
 function countReachable({ members, paths, self }: Examination): number {
   const tested = new Set([self.name, ...paths.map(({ member }) => member.name)]);
@@ -154,8 +155,8 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   const present = paths.filter(({ member }) => member.status !== "left");
   const known = new Set(present.map(({ member }) => at(member)));
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
-  // An `exec:` command or its output may contain credentials, so both appear only in the evidence,
-  // which is marked as restricted.
+  // An `exec:` command or its output may contain credentials, so both appear only in the evidence.
+  // `quotesLog` marks that evidence as restricted to clients that may read the log.
   const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
   const make = (problem: string, evidence: string, to: string[], comment: string): Finding[] => {
     const fix = remedy(serf("join", [], ...to), `here${comment}`);
@@ -201,7 +202,10 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   );
 }
 
-/** Normal operation never reaches this value: at 1,000 events per second it would take 35 years. */
+/**
+ * A Lamport time that normal operation never reaches: at 1,000 events per second it would take 35
+ * years.
+ */
 const IMPLAUSIBLE_LAMPORT_TIME = 2 ** 40;
 
 /**
@@ -219,8 +223,8 @@ export function clockFindings({ lamportTime, self }: Examination): readonly Find
 }
 
 /**
- * An agent without peers gets a note instead of a finding, because it may be either the first
- * member of a new cluster or a seed that has lost its state.
+ * Returns a note if the agent has no peers. This is not a finding, because the doctor cannot tell
+ * the first member of a new cluster from a seed that has lost its state.
  */
 export function singleMemberNotes({ paths }: Examination, serf: AgentCommand): readonly string[] {
   if (paths.some(({ member }) => member.status !== "left")) return [];

@@ -1,6 +1,7 @@
 /**
  * Detects problems that appear only in the log. The patterns match HashiCorp Serf's messages, which
- * this agent also uses. See `log-parser.ts` for why the patterns must be anchored.
+ * this agent also uses. The patterns are anchored at the start of the line, so that a crafted
+ * member name or event name cannot pass for another log message.
  */
 import { type Examination, isLiving } from "../facts/examination.ts";
 import { ENDPOINT, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-parser.ts";
@@ -9,23 +10,32 @@ import type { Finding } from "./finding.ts";
 import { copyKeyRemedy, copyLabelRemedy, remedy, restartWith } from "./remedies.ts";
 
 interface LogRule {
-  /** Matches the rest of the line after the log level. The first group captures the subject. */
+  /**
+   * Matches the rest of the line after the log level. The first group captures the subject, which
+   * is the member name or address that the line is about.
+   */
   readonly pattern: string;
   /** The maximum age of a matching line. */
   readonly withinSeconds: number;
   /**
-   * @param groups - the capture groups of the latest line about a subject.
+   * Builds the finding for one subject.
+   *
+   * @param groups - the capture groups of the latest line about that subject.
    * @returns `undefined` if the problem is resolved, or another rule reports it.
    */
   readonly finding: (groups: string[], facts: Examination) => Omit<Finding, "evidence"> | undefined;
 }
 
-/** Covers three `retry_join` attempts at the default interval. */
+/**
+ * How long a peer with the wrong key or label is reported after its last attempt. This covers three
+ * `retry_join` attempts at the default interval.
+ */
 const RETRY_SECONDS = 90;
 /** A cluster merge is reported for this long, and is then assumed to be intentional. */
 const MERGE_SECONDS = 600;
 /**
- * Caps the findings per rule, because anyone who can reach the port can trigger these log lines.
+ * The maximum number of findings per rule. Without it, anyone who can reach the gossip port could
+ * flood the report by triggering these log lines.
  */
 const SUBJECT_LIMIT = 5;
 
@@ -41,7 +51,8 @@ const RULES: readonly LogRule[] = [
       // address.
       if (name === self.name && network !== undefined && !answeringAddresses.has(theirs))
         return undefined;
-      // The conflict is resolved, because a live member now has the second address.
+      // The conflict is resolved, because a live member now has the address that was logged as
+      // "Theirs".
       if (members.some((member) => isLiving(member) && at(member) === theirs)) return undefined;
       // The member has probably moved. Its new address is accepted once the old address is declared
       // failed.
@@ -101,7 +112,10 @@ const RULES: readonly LogRule[] = [
   },
 ];
 
-/** @returns one finding for each rule and subject. */
+/**
+ * Matches the rules against the log. Returns one finding for each rule and each member or address
+ * that its lines mention.
+ */
 export function logFindings(examination: Examination): readonly Finding[] {
   const { log } = examination;
   return RULES.flatMap(({ pattern, withinSeconds, finding }) => {
@@ -122,7 +136,10 @@ export function logFindings(examination: Examination): readonly Finding[] {
   });
 }
 
-/** Identifies a rejected non-member by IP address alone, because its source port is ephemeral. */
+/**
+ * Builds the finding for a non-member that was rejected because of its key or label. The peer is
+ * identified by IP address alone, because its source port is ephemeral.
+ */
 function rejectedPeerFinding(
   address: string,
   cause: "key" | "label",
