@@ -55,7 +55,11 @@ export class Coalescer {
     return this.#policy.accepts(event);
   }
 
-  /** @returns the events to deliver now, in order. */
+  /**
+   * Buffers the event if the policy coalesces it, and passes it through otherwise.
+   *
+   * @returns the events to deliver now, in order.
+   */
   handle(event: SerfEvent, nowMs: number): readonly SerfEvent[] {
     // If the timer is late, flush the expired window first so that this event is not added to it.
     const delivered = [...this.takeDue(nowMs)];

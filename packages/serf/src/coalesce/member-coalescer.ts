@@ -26,8 +26,8 @@ import type { CoalescePolicy } from "./coalescer.ts";
 /** Flush early if this many members have pending events. No known cluster is this large. */
 const PENDING_LIMIT = 65_536;
 /**
- * The maximum number of members whose last delivered event is remembered. An evicted member may get
- * a duplicate event.
+ * The maximum number of members whose last delivered event is remembered. If a member's entry is
+ * evicted, the application may receive the same status change for that member twice.
  */
 const REMEMBERED_LIMIT = 262_144;
 
@@ -37,7 +37,7 @@ type ChangeKind = Exclude<MemberEventKind, "member-update">;
 interface PendingMember {
   readonly change: ChangeKind | undefined;
   readonly isUpdated: boolean;
-  /** Whether an update came after `change`. */
+  /** Whether a `member-update` event arrived after the status change that is stored in `change`. */
   readonly isUpdatedSince: boolean;
   /** The member's first failure or leave event in the current window. */
   readonly departure: MemberEvent | undefined;
@@ -135,8 +135,8 @@ export class MemberCoalescer implements CoalescePolicy {
     const lastDelivered = this.#delivered.get(name);
     const change = pending.change ?? lastDelivered?.change;
     const isNewChange = pending.change !== undefined && pending.change !== lastDelivered?.change;
-    // A changed record produces an update event, unless the member's departure has already been
-    // delivered.
+    // A change to the member's address or tags produces an update event, but not for a member that
+    // has failed, left or been reaped.
     const isNewRecord =
       pending.isUpdated ||
       (lastDelivered !== undefined && !hasSameRecord(lastDelivered.member, pending.member));

@@ -11,7 +11,7 @@ import { eventBytes } from "../core/event-bytes.ts";
 import type { LamportTime, SerfEvent, UserEvent } from "../serf-event.ts";
 import type { CoalescePolicy } from "./coalescer.ts";
 
-/** The window closes early when the buffered events reach either of these limits. */
+/** The buffered events are flushed early when their count or total size reaches these limits. */
 const PENDING_LIMIT = 8_192;
 const PENDING_BYTES_LIMIT = 8 * 1_048_576;
 

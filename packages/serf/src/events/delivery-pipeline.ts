@@ -13,7 +13,7 @@ import type { SerfEvent } from "../serf-event.ts";
 /** Emits each event immediately, or when its coalescing window closes. */
 export class DeliveryPipeline {
   readonly #context: SerfContext;
-  /** The coalescers handle different event kinds, so their order does not matter. */
+  /** The enabled coalescers. Each handles different event kinds, so their order does not matter. */
   readonly #coalescers: Coalescer[] = [];
   /** The earliest coalescer deadline, cached because the driver reads it after every input. */
   #deadlineMs = Infinity;
@@ -27,7 +27,8 @@ export class DeliveryPipeline {
 
   raise(event: SerfEvent, nowMs: number): void {
     const { clocks, snapshot } = this.#context;
-    // Do not persist a Lamport time that the clock rejected, or a restart would restore that time.
+    // If the event clock refused to advance to this event's Lamport time, keep the event out of the
+    // snapshot. Otherwise, a restart would restore the clock to the rejected time.
     const isTimeAccepted = event.kind !== "user" || event.lamportTime < clocks.event.time;
     if (isTimeAccepted) snapshot?.record(event, clocks.member.time);
     this.handleTimeout(nowMs);

@@ -1,10 +1,11 @@
 /**
  * A bounded log of user events, used for anti-entropy and for deduplication.
  *
- * An event is retained for `EVENT_RETENTION_MS`, and then for as long as push/pull includes it. The
- * byte limit can evict it earlier. A *plain* event has no event ID, because a standard-gossip peer
- * sent it or forwarded it by push/pull. Plain events are identified by Lamport time, name and
- * payload. To prevent duplicates, they are rejected unless they are newer than the evicted events.
+ * An event is retained for `EVENT_RETENTION_MS`, and after that for as long as its Lamport time is
+ * recent enough for push/pull to include it. The byte limit can evict it earlier. A *plain* event
+ * has no event ID, because a standard-gossip peer sent it or forwarded it by push/pull. Plain
+ * events are identified by Lamport time, name and payload. A plain event is rejected unless it is
+ * newer than every evicted event, because it could be a duplicate that the log cannot detect.
  *
  * Deviation: HashiCorp Serf retains only the last 512 Lamport times, and has no byte limit.
  *
@@ -29,15 +30,18 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
   readonly key: string;
   /** Where the payload begins in `key`; -1 for a nil payload. */
   readonly payloadIndex: number;
-  /** See `eventBytes`. */
+  /** The size that this event counts towards the log's byte limit, as computed by `eventBytes`. */
   readonly bytes: number;
-  /** When this member received the event. For a fetched event, when the peer received it. */
+  /**
+   * When this member received the event. For an event fetched by anti-entropy, this is when the
+   * responding peer received it.
+   */
   receivedMs: number;
   /** Whether to deliver this copy to the application. False for old events and duplicates. */
   shouldDeliver: boolean;
   /**
-   * Set if a copy without an event ID was received: `old` if a join response listed the copy as
-   * history, and `new` otherwise.
+   * Set if this member has received a copy of the event without an event ID. The value is `old` if
+   * the copy came in a join response as an event from before the join, and `new` otherwise.
    */
   plainCopy: "old" | "new" | undefined;
   /**
@@ -62,7 +66,7 @@ export class EventLog {
   bytes = 0;
   readonly #context: SerfContext;
   readonly #onEvicted: (event: LoggedEvent, nowMs: number) => void;
-  /** The latest event with each key. */
+  /** The most recently added event for each `LoggedEvent.key`, used to find duplicates. */
   readonly #byKey = new Map<string, LoggedEvent>();
   #isEvictionScheduled = false;
 
@@ -71,7 +75,7 @@ export class EventLog {
     this.#onEvicted = onEvicted;
   }
 
-  /** The latest event with the same time, name and payload. */
+  /** Returns the most recently added event with the same Lamport time, name and payload. */
   findEqual({ key }: LoggedEvent): LoggedEvent | undefined {
     return this.#byKey.get(key);
   }
@@ -96,7 +100,8 @@ export class EventLog {
 
   #scheduleEviction(nowMs: number): void {
     const { firstSync, registry, timers } = this.#context;
-    // Nothing expires before the first join, because that join restamps the local events.
+    // Events must not expire before the first join. That join resets the timestamps of this
+    // member's own events, so that the cluster receives them as new.
     if (this.#isEvictionScheduled || (registry.size <= 1 && firstSync.atMs === undefined)) return;
     this.#isEvictionScheduled = true;
     timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {
@@ -128,7 +133,8 @@ export class EventLog {
 /** Converts a message to a log entry. */
 export function loggedEvent(message: UserEventMessage, receivedMs: number): LoggedEvent {
   const { coalesce, lamportTime, name, payload, serial } = message;
-  // The length separates name and payload. A nil payload equals an empty one.
+  // Including the name's length makes the boundary between name and payload unambiguous. A nil
+  // payload and an empty payload produce the same key.
   const head = `${lamportTime} ${name.length} ${name}`;
   return {
     lamportTime,

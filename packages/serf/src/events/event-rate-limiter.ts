@@ -1,9 +1,11 @@
 /**
  * Token-bucket rate limiting and backpressure for outgoing user events.
  *
- * An event costs its share of the cluster's byte rate or of this member's datagram rate, whichever
- * is larger. Every member sees all events, so it can queue its own while the cluster exceeds the
- * rate. Each of n members may always use 1/n of the rate, which prevents starvation.
+ * Two limits apply: bytes per second for the whole cluster, and datagrams per second for this
+ * member. An event is charged against the limit of which it uses the larger fraction. Every member
+ * sees all events, so each member can measure the cluster's rate and queue its own events while
+ * that rate is too high. To prevent starvation, each of the n members may always use 1/n of the
+ * rate.
  *
  * Events are also queued until the first push/pull (`core/first-sync-barrier.ts`). A queued event
  * gets its Lamport time, and is delivered locally, only when it is sent.
@@ -27,9 +29,15 @@ const BYTES_PER_SECOND = 1.5 * 1_048_576;
 const DATAGRAM_SHARE = 0.9;
 /** The framing overhead of each event in a compound packet. */
 const PART_OVERHEAD_BYTES = 3;
-/** The burst allowance, as time at the full rate. It covers about a thousand small events. */
+/**
+ * The burst size of the token bucket, in milliseconds of traffic at the full rate. This is enough
+ * for about a thousand small events.
+ */
 const BURST_MS = 250;
-/** Caps the token debt that HashiCorp Serf members can cause, since they have no rate limit. */
+/**
+ * The maximum debt of the token bucket, in milliseconds of traffic at the full rate. HashiCorp Serf
+ * members have no rate limit, so their events could otherwise cause an unbounded debt.
+ */
 const MAX_DEBT_MS = 5_000;
 /** The interval between attempts to send queued events. */
 const RETRY_MS = 10;
@@ -57,12 +65,13 @@ export class EventRateLimiter {
   sentCount = 0;
   readonly #context: SerfContext;
   readonly #sink: EventSink;
-  /** Oldest first. */
+  /** The events that are waiting to be sent, oldest first. */
   readonly #backlog = new Set<OutgoingEvent>();
   #backlogBytes = 0;
   readonly #waiters: (() => void)[] = [];
   /**
-   * The token bucket for the events of the whole cluster. See `#costMs` for the cost of an event.
+   * The token bucket that is charged for the events of all members. One token is one millisecond of
+   * traffic at the full rate.
    */
   readonly #clusterBucket = new TokenBucket(1_000, {
     burst: BURST_MS,
@@ -120,8 +129,9 @@ export class EventRateLimiter {
     const { firstSync, queues, registry } = this.#context;
     if (nowMs < firstSync.holdsUntilMs) return false;
     if (!queues.isAlone) {
-      const isInTime = this.#clusterBucket.left(nowMs) > 0 || this.#fairShareAvailableMs <= nowMs;
-      if (!isInTime || !this.#sink.accepts(event)) return false;
+      const isWithinRate =
+        this.#clusterBucket.left(nowMs) > 0 || this.#fairShareAvailableMs <= nowMs;
+      if (!isWithinRate || !this.#sink.accepts(event)) return false;
       this.chargeEvent(event, nowMs);
       this.#fairShareAvailableMs = nowMs + this.#costMs(event) * registry.presentCount;
     }

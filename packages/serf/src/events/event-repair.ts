@@ -5,8 +5,9 @@
  * 2. This member sends a request that lists its gaps and its sessions in the differing buckets.
  * 3. The peer responds with the missing events, and reports the sessions in which it is ahead.
  *
- * A member with a gap or an unknown start offset sends requests in rounds, without waiting for a
- * digest. Start offset requests alternate between the sender and other peers. Every message is
+ * A member also sends requests periodically, without waiting for a digest, if it has a gap or does
+ * not know a session's start offset (the first sequence number that it should deliver). Requests
+ * for a start offset alternate between the session's sender and other peers. Every message is
  * self-contained. A request that times out is retried over TCP (`pending-repair-requests.ts`).
  *
  * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al. (2008).
@@ -52,8 +53,9 @@ export const START_OFFSET_TIMEOUT_MS = 65_000;
 /** The maximum number of senders that get a start offset request in one round. */
 const SENDER_LIMIT = 8;
 /**
- * A start offset is ignored if its response took longer than this. The request gives the join time
- * as an age, so a delay in transit makes the peer propose an offset that is too high.
+ * A start offset from a peer is ignored if the response took longer than this. The request states
+ * how long ago this member joined. If the request is delayed in transit, the peer therefore
+ * computes too late a join time, and proposes an offset that skips too many events.
  */
 const MAX_RESPONSE_AGE_MS = 2 * JOIN_PROPAGATION_MS;
 /**
@@ -61,7 +63,10 @@ const MAX_RESPONSE_AGE_MS = 2 * JOIN_PROPAGATION_MS;
  * these operations scans all sessions.
  */
 const COMPARISONS_PER_SECOND = 40;
-/** The maximum number of peers that are tracked as anti-entropy partners. */
+/**
+ * The maximum number of anti-entropy partners to remember. A partner is a peer that recently sent
+ * this member an anti-entropy message.
+ */
 const PARTNER_LIMIT = 64;
 
 /** The dependencies of `EventRepair`. */
@@ -73,7 +78,10 @@ export interface RepairParts {
   readonly reports: SessionReports;
 }
 
-/** The contents of a request. Every request also asks for a report on the local session. */
+/**
+ * What an anti-entropy request asks for. In addition, every request asks how many of this member's
+ * own events the peer has received.
+ */
 interface RequestScope {
   /** A bitmask of the session buckets to compare. */
   readonly buckets?: number;
@@ -84,14 +92,17 @@ interface RequestScope {
   readonly isOffer?: boolean;
 }
 
-/** The repair state of an incomplete session. */
+/** The progress of anti-entropy for a session that has a gap or an unknown start offset. */
 interface RepairProgress {
   /**
-   * The window's `end` one round ago. Newer events are not requested yet, as gossip may deliver
-   * them.
+   * The `end` of the session's delivery window one round ago. Events from this sequence number on
+   * are not requested yet, because gossip may still deliver them.
    */
   readonly lastEnd: number;
-  /** The window's `end` when this repair started. `rounds` is reset once delivery reaches it. */
+  /**
+   * The `end` of the session's delivery window when this repair started. Once delivery reaches this
+   * sequence number, `rounds` is reset.
+   */
   readonly goal: number;
   readonly rounds: number;
 }
@@ -108,8 +119,9 @@ export class EventRepair {
   readonly #partners = new Map<string, true>();
   readonly #pendingRequests: PendingRepairRequests;
   /**
-   * The buckets of requests that timed out. They are kept for the TCP retry, because the next
-   * digest may not arrive until the next push/pull.
+   * A bitmask of the session buckets from requests that timed out. The next TCP retry includes
+   * these buckets, because another digest to reveal the difference may not arrive until the next
+   * push/pull.
    */
   #unansweredBuckets = 0;
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
@@ -117,8 +129,8 @@ export class EventRepair {
   #progress = new Map<SenderSession, RepairProgress>();
   #isRoundScheduled = false;
   /**
-   * A random offset for request timestamps, which responses echo. The offset prevents a response to
-   * an earlier process from looking fresh.
+   * A random offset that is added to the timestamp in each request. Responses echo the timestamp,
+   * so without the offset a response to a request from before a restart could look fresh.
    */
   #stampBase: number | undefined;
 
@@ -143,8 +155,8 @@ export class EventRepair {
   }
 
   /**
-   * Returns a digest to piggyback on an ack. After a minute without changes, digests are sent only
-   * by push/pull.
+   * Returns a digest to piggyback on an ack. Returns `undefined` if the rate limit is reached or no
+   * session has changed for a minute. In an idle cluster, only push/pull carries digests.
    */
   digestForAck(nowMs: number): Uint8Array | undefined {
     if (nowMs - this.#sessions.changedMs > EVENT_RETENTION_MS || !this.#writeTokens.take(nowMs))
@@ -156,8 +168,9 @@ export class EventRepair {
     if (!this.#context.lineage.covers(other)) this.#localSession.noteOtherCluster(nowMs);
     const mergeResult = this.#joinTimes.mergePeerLineage(other, member, nowMs);
     if (mergeResult === "adopted") {
-      // No peer knows this member's previous cluster ID, so relabel the sessions. Use the oldest
-      // ID, because the current ID may come from a merge after this member joined.
+      // This member has adopted the peer's cluster ID, and no peer knows its previous ID. Relabel
+      // the sessions with the cluster's oldest ID, because the cluster's current ID may come from a
+      // merge that happened after this member joined.
       const { oldestCluster } = this.#context.lineage;
       for (const { timestamps } of this.#sessions.active(nowMs))
         timestamps.originCluster = oldestCluster;
@@ -165,14 +178,17 @@ export class EventRepair {
     return mergeResult;
   }
 
-  /** Handles a message from a live member. Any response goes to the address in the member table. */
+  /**
+   * Handles an anti-entropy message, unless its sender is not a live member. Any response is sent
+   * to the sender's address in the member table.
+   */
   handle(message: RepairMessage, nowMs: number): void {
     const partner = this.#admit(message, nowMs);
     if (partner === undefined) return;
     if (message.kind === "summary") return this.#compareDigest(message, partner, nowMs);
     if (message.kind === "answer") return this.#applyReports(message, nowMs);
-    const answer = this.#responder.respondTo(message, nowMs);
-    if (answer !== undefined) this.#send(partner, answer, nowMs);
+    const response = this.#responder.respondTo(message, nowMs);
+    if (response !== undefined) this.#send(partner, response, nowMs);
   }
 
   /**
@@ -191,7 +207,8 @@ export class EventRepair {
   }
 
   /**
-   * Records the sender as a partner and merges its lineage.
+   * Records the sender as an anti-entropy partner, and merges the history of cluster IDs (the
+   * lineage) that a request or response carries.
    *
    * @returns the sender, or `undefined` if the message must be ignored.
    */
@@ -199,8 +216,9 @@ export class EventRepair {
     const partner = this.#findLiveMember(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
-    // Ignore requests that overtake the first join response, because the local events have not been
-    // restamped yet.
+    // Ignore a request that arrives before the first join response. That response resets the
+    // timestamps of this member's own events. Before the reset, the requester would skip those
+    // events as older than its join.
     if (message.kind === "question" && this.#context.firstSync.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);
@@ -220,8 +238,9 @@ export class EventRepair {
     const isFresh =
       stamp === 0 || (this.#stamp(nowMs) - stamp + ID_SPAN) % ID_SPAN <= MAX_RESPONSE_AGE_MS;
     for (const report of runs) {
-      // The proposed start offset may be too high if the request was delayed, or if this member has
-      // since learned of an earlier join time. In both cases, request it again.
+      // The start offset that the peer proposes may be too high if the request was delayed, or if
+      // this member has since learned that it joined earlier than it stated. In both cases, ignore
+      // the offset so that a later round requests it again.
       const arrivalMs = this.#joinTimes.sinceMs(report.originCluster);
       const isLate = !isFresh || nowMs - report.skippedAgeMs > arrivalMs;
       if (isLate && this.#sessions.find(report.id)?.isReportable !== true) continue;
@@ -250,14 +269,18 @@ export class EventRepair {
     return living[Math.floor(2 * this.#context.random() * living.length)] ?? living.at(-1);
   }
 
-  /** Prompts a peer to fetch the events that it is missing, and to confirm the local events. */
+  /**
+   * Sends a peer a digest, so that the peer fetches the events that it is missing. Also asks the
+   * peer to confirm which of this member's own events it has received.
+   */
   offer(partner: SwimMember, nowMs: number): void {
     this.#send(partner, encodeRepairMessage(this.digest(nowMs)), nowMs);
     this.#sendRequest(partner, { isOffer: true }, nowMs);
   }
 
   /**
-   * Schedules a repair round if any session is incomplete. Call it whenever a gap may have opened.
+   * Schedules a repair round if any session has a gap or an unknown start offset. Call this
+   * whenever a gap may have opened.
    */
   scheduleRound(nowMs: number): void {
     if (this.#isRoundScheduled || this.#delivery.incompleteSessions.size === 0) return;
@@ -266,13 +289,14 @@ export class EventRepair {
     // Stop repairing sessions that have been evicted from the table.
     for (const session of incompleteSessions)
       if (this.#sessions.find(session.id) !== session) incompleteSessions.delete(session);
-    const waits = [...incompleteSessions].map((session) => {
+    const entries = [...incompleteSessions].map((session) => {
       const { end, next } = session.window;
-      const wait = this.#progress.get(session);
-      const { goal, rounds } = wait && next < wait.goal ? wait : { goal: end, rounds: 0 };
+      const previous = this.#progress.get(session);
+      const { goal, rounds } =
+        previous && next < previous.goal ? previous : { goal: end, rounds: 0 };
       return [session, { lastEnd: end, goal, rounds: rounds + 1 }] as const;
     });
-    this.#progress = new Map(waits);
+    this.#progress = new Map(entries);
     this.#context.timers.set(nowMs + ROUND_MS, (dueMs) => {
       this.#isRoundScheduled = false;
       this.#runRound(dueMs);
@@ -284,21 +308,21 @@ export class EventRepair {
   #runRound(nowMs: number): void {
     const gaps: SequenceRange[] = [];
     const unknown: SenderSession[] = [];
-    const ofSenders: SenderSession[] = [];
+    const toRequestFromSenders: SenderSession[] = [];
     for (const [session, { goal, lastEnd, rounds }] of this.#progress) {
-      const isLasting = rounds > 2 * SLOW_ROUNDS;
-      if (isLasting && rounds % SLOW_ROUNDS !== 0) continue;
+      const isPersistent = rounds > 2 * SLOW_ROUNDS;
+      if (isPersistent && rounds % SLOW_ROUNDS !== 0) continue;
       if (session.state === "asking") {
         if (rounds * ROUND_MS >= START_OFFSET_TIMEOUT_MS)
           this.#delivery.abandonStartOffsetRequest(session, nowMs);
-        else (rounds % 2 === 1 ? ofSenders : unknown).push(session);
+        else (rounds % 2 === 1 ? toRequestFromSenders : unknown).push(session);
         continue;
       }
       if (rounds * ROUND_MS >= EVENT_RETENTION_MS)
         this.#delivery.skipMissingBefore(session, goal, nowMs);
       // If a buffered event is past the retention time, the missing events before it have expired
       // too.
-      const old = isLasting
+      const old = isPersistent
         ? session
             .bufferedEvents()
             .findLast(({ receivedMs }) => nowMs - receivedMs >= EVENT_RETENTION_MS)
@@ -309,14 +333,17 @@ export class EventRepair {
         gaps.push({ run: session.id, ...gap });
       }
     }
-    const scope = { gaps, unknown: [...unknown, ...this.#requestFromSenders(ofSenders, nowMs)] };
+    const scope = {
+      gaps,
+      unknown: [...unknown, ...this.#requestFromSenders(toRequestFromSenders, nowMs)],
+    };
     const partner = gaps.length + scope.unknown.length > 0 ? this.choosePartner() : undefined;
     if (partner !== undefined) this.#sendRequest(partner, scope, nowMs);
   }
 
   /**
-   * Requests start offsets from the sessions' senders, which are sure to support anti-entropy and
-   * have the best timestamps.
+   * Requests each session's start offset from the member that sends the session's events. That
+   * member is certain to support anti-entropy, and knows best when each event was sent.
    *
    * @returns the sessions for which no request was sent.
    */
@@ -351,10 +378,10 @@ export class EventRepair {
   }
 
   #sendRequest(partner: SwimMember, scope: RequestScope, nowMs: number): void {
-    const question = this.#buildRequest(scope, nowMs);
-    this.#send(partner, encodeRepairMessage(question), nowMs);
+    const request = this.#buildRequest(scope, nowMs);
+    this.#send(partner, encodeRepairMessage(request), nowMs);
     const unanswered = (dueMs: number): void => this.#retryOverTcp(partner.name, scope, dueMs);
-    this.#pendingRequests.add({ partner: partner.name, stamp: question.stamp, unanswered }, nowMs);
+    this.#pendingRequests.add({ partner: partner.name, stamp: request.stamp, unanswered }, nowMs);
   }
 
   /** Retries a request over TCP, leaving out anything that has arrived in the meantime. */
@@ -373,15 +400,16 @@ export class EventRepair {
     if (scope.isOffer === true) {
       swim.sendReliable(partner, encodeRepairMessage(this.digest(nowMs)), nowMs, () => {});
     }
-    const question = { ...this.#buildRequest({ buckets, gaps, unknown }, nowMs), wantsReply: true };
-    swim.askReliable(partner, encodeRepairMessage(question), nowMs);
+    const request = { ...this.#buildRequest({ buckets, gaps, unknown }, nowMs), wantsReply: true };
+    swim.askReliable(partner, encodeRepairMessage(request), nowMs);
   }
 
   #buildRequest(scope: RequestScope, nowMs: number): RepairRequest {
     const { lineage, name: from } = this.#context;
     const { gaps = [], unknown = [] } = scope;
     const { session } = this.#localSession;
-    // An empty range requests only a session report, which confirms the local events.
+    // Request an empty range of this member's own session. The peer then sends no events, but
+    // reports how many it has received, which confirms them.
     const own = session === undefined ? [] : [{ run: session.id, first: 0, end: 0 }];
     // Earlier releases ignore the `unknown` field, so also request the buckets of those sessions.
     const buckets = unknown.reduce(
@@ -405,8 +433,8 @@ export class EventRepair {
 
   #findLiveMember(name: string): SwimMember | undefined {
     const member = this.#context.swim.member(name);
-    const isLiving = member?.state === "alive" || member?.state === "suspect";
-    return isLiving && name !== this.#context.name ? member : undefined;
+    const isLive = member?.state === "alive" || member?.state === "suspect";
+    return isLive && name !== this.#context.name ? member : undefined;
   }
 
   #send(partner: SwimMember, encoded: Uint8Array, nowMs: number): void {

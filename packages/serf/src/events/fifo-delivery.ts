@@ -28,11 +28,15 @@ import {
 import type { SessionTable } from "./session-table.ts";
 
 /**
- * A longer gap is reported as a jump in sequence numbers, and its size is not counted as lost
- * events. A real sender would need hours at the maximum rate to send this many events.
+ * The largest gap whose size is counted as lost events. A real sender would need hours at the
+ * maximum rate to send this many events, so a larger gap is reported as a jump in sequence numbers
+ * instead.
  */
 export const MAX_PLAUSIBLE_GAP: number = 2 ** 26;
-/** Peers are assumed to still have an event that the local log evicts before this age. */
+/**
+ * The minimum time for which peers are assumed to retain an event. If the local log evicts an event
+ * sooner, this member does not tell peers that the event is gone.
+ */
 const MIN_PEER_RETENTION_MS = 10_000;
 /**
  * The maximum number of events delivered per `SLICE_MS`. Closing a gap can release thousands of
@@ -113,13 +117,16 @@ export class FifoDelivery {
     this.skipMissingBefore(session, Math.min(report.goneBelow, window.end), nowMs);
   }
 
-  /** Stops waiting for the session's start offset, and skips the events known so far. */
+  /**
+   * Stops waiting for a peer to supply the session's start offset (the first sequence number to
+   * deliver), and skips all of the session's events that are known so far.
+   */
   abandonStartOffsetRequest(session: SenderSession, nowMs: number): void {
     if (session.state !== "asking") return;
     const waiting = session.bufferedEvents();
     for (const event of waiting) {
-      // The copy without an ID was suppressed as a duplicate of this event. Deliver that copy now,
-      // because this event is about to be skipped.
+      // This event also arrived as a copy without an event ID, which was suppressed as a duplicate.
+      // The event itself is about to be skipped, so deliver that copy instead.
       if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
     }
     this.#applyStartOffset(session, startOffsetOnTimeout(waiting, session.window.end), nowMs);
@@ -152,7 +159,8 @@ export class FifoDelivery {
         this.#context.report({ kind: "event-numbers-jumped", from: to - count, to });
         this.#countLoss("uncounted", nowMs);
       }
-      // Do not advance the snapshot past events that are still queued for delivery.
+      // Save the new position only if no events are queued for delivery. Otherwise, a restart would
+      // skip the queued events.
       if (this.#ready.length === 0) this.#savePosition(session, session.window.next);
     }
   }
@@ -163,7 +171,8 @@ export class FifoDelivery {
     if (serial === undefined || session === undefined) return;
     this.abandonStartOffsetRequest(session, nowMs);
     this.skipMissingBefore(session, serial.number, nowMs);
-    // An event sent before its sender joined may have been restamped, so peers may still have it.
+    // An event sent before its sender joined gets a new timestamp at the join, so peers may retain
+    // it for longer than this member did.
     const isGone = nowMs - receivedMs > MIN_PEER_RETENTION_MS && serial.isBeforeJoin !== true;
     session.evict(serial.number, { isGone });
   }
@@ -195,16 +204,18 @@ export class FifoDelivery {
     if (next < end) return void this.incompleteSessions.add(session);
     this.incompleteSessions.delete(session);
     if (session.state !== "resuming") return;
-    // Count a loss if the session's last event, which is newer than the snapshot, was skipped.
+    // The session is still resuming, so no event newer than the snapshot has arrived. If its last
+    // event was skipped, report a loss, because that event was newer than the snapshot.
     if (session.goneBelow === end) this.#countLoss("uncounted", nowMs);
     session.markFollowing();
     this.#savePosition(session, next);
   }
 
   /**
-   * Suppresses events that were delivered before the restart. The first newer event ends the
-   * `resuming` state. If that event follows a skipped gap, the gap may have contained newer events
-   * too, so a loss is reported.
+   * Handles an event of a session that is `resuming` after a restart. An event at or below the
+   * Lamport time in the snapshot was delivered before the restart, so it is suppressed. The first
+   * newer event ends the `resuming` state. If that event follows a skipped gap, the gap may have
+   * contained newer events too, so a loss is reported.
    */
   #resumeAt(session: SenderSession, event: LoggedEvent, nowMs: number): void {
     const { clocks, options } = this.#context;
@@ -212,11 +223,11 @@ export class FifoDelivery {
     if (event.lamportTime <= savedTime) return void (event.shouldDeliver = false);
     session.markFollowing();
     const followsGap = session.goneBelow > 1 && session.goneBelow === event.serial?.number;
-    // Peers retain all events of the last `eventBufferSlots` Lamport times, so none of those is
-    // lost.
-    const isRemembered = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
+    // Peers retain all events of the last `eventBufferSlots` Lamport times. If the snapshot's time
+    // is within that range, no newer event can have been evicted.
+    const isRetainedByPeers = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
     const mayHaveMissedTimes = event.lamportTime > savedTime + 1n;
-    if (followsGap && mayHaveMissedTimes && !isRemembered) this.#countLoss("uncounted", nowMs);
+    if (followsGap && mayHaveMissedTimes && !isRetainedByPeers) this.#countLoss("uncounted", nowMs);
   }
 
   #release(event: LoggedEvent, nowMs: number): void {
@@ -251,7 +262,8 @@ export class FifoDelivery {
   }
 
   /**
-   * Saves the delivery position in the snapshot. A resuming session has no reliable position yet.
+   * Saves the session's next sequence number in the snapshot. Does nothing while the session is
+   * `resuming`, because this member does not yet know which events it delivered before the restart.
    */
   #savePosition({ timestamps, id, state }: SenderSession, next: number): void {
     if (state === "resuming") return;

@@ -26,7 +26,10 @@ const PARALLEL_LIMIT = 16;
 export const WAITING_BYTES_LIMIT = 262_144;
 /** The limit on average traffic across all rounds, including the peers' responses. */
 const BYTES_PER_SECOND = 4_194_304;
-/** A fixed charge per push/pull that accounts for connection setup, encryption and CPU time. */
+/**
+ * The number of bytes that each push/pull is charged on top of its actual traffic, to account for
+ * connection setup, encryption and CPU time.
+ */
 const EXCHANGE_BYTES = 8_192;
 
 interface Round {
@@ -53,7 +56,7 @@ export class LargeEventSender {
     this.#context = context;
   }
 
-  /** Whether `queue` may be called. */
+  /** Whether the queue for the next round has room for another event. */
   get hasRoom(): boolean {
     return this.#waitingBytes < WAITING_BYTES_LIMIT;
   }
@@ -74,7 +77,11 @@ export class LargeEventSender {
     return this.#events.splice(0).length;
   }
 
-  /** @param bytes - length of the encoded event. */
+  /**
+   * Queues an event for the next round, unless this member has no peers.
+   *
+   * @param bytes - length of the encoded event.
+   */
   queue(
     { lamportTime, name, payload, serial }: UserEventMessage,
     bytes: number,
@@ -148,7 +155,8 @@ export class LargeEventSender {
     this.#context.swim.sendState({ name, endpoint }, round.state, nowMs, ({ replyBytes }) => {
       round.runningCount -= 1;
       this.#traffic.charge(EXCHANGE_BYTES + round.state.length + replyBytes, this.#roundStartMs);
-      // Shutdown aborts each push/pull and runs this callback, which must not start new transfers.
+      // This callback also runs when shutdown aborts the push/pull. In that case, it must not start
+      // new transfers.
       if (this.#context.state !== "shutdown") this.#sendToNextTargets(round, this.#context.nowMs);
     });
   }

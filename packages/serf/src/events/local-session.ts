@@ -1,9 +1,11 @@
 /**
- * The local sender session assigns event IDs and tracks which events a peer has confirmed.
+ * This member's own sender session, which assigns event IDs and tracks which events a peer has
+ * confirmed receiving.
  *
  * A member can send events before it reaches the cluster that it is joining. That cluster would
- * skip the events as old, so they are restamped with the join time. If other members have contacted
- * this member in the meantime, only the events of the last 60 s are restamped.
+ * skip the events as old, so they are *restamped*: their timestamps are reset to the time of the
+ * join. If other members have contacted this member in the meantime, only the events of the last 60
+ * s are restamped.
  */
 import {
   FETCH_HORIZON_MS,
@@ -17,15 +19,20 @@ import { SenderSession } from "./sender-session.ts";
 import { type SessionTable } from "./session-table.ts";
 
 /**
- * After this idle time, the next event starts a new session. The time is short enough that peers
- * have not retired the old session, and long enough that they no longer fetch its events, which
- * preserves FIFO order.
+ * After this long without an event, the next event starts a new session. The time is shorter than
+ * `SESSION_ACTIVE_MS`, so peers have not yet retired the old session. It is longer than
+ * `FETCH_HORIZON_MS`, so peers have stopped fetching the old session's events and cannot deliver
+ * one after an event of the new session.
  */
 export const SESSION_IDLE_MS: number = (FETCH_HORIZON_MS + SESSION_ACTIVE_MS) / 2;
 /** A member that has had peers for this long counts as joined, even if its seeds never respond. */
 export const PRE_JOIN_WINDOW_MS: number = 10 * 60_000;
 
-/** At most one event per interval includes the sender hash, which saves five bytes on the rest. */
+/**
+ * The minimum interval between event IDs that include the hash of the sender's name. Omitting the
+ * hash saves five bytes. A session's first event, and events sent before the join, always include
+ * it.
+ */
 const SENDER_HASH_INTERVAL_MS = 100;
 
 export class LocalSession {
@@ -39,8 +46,11 @@ export class LocalSession {
   #senderHashSentMs = -Infinity;
   /** A peer has confirmed all events below this sequence number. */
   #confirmedBelow = 0;
-  /** The number of events confirmed by a new peer whose start offset is above `#confirmedBelow`. */
-  #laterCount = 0;
+  /**
+   * The number of events above `#confirmedBelow` that are confirmed out of order. This happens when
+   * a recently joined peer confirms later events but has skipped earlier ones.
+   */
+  #confirmedOutOfOrderCount = 0;
 
   constructor(context: SerfContext, sessions: SessionTable) {
     this.#context = context;
@@ -48,14 +58,14 @@ export class LocalSession {
     this.#senderHash = nameHash(context.name);
   }
 
-  /** `undefined` until the first event. */
+  /** This member's current sender session, or `undefined` until it sends its first event. */
   get session(): SenderSession | undefined {
     return this.#session;
   }
 
   /** The number of local events that no peer has confirmed. */
   get unconfirmedCount(): number {
-    return (this.#session?.window.end ?? 0) - this.#confirmedBelow - this.#laterCount;
+    return (this.#session?.window.end ?? 0) - this.#confirmedBelow - this.#confirmedOutOfOrderCount;
   }
 
   /** Whether an event sent now would predate this member's join. */
@@ -71,19 +81,19 @@ export class LocalSession {
     const { firstSync, lineage, queues, registry } = this.#context;
     let session = this.#session;
     this.#number += 1;
-    const isSilent =
+    const isIdle =
       session && nowMs - session.timestamps.lastMs > SESSION_IDLE_MS && !queues.isAlone;
-    if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isSilent) {
+    if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isIdle) {
       session = this.#startSession(nowMs);
     }
     // If all peers have left gracefully, the event needs no confirmation.
     if (queues.isAlone && registry.failed.size === 0 && firstSync.atMs !== undefined) {
       this.#confirmedBelow = this.#number + 1;
-      this.#laterCount = 0;
+      this.#confirmedOutOfOrderCount = 0;
     }
     // Omit the cluster ID if this member has met only standard-gossip peers, since no peer would
     // recognise the ID.
-    const namesCluster = this.#number === 1 && (!lineage.isNew || queues.isAlone);
+    const includesClusterId = this.#number === 1 && (!lineage.isNew || queues.isAlone);
     const isBeforeJoin = this.isBeforeJoin(nowMs);
     if (
       this.#number > 1 &&
@@ -96,7 +106,7 @@ export class LocalSession {
       run: session.id,
       number: this.#number,
       sender: this.#senderHash,
-      ...(namesCluster && { originCluster: lineage.cluster }),
+      ...(includesClusterId && { originCluster: lineage.cluster }),
       ...(isBeforeJoin && { isBeforeJoin }),
     };
   }
@@ -106,7 +116,11 @@ export class LocalSession {
     this.#restamp(-Infinity, nowMs);
   }
 
-  /** Restamps recent events on meeting another cluster, which may be the cluster of the seeds. */
+  /**
+   * Called on contact with another cluster. If this member is still joining, treats its events of
+   * the last minute as sent now, because the other cluster may be the one that it is trying to
+   * join.
+   */
   noteOtherCluster(nowMs: number): void {
     if (this.isBeforeJoin(nowMs)) this.#restamp(nowMs - EVENT_RETENTION_MS, nowMs);
   }
@@ -121,21 +135,22 @@ export class LocalSession {
   /** Stops waiting for confirmation of the events sent so far. */
   confirmAll(): void {
     this.#confirmedBelow = this.#session?.window.end ?? 0;
-    this.#laterCount = 0;
+    this.#confirmedOutOfOrderCount = 0;
   }
 
   /**
-   * Marks the events from `first` up to `next` in a peer's report as confirmed. Earlier events stay
-   * unconfirmed until their retention time has passed.
+   * Marks as confirmed the local events that a peer reports having received, from `first` up to but
+   * excluding `next`. The peer skipped any events below `first`, so this report confirms those only
+   * if their retention time has passed.
    */
   confirm({ first, id, next }: SessionReport, nowMs: number): void {
     if (id !== this.#session?.id) return;
     const skippedMs = this.#session.event(first - 1)?.receivedMs ?? -Infinity;
     if (first > this.#confirmedBelow && nowMs - skippedMs < EVENT_RETENTION_MS) {
-      this.#laterCount = Math.max(this.#laterCount, next - first);
+      this.#confirmedOutOfOrderCount = Math.max(this.#confirmedOutOfOrderCount, next - first);
     } else if (next > this.#confirmedBelow) {
       this.#confirmedBelow = next;
-      this.#laterCount = 0;
+      this.#confirmedOutOfOrderCount = 0;
     }
   }
 
@@ -147,7 +162,7 @@ export class LocalSession {
     session.setStartOffset({ state: "following", number: 1 });
     this.#sessions.activate(session, nowMs);
     this.#number = this.#confirmedBelow = 1;
-    this.#laterCount = 0;
+    this.#confirmedOutOfOrderCount = 0;
     return session;
   }
 

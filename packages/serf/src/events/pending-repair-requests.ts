@@ -2,8 +2,8 @@
  * Timeouts and TCP fallback for anti-entropy requests.
  *
  * The network may drop datagrams, or the requester may not accept the inbound connection that a
- * large response needs. Push/pull still works in both cases, so a retry uses the same method: the
- * requester opens a TCP connection and reads the response from it.
+ * large response needs. A retry avoids both problems in the same way as push/pull: the requester
+ * opens a TCP connection and reads the response from it.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
@@ -39,17 +39,21 @@ export class PendingRepairRequests {
   }
 
   /**
-   * Completes the matching request. Earlier releases send a `stamp` of 0, which matches every
-   * request to that partner.
+   * Marks the request with this partner and timestamp as complete, so that it does not time out.
+   * Earlier releases respond with a `stamp` of 0, which matches every request to that partner.
    */
   noteResponse(partner: string, stamp: number): void {
     for (const request of this.#pending) {
-      const isMeant = request.partner === partner && (stamp === 0 || stamp === request.stamp);
-      if (isMeant) this.#pending.delete(request);
+      const isMatch = request.partner === partner && (stamp === 0 || stamp === request.stamp);
+      if (isMatch) this.#pending.delete(request);
     }
   }
 
-  /** @returns whether a connection may be opened now. */
+  /**
+   * Takes a token from the rate limit for TCP retries.
+   *
+   * @returns whether a connection may be opened now.
+   */
   takeConnection(nowMs: number): boolean {
     return this.#connections.take(nowMs);
   }

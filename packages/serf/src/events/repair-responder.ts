@@ -30,7 +30,7 @@ export class RepairResponder {
   respondTo(request: RepairRequest, nowMs: number): Uint8Array | undefined {
     const { lineage, name: from } = this.#context;
     if (nowMs < this.#budget.paidMs(request.from)) return undefined;
-    const answer = encodeRepairMessage({
+    const response = encodeRepairMessage({
       kind: "answer",
       from,
       lineage: lineage.report("answer", nowMs),
@@ -38,8 +38,8 @@ export class RepairResponder {
       runs: this.#reports.forRepairRequest(request, nowMs),
       events: this.#eventsIn(request.wanted, nowMs),
     });
-    this.#budget.charge(request.from, answer.length, nowMs);
-    return answer;
+    this.#budget.charge(request.from, response.length, nowMs);
+    return response;
   }
 
   /** Collects as many requested events as fit in a response. The peer requests the rest later. */
@@ -47,12 +47,12 @@ export class RepairResponder {
     const events: RepairResponse["events"][number][] = [];
     let bytes = 0;
     // Limit the lookups, including misses, so that a huge range cannot stall this member.
-    let triesLeft = 16 * REPAIR_EVENT_LIMIT;
+    let lookupsLeft = 16 * REPAIR_EVENT_LIMIT;
     for (const { end, first, run: id } of wanted) {
       const session = this.#sessions.find(id);
       for (let number = Math.max(first, session?.goneBelow ?? end); number < end; number += 1) {
         if (bytes >= RESPONSE_BYTES || events.length === REPAIR_EVENT_LIMIT) return events;
-        if ((triesLeft -= 1) < 0) return events;
+        if ((lookupsLeft -= 1) < 0) return events;
         const event = session?.event(number);
         if (event === undefined) continue;
         bytes += event.bytes;

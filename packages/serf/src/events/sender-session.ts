@@ -32,7 +32,8 @@ export class SenderSession {
   }
 
   /**
-   * Restores a session from a snapshot, which has the origin cluster (`home`) but no timestamps.
+   * Restores a session from a snapshot. The snapshot stores the delivery position and the ID of the
+   * cluster in which the session started (`home`), but not when its events were sent.
    */
   static fromSnapshot(
     { home, id, lastTime, next }: RunPosition,
@@ -107,7 +108,10 @@ export class SenderSession {
     if (isGone) this.#goneBelow = Math.max(this.#goneBelow, number + 1);
   }
 
-  /** Leaves the `asking` state, and discards any buffered events below the start offset. */
+  /**
+   * Sets the first sequence number to deliver, and discards any buffered events below it. This ends
+   * the `asking` state.
+   */
   setStartOffset({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
     const number = Math.max(1, Math.min(startOffset.number, this.window.end));
     this.startOffset = { ...startOffset, number, skippedMs: number > 1 ? skippedMs : undefined };
@@ -129,8 +133,9 @@ export class SenderSession {
   }
 
   /**
-   * Records the session's origin cluster and start time, which makes an `unanswered` session
-   * reportable.
+   * Records the cluster in which the session started, and when it started. A session in the
+   * `unanswered` state lacks only this information, so it moves to `following` and can be reported
+   * to peers.
    */
   setOrigin(cluster: number, beganMs: number): void {
     this.timestamps.originCluster = cluster;

@@ -2,17 +2,24 @@
 
 /** The local state of a session before the report is applied. */
 export interface KnownSession {
-  /** A session that is known only from the snapshot counts as `never-active`. */
+  /**
+   * The session's status in the `SessionTable`. A session that is known only from the snapshot
+   * counts as `never-active`.
+   */
   readonly status: "active" | "retired" | "never-active";
   readonly isReportable: boolean;
   /** The sequence number after the last known event. */
   readonly end: number;
 }
 
-/** Whether to take the session's last event from the report, and to mark the session as active. */
+/**
+ * Whether to take the sequence number and timestamps of the session's last event from the peer's
+ * report, and to mark the session as active.
+ */
 export function shouldAdoptLastEvent(known: KnownSession, reportedEnd: number): boolean {
   if (reportedEnd > known.end || activatesSession(known, reportedEnd)) return true;
-  // Gossip does not say how old an event is, so the peer's timestamp for the same event is better.
+  // The peer reports the same last event. If this member knows the session only from gossip, which
+  // does not carry an event's age, the peer's timestamp is more accurate.
   return !known.isReportable && reportedEnd === known.end;
 }
 
@@ -21,7 +28,11 @@ export function shouldAdoptOrigin(known: KnownSession, reportedEnd: number): boo
   return !known.isReportable || activatesSession(known, reportedEnd);
 }
 
-/** Whether the report makes an inactive session active. See `SessionTable.wasActive`. */
+/**
+ * Whether the report makes an inactive session active. A retired session is normally reactivated
+ * only by a report of a new event. Otherwise, members with full session tables would keep evicting
+ * each other's sessions.
+ */
 function activatesSession(known: KnownSession, reportedEnd: number): boolean {
   if (known.status === "retired" && known.isReportable) return reportedEnd > known.end;
   return known.status !== "active";

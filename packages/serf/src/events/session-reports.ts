@@ -1,4 +1,7 @@
-/** Selects the sessions to report to a peer, and proposes the peer's start offset in each. */
+/**
+ * Selects the sender sessions to report to a peer. For each session, it also proposes the peer's
+ * start offset: the first sequence number that the peer should deliver.
+ */
 import { EVENT_RETENTION_MS } from "../core/event-retention.ts";
 import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -45,8 +48,8 @@ export class SessionReports {
       .filter(({ id, window }) => window.end > (ends.get(id) ?? 0));
     const reports = [...new Set([...wanted, ...unknown, ...ahead])].flatMap((session) => {
       if (session?.isReportable !== true) return [];
-      const hasAskerBegun = wanted.has(session) || ends.has(session.id);
-      if (hasAskerBegun) return session.report(Infinity, nowMs);
+      const requesterHasStartOffset = wanted.has(session) || ends.has(session.id);
+      if (requesterHasStartOffset) return session.report(Infinity, nowMs);
       const arrivalMs = Math.max(
         mergerMs(session.timestamps.originCluster),
         nowMs - request.arrivalAgeMs,
@@ -57,8 +60,8 @@ export class SessionReports {
   }
 
   /**
-   * Builds a report with a proposed start offset, or returns `undefined` if another peer may have
-   * better timestamps.
+   * Builds a report that proposes a start offset for a peer that joined at `sinceMs`. Returns
+   * `undefined` if this member is unsure of the offset and another member may know it exactly.
    */
   #withStartOffset(
     session: SenderSession,
@@ -67,8 +70,8 @@ export class SessionReports {
   ): SessionReport | undefined {
     const { timestamps, window } = session;
     if (session === this.#localSession.session) {
-      // While this member is still joining, every new peer gets the local events of the last
-      // minute.
+      // While this member is still joining, treat the peer as having joined at least a minute ago,
+      // so that it receives this member's events of the last minute.
       const latestMs = this.#localSession.isBeforeJoin(nowMs)
         ? nowMs - EVENT_RETENTION_MS
         : Infinity;

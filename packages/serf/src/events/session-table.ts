@@ -20,7 +20,7 @@ export class SessionTable {
   /** When the table last changed. Digests are piggybacked on acks for a minute afterwards. */
   changedMs: number = -Infinity;
   readonly #active = new Map<number, SenderSession>();
-  /** In order of retirement. */
+  /** The retired sessions by ID, in order of retirement. */
   readonly #retired = new Map<number, SenderSession>();
 
   /** The sessions that were restored from the snapshot and have not been active since. */
@@ -36,8 +36,8 @@ export class SessionTable {
 
   /**
    * Whether the session was active and has been retired. Only a new event reactivates such a
-   * session. If reports did too, members with full tables would keep evicting each other's
-   * sessions.
+   * session. If any report from a peer could reactivate it, members with full tables would keep
+   * evicting each other's sessions.
    */
   wasActive({ id }: SenderSession): boolean {
     return this.#retired.has(id) && !this.#snapshotOnlyIds.has(id);
@@ -73,7 +73,11 @@ export class SessionTable {
     return [...this.#active.values()].filter(({ isReportable }) => isReportable);
   }
 
-  /** @param buckets - a bitmask of the buckets to include. */
+  /**
+   * Returns the active sessions that belong to the given digest buckets.
+   *
+   * @param buckets - a bitmask of the buckets to include.
+   */
   activeInBuckets(buckets: number, nowMs: number): readonly SenderSession[] {
     if (buckets === 0) return [];
     return this.active(nowMs).filter(({ id }) => (buckets >>> (id % BUCKET_COUNT)) & 1);
@@ -96,8 +100,8 @@ export class SessionTable {
   }
 
   /**
-   * Reports the most recently retired sessions. If the list is truncated, its first report warns of
-   * an uncounted loss.
+   * Reports the most recently retired sessions. If some are left out, the first report sets
+   * `hasUncountedLoss` to warn the peer that it may have missed their events.
    */
   retiredReports(nowMs: number): readonly SessionReport[] {
     const retired = [...this.#retired.values()].filter(({ isReportable }) => isReportable);

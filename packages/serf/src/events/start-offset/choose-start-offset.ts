@@ -1,9 +1,11 @@
 /**
- * Chooses this member's start offset in an unknown session. `README.md` has examples.
+ * Chooses this member's start offset in a sender session that it has not seen before. The start
+ * offset is the first sequence number to deliver. `README.md` has examples.
  *
- * A received event may be an old retransmission or a replay. A low Lamport time does not prove
- * that, because the sender's clock may be behind. The member therefore requests the offset from its
- * peers, unless the session's first event is clearly new.
+ * A received event may be new, or it may be a retransmission or replay from before this member
+ * joined. A low Lamport time does not prove that the event is old, because the sender's clock may
+ * be behind. The member therefore requests the offset from its peers, unless the session's first
+ * event is clearly new.
  */
 import { SESSION_ACTIVE_MS } from "../../core/event-retention.ts";
 import type { SerfContext } from "../../serf-context.ts";
@@ -11,20 +13,29 @@ import type { LamportTime } from "../../serf-event.ts";
 import type { SessionReport, EventId } from "../../wire/session-codec.ts";
 import type { JoinTimes } from "./join-times.ts";
 
-/** While the start offset is unknown, the session's events are buffered and not delivered. */
+/**
+ * The state of a session whose start offset is still being requested from peers. In this state, the
+ * session's events are buffered and not delivered.
+ */
 export interface UnknownStartOffset {
   readonly state: "asking";
-  /** The hash of the sender's name, if an event included it. The sender gets the first request. */
+  /**
+   * The hash of the sender's name, if an event included it. The first request for the start offset
+   * goes to that member.
+   */
   readonly sender?: number | undefined;
 }
 
 /** The first sequence number of a session that this member delivers. */
 export interface StartOffset {
   /**
+   * How the session's events are delivered:
+   *
    * - `following`: the normal state. Events are delivered in order, and losses are counted.
-   * - `resuming`: events up to the Lamport time in the snapshot are suppressed as duplicates.
-   * - `unanswered`: the request timed out. New events are delivered, but the session is not
-   * reported.
+   * - `resuming`: this member has restarted. Events up to the Lamport time in the snapshot are
+   *   suppressed as duplicates.
+   * - `unanswered`: the request for the start offset timed out. New events are delivered, but the
+   *   session is not reported to peers.
    */
   readonly state: "following" | "resuming" | "unanswered";
   readonly number: number;
@@ -35,8 +46,9 @@ export interface StartOffset {
 }
 
 /**
- * The fast path, which needs no request: the offset is 1 if this is the session's first event and
- * it was sent after this member joined.
+ * Derives the start offset from a received event, without a request to a peer. The offset is 1 if
+ * this is the session's first event and it was sent after this member joined. Otherwise, returns
+ * `undefined`.
  */
 export function startOffsetFromEvent(
   event: { readonly lamportTime: LamportTime; readonly serial: EventId | undefined },
@@ -69,8 +81,9 @@ export function startOffsetFromReport(
   const endedBeforeRestart = savedTime !== undefined && lastTime > 0n && lastTime <= savedTime;
   if (endedBeforeRestart) return { state: "following", number: end };
   if (endedBeforeJoin(report, joinTimes)) {
-    // The peer lost its timestamps in a restart. Keep asking if another peer may still have them,
-    // because timestamps are more reliable than Lamport times.
+    // The peer has no usable timestamps for this session, for example because it restarted. Keep
+    // requesting the offset if another peer may still have timestamps, because they are more
+    // reliable than Lamport times.
     const mayOthersKnowBetter = begin < end && lastAgeMs <= SESSION_ACTIVE_MS;
     return mayOthersKnowBetter ? undefined : { state: "following", number: end };
   }
@@ -79,8 +92,8 @@ export function startOffsetFromReport(
 }
 
 /**
- * Skips all known events, because no peer has responded. This counts as a loss unless the join
- * response listed every buffered event as old.
+ * Returns the start offset to use when no peer has responded, which skips all known events. This
+ * counts as a loss, unless the join response showed that every buffered event predates the join.
  *
  * @param waiting - the buffered events.
  */
@@ -99,6 +112,6 @@ export function startOffsetOnTimeout(
  */
 export function endedBeforeJoin(report: SessionReport, joinTimes: JoinTimes): boolean {
   const { beganAgeMs, lastAgeMs, lastTime, originCluster } = report;
-  const lacksDates = beganAgeMs === Infinity || lastAgeMs > SESSION_ACTIVE_MS;
-  return lacksDates && lastTime < joinTimes.lamportTimeIn(originCluster);
+  const lacksTimestamps = beganAgeMs === Infinity || lastAgeMs > SESSION_ACTIVE_MS;
+  return lacksTimestamps && lastTime < joinTimes.lamportTimeIn(originCluster);
 }

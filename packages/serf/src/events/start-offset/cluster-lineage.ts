@@ -1,10 +1,11 @@
 /**
  * Tracks the cluster ID and its merge history, called the *lineage*.
  *
- * A member must distinguish events missed in a partition from another cluster's history. Each
- * cluster therefore has a random ID, and each session records the cluster in which it started. A
- * new member adopts the first ID that it receives. When two clusters merge, both record the time
- * and use the lower ID. A partition does not change the ID.
+ * A member must deliver the events that it missed during a partition, but not the events that
+ * another cluster sent before merging with this one. Each cluster therefore has a random ID, and
+ * each session records the cluster in which it started. A new member adopts the first ID that it
+ * receives. When two clusters merge, both record the time and use the lower ID. A partition does
+ * not change the ID.
  */
 import { setBounded } from "../../core/bounded-map.ts";
 import { CLUSTER_LIMIT, type LineageReport } from "../../wire/session-codec.ts";
@@ -20,7 +21,10 @@ export type LineageMergeResult = "adopted" | "merged" | "renamed" | "nothing";
 
 export class ClusterLineage {
   cluster: number;
-  /** Whether this member has yet to exchange a lineage, so that no peer knows its cluster ID. */
+  /**
+   * Whether this member has never exchanged lineages with a peer. If so, no peer knows its cluster
+   * ID.
+   */
   isNew: boolean;
   /** The merge time for each cluster ID. The member's original cluster has `-Infinity`. */
   #sinceMs: Map<number, number>;
@@ -36,7 +40,7 @@ export class ClusterLineage {
     return this.#sinceMs.get(cluster);
   }
 
-  /** The cluster with the earliest merge time. */
+  /** The ID of the cluster that has been part of this lineage for the longest time. */
   get oldestCluster(): number {
     const firstMs = Math.min(...this.#sinceMs.values());
     return [...this.#sinceMs].find(([, ms]) => ms === firstMs)?.[0] ?? this.cluster;
@@ -46,7 +50,10 @@ export class ClusterLineage {
     return this.#sinceMs.has(cluster);
   }
 
-  /** Whether this lineage contains every cluster in the peer's lineage. */
+  /**
+   * Whether this lineage contains every cluster in the peer's lineage. Always true for a new peer,
+   * which will adopt this lineage.
+   */
   covers({ isNew, clusters }: LineageReport): boolean {
     return isNew || clusters.every(({ cluster }) => this.has(cluster));
   }
@@ -98,8 +105,9 @@ export class ClusterLineage {
   }
 
   /**
-   * Predicts the peer's `sinceMs` function after the peer has merged this lineage. A cluster that
-   * neither lineage contains is treated as the peer's current cluster.
+   * Returns a function that gives, for a cluster ID, the merge time that the peer will have on
+   * record once it has merged this lineage into its own. A cluster that neither lineage contains is
+   * treated as the peer's current cluster.
    */
   sinceMsOf(other: LineageReport, nowMs: number): (cluster: number) => number {
     if (other.isNew) return () => -Infinity;
