@@ -114,7 +114,11 @@ export function isMalformedIpv4(host: string): boolean {
   return IPV4_LOOKALIKE.test(host) && !IPV4.test(host);
 }
 
-/** Four numbers from 0 to 255, without leading zeros. */
+/** Matches a strict IPv4 address: four numbers from 0 to 255, without leading zeros. */
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
-/** One to four dot-separated numbers. The ten-digit limit excludes all-numeric container names. */
+/**
+ * Matches one to four dot-separated numbers, in decimal or hexadecimal. A leading decimal number
+ * may have at most ten digits, so that a longer all-numeric container name is treated as a host
+ * name.
+ */
 const IPV4_LOOKALIKE = /^(?:0x[\da-f]+|\d{1,10})(?:\.(?:0x[\da-f]+|\d+)){0,3}\.?$/i;

@@ -20,8 +20,10 @@ export class NetworkList {
   }
 
   /**
-   * @param address - 4 or 16 bytes. An IPv4-mapped address counts as IPv4. An IPv4 address is never
-   *   in an IPv6 network, nor the reverse.
+   * Whether the allowlist permits an address. An IPv4 address never matches an IPv6 network, and
+   * vice versa.
+   *
+   * @param address - 4 or 16 bytes. An IPv4-mapped address counts as IPv4.
    */
   allows(address: Uint8Array): boolean {
     if (this.#networks.length === 0) return true;

@@ -75,7 +75,11 @@ export function effectivePort(port: number, options: SwimOptions): number {
   return port === 0 || options.protocolVersion === 1 ? options.bindPort : port;
 }
 
-/** @throws {TypeError} if there is a keyring but no way to encrypt. */
+/**
+ * Creates the state that the components of one `Swim` instance share.
+ *
+ * @throws {TypeError} if the options have a keyring but the environment has no `aead`.
+ */
 export function createContext(
   options: SwimOptions,
   environment: SwimEnvironment,

@@ -4,12 +4,12 @@
 export interface Endpoint {
   /** IP address as text: dotted IPv4, or IPv6 without brackets (a zone may follow `%`). */
   readonly address: string;
-  /** 0 to 65535. */
+  /** The port, from 0 to 65535. */
   readonly port: number;
 }
 
 /**
- * Identifies a connection. The state machine assigns odd IDs and its driver assigns even IDs. IDs
- * are never reused.
+ * Identifies a TCP connection. The state machine assigns odd IDs to the connections that it opens,
+ * and its driver assigns even IDs to accepted connections. IDs are never reused.
  */
 export type StreamId = number;

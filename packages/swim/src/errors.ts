@@ -42,7 +42,9 @@ export type SeedFailure =
       readonly message: string;
     };
 
-/** An operation of the membership layer failed. */
+/**
+ * The error thrown when an operation of the membership layer fails. `code` identifies the cause.
+ */
 export class SwimError extends Error {
   override readonly name = "SwimError";
   readonly code: SwimErrorCode;

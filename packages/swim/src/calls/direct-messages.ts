@@ -35,7 +35,7 @@ export type StateSettled = (outcome: {
   readonly replyBytes: number;
 }) => void;
 
-/** The approximate size of one record in a push/pull. */
+/** The approximate size of one member record in a push/pull. */
 const MEMBER_BYTES = 128;
 
 /** Longest UDP payload over IPv4. */
@@ -62,7 +62,10 @@ export class DirectMessages {
     this.#reliable = new ReliableQueue(context, streams);
   }
 
-  /** Measures a round trip. Does not change the member table or the health score. */
+  /**
+   * Pings a member to measure the round-trip time. Unlike a probe, this does not change the member
+   * table or the health score.
+   */
   ping(
     target: Recipient & { readonly name: string },
     nowMs: number,
@@ -85,6 +88,8 @@ export class DirectMessages {
   }
 
   /**
+   * Sends a user message in one UDP datagram, with no delivery guarantee.
+   *
    * @throws {SwimError} `name-required`, or `too-large` if the payload does not fit into a
    *   datagram.
    */
@@ -97,7 +102,10 @@ export class DirectMessages {
   }
 
   /**
-   * @param isWanted - checked before the write. If it returns false, the send fails with `aborted`.
+   * Queues a user message to be sent over TCP.
+   *
+   * @param isWanted - checked before the message is written. If it returns false, the send fails
+   *   with `aborted`.
    * @throws {SwimError} `name-required`, or `too-large` if receivers would not accept the payload.
    */
   sendReliable(
@@ -126,8 +134,9 @@ export class DirectMessages {
   }
 
   /**
-   * Sends a user message over TCP, bypassing the queue, and reads a reply on the same connection.
-   * memberlist and earlier releases handle the message but close the connection without replying.
+   * Sends a user message over TCP and reads a reply on the same connection. The message bypasses
+   * the queue that `sendReliable` uses. Peers that run memberlist or an earlier release of this
+   * package handle the message, but close the connection without replying.
    *
    * @param replied - called only if a reply arrives.
    * @throws {SwimError} `name-required`.

@@ -1,14 +1,18 @@
-/** The address syntax of `join`. Source: behaviour specification §9, "Address syntax". */
+/**
+ * Parses the addresses that are passed to `join`.
+ *
+ * Source: behaviour specification §9, "Address syntax".
+ */
 import { portNumber, splitAddress } from "../address.ts";
 import { SwimError } from "../errors.ts";
 
-/** An address before name resolution. @internal */
+/** A parsed join address whose host name has not been resolved yet. @internal */
 export interface JoinAddress {
   /** The member's name, given before the first `/`. */
   readonly name?: string;
   /** IP address or host name, without brackets. */
   readonly host: string;
-  /** 0 to 65535. */
+  /** The port, from 0 to 65535. */
   readonly port: number;
   /** The original, unparsed address. */
   readonly text: string;

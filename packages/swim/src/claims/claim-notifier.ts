@@ -16,7 +16,7 @@ import { encodeMessage, type AliveMessage } from "../wire/index.ts";
 
 const NOTIFICATIONS_PER_SECOND = 20;
 
-/** Sends rate-limited direct notifications. */
+/** Sends accusations, refutations and alive claims directly to one member, with a rate limit. */
 export class ClaimNotifier {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
@@ -55,7 +55,7 @@ export class ClaimNotifier {
     if (this.#tokens.take(nowMs)) this.sendRefutation(accuser, refutation);
   }
 
-  /** Sends our refutation to the accuser, even if we consider it dead. */
+  /** Sends our refutation to the accuser, even if we consider the accuser dead. */
   sendRefutation(accuser: string, refutation: AliveMessage): void {
     const { options, table } = this.#context;
     const row = table.find(accuser);

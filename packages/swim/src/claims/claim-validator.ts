@@ -109,7 +109,7 @@ export class ClaimValidator {
   }
 
   /**
-   * Checks the incarnation of an accusation.
+   * Rejects an accusation (a suspect or dead claim) whose incarnation is implausibly high.
    *
    * A refutation increments the incarnation by one, so an accusation far above the known
    * incarnation must be forged or corrupt. Alive claims are exempt from this limit, because a

@@ -12,9 +12,10 @@
 export const MAX_INCARNATION = 0xffff_ffff;
 
 /**
- * Accusations against the local member are always refuted if their incarnation is below this bound.
- * The counter resets to 0 on restart, so an accusation far ahead of it may be genuine. The bound
- * keeps half of the range available for later refutations.
+ * An accusation against the local member is always refuted if its incarnation is below this bound,
+ * however far ahead of the local counter it is. Such an accusation may be genuine, because the
+ * counter resets to 0 on restart. The bound is half of the range, which leaves the other half for
+ * later refutations.
  */
 export const ALWAYS_REFUTED_BELOW = 0x8000_0000;
 
@@ -34,7 +35,7 @@ export class Incarnation {
   /**
    * Raises the incarnation above that of an accusation.
    *
-   * @returns the new incarnation, or `undefined` if the accusation already has the maximum.
+   * @returns the new incarnation, or `undefined` if the accusation has the maximum incarnation.
    */
   refute(accused: number): number | undefined {
     if (accused >= MAX_INCARNATION) return undefined;

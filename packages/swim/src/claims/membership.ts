@@ -38,7 +38,10 @@ import type { MemberState } from "../member.ts";
 
 /** Where a claim came from. */
 export interface ClaimOrigin {
-  /** The received message, with its type byte; `undefined` if this member made the claim. */
+  /**
+   * The claim's original bytes, including the type byte. It is `undefined` if there are no bytes to
+   * forward, for example if this member made the claim or learned it from a push/pull.
+   */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
   /** Suppresses the rebroadcast, for claims that peers already know or must verify themselves. */
@@ -94,8 +97,8 @@ export class Membership {
       (row, isUnconfirmed, nowMs) => {
         const minSuspicionMs = this.#suspicions.tunedMinMs;
         const claim = { ...this.accusation(row), kind: "dead", minSuspicionMs } as const;
-        // Do not gossip an unconfirmed death. The local member may be the faulty one, and peers
-        // would accept the death without checking.
+        // Do not gossip the death if no peer confirmed the suspicion. The local member may be the
+        // faulty one, and peers would accept the death without checking.
         this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
         if (isUnconfirmed) this.#notifier.notifyAccused(row, nowMs);
       },
@@ -157,8 +160,9 @@ export class Membership {
     const row = this.#add(claim.node, claim);
     const lastIncarnation = table.tombstones.incarnation(claim.node);
     if (claim.incarnation > lastIncarnation) return this.#accept(row, claim, origin, nowMs);
-    // The claim is not newer than the tombstone, so restore the member as dead. Until the row is
-    // reaped again, our push/pulls and ping responses report the death.
+    // The member was reaped, and this claim is not newer than its tombstone, so put the member back
+    // in the table as dead. Until the row is reaped again, our push/pulls and ping responses report
+    // the death.
     table.setIncarnation(row, lastIncarnation);
     table.setState(row, "dead", nowMs);
     this.#rejectedAlive.handleStale(row, claim, channelOf(origin), nowMs);
@@ -241,7 +245,10 @@ export class Membership {
     this.#context.table.remove(row);
   }
 
-  /** Builds a suspect message about a member, for example for Lifeguard's buddy system. */
+  /**
+   * Builds a suspect message about a member. One use is Lifeguard's buddy system, which attaches
+   * the message to a ping so that the suspect can refute it.
+   */
   accusation(row: number): SuspectMessage {
     const { options, table } = this.#context;
     const incarnation = table.incarnation(row);
@@ -278,8 +285,10 @@ export class Membership {
   }
 
   /**
-   * Fast path: most alive claims are stale or duplicates, and can skip validation. Source:
-   * behaviour specification §3.1.
+   * Whether an alive claim about a peer has the known address and no newer incarnation. This is a
+   * fast path: most alive claims are stale or duplicates, and can skip validation.
+   *
+   * Source: behaviour specification §3.1.
    */
   #isStaleOrDuplicate(row: number, claim: AliveMessage): boolean {
     const { options, table } = this.#context;
@@ -313,7 +322,8 @@ export class Membership {
     nowMs: number,
   ): void {
     const { outbox, table } = this.#context;
-    // Skip the snapshot for newly added rows, which are the common case in a mass join.
+    // A newly added row has no previous state, so avoid building a `Member` object for it. New rows
+    // are the common case in a mass join.
     const previous = table.changedMs(row) === -Infinity ? undefined : table.member(row);
     if (previous !== undefined) this.#forgetSuspicion(row);
     const record = table.record(row);

@@ -20,7 +20,7 @@ export interface KnownState {
 export interface AliveClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
-  /** Metadata and versions are equal to those in the record. */
+  /** Whether the claim has the same metadata and protocol versions as the member's record. */
   readonly isSameDescription: boolean;
   readonly isSameAddress: boolean;
   /** Whether the claim may take over a dead member's name from a different address. */
@@ -35,16 +35,16 @@ export interface AliveClaimFacts {
 export type AliveVerdict =
   /** The claim is a duplicate or is outdated. */
   | "stale"
-  /** Our own announcement has come back to us. */
+  /** The claim is the local member's own current alive message, gossiped back to it. */
   | "echo"
   /**
-   * Another member uses our name, or claims something wrong about us: announce a greater
-   * incarnation.
+   * The claim has the local member's name, but a higher incarnation or different metadata or
+   * versions. The local member must override it by announcing a still higher incarnation.
    */
   | "refute"
-  /** A member at another address has this name. */
+  /** The name already belongs to a member at a different address. */
   | "conflict"
-  /** Write the claim to the table. */
+  /** The claim overrides the known state, and should be written to the table. */
   | "accept";
 
 /** Returns the verdict on an alive claim about a member that is already in the table. */
@@ -85,7 +85,10 @@ export interface DeadClaimFacts {
   readonly isSelf: boolean;
   /** Whether the local member has announced its leave. */
   readonly isLeaving: boolean;
-  /** Whether the member sent the claim itself, which distinguishes a leave from a failure. */
+  /**
+   * Whether the claim comes from the member that it is about. If so, it is a graceful leave rather
+   * than a failure.
+   */
   readonly isSelfReported: boolean;
 }
 

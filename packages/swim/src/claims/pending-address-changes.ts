@@ -2,10 +2,10 @@
  * Lets a member rejoin with the same name and a new address, as a restarted pod does.
  *
  * While the old record is live, a claim from the new address is a name conflict, so the address is
- * only stored as pending. When the old record dies, we send the dead message to the pending
- * address. If the member is running there, it refutes with a higher incarnation, which replaces the
- * dead record throughout the cluster. This way a stale claim cannot change an address, and late
- * accusations against the old record do not affect the new record.
+ * only stored as pending. When the old record is marked as dead, we send the dead message to the
+ * pending address. If the member is running there, it refutes with a higher incarnation, which
+ * replaces the dead record throughout the cluster. This way a stale claim cannot change an address,
+ * and late accusations against the old record do not affect the new record.
  *
  * Deviation: memberlist rejects the new address until it has reaped the dead record, and then waits
  * for the next push/pull.
@@ -16,9 +16,9 @@ import type { ClaimNotifier } from "./claim-notifier.ts";
 
 /** The maximum number of pending addresses. The oldest entry is evicted first. */
 export const PENDING_ADDRESS_LIMIT = 1_024;
-/** The number of notifications sent to a pending address, to allow for packet loss. */
+/** How many times the dead message is sent to a pending address, to allow for packet loss. */
 const NOTIFICATION_COUNT = 4;
-/** The number of notifications per probe interval. */
+/** The rate at which the dead message is resent to a pending address, per probe interval. */
 const NOTIFICATIONS_PER_INTERVAL = 3;
 
 export class PendingAddressChanges {
@@ -32,7 +32,7 @@ export class PendingAddressChanges {
     this.#notifier = notifier;
   }
 
-  /** Records an address that has claimed the name of a live member. */
+  /** Stores the new address from an alive claim that conflicts with a live member's address. */
   note(name: string, endpoint: Endpoint): void {
     this.#endpoints.delete(name);
     this.#endpoints.set(name, endpoint);

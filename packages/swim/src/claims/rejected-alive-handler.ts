@@ -47,8 +47,9 @@ export class RejectedAliveHandler {
     const { table } = this.#context;
     const record = table.record(row);
     if (table.isLive(row)) {
-      // A restarted member can reuse an incarnation with different metadata. Prompt it to refute,
-      // so that the cluster converges on one version.
+      // A restarted member can reuse an incarnation with different metadata. Send the claim to the
+      // member: if the metadata is wrong, the member refutes it with a higher incarnation, and the
+      // cluster converges on one version.
       const hasConflictingMeta =
         claim.incarnation === table.incarnation(row) && !record.hasMeta(claim.meta);
       if (hasConflictingMeta) this.#notifier.echoAliveClaim(row, claim, nowMs);
@@ -57,7 +58,8 @@ export class RejectedAliveHandler {
     const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
     const { endpoint } = hasMoved ? claimedMember(claim) : record;
     this.#notifier.notifyAccused(row, nowMs, hasMoved ? endpoint : undefined);
-    // Skip verification for a recent death, because stale claims are normal while it propagates.
+    // Check over TCP only if the member has a new address or was reaped before. Otherwise it died
+    // recently, and stale alive claims are normal while the dead message is still spreading.
     if (!hasMoved && !table.tombstones.has(claim.node)) return;
     this.#verifyRejoin({ name: claim.node, endpoint }, channel, nowMs);
   }

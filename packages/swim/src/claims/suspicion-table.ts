@@ -2,9 +2,9 @@
  * Tracks active suspicions and their timers.
  *
  * Deviation: if a suspicion gets none of its expected confirmations, the accusation may have been
- * lost. We therefore resend it to the suspect once per probe interval during the last third of the
- * timeout. The timeout is not extended, because the silent peers may be dead too, or may already
- * know of the death. See docs/evidence.md#other-optimisations for measurements.
+ * lost. We therefore resend the accusation to the suspect once per probe interval during the last
+ * third of the timeout. The timeout is not extended, because the silent peers may be dead too, or
+ * may already know of the death. See docs/evidence.md#other-optimisations for measurements.
  *
  * Deviation: a late confirmation does not expire a suspicion immediately. The suspect is notified
  * and gets a grace period of one probe interval. This is needed because, when an accusation spreads
@@ -28,13 +28,16 @@ import type { Timer } from "../core/timer-table.ts";
  * Deviation: with probing disabled, memberlist declares every suspect dead immediately.
  */
 const FALLBACK_PROBE_INTERVAL_MS = 1_000;
-/** The wire field is a 32-bit integer. */
+/** The largest suspicion timeout that a dead message can carry, since the field has 32 bits. */
 const ANNOUNCED_TIMEOUT_LIMIT_MS = 0xffff_ffff;
 
 interface RunningSuspicion {
   readonly suspicion: Suspicion;
   readonly timer: Timer;
-  /** Set when a confirmation shortens the timeout. The timer then fires one grace period early. */
+  /**
+   * Set when a confirmation shortens the timeout. The timer then fires one grace period before the
+   * deadline, so that the suspect is guaranteed that much time to refute.
+   */
   hasNewConfirmation: boolean;
   /** Whether the accusation has been resent to the suspect because no confirmation arrived. */
   wasReminded: boolean;
@@ -48,7 +51,7 @@ export class SuspicionTable {
   readonly #context: CoreContext;
   readonly #sendAccusation: SendAccusation;
   readonly #timedOut: (row: number, isUnconfirmed: boolean, nowMs: number) => void;
-  /** Keyed by the suspect's `NameKey.number`. */
+  /** The active suspicions, keyed by the suspect's `NameKey.number`. */
   readonly #running = new Map<number, RunningSuspicion>();
 
   /**
@@ -70,8 +73,8 @@ export class SuspicionTable {
   }
 
   /**
-   * The minimum suspicion timeout to announce with a failure; `undefined` if it is the profile's
-   * default.
+   * The minimum suspicion timeout to include in this member's dead messages. It is `undefined` if
+   * the timeout equals the default for the timing profile.
    */
   get tunedMinMs(): number | undefined {
     const { options, table } = this.#context;
@@ -87,7 +90,7 @@ export class SuspicionTable {
   start(key: NameKey, accuser: string, nowMs: number): void {
     const { options, table, timers } = this.#context;
     const bounds = suspicionBounds(table.size, { ...options, probeIntervalMs: this.#intervalMs });
-    // Neither the suspect nor its first accuser can confirm.
+    // Subtract two members, because neither the suspect nor its first accuser can confirm.
     const confirmationLimit = Math.min(bounds.confirmationLimit, Math.max(0, table.liveCount - 2));
     const suspicion = new Suspicion({ ...bounds, confirmationLimit }, accuser, nowMs);
     const dueMs = suspicion.isUnconfirmed ? suspicion.firstReminderMs : suspicion.deadlineMs;
@@ -143,23 +146,29 @@ export class SuspicionTable {
   }
 
   #arm({ hasNewConfirmation, suspicion, timer }: RunningSuspicion): void {
-    const earlierMs = hasNewConfirmation ? suspicion.adjustForRefusal(this.#intervalMs) : 0;
-    this.#context.timers.move(timer, suspicion.deadlineMs - earlierMs);
+    const gracePeriodMs = hasNewConfirmation ? suspicion.adjustForRefusal(this.#intervalMs) : 0;
+    this.#context.timers.move(timer, suspicion.deadlineMs - gracePeriodMs);
   }
 
-  /** Starts a grace period and returns true if there has been a new confirmation. */
+  /**
+   * If there has been a new confirmation, gives the suspect a grace period to refute and returns
+   * true.
+   */
   #grantGracePeriod(running: RunningSuspicion, row: number, nowMs: number): boolean {
     if (!running.hasNewConfirmation) return false;
     running.hasNewConfirmation = false;
     const { suspicion } = running;
-    const wasOver = suspicion.deadlineMs <= nowMs;
+    const hadExpired = suspicion.deadlineMs <= nowMs;
     suspicion.extendUntil(nowMs + suspicion.adjustForRefusal(this.#intervalMs));
     this.#arm(running);
-    if (wasOver) this.#sendAccusation(row, false, nowMs);
+    if (hadExpired) this.#sendAccusation(row, false, nowMs);
     return true;
   }
 
-  /** Resends the accusation and returns true if the suspicion is unconfirmed and unexpired. */
+  /**
+   * If the suspicion has no confirmations and has not expired, resends the accusation to the
+   * suspect and returns true.
+   */
   #remindSuspect(running: RunningSuspicion, row: number, nowMs: number): boolean {
     const { suspicion, timer, wasReminded } = running;
     if (!suspicion.isUnconfirmed || nowMs >= suspicion.deadlineMs) return false;

@@ -27,11 +27,12 @@ export interface SuspicionSettings {
 }
 
 /**
- * The bounds for a cluster of `memberCount` members.
+ * Returns the range of the suspicion timeout for a cluster of `memberCount` members.
  *
  *     min = multiplier · ⌊1000 · max(1, log₁₀ n)⌋ · interval / 1000      max = maxMultiplier · min
  *
- * `k = multiplier − 2`, or 0 if fewer than `k` others could confirm.
+ * The number of expected confirmations is `k = multiplier − 2`. It is 0 if the cluster has fewer
+ * than `k` members that could confirm.
  *
  * Source: behaviour specification §4.
  *
@@ -97,7 +98,10 @@ function seconds(ms: number): number {
  */
 const REFUSED_TIMEOUT_FACTOR = 0.5;
 
-/** The final fraction of the timeout, during which an unconfirmed accusation is resent. */
+/**
+ * An accusation that no peer has confirmed is resent to the suspect during this final fraction of
+ * the suspicion timeout.
+ */
 const REMINDER_SHARE = 1 / 3;
 
 /** The accusers and deadline of one active suspicion. */

@@ -12,17 +12,27 @@ import { hasAllVersions } from "./claim-validator.ts";
 import type { MemberTable } from "../members/member-table.ts";
 import { WireState, type PushPullNode } from "../wire/index.ts";
 
-/** `[pmin, pmax, pcur, dmin, dmax, dcur]`, as on the wire. */
+/**
+ * A member's version bytes in wire order: the minimum, maximum and current protocol version, then
+ * the same three for the delegate protocol.
+ */
 type Versions = Uint8Array;
 
-/** `[pmin, pmax, dmin, dmax]`: the versions that all live members understand. */
+/**
+ * The versions that all live members support: the minimum and maximum protocol version, then the
+ * minimum and maximum delegate protocol version.
+ */
 type CommonRange = [number, number, number, number];
 
 export type VersionCompatibility =
   | { readonly kind: "agreed"; readonly isLeftOut: (node: PushPullNode) => boolean }
   | { readonly kind: "refused"; readonly name: string; readonly message: string };
 
-/** Compares received records with our own table. O(received), and allocates nothing per member. */
+/**
+ * Checks that the alive members in a received push/pull and in the local table all speak versions
+ * that the others support. Takes O(n) time for n received records, and allocates nothing per
+ * member.
+ */
 export function checkVersionCompatibility(
   remote: readonly PushPullNode[],
   table: MemberTable,

@@ -11,7 +11,7 @@ export type Payload = string | Uint8Array;
 /** A type check, with a description of the expected type for error messages. @internal */
 export interface ArgumentKind {
   readonly expected: string;
-  /** The value may contain a key or a token, so an error shows only its type. */
+  /** Marks a value that may contain a key or a token. Error messages then show only its type. */
   readonly isSecret?: true;
   accepts(value: unknown): boolean;
 }
@@ -94,8 +94,8 @@ export function payloadBytes(
 }
 
 /**
- * Decodes the payload of an event, query or response as a string. Sending that text gives the same
- * bytes again, even if they are not UTF-8.
+ * Decodes the payload of an event, query or response as a string. Decoding is lossless: sending the
+ * string as a payload reproduces the original bytes, even if they are not valid UTF-8.
  *
  * @example
  * payloadText({ payload: Uint8Array.of(104, 105) }); // => "hi"

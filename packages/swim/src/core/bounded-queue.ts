@@ -4,7 +4,7 @@
  * `BoundedQueue` limits the item count and total size. `AsyncQueue` adds asynchronous reads for use
  * with `for await`. Callers are responsible for notifying the consumer of dropped items.
  *
- * This file imports nothing, since every command loads it.
+ * This file has no imports, because every CLI command loads it and imports would slow startup.
  *
  * @packageDocumentation
  */
@@ -34,7 +34,7 @@ const COMPACT_COUNT = 1_024;
 export class BoundedQueue<Item> {
   readonly #countLimit: number;
   readonly #bytesLimit: number;
-  /** Slots before `#head` have already been consumed. */
+  /** The backing array. Slots before `#head` have already been consumed. */
   #entries: ({ readonly item: Item; readonly bytes: number } | undefined)[] = [];
   #head = 0;
   #bytes = 0;
@@ -137,7 +137,7 @@ type Next<Item> = IteratorResult<Item, undefined>;
  * @internal
  */
 export class AsyncQueue<Item> {
-  /** The items that the reader has not asked for yet. */
+  /** The buffered items that have not been read yet. */
   readonly waiting: BoundedQueue<Item>;
   readonly #readers: ((next: Next<Item> | Promise<Next<Item>>) => void)[] = [];
   #failure: { readonly reason: unknown } | undefined;

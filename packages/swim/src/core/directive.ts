@@ -11,9 +11,9 @@ export type Directive<Event, Report> =
       readonly target: Endpoint;
       readonly bytes: Uint8Array;
       /**
-       * Marks a redundant copy sent to speed up gossip. The driver need not report a failure to
-       * send it, because pings and gossip rounds go to the same members and their failures are
-       * reported.
+       * Marks a redundant copy of an update, sent to speed up gossip. The driver need not report a
+       * failure to send it. Pings and gossip rounds go to the same members, so their send failures
+       * already reveal the problem.
        */
       readonly isCopy?: true;
     }
@@ -25,9 +25,9 @@ export type Directive<Event, Report> =
       readonly timeoutMs: number;
     }
   | { readonly kind: "write-stream"; readonly streamId: StreamId; readonly bytes: Uint8Array }
-  /** Send all written bytes, then close the connection. No event follows. */
+  /** Flush the written bytes, then close the connection. No stream event follows. */
   | { readonly kind: "close-stream"; readonly streamId: StreamId }
-  /** Close the connection at once, even if some bytes are not sent yet. No event follows. */
+  /** Close the connection immediately, discarding any unsent bytes. No stream event follows. */
   | { readonly kind: "reset-stream"; readonly streamId: StreamId }
   /** Deliver an event to the application. */
   | { readonly kind: "emit"; readonly event: Event }

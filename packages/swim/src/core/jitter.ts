@@ -10,9 +10,15 @@
  * about a second.
  */
 
-/** No jitter is needed up to this size: a typical socket can buffer two datagrams per member. */
+/**
+ * The largest cluster that needs no jitter. Up to this size, a typical socket can buffer two
+ * datagrams from every member.
+ */
 export const JITTER_THRESHOLD_MEMBERS = 64;
-/** The time that an agent needs to process one member's ack and response. */
+/**
+ * The width of the jitter window per responding member. This is the time that the receiving agent
+ * needs to process one member's ack and response.
+ */
 const MS_PER_MEMBER = 0.2;
 
 /**

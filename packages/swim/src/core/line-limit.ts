@@ -12,12 +12,14 @@ interface RateWindow {
   readonly reportHidden: (count: number) => void;
 }
 
-/** Counts the lines of each kind separately. */
+/** Rate-limits log lines, with a separate window for each kind of line. */
 export class LineLimit {
   readonly #lineCount: number;
   readonly #windowMs: number;
   readonly #windows = new Map<string, RateWindow>();
-  /** The time at which the next count of suppressed lines is due. */
+  /**
+   * The earliest time at which a window with suppressed lines ends and their count can be reported.
+   */
   #reportDueMs = Infinity;
 
   /** Allows `lineCount` lines of each kind per window. `lineCount` must be at least 1. */

@@ -1,8 +1,8 @@
 /**
  * Lifeguard's local health awareness. The counterpart in memberlist is `awareness.go`.
  *
- * A member that misses acks and nacks, or that others suspect, is probably slow. It then probes
- * less often and waits longer before it suspects others.
+ * A member that fails to receive expected acks and nacks, or that others suspect, is probably slow
+ * itself. It then probes less often and waits longer before it suspects others.
  *
  * Deviation: the Lifeguard paper also scales the probe timeout, and penalises a failed probe in
  * addition to its missed nacks. Like memberlist, we scale only the probe interval, and count the

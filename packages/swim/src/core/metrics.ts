@@ -5,7 +5,7 @@
  * Metrics never affect protocol behaviour.
  */
 
-/** The metrics emitted by the membership layer. For an event the value is 1. */
+/** The metrics emitted by the membership layer. Metrics that count occurrences have the value 1. */
 export type SwimQuantity =
   /** A membership update was accepted. */
   | "alive-accepted"
@@ -15,14 +15,14 @@ export type SwimQuantity =
   | "probe-ms"
   /** A regular probe began while the health score was above 0. */
   | "unhealthy-probe"
-  /** A suspect was declared dead with too few confirmations. */
+  /** A suspect was declared dead with fewer confirmations than expected. */
   | "unconfirmed-death"
   /** Markers for timing a gossip round, emitted synchronously around it with the value 0. */
   | "gossip-begun"
   | "gossip-ended"
   /** The duration of a push/pull initiated by this member, including the merge. */
   | "push-pull-ms"
-  /** The size of an encoded state that was sent or received. */
+  /** The encoded size of the push/pull state that was sent or received. */
   | "state-sent-bytes"
   | "state-received-bytes"
   /** How many members are in each state; measured whenever this member sends its state. */

@@ -8,17 +8,17 @@ export function randomIndex(random: () => number, length: number): number {
 
 /** Rejection sampling gives up after this many draws per table row. */
 const DRAWS_PER_ROW = 3;
-/** Tables with fewer than `count` times this many rows are searched exhaustively. */
+/** A table is searched exhaustively if it has fewer than this many rows per row to be chosen. */
 const EXHAUSTIVE_FACTOR = 3;
 
 /**
  * Chooses up to `count` different rows for which `isEligible` returns true.
  *
  * Small tables are shuffled and searched exhaustively. Large tables use rejection sampling, which
- * usually needs only a few draws. Sampling gives up after three draws per row, which can happen
- * when most members are dead. The counterpart in memberlist is `kRandomNodes`.
+ * usually needs only a few draws. Sampling stops after `3 * rowCount` draws, so it may return too
+ * few rows when most members are dead. The counterpart in memberlist is `kRandomNodes`.
  *
- * @param rowCount - rows are 0 … rowCount − 1.
+ * @param rowCount - the size of the table. Rows are numbered from 0.
  */
 export function chooseRows(
   random: () => number,

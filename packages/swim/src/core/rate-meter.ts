@@ -14,7 +14,10 @@ export class RateMeter {
     this.#notedMs = nowMs;
   }
 
-  /** Returns the decayed count. Under steady load, this equals the rate times 1.44 half-lives. */
+  /**
+   * Returns the decayed count. Under steady load, this equals rate × half-life / ln 2, which is the
+   * number of occurrences in 1.44 half-lives.
+   */
   amount(nowMs: number): number {
     // Fast path: most reads come directly after `note`.
     if (nowMs === this.#notedMs) return this.#amount;

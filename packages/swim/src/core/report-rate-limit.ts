@@ -9,7 +9,7 @@ import { TokenBucket } from "./token-bucket.ts";
 /** The rate limit for each report kind. */
 const REPORTS_PER_SECOND = 100;
 
-/** The report kinds that a remote sender can trigger at will. */
+/** The report kinds that are rate-limited, because a remote sender can trigger them at will. */
 export const rateLimitedReportKinds: ReadonlySet<SwimReport["kind"]> = new Set([
   "packet-rejected",
   "stream-accepted",
@@ -53,11 +53,14 @@ export class ReportLimit<Report extends { readonly kind: string }> {
   readonly #limits = new Map<Report["kind"], KindLimit>();
 
   /**
-   * @param provoked - the report kinds to limit. Each kind has its own token bucket.
+   * @param limitedKinds - the report kinds to limit. Each kind has its own token bucket.
    * @param levelOf - returns a report's log level, which the suppression summary inherits.
    */
-  constructor(provoked: ReadonlySet<Report["kind"]>, levelOf?: (report: Report) => ReportLevel) {
-    this.#limitedKinds = provoked;
+  constructor(
+    limitedKinds: ReadonlySet<Report["kind"]>,
+    levelOf?: (report: Report) => ReportLevel,
+  ) {
+    this.#limitedKinds = limitedKinds;
     this.#levelOf = levelOf;
   }
 

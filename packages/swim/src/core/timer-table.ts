@@ -5,9 +5,9 @@
  * Timers with the same deadline run in insertion order, which keeps execution deterministic.
  */
 
-/** The timer has run, or was cancelled. */
+/** The `heapIndex` of a timer that has run or was cancelled. */
 const IDLE = -1;
-/** `runDue` has removed the timer from the heap and will run it next. */
+/** The `heapIndex` of a timer that `runDue` has removed from the heap but has not run yet. */
 const DUE = -2;
 
 /** A handle for rescheduling or cancelling a timer. @internal */
@@ -16,7 +16,7 @@ export class Timer {
   /** The insertion sequence number, which breaks ties between equal deadlines. */
   order: number;
   readonly run: (nowMs: number) => void;
-  /** The index in the heap; or `IDLE` or `DUE`. */
+  /** The timer's index in the heap, or `IDLE` or `DUE` if it is not in the heap. */
   heapIndex: number = IDLE;
 
   constructor(dueMs: number, order: number, run: (nowMs: number) => void) {
@@ -46,7 +46,9 @@ export class TimerTable {
     return this.#heap[0]?.dueMs ?? Infinity;
   }
 
-  /** @param dueMs - if it is in the past, the timer runs at the next `runDue`. */
+  /**
+   * Schedules `run` for the time `dueMs`. If that time has passed, it runs at the next `runDue`.
+   */
   set(dueMs: number, run: (nowMs: number) => void): Timer {
     const timer = new Timer(dueMs, 0, run);
     this.move(timer, dueMs);

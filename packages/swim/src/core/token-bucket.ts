@@ -19,7 +19,7 @@ export class TokenBucket {
   readonly #perSecond: number;
   readonly #burst: number;
   readonly #debtLimit: number;
-  /** The balance as of `#countedMs`. */
+  /** The token balance at the time `#countedMs`, not including any refill since then. */
   #tokens: number;
   #countedMs = 0;
 

@@ -1,7 +1,7 @@
 /**
  * "Did you mean" warnings for unknown options. Unknown options are not errors, because applications
  * often pass one object to several functions. A warning is printed only for a likely typo, or for
- * an option that this function accepts under a different name.
+ * an option that the called function accepts under a different name.
  *
  * Unlike all other diagnostics, these warnings bypass the report mechanism. They are meant for the
  * developer, and the misspelt option could be `onReport` itself.
@@ -15,12 +15,19 @@ interface Platform {
 
 /** The maximum number of distinct names to warn about. */
 const WARNED_NAME_LIMIT = 64;
-/** The minimum name length for a prefix or suffix match, such as `timeout` for `timeoutMs`. */
+/**
+ * An unknown name must be at least this long to match the start or end of a known option, as
+ * `timeout` matches `timeoutMs`.
+ */
 const MIN_PARTIAL_MATCH_LENGTH = 4;
 /** Typo detection allows one edit per this many characters. */
-const LETTERS_PER_ERROR = 4;
+const CHARACTERS_PER_EDIT = 4;
 
-/** Options whose absence leaves a member exposed, with patterns for names used in their place. */
+/**
+ * The options that leave a member insecure if they are missing. For each option, `others` lists
+ * valid alternatives, `lookalikes` matches wrong names that callers might use for it, and `effect`
+ * describes the risk.
+ */
 const SECURITY_OPTIONS = [
   {
     meant: "encryptKey",
@@ -58,7 +65,8 @@ export function warnOfMisspelling(call: string, options: object, known: readonly
 }
 
 /**
- * Warns once about each option that this function expects under a different name or path.
+ * Warns once about each option that the function named by `call` expects under a different name or
+ * path.
  *
  * @param places - maps each misplaced option to its correct name.
  * @internal
@@ -76,8 +84,8 @@ export function warnOfMisplacing(
 
 /**
  * Warns if the caller apparently tried to set an encryption key or bind address, but used an
- * unknown option or an empty key. Typo detection would miss the very different names that other
- * libraries use. Call this before `warnOfMisspelling` and `warnOfMisplacing`.
+ * unknown option or an empty key. Other libraries have very different names for these options,
+ * which typo detection would miss. Call this before `warnOfMisspelling` and `warnOfMisplacing`.
  *
  * @param isKnown - whether an option name is valid. Nested options are passed as `swim.NAME`.
  * @internal
@@ -125,9 +133,9 @@ function printWarning(message: string, code: string): void {
 function looksLike(name: string, option: string): boolean {
   const [given, meant] = [normalizeName(name), normalizeName(option)];
   if (given.length >= MIN_PARTIAL_MATCH_LENGTH && meant.startsWith(given)) return true;
-  const errorLimit = Math.round(meant.length / LETTERS_PER_ERROR);
-  if (Math.abs(given.length - meant.length) > errorLimit) return false;
-  return editDistance(given, meant) <= errorLimit;
+  const editLimit = Math.round(meant.length / CHARACTERS_PER_EDIT);
+  if (Math.abs(given.length - meant.length) > editLimit) return false;
+  return editDistance(given, meant) <= editLimit;
 }
 
 /**

@@ -39,7 +39,10 @@ export class AckTable {
   readonly #capabilityBit: number;
   #lastSequenceNumber: number;
 
-  /** @param capabilityBit - the high bit to add to every 31-bit sequence number, or 0. */
+  /**
+   * @param capabilityBit - added to every 31-bit sequence number. It is either 0 or the top bit,
+   *   which advertises to peers that this member uses eager gossip.
+   */
   constructor(context: CoreContext, capabilityBit: number) {
     this.#context = context;
     this.#capabilityBit = capabilityBit;

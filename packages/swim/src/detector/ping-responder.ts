@@ -35,9 +35,9 @@ type UnknownPingerListener = (pinger: Pinger, nowMs: number) => void;
 
 const NO_PAYLOAD = new Uint8Array(0);
 /**
- * The rate limit for responses to unknown senders. A new member is unknown until its alive message
- * arrives. Legitimate traffic stays far below the limit, because each member is pinged about once a
- * second.
+ * The rate limit for responses to unknown senders. They must get responses, because a new member is
+ * unknown until its alive message arrives. Legitimate traffic stays far below the limit, because
+ * each member is pinged about once a second.
  */
 const UNKNOWN_SENDERS_PER_SECOND = 1_000;
 
@@ -47,7 +47,10 @@ export class PingResponder {
   readonly #dissemination: Dissemination;
   readonly #acks: AckTable;
   readonly #onUnknownPinger: UnknownPingerListener;
-  /** Rate-limits packets to non-member addresses taken from a message body. */
+  /**
+   * Rate-limits packets to non-members whose address comes from a message body: a reply address, or
+   * the target of an indirect ping.
+   */
   readonly #nonMemberTokens: TokenBucket;
   /** Rate-limits responses to the UDP source address of a non-member. */
   readonly #unknownSenderTokens = new TokenBucket(UNKNOWN_SENDERS_PER_SECOND);

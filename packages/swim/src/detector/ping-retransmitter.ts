@@ -3,8 +3,9 @@
  *
  * Most missing acks are caused by packet loss. A retransmission costs two datagrams, whereas an
  * indirect probe through three relays costs twelve and a TCP connection. Each retransmission is
- * sent halfway through the remaining timeout, so the probe takes no longer. It uses a new sequence
- * number, so that its ack does not inflate the measured RTT.
+ * sent halfway through the remaining timeout, so retransmitting does not lengthen the probe. A
+ * retransmission has a new sequence number, so that its ack is not timed from the first ping, which
+ * would inflate the measured RTT.
  *
  * Deviation: memberlist sends one direct ping.
  */
@@ -57,7 +58,7 @@ export class PingRetransmitter {
     if (nowMs >= probe.indirectMs) return;
     const waiter: AckWaiter = {
       expectsFrom: (address) => probe.expectsFrom(address),
-      handleAck: (_message, _source, answeredMs) => probe.succeedLate(answeredMs),
+      handleAck: (_message, _source, ackedMs) => probe.succeedLate(ackedMs),
       // Nothing to do: the original ping has the same deadline, and its expiry ends the probe.
       handleExpired: () => {},
     };

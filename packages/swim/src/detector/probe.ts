@@ -11,9 +11,9 @@
  * Deviation: if the probe fails and the TCP connection was refused, the suspicion timeout is
  * shortened (`claims/suspicion.ts`). memberlist does not use this evidence.
  *
- * Deviation: a few members direct their next probe at a newly suspected member. In memberlist, the
- * confirmations wait until the round robin reaches the suspect, which dominates the detection time
- * at 4 to 8 members.
+ * Deviation: a few members direct their next probe at a newly suspected member. In memberlist, a
+ * peer can only confirm a suspicion once its round-robin probing reaches the suspect. That wait
+ * dominates the detection time in clusters of 4 to 8 members.
  *
  * Source: SWIM §3.1, §4.3; Lifeguard §IV (health, buddy system, nacks); behaviour specification §5.
  */
@@ -57,7 +57,7 @@ export interface ProbeParts {
 export class Prober {
   readonly #context: CoreContext;
   readonly #parts: ProbeParts;
-  #round: Probe | undefined;
+  #activeProbe: Probe | undefined;
   #hasMissedTick = false;
   /** The suspect that the next probe targets, unless its suspicion has ended by then. */
   #prioritySuspect: NameKey | undefined;
@@ -74,7 +74,7 @@ export class Prober {
     if (intervalMs === 0) return;
     const timer: Timer = timers.set(nowMs + random() * intervalMs, (tickMs) => {
       timers.move(timer, Math.max(timer.dueMs + intervalMs, tickMs));
-      if (this.#round === undefined) this.#startRound(tickMs);
+      if (this.#activeProbe === undefined) this.#startProbe(tickMs);
       else this.#hasMissedTick = true;
     });
   }
@@ -102,15 +102,15 @@ export class Prober {
   }
 
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
-    this.#round?.handleDatagramFailure(failure, nowMs);
+    this.#activeProbe?.handleDatagramFailure(failure, nowMs);
   }
 
   #takeTarget(): number | undefined {
     const { options, table } = this.#context;
     const row = this.#prioritySuspect && table.row(this.#prioritySuspect);
     this.#prioritySuspect = undefined;
-    // Several suspects indicate a mass failure, where the round robin is needed to find the other
-    // victims.
+    // Probe a suspect out of turn only if it is the only suspect. Several suspects indicate a mass
+    // failure, where round-robin probing is needed to find the other failed members.
     const hasOneSuspect = this.#parts.membership.suspectCount === 1;
     if (hasOneSuspect && row !== undefined && table.state(row) === "suspect") return row;
     return this.#parts.order.next(
@@ -118,16 +118,16 @@ export class Prober {
     );
   }
 
-  #startRound(nowMs: number): void {
+  #startProbe(nowMs: number): void {
     const row = this.#takeTarget();
     if (row === undefined) return;
-    this.#round = new Probe(this.#context, this.#parts, row, nowMs, (endedMs) => {
-      this.#round = undefined;
+    this.#activeProbe = new Probe(this.#context, this.#parts, row, nowMs, (endedMs) => {
+      this.#activeProbe = undefined;
       if (!this.#hasMissedTick) return;
       this.#hasMissedTick = false;
-      this.#startRound(endedMs);
+      this.#startProbe(endedMs);
     });
-    this.#round.begin(nowMs);
+    this.#activeProbe.begin(nowMs);
   }
 }
 
@@ -176,7 +176,8 @@ class Probe implements AckWaiter, RetransmittedProbe {
     this.#incarnation = table.incarnation(row);
     this.#sentMs = nowMs;
     this.deadlineMs = nowMs + health.scale(options.probeIntervalMs);
-    // Set this timer before calling `expect`, so that it fires first if the deadlines are equal.
+    // Set the indirect probe timer before `expect` sets the probe's expiry timer. Timers with equal
+    // deadlines run in insertion order, so indirect probing then starts first.
     this.indirectMs = Math.min(nowMs + options.probeTimeoutMs, this.deadlineMs);
     this.#indirectTimer = context.timers.set(this.indirectMs, (firedMs) => {
       const { endpoint, name } = this.#record;
@@ -243,6 +244,8 @@ class Probe implements AckWaiter, RetransmittedProbe {
   }
 
   /**
+   * Records that a relay has sent a nack.
+   *
    * Deviation: memberlist counts every nack. Here each relay counts once, so that a duplicated
    * datagram does not hide that another relay is silent.
    */

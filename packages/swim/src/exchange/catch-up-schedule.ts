@@ -7,23 +7,31 @@
  * contains only the local record, since peers already know the other records.
  *
  * After a mass join or a partition, every member catches up
- * (`gossip/strategies/catch-up-trigger.ts`). Periodic push/pulls continue meanwhile, because probes
- * alone provide too few confirmations in a mass failure. See docs/evidence.md#other-optimisations
- * for measurements.
+ * (`gossip/strategies/catch-up-trigger.ts`). Periodic push/pulls continue meanwhile. The suspect
+ * records in them count as confirmations, and in a mass failure probes alone would confirm too few
+ * suspicions. See docs/evidence.md#other-optimisations for measurements.
  *
  * Deviation: memberlist waits for the next periodic push/pull.
  */
 import { type PushPullMessage, WireState } from "../wire/index.ts";
 
-/** A catch-up waits one to two times this long, so that our alive message can spread first. */
+/**
+ * The minimum delay before a catch-up push/pull, which lets our alive message spread first. Jitter
+ * can up to double the delay.
+ */
 const BASE_DELAY_MS = 800;
 /** A catch-up is postponed until this long after a burst of joins or accusations. */
 const QUIET_PERIOD_MS = 300;
 /** The maximum jitter added to the quiet period, so that members do not all sync at once. */
 const JITTER_MS = 400;
-/** The maximum postponement. The periodic push/pull interval applies instead if it is shorter. */
+/**
+ * The longest that bursts of joins or accusations can postpone a catch-up. If the periodic
+ * push/pull interval is shorter, that interval is the limit.
+ */
 const MAX_DELAY_MS = 30_000;
-/** Catch-up is unnecessary if the periodic push/pull interval is no longer than this. */
+/**
+ * Catch-up push/pulls are unnecessary if the periodic push/pull interval is this long or shorter.
+ */
 export const CATCH_UP_WITHIN_MS: number = 2 * BASE_DELAY_MS;
 /** Catch-up ends after this many consecutive push/pulls that find no new members. */
 const STABLE_EXCHANGES_REQUIRED = 2;
@@ -32,9 +40,9 @@ const STABLE_EXCHANGES_REQUIRED = 2;
  * Removes suspect records from a catch-up response. The local member's record is kept, so that it
  * can refute.
  *
- * Merging a suspect record counts as confirming the suspicion. All members catch up after a
- * partition, so every suspicion timeout would otherwise drop to its minimum without any probe of
- * the suspect.
+ * Merging a suspect record counts as confirming the suspicion, and all members catch up after a
+ * partition. If these records were merged, every suspicion timeout would drop to its minimum
+ * although nobody had probed the suspect again.
  */
 export function withoutSuspects(response: PushPullMessage, localName: string): PushPullMessage {
   const nodes = response.nodes.filter(

@@ -24,7 +24,8 @@ export function adoptIpv4Encoding(
   if (known === undefined || row === undefined || membership.isLeaving) return;
   const { address, meta } = table.record(row);
   if (known.address.length === address.length || !sameAddress(known.address, address)) return;
-  // Do not switch for a dead record, which will soon be reaped, if peers have already accepted the
+  // Keep the current encoding if the peer's record of this member is dead or left, and we already
+  // know other members. That record will soon be reaped, and the other members have accepted the
   // current encoding.
   const isGone = known.state === WireState.dead || known.state === WireState.left;
   if (isGone && table.size > 1) return;

@@ -10,7 +10,10 @@ import type { CoreContext } from "../core-context.ts";
 import { randomIndex } from "../core/random-choice.ts";
 import type { Endpoint } from "../endpoint.ts";
 
-/** The rest of a group is skipped once this many peers have responded. */
+/**
+ * Once this many peers in a group of targets (such as the addresses of one DNS name) have
+ * responded, the rest of the group is skipped.
+ */
 const RESPONSES_PER_GROUP = 3;
 
 interface Group<Target> {

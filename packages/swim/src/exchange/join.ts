@@ -23,8 +23,8 @@ export interface JoinTarget {
   readonly text: string;
   /**
    * Marks interchangeable targets, such as the addresses of one DNS name. The join contacts a group
-   * in random order, and skips the rest of the group once three other members have answered.
-   * Default: always contacted.
+   * in random order, and skips the rest of the group once three other members have responded.
+   * Default: no group, so the target is always contacted.
    */
   readonly group?: string;
 }
