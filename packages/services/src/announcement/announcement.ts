@@ -31,17 +31,20 @@ export interface AnnouncementInput {
   readonly instances: readonly (AnnouncedInstance | undefined)[];
   /** The `documentHash` of these instances. */
   readonly hash: string;
-  /** The member's remaining tags, including its drain tags. */
+  /** The member's tags other than those that announce instances. This includes its drain tags. */
   readonly otherTags: Tags;
 }
 
 /** The tags that announce a member's instances. */
 export interface Announcement {
-  /** These tags fit alongside the member's other tags, even if instance states change later. */
+  /**
+   * The tags to add to the member's other tags. The total stays within the size limit even if the
+   * instances change state later.
+   */
   readonly tags: Tags;
   /**
-   * Whether there is still space to drain the member or any one service. Startup should fail if
-   * there is not.
+   * Whether the tags leave enough space for a drain tag, either for the whole member or for any one
+   * service. Startup should fail if they do not.
    */
   readonly hasRoomForDrain: boolean;
 }
@@ -109,8 +112,9 @@ function fitsPortTag({ fields, state }: AnnouncedInstance): boolean {
 }
 
 /**
- * Selects one instance per service from the instances that a port tag can describe. The first
- * usable instance is preferred, and the first instance is the fallback.
+ * Selects the instance that each service's port tag describes. An instance is eligible if it has a
+ * port, uses the member's address and has a service name that is a DNS label. The first usable
+ * eligible instance is chosen, or the first eligible instance if none is usable.
  */
 function selectForPortTags(
   instances: readonly AnnouncedInstance[],
@@ -148,8 +152,9 @@ function reasonTag(instance: AnnouncedInstance | undefined, position: number): T
 }
 
 /**
- * Reserves space for a drain by replacing the current drain tags with a worst-case placeholder. If
- * the current drain tags are longer than the placeholder, they are kept.
+ * Returns `tags` with the drain tags replaced by a worst-case placeholder, which reserves space for
+ * a future drain. If the current drain tags are longer than the placeholder, returns `tags`
+ * unchanged.
  */
 function withLongestDrain(tags: Tags, instances: readonly AnnouncedInstance[]): Tags {
   const names = instances.map(({ fields }) => fields.service);

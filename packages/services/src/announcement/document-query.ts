@@ -21,7 +21,7 @@ export interface HashedDocument {
 
 /** One page of a service document. */
 export interface DocumentPage {
-  /** The size of the whole document. */
+  /** The size of the whole document, in bytes. */
   readonly totalBytes: number;
   readonly bytes: Uint8Array;
 }
@@ -41,7 +41,8 @@ export function requestedHash(request: Uint8Array): string {
 }
 
 /**
- * Encodes a response that contains as much of the document as fits into `byteLimit`.
+ * Encodes the response to a page request. The page starts at the requested offset, and is as long
+ * as it can be without the response exceeding `byteLimit`.
  *
  * @returns `undefined` if the request is invalid or is for another document. The caller should then
  *   send no response.

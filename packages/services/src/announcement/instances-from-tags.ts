@@ -14,7 +14,7 @@ import { readDocumentTag, readWithheld, reasonTagName } from "./state-tags.ts";
 /** A service with all its instances, regardless of their state. */
 export interface Service<Member extends TaggedMember = TaggedMember> {
   readonly name: string;
-  /** Sorted by the name of the member. */
+  /** The service's instances, sorted by member name. */
   readonly instances: readonly ServiceInstance<Member>[];
   readonly usableCount: number;
 }

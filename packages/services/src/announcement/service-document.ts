@@ -10,18 +10,28 @@
  *
  * Older consumers reject the whole document if they cannot parse an entry of `instances`, such as a
  * name with a dot. Such entries go into `more_instances`, where a consumer skips invalid entries
- * individually. Position numbers continue from `instances` into `more_instances`.
+ * individually. An instance's position, by which the member's tags refer to it, is its index in the
+ * two arrays concatenated.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { checkInstances, instanceFields, isWarningWeight } from "../instance/instance-fields.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 
-/** A member's instances, indexed by position. Empty or unrecognised entries are `undefined`. */
+/**
+ * A member's instances, in document order. The member's tags refer to an instance by its index in
+ * this array, called its position. Empty or unrecognised entries are `undefined`.
+ */
 export type ServiceDocument = readonly (InstanceFields | undefined)[];
 
-/** The maximum document size, which allows for 64 KiB of values plus JSON keys and escapes. */
+/**
+ * The maximum size of an encoded document, in bytes. It allows for 64 KiB of field values, plus the
+ * JSON keys and escapes.
+ */
 export const DOCUMENT_BYTES_LIMIT = 262_144;
-/** Each position needs a one-byte state letter in the tags, which are limited to 512 bytes. */
+/**
+ * The maximum number of entries in a document. Each entry needs a one-byte state letter in the
+ * member's tags, and the tags are limited to 512 bytes.
+ */
 const POSITION_LIMIT = 512;
 
 /** The JSON key and the validator of a field. */
@@ -97,14 +107,20 @@ export function decodeDocument(bytes: Uint8Array): ServiceDocument {
 }
 
 /**
- * Whether older consumers can parse this instance. Members sort incompatible instances last,
- * because every entry after an incompatible instance also moves to `more_instances`.
+ * Whether older consumers can parse this instance. They cannot if its service name contains a dot.
+ *
+ * Members put incompatible instances last in the document. The first incompatible instance and
+ * every entry after it go into `more_instances`, which older consumers do not read.
  */
 export function isLegacyCompatible({ service }: InstanceFields): boolean {
   return !service.includes(".");
 }
 
-/** @throws {RangeError} if the size exceeds {@link DOCUMENT_BYTES_LIMIT}. */
+/**
+ * Validates the size of an encoded document.
+ *
+ * @throws {RangeError} if the size exceeds {@link DOCUMENT_BYTES_LIMIT}.
+ */
 export function checkDocumentSize(byteCount: number): void {
   if (byteCount <= DOCUMENT_BYTES_LIMIT) return;
   throw new RangeError(
@@ -159,7 +175,10 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Extra keys are rejected because consumers pass this object on unchanged. */
+/**
+ * Whether the value has exactly the keys `address` and `port`. Extra keys are rejected because
+ * consumers pass the object on unchanged, and would expose those keys to their clients.
+ */
 function isTaggedAddress(value: unknown): boolean {
   if (!isObject(value) || Object.keys(value).length !== 2) return false;
   return isString(value["address"]) && Number.isInteger(value["port"]);

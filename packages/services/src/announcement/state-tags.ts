@@ -12,18 +12,21 @@ import { ANNOUNCED_STATES, type AnnouncedState } from "../instance/instance.ts";
 
 /** The name of the tag that holds the document hash and the state letters. */
 export const DOCUMENT_TAG = "serf.services";
-/** The name of the tag that marks `critical` port tags as `held` or `standby`. */
+/**
+ * The name of the tag that lists the services that are `held` or on `standby`. A port tag cannot
+ * express these states, and shows them as `critical`.
+ */
 export const WITHHELD_TAG = "serf.withheld";
 
 const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 /**
- * Older members use this letter as a placeholder for a removed instance. Every other letter is the
- * initial of a state's name.
+ * The letter in the `serf.services` tag that older members use as a placeholder for a removed
+ * instance. Every other letter in that tag is the initial of a state's name.
  */
 const REMOVED_LETTER = "g";
 
-/** Instance states, indexed by document position. Removed instances are `undefined`. */
+/** The state of each instance, in service document order. Removed instances are `undefined`. */
 export type PositionStates = readonly (AnnouncedState | undefined)[];
 
 /** The decoded `serf.services` tag. */
@@ -70,7 +73,10 @@ export function readWithheld(tags: Tags, service: string): "held" | "standby" | 
   return state === "held" || state === "standby" ? state : undefined;
 }
 
-/** Unknown letters from newer versions are read as `standby`, which never receives traffic. */
+/**
+ * Decodes a state letter. An unknown letter, which a newer version might send, is read as `standby`
+ * so that the instance receives no traffic.
+ */
 function readLetter(letter: string): AnnouncedState | undefined {
   if (letter === REMOVED_LETTER) return undefined;
   return ANNOUNCED_STATES.find((state) => state[0] === letter) ?? "standby";

@@ -7,7 +7,10 @@ import type { CatalogueView } from "../reader/catalogue-view.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { TwoChoices } from "./two-choices.ts";
 
-/** Long enough for health checks or failure detection to remove most broken instances. */
+/**
+ * How long a failing backend is ejected (taken out of rotation). This is long enough for health
+ * checks or failure detection to remove most broken instances.
+ */
 const EJECTION_MS = 5_000;
 const CONSECUTIVE_ERRORS_TO_EJECT = 3;
 
@@ -40,7 +43,7 @@ export interface Attempt<Member extends TaggedMember> {
   readonly retriesLeft: number;
 }
 
-/** The service to balance. See `ServiceClientOptions` for the settings. */
+/** The settings of a load balancer. `ServiceClientOptions` documents `preferTag` and `retries`. */
 export interface BalancerOptions {
   readonly service: string;
   readonly preferTag: string | undefined;
@@ -57,8 +60,8 @@ export class LoadBalancer<Member extends TaggedMember> {
   #localTagValue: string | undefined;
   #backends = new Map<string, Backend<Member>>();
   /**
-   * The candidates for first attempts. The pool is rebuilt when the instance list changes, and when
-   * an ejection starts or ends.
+   * The backends from which a call's first attempt is chosen. The pool is rebuilt when the instance
+   * list changes, and when an ejection starts or ends.
    */
   #pool = new TwoChoices<Backend<Member>>([]);
   #poolExpiresMs = -Infinity;
@@ -79,7 +82,11 @@ export class LoadBalancer<Member extends TaggedMember> {
     return { backend, previous: undefined, retriesLeft: this.#options.retries };
   }
 
-  /** Records how an attempt ended. @returns whether this started an ejection. */
+  /**
+   * Records how an attempt ended.
+   *
+   * @returns whether this outcome ejected a backend that was in rotation.
+   */
   finish({ backend }: Attempt<Member>, outcome: AttemptOutcome, nowMs: number): boolean {
     backend.inFlight -= 1;
     if (outcome === "success") backend.consecutiveFailures = 0;
@@ -94,9 +101,9 @@ export class LoadBalancer<Member extends TaggedMember> {
   }
 
   /**
-   * Starts the attempt that follows a finished one, on an instance that the call has not tried.
+   * Starts a retry of a finished attempt, on an instance that the call has not tried yet.
    *
-   * @returns `undefined` if the call is over.
+   * @returns `undefined` if the call should not be retried.
    */
   retry(
     previous: Attempt<Member>,
@@ -113,8 +120,9 @@ export class LoadBalancer<Member extends TaggedMember> {
     const candidates = preferring([...untried.values()], (each) => each.consecutiveFailures === 0);
     const backend = this.#poolOf(candidates, nowMs).choose(this.#options.random);
     if (backend === undefined) return undefined;
-    // Failover to a healthy instance bypasses the budget. It moves only the requests that were in
-    // flight at the ejection, and in an outage there is no healthy instance to move them to.
+    // Failover from an ejected backend to a healthy backend bypasses the retry budget, because it
+    // cannot cause a retry storm. It affects only the requests that were in flight when the backend
+    // was ejected, and during a full outage there is no healthy backend to fail over to.
     const isFailover = isEjected(previous.backend, nowMs) && isHealthy(backend, nowMs);
     if (!isFailover && !this.#budget.withdraw(nowMs)) return undefined;
     backend.inFlight += 1;
@@ -152,8 +160,8 @@ export class LoadBalancer<Member extends TaggedMember> {
   }
 
   /**
-   * Excludes ejected backends and then applies `preferTag`. If every backend is ejected, the pool
-   * contains all of them.
+   * Builds a pool of the backends that are not ejected, narrowed to those that match `preferTag` if
+   * any do. If every backend is ejected, the pool contains all of them.
    */
   #poolOf(backends: readonly Backend<Member>[], nowMs: number): TwoChoices<Backend<Member>> {
     const available = backends.filter((each) => !isEjected(each, nowMs));

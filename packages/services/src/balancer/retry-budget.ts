@@ -8,15 +8,21 @@ const RETRIES_PER_CALL = 0.2;
  * The balance may be overdrawn by this many retries, so that a client with few calls can retry too.
  */
 const OVERDRAFT = 20;
-/** Credit and debt both decay exponentially with this time constant. */
+/**
+ * The time constant with which the balance decays exponentially towards zero, whether it is
+ * positive or negative.
+ */
 const DECAY_MS = 10_000;
 
-/** In the long run, allows one retry per five calls, plus two retries per second. */
+/**
+ * Limits the rate of retries. In the long run, it allows one retry per five calls, plus two retries
+ * per second.
+ */
 export class RetryBudget {
   #balance = 0;
   #updatedMs = -Infinity;
 
-  /** Records a new call. */
+  /** Records a new call, which earns a fraction of a retry. */
   deposit(nowMs: number): void {
     this.#decay(nowMs);
     this.#balance += RETRIES_PER_CALL;

@@ -8,7 +8,7 @@ interface Candidate {
   readonly inFlight: number;
 }
 
-/** A fixed set of candidates. Each choice takes logarithmic time. */
+/** Chooses among a fixed set of weighted candidates. Each choice takes logarithmic time. */
 export class TwoChoices<Each extends Candidate> {
   readonly #candidates: readonly Each[];
   readonly #cumulativeWeights: readonly number[];
@@ -20,8 +20,11 @@ export class TwoChoices<Each extends Candidate> {
   }
 
   /**
-   * The draws are independent and the first wins a tie, so that an idle service splits its traffic
-   * by weight. Drawing two distinct candidates would put a small canary into every comparison.
+   * Draws two candidates by weight and returns the less loaded one.
+   *
+   * The draws are independent and the first draw wins a tie, so an idle service splits its traffic
+   * by weight. If the two candidates had to be distinct, a low-weight canary beside one large
+   * instance would be in every comparison, and would get more than its share under load.
    */
   choose(random: () => number): Each | undefined {
     const first = this.#draw(random());

@@ -23,8 +23,8 @@ export interface TlsSettings {
 export interface HttpProbe extends TlsSettings {
   readonly kind: "http";
   /**
-   * A URL that starts with `/` is resolved against the instance's address and port. A URL without a
-   * host uses the instance's address.
+   * The URL to request. A URL that starts with `/` is resolved against the instance's address and
+   * port. A URL without a host uses the instance's address.
    */
   readonly url: string;
   readonly method: string;
@@ -38,10 +38,10 @@ export interface HttpProbe extends TlsSettings {
 /** A health check that uses the gRPC health checking protocol. */
 export interface GrpcProbe extends TlsSettings {
   readonly kind: "grpc";
-  /** An empty host means the instance's address. */
+  /** The host to connect to, or an empty string for the instance's address. */
   readonly host: string;
   readonly port: number;
-  /** An empty service name checks the whole server. */
+  /** The gRPC service to check, or an empty string to check the whole server. */
   readonly service: string;
   readonly usesTls: boolean;
 }
@@ -99,7 +99,7 @@ export interface DeclaredCheck {
 export const CHECK_LIMIT = 32;
 
 interface KindReader<Kind> {
-  /** A check is of this kind if it has one of these keys. */
+  /** The definition keys that select this check type. Any one of them is enough. */
   readonly keys: readonly string[];
   read(fields: FieldReader, defaults: CheckDefaults): Kind | undefined;
 }
@@ -257,7 +257,10 @@ function readState(fields: FieldReader, key: string): CheckState | undefined {
   return fields.addInvalidValue(key, "passing, warning or critical");
 }
 
-/** Reads the `rise` or `fall` threshold. As in Consul, 0 is equivalent to 1. */
+/**
+ * Reads the `rise` or `fall` threshold from its native key or its Consul key. The Consul key also
+ * accepts 0, which is equivalent to 1.
+ */
 function readCount(fields: FieldReader, keys: Record<EntryForm, string>, fallback: number): number {
   const own = fields.integer(keys.own, 1, MAX_RESULT_COUNT);
   const consul = fields.integer(keys.consul, 0, MAX_RESULT_COUNT);

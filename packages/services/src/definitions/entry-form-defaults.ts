@@ -48,8 +48,9 @@ const CONSUL_CHECK_KEYS = [
 ];
 
 /**
- * Detects Consul's format by a `service` wrapper or by Consul-specific keys. Definitions from the
- * Consul API and from `.hcl` files always have the wrapper.
+ * Returns the format of a definition. It is in Consul's format if it is wrapped in `{ service: … }`
+ * or uses a Consul-specific key. Definitions from the Consul API and from `.hcl` files always have
+ * the wrapper.
  */
 export function formOf(entry: unknown): EntryForm {
   const has = (object: unknown, key: string): boolean => rawValue(object, key) !== undefined;

@@ -11,13 +11,18 @@ export interface KnownKeys {
   readonly refused?: readonly string[];
 }
 
-/** Consul clients send a zero duration to mean that the field is unset. */
+/**
+ * Matches a zero duration such as `0s`, which Consul clients send to mean that a field is unset.
+ */
 const ZERO_DURATION = /^\s*0+(?:ns|ms|s|m|h)?\s*$/;
 
 const MIN_DURATION_MS = 10;
-/** No valid object has this many keys, even if it uses every Consul key. */
+/**
+ * The maximum number of keys in an object. No valid object has this many, even if it uses every
+ * Consul key.
+ */
 const KEY_LIMIT = 64;
-/** No valid Consul definition is nested deeper than this. */
+/** The maximum nesting depth that `isUnset` inspects. No valid Consul definition is deeper. */
 const DEPTH_LIMIT = 6;
 /** Values are truncated to this length in error messages. */
 const QUOTED_LENGTH = 60;
@@ -53,7 +58,8 @@ export class FieldReader {
         }
         this.#values.set(key, value);
       } else if (refused.some(matchesKey)) {
-        // Accept "default", the only namespace and partition in a Consul without these features.
+        // Accept the namespace and the partition "default". They are the only ones that exist in a
+        // Consul installation that does not use these features.
         if (isUnset(value) || (value === "default" && ["namespace", "partition"].some(matchesKey)))
           continue;
         this.addError(`${what} uses the Consul key ${quoted}, which Serf does not support`);
@@ -76,13 +82,16 @@ export class FieldReader {
     return this.#values.get(key);
   }
 
-  /** Records a validated value in the normalised copy, `understood`. */
+  /** Records a validated value in `normalised`, and returns the value. */
   keep<Value>(key: string, value: Value): Value {
     if (value !== undefined) this.normalised[key] = value;
     return value;
   }
 
-  /** Rejects invalid Unicode, which would be altered when it is gossiped or persisted. */
+  /**
+   * Whether all the strings are valid Unicode. If they are not, adds an error, because gossiping or
+   * persisting such a string would alter it.
+   */
   areWellFormed(key: string, texts: readonly string[]): boolean {
     if (texts.every(isWellFormed)) return true;
     return this.addError(`'${key}' contains invalid Unicode: encode it as UTF-8`) ?? false;
@@ -131,7 +140,10 @@ export class FieldReader {
     return inner;
   }
 
-  /** Returns a reader for any nested value. The caller must `keep` the fields that it reads. */
+  /**
+   * Returns a reader for a nested object. Unlike with `inner`, its fields are not added to this
+   * reader's `normalised` copy, so the caller must pass them to `keep`.
+   */
   readerFor(what: string, value: unknown, keys: KnownKeys): FieldReader | undefined {
     if (isObject(value)) return new FieldReader(what, value, keys, this.#errors);
     return this.addError(`${what} must be an object with the keys ${keys.own.join(", ")}`);
@@ -211,7 +223,10 @@ export function typeName(value: unknown): string {
   return isObject(value) ? "an object" : `a ${typeof value}`;
 }
 
-/** Arrays and objects are described only by type, because they can be nested arbitrarily deep. */
+/**
+ * Formats a value for an error message. Arrays and objects are described only by type, because they
+ * can be nested arbitrarily deep.
+ */
 function describeValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   return Array.isArray(value) || isObject(value) ? typeName(value) : String(value ?? "nothing");

@@ -181,8 +181,9 @@ export function detachChecks(definition: InstanceDefinition): {
 }
 
 /**
- * Wraps a Consul-format entry in `service` to preserve its format, because normalisation may have
- * dropped the key by which the format was detected.
+ * Wraps a Consul-format entry in `{ service: … }`, so that it is still recognised as Consul's
+ * format when it is parsed again. Normalisation may have dropped the key that originally identified
+ * the format.
  */
 function inForm(entry: InstanceEntry, form: EntryForm): InstanceDefinition["entry"] {
   return form === "consul" ? { service: entry } : entry;
@@ -265,12 +266,16 @@ export function parseShorthand(text: string): object | undefined {
   const [, name, port, path] = /^([^:]*):([^:]+)(?::(\/.*))?$/s.exec(text.trim()) ?? [];
   if (port === undefined) return undefined;
   const number = readPort(port);
-  // Omit the check if the port is invalid, so that the error is reported only once.
+  // Omit the check if the port is invalid. Otherwise the same error would be reported for both the
+  // service and its check.
   if (number === undefined) return { name, port };
   return { name, port: number, check: path === undefined ? { tcp: `:${number}` } : { http: path } };
 }
 
-/** Labels an entry for error messages by ID or name, since other fields may contain secrets. */
+/**
+ * Describes an entry for an error message. Only its ID or name is used, because other fields may
+ * contain secrets.
+ */
 function labelOf(entry: unknown): string {
   if (typeof entry === "string") return `service ${JSON.stringify(entry.trim().split(/[:/?]/)[0])}`;
   const check = valueUnder("check", entry);
@@ -352,8 +357,8 @@ function readTaggedAddresses(values: FieldReader): InstanceFields["taggedAddress
 }
 
 /**
- * The warning weight does not affect routing, so an invalid value is ignored. It defaults to 1, as
- * in Consul.
+ * Reads the native `weight` key or Consul's `weights` key. An invalid `weights.warning` is ignored
+ * rather than rejected, because it does not affect routing. It defaults to 1, as in Consul.
  */
 function readWeights(values: FieldReader): Record<"weight" | "warningWeight", number | undefined> {
   const own = values.integer("weight", 1, LARGEST_NUMBER);

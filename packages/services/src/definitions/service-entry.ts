@@ -25,9 +25,12 @@ export type ServiceEntry = string | (InstanceEntry & { readonly port: number });
 export interface InstanceEntry {
   /** The service name: 1 to 63 letters, digits, `-` and `_`, optionally separated by dots. */
   readonly name: string;
-  /** Any string of up to 128 bytes that is unique on the member. Default: the service name. */
+  /**
+   * The instance ID: any string of up to 128 bytes that is unique on the member. Default: the
+   * service name.
+   */
   readonly id?: string;
-  /** An IP address or a host name. Default: the member's address. */
+  /** The instance's IP address or host name. Default: the member's address. */
   readonly address?: string;
   /** The port that the instance listens on. Default none. */
   readonly port?: number;
@@ -80,7 +83,10 @@ export interface CheckEntry {
   readonly script?: string;
   /** A program to run, followed by its arguments. */
   readonly args?: readonly string[];
-  /** A duration. The check is critical unless it has received a heartbeat within this time. */
+  /**
+   * The heartbeat timeout of a TTL check, as a duration such as `30s`. The check is critical unless
+   * it has received a heartbeat within this time.
+   */
   readonly ttl?: string;
   /** The HTTP request method. Default `GET`. */
   readonly method?: string;
@@ -98,9 +104,15 @@ export interface CheckEntry {
   readonly interval?: string;
   /** The timeout of each run, as a duration. Default `1s`. */
   readonly timeout?: string;
-  /** The number of consecutive better results needed to improve the state. Default 2. */
+  /**
+   * The number of consecutive healthier results needed to improve the check's state, for example
+   * from `critical` to `passing`. Default 2.
+   */
   readonly rise?: number;
-  /** The number of consecutive worse results needed to degrade the state. Default 2. */
+  /**
+   * The number of consecutive less healthy results needed to degrade the check's state, for example
+   * from `passing` to `critical`. Default 2.
+   */
   readonly fall?: number;
   /** Consul's name for `rise`. */
   readonly success_before_passing?: number;
@@ -112,8 +124,14 @@ export interface CheckEntry {
   readonly deregister_critical_service_after?: string;
   /** The check ID. Default `service:ID`, or `service:ID:N` if the instance has several checks. */
   readonly id?: string;
-  /** A human-readable name. Setting it selects Consul's defaults for the whole definition. */
+  /**
+   * A human-readable name for the check. Setting it marks the whole service definition as Consul's
+   * format, so Consul's defaults apply.
+   */
   readonly name?: string;
-  /** Free-form notes. Setting them selects Consul's defaults for the whole definition. */
+  /**
+   * Free-form notes about the check. Setting them marks the whole service definition as Consul's
+   * format, so Consul's defaults apply.
+   */
   readonly notes?: string;
 }

@@ -9,8 +9,9 @@ type UnionToIntersection<Union> = (Union extends unknown ? (each: Union) => void
   : never;
 
 /**
- * Merges one object per instance field into a single output object. Every field is required, so
- * forgetting a new field is a type error. Pass `{}` to omit a field deliberately.
+ * Merges `parts` into a single object. `parts` must have an entry for every instance field, holding
+ * the output properties for that field, so forgetting to handle a new field is a type error. Pass
+ * `{}` to omit a field deliberately.
  */
 export function exhaustiveFields<Parts extends Readonly<Record<keyof InstanceFields, object>>>(
   parts: Parts,

@@ -12,7 +12,8 @@ const ID_BYTES_LIMIT = 128;
 const NUMBER_LIMIT = 65_535;
 const NAME = /^(?=.{1,63}$)[\w-]+(?:\.[\w-]+)*$/;
 /**
- * Rejects an all-digit last label, which suggests a mistyped IPv4 address. Source: RFC 1123 §2.1.
+ * Matches a host name. The last label must not be all digits, because such a name is probably a
+ * mistyped IPv4 address. Source: RFC 1123 §2.1.
  */
 const HOST_NAME = /^(?=.{1,253}$)(?:[\w-]{1,63}\.)*(?!\d+\.?$)[\w-]{1,63}\.?$/;
 
@@ -60,7 +61,10 @@ export function instanceFields(input: InstanceFieldsInput): InstanceFields {
   return fields;
 }
 
-/** Applies the defaults without validation, because a `role` tag can contain any string. */
+/**
+ * Applies the defaults without validating the fields. This is needed for a service derived from the
+ * `role` tag, whose name can be any string.
+ */
 export function withDefaults(input: InstanceFieldsInput): InstanceFields {
   const weight = input.weight ?? 1;
   const warningWeight = input.warningWeight ?? weight;
@@ -80,7 +84,11 @@ export function withDefaults(input: InstanceFieldsInput): InstanceFields {
   });
 }
 
-/** @throws {RangeError} if the instances have duplicate IDs or exceed the per-member limits. */
+/**
+ * Validates a member's instances as a set.
+ *
+ * @throws {RangeError} if the instances have duplicate IDs or exceed the per-member limits.
+ */
 export function checkInstances(instances: readonly InstanceFields[]): void {
   if (instances.length > INSTANCE_LIMIT) {
     throw new RangeError(

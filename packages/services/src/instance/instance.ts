@@ -22,8 +22,9 @@ export const INSTANCE_STATES = [
 ] as const;
 
 /**
- * An instance's state, in order of precedence: `failed` or `left`, then `draining`, then its health
- * check state.
+ * An instance's state as consumers see it. It is `failed` or `left` if the instance's member has
+ * failed or left. Otherwise it is `draining` if the instance is drained, and its health check state
+ * if it is not.
  */
 export type InstanceState = (typeof INSTANCE_STATES)[number];
 
@@ -64,9 +65,11 @@ export interface InstanceFields {
     | undefined;
   /** The load-balancing weight, from 1 to 65,535. */
   readonly weight: number;
-  /** `Weights.Warning`, exposed only through the Consul API. Absent if it equals `weight`. */
+  /**
+   * Consul's `Weights.Warning`, exposed only through the Consul API. Absent if it equals `weight`.
+   */
   readonly warningWeight?: number | undefined;
-  /** `EnableTagOverride`, exposed only through the Consul API. Absent unless it is set. */
+  /** Consul's `EnableTagOverride`, exposed only through the Consul API. Absent unless it is set. */
   readonly enablesTagOverride?: boolean | undefined;
   /**
    * Fail open: route traffic to this instance even when it is critical, if the service has no
@@ -87,10 +90,13 @@ export interface AnnouncedInstance {
 export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
   readonly service: string;
   readonly member: Member;
-  /** `undefined` for an instance without a port. */
+  /** The port that the instance listens on, or `undefined` if it has none. */
   readonly port: number | undefined;
   readonly state: InstanceState;
-  /** The latest health check result, even if `state` differs. */
+  /**
+   * The latest announced health check state. Unlike `state`, it does not reflect whether the member
+   * has failed, left or been drained.
+   */
   readonly check: CheckState;
   /** Whether the instance may receive new traffic, meaning that it is `passing` or `warning`. */
   readonly isUsable: boolean;
@@ -106,14 +112,22 @@ export interface Instance<Member extends TaggedMember = TaggedMember>
    * member's. IPv6 addresses have no brackets.
    */
   readonly host: string;
-  /** Set if `check` is `critical` because of flap damping or because the instance is a standby. */
+  /**
+   * Why `check` is `critical` although the instance is not known to be broken: flap damping has
+   * suppressed it (`held`), or it is a `standby`. Otherwise `undefined`.
+   */
   readonly withheld: "held" | "standby" | undefined;
-  /** Like `drainReason`, but ignores a drain of the whole member. */
+  /**
+   * The reason for a drain of this instance or of its service. Unlike `drainReason`, it ignores a
+   * drain of the whole member.
+   */
   readonly ownDrainReason: string | undefined;
   /**
-   * Why a usable instance is deprioritised, receiving traffic only if the service has no other
-   * instance. `suspected` means that its member is not responding. `outdated` means that its member
-   * announced a change but has not sent the service document. More values may be added.
+   * Why this usable instance is deprioritised. A deprioritised instance receives traffic only if
+   * the service has no better instance. More values may be added.
+   *
+   * - `suspected`: its member is not responding.
+   * - `outdated`: its member has announced a change, but the new service document has not arrived.
    */
   readonly doubt?: "suspected" | "outdated" | undefined;
 }
@@ -166,8 +180,8 @@ export function isUsableState(state: AnnouncedState | InstanceState | undefined)
 }
 
 /**
- * Returns the state to display, which is `state` unless the instance is `critical` because it is
- * `held` or on `standby`.
+ * Returns the state to display for an instance. This is normally `state`, but `critical` is
+ * replaced by `held` or `standby` if that is the cause.
  */
 export function shownState({
   state,
@@ -219,8 +233,8 @@ function absenceOf({ status }: TaggedMember): "failed" | "left" | undefined {
 }
 
 /**
- * Counts instances for display. Instances on members that have left are excluded, because those
- * members stay in the member list for a day.
+ * Counts instances for display, excluding those on members that have left. Such members stay in the
+ * member list for a day, and would inflate the count.
  */
 export function currentInstanceCount(instances: readonly { readonly state: string }[]): number {
   return instances.filter(({ state }) => state !== "left").length;

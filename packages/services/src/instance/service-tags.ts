@@ -119,11 +119,11 @@ export function endDrain(service?: string): TagChange {
 }
 
 /**
- * Returns the reason why a service is drained, from the service's drain tag or else the member's.
- * If `service` is omitted, returns the reason for the whole member. Service names are
- * case-insensitive.
+ * Returns the reason why a service is drained. The reason comes from the service's drain tag, or
+ * from the member-wide drain tag if the service has none. If `service` is omitted, only the
+ * member-wide tag is read. Service names are case-insensitive.
  *
- * @returns `undefined` if it is not drained. A reason may be empty.
+ * @returns `undefined` if there is no such drain. A reason may be empty.
  */
 export function drainReason(tags: Tags, service?: string): string | undefined {
   return (service === undefined ? undefined : drainTagOf(tags, service)) ?? tags[DRAIN_TAG];

@@ -51,7 +51,10 @@ import { ServiceError } from "./service-calls-api.ts";
 import { type DeriveContext, deriveState } from "./derive-state.ts";
 import { assertRestartable, initialState } from "./initial-state.ts";
 
-/** The fully derived next state, with any log lines, warnings and added instances. */
+/**
+ * The result of reducing one change: the next state with its derived fields up to date, and any log
+ * lines, warnings and added instances.
+ */
 type Step = Pick<AcceptedChange, "state"> & Partial<AcceptedChange>;
 
 /**
@@ -233,8 +236,9 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
     ]);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // The removal would restore an overridden configured instance that no longer fits. Expire the
-    // overridden instances too.
+    // Removing a registered instance brings back the configured instance that it overrode, and here
+    // the result exceeds a limit. A `time` change must not fail, so mark the overridden configured
+    // instances as expired too.
     return without(before.configured.filter((each) => !staying.includes(each)));
   }
 }

@@ -14,7 +14,8 @@ export interface CheckRun extends CheckResult {
   /** The `key` of the check's `CheckStatus`. Results with an unknown key are ignored. */
   readonly key: string;
   /**
-   * Discard earlier results, so that this result applies immediately and is not counted as a flap.
+   * Whether to treat this as the check's first result. Earlier results are discarded, so it
+   * bypasses the `rise` and `fall` thresholds and does not count as a flap.
    */
   readonly isFirst?: boolean | undefined;
 }

@@ -11,7 +11,10 @@ const NO_REPORT = "no report yet";
 
 /** The result of running a health check once. */
 export interface CheckResult {
-  /** `undefined` if the check could not run for a reason unrelated to the service's health. */
+  /**
+   * The health that the run observed, or `undefined` if the check could not run for a reason
+   * unrelated to the service's health.
+   */
   readonly state: CheckState | undefined;
   /** Human-readable output, which is truncated to 512 bytes. */
   readonly output: string;
@@ -26,15 +29,17 @@ export interface TtlReport {
 }
 
 /**
- * Persisted for a TTL check that has no heartbeat, so that a restart does not apply its `status`.
- * Older agents read it as an expired heartbeat.
+ * The placeholder that is persisted for a TTL check that has never received a heartbeat. It keeps
+ * the check critical after a restart, whereas a check with no saved heartbeat would start in its
+ * configured `status`. Older agents read the placeholder as an expired heartbeat.
  */
 export const NO_HEARTBEAT: TtlReport = { state: "critical", output: NO_REPORT, timeMs: 0 };
 
 /** The runtime state of a health check. */
 export interface CheckStatus extends Judgement {
   /**
-   * Identifies the check. The key changes if the settings, instance ID or target address change.
+   * An opaque key that identifies the check. It changes if the check's settings, instance ID or
+   * target address change.
    */
   readonly key: string;
   /** The definition, with the target address filled in. */
@@ -47,7 +52,10 @@ export interface CheckStatus extends Judgement {
   /** When the check became critical, in monotonic milliseconds, or `Infinity` if not critical. */
   readonly criticalSinceMs: number;
   readonly report: TtlReport | undefined;
-  /** When the last heartbeat expires, in monotonic milliseconds, or `Infinity` if none is valid. */
+  /**
+   * When the last heartbeat expires, in monotonic milliseconds, or `Infinity` if there is no
+   * unexpired heartbeat.
+   */
   readonly reportDueMs: number;
 }
 
@@ -85,8 +93,9 @@ export function newCheck(
 }
 
 /**
- * Carries over the state of a check that is redeclared with the same ID. A Consul-format check
- * keeps its state even if its settings change, and re-registering it restarts its TTL.
+ * Carries over the state of a check that is declared again with the same ID. A native-format check
+ * keeps its state only if its settings are unchanged. A Consul-format check keeps its state even if
+ * its settings change, and re-registering it restarts its TTL.
  *
  * @returns `undefined` if the check must start from its initial state.
  */
@@ -98,8 +107,8 @@ export function redeclaredCheck(
   const same = old.key === key ? { ...old, definition } : undefined;
   if (definition.form !== "consul" || definition.kind !== old.definition.kind) return same;
   if (definition.kind !== "ttl") return same ?? { ...old, key, definition, results: [] };
-  // Restart the TTL only if the registration included this check. A check that was merely retained
-  // still has the same definition object.
+  // Restart the TTL only if this registration included the check. If the definition is still the
+  // same object, the check was only carried over from before the registration.
   if (!isRegistration || definition === old.definition) return same;
   const reportDueMs = old.reportDueMs === Infinity ? Infinity : now.monotonicMs + definition.ttlMs;
   return { ...old, key, definition, reportDueMs };
@@ -109,7 +118,8 @@ export function redeclaredCheck(
 export function withResult(check: CheckStatus, result: CheckResult, now: Now): CheckStatus {
   const output = truncateOutput(result.output);
   if (result.state === undefined) return { ...check, output };
-  // Standby and failure are both critical, but moving between them must reset the timestamps.
+  // A standby instance and a broken instance are both `critical`, and differ only in the check's
+  // output. Switching between the two must still reset the timestamps.
   const hasStandbyChanged = isStandbyOutput(output) !== isStandbyOutput(check.output);
   const startsStreak = hasStandbyChanged || result.state !== check.results.at(-1);
   const resultSinceMs = startsStreak ? now.unixMs : check.resultSinceMs;
@@ -140,7 +150,8 @@ export function checkAt(check: CheckStatus, now: Now): CheckStatus {
 }
 
 /**
- * Returns when the check will deregister its instance, in monotonic milliseconds, or `Infinity`.
+ * Returns when the check will have been critical for long enough to deregister its instance, in
+ * monotonic milliseconds. Returns `Infinity` if the check is not critical or has no such timeout.
  */
 export function removalMs({ criticalSinceMs, definition }: CheckStatus): number {
   return criticalSinceMs + (definition.deregisterAfterMs ?? Infinity);

@@ -7,7 +7,10 @@ import type { CheckState } from "../instance/service-tags.ts";
 
 const SEVERITY = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** The numbers of consecutive results needed to change state. Both are at least 1. */
+/**
+ * The number of consecutive results needed to improve (`rise`) or degrade (`fall`) a check's state.
+ * Both are at least 1.
+ */
 export interface CheckThresholds {
   readonly rise: number;
   readonly fall: number;
@@ -36,15 +39,19 @@ export function judge(before: Judgement, result: CheckState, counts: CheckThresh
   };
 }
 
-/** Whether the latest result starts a streak of results that are worse than the current state. */
+/**
+ * Whether the check has just started to fail: its latest result is worse than its current state,
+ * and the result before it was not.
+ */
 export function hasFirstFailure({ state, results }: Judgement): boolean {
   const [before, last] = results.slice(-2).map((result) => SEVERITY[result] > SEVERITY[state]);
   return last === true && before === false;
 }
 
 /**
- * If the last `count` results are all worse (`direction` 1) or all better (-1) than the current
- * state, returns the result that is closest to the current state.
+ * Returns the state to move to if the last `count` results are all worse than the current state
+ * (`direction` 1) or all better (`direction` -1). If those results differ, the one closest to the
+ * current state is chosen.
  */
 function consecutiveResult(
   { state, results }: Judgement,

@@ -21,8 +21,9 @@ import type { Now } from "./now.ts";
 import type { OwnInstance } from "./service-calls-api.ts";
 
 /**
- * The minimum interval between announcements that a held instance is passing again. This stops a
- * rapidly flapping instance from flooding the cluster. Failures are announced immediately.
+ * The minimum interval between announcements of the state `held`. An instance under flap damping
+ * alternates between `critical` and `held` as its checks fail and pass, so without this limit it
+ * could flood the cluster with updates. A change to `critical` is never delayed.
  */
 const HELD_UPDATE_INTERVAL_MS = 2_000;
 
@@ -38,8 +39,8 @@ export interface CheckedInstance {
   readonly state: OwnInstance["state"];
   readonly hold: FlapHold;
   /**
-   * Whether all native-format checks were last `passing` or `warning`, for detecting flaps. If this
-   * is `undefined`, the next result does not count as a flap.
+   * Whether none of the instance's native-format checks was critical when its state was last
+   * derived. A change in this value counts as a flap, unless the previous value is `undefined`.
    */
   readonly wasUsable: boolean | undefined;
   /** The earliest time at which the instance may be announced as `held` again. */
@@ -51,7 +52,7 @@ export interface CheckStart {
   /** The host that health checks use for an instance without its own address. */
   readonly host: string;
   readonly isRegistration: boolean;
-  /** Initial results, indexed by check key. */
+  /** The first results of new checks, indexed by check key. */
   readonly firstResults: ReadonlyMap<string, CheckResult> | undefined;
   /** Looks up the last heartbeat that was persisted before a restart. */
   readonly savedReport: (instanceId: string, checkId: string) => TtlReport | undefined;
@@ -96,7 +97,7 @@ export function defineInstance(
     before.definition.fields.ownAddress === definition.fields.ownAddress &&
     before.definition.fields.port === definition.fields.port;
   const checks = isInPlace ? inheritCheckStates(defined, before.checks, start.now) : defined;
-  // Reset the flap history if none of the previous checks remains.
+  // Keep the flap history only if at least one of the instance's previous checks is unchanged.
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
   if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
   const flapHistory = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
@@ -104,9 +105,9 @@ export function defineInstance(
 }
 
 /**
- * Gives new checks the worst state of the previous checks until their first result, so that
- * re-registering a healthy instance does not interrupt its traffic. Consul-format checks are
- * excluded, to match Consul.
+ * Starts each new check in the worst state of the instance's previous checks, where it stays until
+ * its first result. This way, re-registering a healthy instance does not interrupt its traffic. TTL
+ * checks are excluded, and so are Consul-format checks, to match Consul.
  */
 function inheritCheckStates(
   checks: readonly CheckStatus[],
@@ -136,8 +137,8 @@ export function deriveStateFromChecks(
   const isUsable = !checks.some(
     (each) => each.state === "critical" && each.definition.form === "own",
   );
-  // State changes during a drain are not flaps, because restarts are expected and affect no
-  // traffic.
+  // State changes during a drain do not count as flaps. A drained service is expected to restart,
+  // and it receives no traffic anyway.
   const hasFlapped = instance.wasUsable === !isUsable && !isDrained;
   const counted = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
   const hold = instance.definition.form === "own" ? holdAt(counted, nowMs) : NO_HOLD;

@@ -112,8 +112,9 @@ function deriveInstances(
 }
 
 /**
- * Computes the member's tags. A manually set `service.NAME` tag is dropped if the member has an
- * instance of that service, even if there is no space for the generated port tag.
+ * Computes the member's tags. If the member has an instance of a service, any manually set
+ * `service.NAME` tag for that service is dropped. This happens even if there is no space for a
+ * generated port tag to replace it.
  */
 function deriveTags(state: MemberState): MemberState {
   const portTags = fieldsOf(state).map(({ service }) => serviceTagName(service));
@@ -154,8 +155,8 @@ function deriveSaved(state: MemberState, before: SavedServices): SavedServices {
         state.announced.includes(definition) ? [] : reportsOf(definition.fields.id, checks),
       ),
       ...reportsOf("", memberChecks),
-      // Persist the TTL checks of expired instances as critical, because a restart restores those
-      // instances from the configuration.
+      // A restart brings back the configured instances that a health check has deregistered.
+      // Persist their TTL checks as critical, so that the instances do not come back as passing.
       ...state.expired.flatMap((instance) =>
         reportsOf(
           instance.fields.id,

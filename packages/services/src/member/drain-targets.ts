@@ -29,7 +29,10 @@ export function covers({ service, id }: DrainTarget, instance: NamedInstance): b
   return service === undefined || isSameService(service, instance.service);
 }
 
-/** Returns the most specific drain that applies: instance, then service, then member. */
+/**
+ * Returns the most specific drain that applies to an instance. A drain of the instance takes
+ * precedence over a drain of its service, which takes precedence over a drain of the member.
+ */
 export function drainOf(instance: NamedInstance, drains: readonly Drain[]): Drain | undefined {
   const covering = drains.filter((drain) => covers(drain, instance));
   return (
@@ -52,11 +55,12 @@ export function targetFlag({ service, id }: DrainTarget): string {
 }
 
 /**
- * Resolves a target to the capitalisation that the member announces, because older releases match
- * drain tags case-sensitively.
+ * Looks up a drain target among the instances, and returns it with the capitalisation that the
+ * member announces. The capitalisation matters because older releases match drain tags
+ * case-sensitively.
  *
- * @throws {ServiceError} `not-found` for an unknown target. Accepting a typo would lead the
- *   operator to stop a service that is still receiving traffic.
+ * @throws {ServiceError} `not-found` for an unknown target. If a mistyped name were accepted, the
+ *   operator might stop a service that is still receiving traffic.
  */
 export function findTarget(target: DrainTarget, instances: readonly NamedInstance[]): DrainTarget {
   const { service, id } = target;

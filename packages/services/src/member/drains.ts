@@ -25,8 +25,8 @@ const USER_BYTES_LIMIT = 64;
 const MAX_DRAIN_MS = 365 * 24 * 3_600_000;
 
 /**
- * Additional drain targets from a service document that another process, such as `serf check`,
- * publishes for this member.
+ * Instances that can be drained although they are not in this member's state. They come from a
+ * service document that another process, such as `serf check`, publishes for this member.
  */
 export interface Elsewhere {
   readonly elsewhere?: readonly NamedInstance[] | undefined;
@@ -92,7 +92,10 @@ export function withoutExpiredDrains(state: MemberState, now: Now): MemberState 
   );
 }
 
-/** Reconciles the drain records with the tags and instances, reusing unchanged records. */
+/**
+ * Returns one drain record for each drain tag, plus the per-instance drain records whose instance
+ * still exists. Unchanged records keep their object identity.
+ */
 export function reconcileDrains(state: MemberState, now: Now): readonly Drain[] {
   const known = new Map(state.drains.map((drain) => [targetKey(drain), drain]));
   const tagged = new Map(drainsInTags(state.otherTags).map((drain) => [targetKey(drain), drain]));
@@ -130,8 +133,9 @@ function drainable(state: MemberState, { elsewhere = [] }: Elsewhere): readonly 
 }
 
 /**
- * An instance declared only by a tag cannot be drained individually, so its service is drained
- * instead. The effect is the same, because such a service has only one instance on the member.
+ * If the target is an instance that is declared only by a tag, returns its service as the target
+ * instead, because such an instance cannot be drained individually. The effect is the same, since
+ * the service has no other instance on the member.
  */
 function normaliseTarget(state: MemberState, { id, service }: DrainTarget): DrainTarget {
   const isById = id !== undefined && service === undefined && !findById(fieldsOf(state), id);

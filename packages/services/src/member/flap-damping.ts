@@ -8,8 +8,8 @@
 const FLAP_THRESHOLD = 6;
 const WINDOW_MS = 60_000;
 /**
- * How long a held instance must be stable before it is released. At a third of the window, an
- * instance that fails after every release still changes state at most six times a minute.
+ * How long a held instance must be stable before it is released. An instance that fails right after
+ * every release changes state twice in this period, so consumers see at most six changes a minute.
  */
 const STABLE_MS = 20_000;
 
@@ -23,14 +23,20 @@ export interface FlapHold {
 /** The initial flap damping state. */
 export const NO_HOLD: FlapHold = { changeTimesMs: [], releaseMs: undefined };
 
-/** Records a switch between usable and unusable, which may start or extend a hold. */
+/**
+ * Records a switch between usable and unusable. This may cause the instance to be held, or postpone
+ * its release if it is already held.
+ */
 export function holdAfterChange(hold: FlapHold, nowMs: number): FlapHold {
   const changeTimesMs = recordChangeTime(hold, nowMs);
   const isHeld = hold.releaseMs !== undefined || changeTimesMs.length === FLAP_THRESHOLD;
   return { changeTimesMs, releaseMs: isHeld ? nowMs + STABLE_MS : undefined };
 }
 
-/** Releases an expired hold. The release counts as a state change, because consumers see it. */
+/**
+ * Releases a held instance if its release time has passed. The release counts as a state change for
+ * flap detection, because consumers see the instance become usable.
+ */
 export function holdAt(hold: FlapHold, nowMs: number): FlapHold {
   if (hold.releaseMs === undefined || nowMs < hold.releaseMs) return hold;
   return { changeTimesMs: recordChangeTime(hold, nowMs), releaseMs: undefined };

@@ -26,9 +26,11 @@ import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
 import { type DeriveContext, deriveState } from "./derive-state.ts";
 
 /**
- * Restores as much persisted state as fits. Registrations take priority over drain reasons, so they
- * are restored first with the drains in their shortest form. The drains then get the remaining tag
- * space. A registration that cannot be restored is skipped and logged as an error.
+ * Builds the startup state, restoring as much persisted state as fits within the member's limits.
+ *
+ * Registrations take priority over drain reasons when tag space is short. The registrations are
+ * therefore restored first, with the drains in their shortest form, and the drains then get the
+ * remaining space. A registration that cannot be restored is skipped and logged as an error.
  *
  * @throws if the configuration is invalid.
  */
@@ -64,8 +66,11 @@ export function initialState(
 }
 
 /**
- * Returns a lookup for persisted heartbeats. Older files identify a heartbeat by check ID alone, so
- * the heartbeats of skipped instances are ignored in case another check now has the same ID.
+ * Returns a function that looks up a persisted heartbeat by instance ID and check ID.
+ *
+ * Older files record only the check ID. Such a heartbeat is ignored if its check belongs to an
+ * instance that could not be restored, because it would otherwise be applied to any other check
+ * with the same ID.
  */
 function reportFinder(
   { reports }: SavedServices,
@@ -107,8 +112,9 @@ function longestFittingDrains(
 }
 
 /**
- * Verifies that the member could restart from this state. A restart may need more tag space,
- * because it restores the configured tags and any expired or application-overridden instances.
+ * Verifies that the member could restart from this state. A restart may need more tag space than
+ * the running member does, because it brings back the configured tags. It also brings back
+ * configured instances that a health check deregistered or that the embedding application overrode.
  *
  * @throws {RangeError} if the restored configuration and the persisted state would not fit.
  */
@@ -124,8 +130,9 @@ export function assertRestartable(state: MemberState, context: DeriveContext): v
       ? state.otherTags
       : { ...state.configuredTags, ...tagsWhere(keptTags(state), isLonger) };
   const expired = state.expired.length === 0 ? state.expired : [];
-  // Also test without the registered instances that override a tag. A health check can deregister
-  // such an instance at any time, which brings the tag back.
+  // A registered instance hides any manually set `service.NAME` tag for its service. A health check
+  // can deregister the instance at any time, which brings the tag back, so also test that the tags
+  // fit without such instances.
   const overridesNoTag = ({ fields }: InstanceDefinition): boolean =>
     !Object.keys(otherTags).some((tag) => isSameService(tag, serviceTagName(fields.service)));
   const others = state.registered.filter(overridesNoTag);
@@ -147,7 +154,8 @@ export function assertRestartable(state: MemberState, context: DeriveContext): v
 
 /**
  * Returns the registered instances that override a configured instance and that a health check may
- * deregister. That removal cannot be rejected, so the configured instance's space stays reserved.
+ * deregister. Such a removal brings back the configured instance and cannot be rejected, so there
+ * must always be tag space for the configured instance.
  */
 function expiringOverrides(state: MemberState): readonly InstanceDefinition[] {
   return state.configured

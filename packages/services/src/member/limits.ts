@@ -34,7 +34,7 @@ export function announcementOf(
 }
 
 /**
- * Guarantees that the member can always be drained.
+ * Verifies that the tags leave space for a drain tag, so that the member can always be drained.
  *
  * @throws {RangeError} if there is no space left for a drain tag.
  */
@@ -46,7 +46,11 @@ export function requireDrainRoom({ hasRoomForDrain }: Announcement): void {
   );
 }
 
-/** @throws {RangeError} if the tags are too large. The message matches HashiCorp Serf's. */
+/**
+ * Verifies that the member's tags are within the size limit.
+ *
+ * @throws {RangeError} if the tags are too large. The message matches HashiCorp Serf's.
+ */
 export function requireTagRoom({ tags, settings }: MemberState): void {
   const { protocol = TAGS_PROTOCOL } = settings;
   const length =

@@ -9,7 +9,10 @@ import type { Drain } from "./service-calls-api.ts";
 
 /** A log line for the caller to write. */
 export interface MemberNote {
-  /** Topics can be rate-limited separately, so that flapping does not crowd out drain messages. */
+  /**
+   * The category of the line. The caller can rate-limit each topic separately, so that a flapping
+   * service does not crowd out messages about drains.
+   */
   readonly topic: "services" | "drains" | "setup";
   readonly level: "INFO" | "WARN" | "ERR";
   readonly text: string;

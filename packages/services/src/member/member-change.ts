@@ -18,11 +18,14 @@ import type {
 
 /** Options for changes that may add health checks. */
 export interface NewChecks {
-  /** The host to check for instances without their own address. Default: the previous host. */
+  /**
+   * The host that health checks connect to if an instance has no address of its own. Default: the
+   * host in the current state.
+   */
   readonly host?: string | undefined;
   /**
-   * Initial results, indexed by check key. To obtain them, apply the change as a dry run and
-   * execute the new checks.
+   * The first results of the new checks, indexed by check key. To obtain them, call `applyChange`
+   * as a dry run and execute the new checks in the state that it returns.
    */
   readonly firstResults?: ReadonlyMap<string, CheckResult> | undefined;
 }
@@ -41,7 +44,10 @@ export interface MemberStart extends MemberConfig {
   readonly kind: "start";
   /** The `saved` field of the last state before the restart. */
   readonly saved?: SavedServices | undefined;
-  /** The result of `keptTags` before the restart. Default: the drains in `saved`. */
+  /**
+   * The persisted tags, which are what `keptTags` returned before the restart. Default: the drain
+   * tags for the drains in `saved`.
+   */
   readonly keptTags?: Tags | undefined;
 }
 
@@ -50,7 +56,10 @@ export interface ProgramInstance extends Pick<NewChecks, "host"> {
   readonly kind: "announce";
   /** A service definition without health checks. */
   readonly service: object;
-  /** The initial state of each health source. An omitted source is `passing`. */
+  /**
+   * The instance's initial health from each of its two sources: the state that the application
+   * sets, and the result of its check function. An omitted source is `passing`.
+   */
   readonly first: Readonly<Partial<Record<ProgramSource, CheckState | undefined>>>;
 }
 
@@ -58,7 +67,7 @@ export interface ProgramInstance extends Pick<NewChecks, "host"> {
 export type MemberChange =
   | MemberStart
   | ({ readonly kind: "reload" } & MemberConfig)
-  /** Replaces the member's `otherTags`. */
+  /** Replaces the member's tags, except for those that announce its instances. */
   | { readonly kind: "tags"; readonly tags: Tags }
   | ({ readonly kind: "register"; readonly services: readonly unknown[] } & RegisterOptions &
       NewChecks)
@@ -72,8 +81,8 @@ export type MemberChange =
   | ({ readonly kind: "heartbeat" } & Heartbeat)
   | ({ readonly kind: "result" } & CheckRun)
   /**
-   * Expires flap damping holds, heartbeats and drains. This change is never rejected, and is safe
-   * to apply early.
+   * Applies the passage of time: releases held instances, and expires heartbeats and drains. This
+   * change is never rejected, and it is safe to apply before anything is due.
    */
   | { readonly kind: "time" };
 

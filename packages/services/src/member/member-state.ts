@@ -27,9 +27,10 @@ export interface MemberSettings {
   /** The Serf protocol version. Default: a version that supports tags. */
   readonly protocol?: number | undefined;
   /**
-   * Which state persists across restarts. With `drains`, the member's drains and the `saved` field
-   * of its state persist. With `tags`, all other tags persist too, and a reload does not change
-   * them. Default `nothing`.
+   * Which state persists across restarts. Default `nothing`.
+   *
+   * - `drains`: the member's drains and the `saved` field of its state.
+   * - `tags`: the same, plus all the member's other tags. A reload does not change the tags.
    */
   readonly keeps?: "nothing" | "drains" | "tags" | undefined;
 }
@@ -41,7 +42,9 @@ export interface MemberState {
   readonly host: string;
   readonly configuredTags: Tags;
   readonly configured: readonly InstanceDefinition[];
-  /** Registered instances, each of which overrides a configured instance with the same ID. */
+  /**
+   * The instances registered at runtime. Each overrides any configured instance with the same ID.
+   */
   readonly registered: readonly InstanceDefinition[];
   /**
    * Instances announced by the embedding application, each of which overrides any other instance
@@ -63,11 +66,13 @@ export interface MemberState {
   /** Configured instances that a health check has deregistered. They return on the next reload. */
   readonly expired: readonly InstanceDefinition[];
   /**
-   * The member's tags, excluding instance tags. They include member-wide and service-wide drains.
+   * The member's tags, except for those that announce its instances. The tags for member-wide and
+   * service-wide drains are included.
    */
   readonly otherTags: Tags;
   /**
-   * The drains in `otherTags` with their times and users, plus the drains of individual instances.
+   * All active drains, with their timestamps and requesting users. This covers both the drains in
+   * `otherTags` and the drains of individual instances.
    */
   readonly drains: readonly Drain[];
   /** The active instances, in the same order as in the service document. */
@@ -132,7 +137,10 @@ export function fieldsOf({ instances }: Pick<MemberState, "instances">): readonl
   return instances.map(({ definition }) => definition.fields);
 }
 
-/** Finds an instance by ID, using the matching rules of `findById`. */
+/**
+ * Finds an instance by ID. The match is case-sensitive, unless the instance's ID is its service
+ * name.
+ */
 export function findInstance(state: MemberState, id: string): CheckedInstance | undefined {
   const fields = findById(fieldsOf(state), id);
   return state.instances.find(({ definition }) => definition.fields === fields);

@@ -51,7 +51,10 @@ export function declaredChecks(
   return [...new Map(checks.map((check) => [check.id, check])).values()];
 }
 
-/** Returns the configured checks that a registered instance inherits if it is listed in `heirs`. */
+/**
+ * Returns the checks that the configuration declares for the instance that `heir` overrides. The
+ * registered instance `heir` inherits them if its ID is listed in `MemberState.heirs`.
+ */
 export function inheritedChecks(
   { configured, configuredChecks }: MemberState,
   heir: InstanceDefinition,
@@ -119,7 +122,8 @@ export function readRegistered(entries: readonly unknown[]): Declarations {
 }
 
 /**
- * Prevents remote code execution by clients that can reach the agent's ports.
+ * Rejects script checks in a registration. Otherwise, any client that can reach the agent's ports
+ * could execute code on its host.
  *
  * @throws {RangeError} if any check is a script check.
  */
@@ -130,7 +134,11 @@ export function rejectScriptChecks(id: string, checks: readonly CheckDefinition[
   );
 }
 
-/** @throws {RangeError} if the instance belongs to the embedding application. */
+/**
+ * Prevents an external client from changing an instance that the embedding application announced.
+ *
+ * @throws {RangeError} if the instance belongs to the embedding application.
+ */
 export function rejectProgramInstance({ announced }: MemberState, id: string): void {
   if (
     findById(

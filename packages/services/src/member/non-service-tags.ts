@@ -24,7 +24,8 @@ export function tagsAfterReload(state: MemberState, configured: Tags): Tags {
   const { otherTags, configuredTags } = state;
   // Deviation: HashiCorp Serf empties the tags file on reload (agent specification §7).
   if (state.settings.keeps === "tags") return otherTags;
-  // Do not restore a configured drain that the operator ended, unless its configuration changed.
+  // If the operator ended a drain that is set in the configuration, a reload does not restore the
+  // drain unless its configured value has changed.
   const isEnded = (tag: string, value: string): boolean =>
     isDrainTag(tag) && !(tag in otherTags) && value === configuredTags[tag];
   return {
@@ -44,7 +45,10 @@ export function discardWarnings({ otherTags, configuredTags }: MemberState, next
   return [`Reload discards tags set at run time: ${discarded.join(", ")}. ${advice}`];
 }
 
-/** Excludes configured drains, so that removing a drain from the configuration ends it. */
+/**
+ * Returns the drain tags that were set at runtime. Drains from the configuration are excluded, so
+ * that removing a drain from the configuration ends it.
+ */
 function runTimeDrains({ otherTags, configuredTags }: MemberState): Tags {
   return tagsWhere(otherTags, (tag, value) => isDrainTag(tag) && value !== configuredTags[tag]);
 }

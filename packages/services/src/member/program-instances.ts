@@ -19,7 +19,10 @@ import { withCheckRun } from "./check-results.ts";
  */
 export type ProgramSource = "state" | "check";
 
-/** A health result from one source. */
+/**
+ * A health result for an application's instance, from either its reported state or its check
+ * function.
+ */
 export interface ProgramResult {
   readonly id: string;
   readonly source: ProgramSource;
@@ -32,8 +35,9 @@ export interface ProgramResult {
 export const PROGRAM_SOURCES: readonly ProgramSource[] = ["state", "check"];
 
 /**
- * The sources are modelled as TTL checks so that the agent does not run them. They never expire,
- * because only a heartbeat starts the TTL and these checks receive results instead.
+ * The health checks of an application's instance, one for each of `PROGRAM_SOURCES`. They are TTL
+ * checks so that the agent does not run them. The TTL never expires, because only a heartbeat
+ * starts it, and these checks receive check results rather than heartbeats.
  */
 const CHECKS = [{ ttl: "1h", rise: 1, fall: 1 }, { ttl: "1h" }];
 

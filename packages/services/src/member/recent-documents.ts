@@ -8,12 +8,15 @@ import {
   type HashedDocument,
 } from "../announcement/document-query.ts";
 
-/** This covers a few seconds at the maximum announcement rate, and uses at most 16 MiB. */
+/**
+ * The number of documents to retain. This covers a few seconds of changes at the maximum
+ * announcement rate, and uses at most 16 MiB.
+ */
 const RETAINED_COUNT = 64;
 
 /** Serves document requests from a bounded cache of recently announced documents. */
 export class RecentDocuments {
-  /** Indexed by hash, oldest first. */
+  /** The retained documents by hash, oldest first. */
   readonly #documents = new Map<string, HashedDocument>();
 
   /** Adds a document. Call this before announcing the document's hash. */

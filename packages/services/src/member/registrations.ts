@@ -134,8 +134,10 @@ function withoutAdditions(state: MemberState, { fields: { id } }: InstanceDefini
 }
 
 /**
- * Carries existing checks over to a re-registered instance. Configured checks are inherited by
- * reference instead of copied, because they may be scripts and a reload must still update them.
+ * Carries existing checks over to a re-registered instance. Checks from the configuration are not
+ * copied. Instead, the instance is added to `heirs` and keeps reading them from the configuration.
+ * This is because a reload must still update them, and because they may be script checks, which a
+ * registration must not contain.
  */
 function withRetainedChecks(
   state: MemberState,
@@ -159,8 +161,10 @@ function withRetainedChecks(
 }
 
 /**
- * Rejects a registration that would send a retained check's secrets to a different address.
- * Overridden configured checks are included, because the caller could remove the override later.
+ * Rejects a re-registration that changes the address of an instance whose retained HTTP check may
+ * contain secrets, because the check would send them to the new address. A configured check counts
+ * even while a registered check overrides it, because the caller could deregister the overriding
+ * check later.
  */
 function rejectRedirectedSecrets(state: MemberState, { old, definition }: Replacement): void {
   const { id } = definition.fields;

@@ -1,6 +1,6 @@
 /**
- * Shortens persisted drain tags that no longer fit because the configuration has grown. Failing to
- * start is not an option, since the operator cannot end a drain while the agent is down.
+ * Shortens persisted drain tags that do not fit at startup because the configuration has grown. The
+ * agent must start anyway, since the operator cannot end a drain while the agent is down.
  */
 import { REASON_BYTES } from "../announcement/announcement.ts";
 import { drainTagName, isDrainTag, type Tags, tagsWhere } from "../instance/service-tags.ts";
@@ -10,7 +10,10 @@ import type { Drain } from "./service-calls-api.ts";
 
 const NO_ROOM = "The tags have too little room for the saved drains";
 
-/** One candidate form of the drains to restore at startup. */
+/**
+ * One way to restore the persisted drains at startup, either in full or shortened to save tag
+ * space.
+ */
 export interface RestoredDrains {
   /** All persisted tags, including the drain tags. */
   readonly tags: Tags;
@@ -20,8 +23,8 @@ export interface RestoredDrains {
 }
 
 /**
- * Returns progressively shorter forms of the drains. Every form keeps the originally drained
- * instances out of rotation.
+ * Returns progressively shorter forms of the drains: with truncated reasons, without reasons, and
+ * as a single member-wide drain. Every form keeps the originally drained instances out of rotation.
  */
 export function shorterDrainFallbacks({ tags, drains }: RestoredDrains): readonly RestoredDrains[] {
   const saved = drainsInTags(tags);

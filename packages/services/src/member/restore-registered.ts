@@ -11,16 +11,16 @@ import type { SavedCheck, SavedServices } from "./saved-services.ts";
 
 /** The registrations that were restored. */
 export interface Restored extends Declarations {
-  /** The check IDs that belong to skipped instances. */
+  /** The IDs of the checks whose instance could not be restored. */
   readonly skippedChecks: ReadonlySet<string>;
   /** One log line per skipped entry. */
   readonly notes: readonly MemberNote[];
 }
 
 /**
- * Builds a state from the entries.
+ * Validates a set of restored registrations by building a member state from them.
  *
- * @throws {RangeError} if the entries conflict or exceed a limit.
+ * @throws {RangeError} if the registrations conflict or exceed a limit.
  */
 type ValidateEntries = (restored: Restored) => MemberState;
 
@@ -79,8 +79,8 @@ function withSkippedEntry(before: Restored, what: string, error: unknown): Resto
 }
 
 /**
- * Parses one entry at a time. Separate registrations may use IDs that differ only in case, which
- * would be rejected as duplicates in a single batch.
+ * Parses one persisted registration. Entries are parsed separately because two registrations may
+ * use IDs that differ only in case, and a single batch would reject those IDs as duplicates.
  */
 function readSavedInstance(entry: unknown): readonly InstanceDefinition[] {
   return readRegistered([entry]).instances;

@@ -4,7 +4,7 @@
  *
  * Older agents fail to start if `registered` has an entry that they cannot parse, but they ignore
  * unknown keys. To allow a downgrade, entries that use newer features are stored in
- * `more_registered`, along with their positions.
+ * `more_registered`, each with the index at which it belongs in `registered`.
  */
 import { lacksHost } from "../definitions/check-definition.ts";
 import { rawValue, isObject, isStringArray } from "../definitions/field-reader.ts";
@@ -28,7 +28,10 @@ export interface SavedCheck {
   readonly form: EntryForm;
 }
 
-/** An item of `more_registered`. */
+/**
+ * An item of `more_registered`: a registration that older agents cannot parse, and its index in the
+ * full list of registrations.
+ */
 interface PositionedEntry {
   readonly position: number;
   readonly entry: unknown;
@@ -36,7 +39,9 @@ interface PositionedEntry {
 
 /** The service state that persists across restarts. */
 export interface SavedServices {
-  /** The normalised definitions, which are validated again at startup. */
+  /**
+   * The normalised definitions of the registered instances. They are validated again at startup.
+   */
   readonly registered: readonly unknown[];
   readonly checks: readonly SavedCheck[];
   /** The IDs of registered instances that inherit configured checks. */

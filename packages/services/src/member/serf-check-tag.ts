@@ -8,11 +8,12 @@
 import { isStateTag } from "../announcement/state-tags.ts";
 import { serviceTagName, type Tags, tagsWhere } from "../instance/service-tags.ts";
 
-/** The name of the ownership tag. */
+/** The name of the tag that lists the services whose port tags were set by `serf check`. */
 export const SERF_CHECK_TAG = "serf.check";
 
 /**
- * Builds the ownership tag, which is omitted if the list is empty.
+ * Builds the `serf.check` tag from the caller's services and those of other `serf check` processes.
+ * Returns no tag if there are no such services.
  *
  * @param others - the agent's tags, excluding the caller's current and former port tags.
  * @param names - the names of the caller's services.
@@ -22,13 +23,16 @@ export function serfCheckTag(others: Tags, names: readonly string[]): Tags {
   return all.length === 0 ? {} : { [SERF_CHECK_TAG]: all.join(",") };
 }
 
-/** Returns the tags that `serf check` owns: the ownership tag, its port tags and the state tags. */
+/**
+ * Returns the tags that `serf check` owns: the `serf.check` tag, the port tags that it lists, and
+ * the instance state tags such as `serf.services`.
+ */
 export function serfCheckOwnedTags(tags: Tags): Tags {
   const names = new Set([SERF_CHECK_TAG, ...serfCheckServiceNames(tags).map(serviceTagName)]);
   return tagsWhere(tags, (tag) => names.has(tag) || isStateTag(tag));
 }
 
-/** Returns the services in the ownership tag that still have a port tag. */
+/** Returns the services that are listed in the `serf.check` tag and still have a port tag. */
 export function serfCheckServiceNames(tags: Tags): readonly string[] {
   return (tags[SERF_CHECK_TAG] ?? "").split(",").filter((name) => serviceTagName(name) in tags);
 }
