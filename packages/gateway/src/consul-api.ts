@@ -4,7 +4,8 @@ import type { ServerOptions, ReloadableHttpServer } from "./http/server/http-ser
 /**
  * Starts a Consul-compatible API server.
  *
- * @throws as `startHttpServer`.
+ * @throws if the tokens conflict, a non-loopback address has no token, or the address cannot be
+ *   bound.
  */
 export async function startConsulApi(
   options: ServerOptions & { readonly datacenter: string },

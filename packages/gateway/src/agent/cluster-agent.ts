@@ -24,13 +24,16 @@ import type { RecordFeed } from "../records/record-feed.ts";
 
 export type { ReaderLink, MissingMember };
 
-/** A member, as all parts of the gateway use it. */
+/** A cluster member in the RPC client's format, which the gateway also uses for local agents. */
 export type ClusterMember = RpcMember;
 
 /** The cluster's services and the instances that receive their traffic. */
 export type ClusterCatalogue = CatalogueView<ClusterMember>;
 
-/** A catalogue and its list state. Both fields are updated in place. */
+/**
+ * A catalogue and its list state, which says how far the catalogue can be trusted after startup.
+ * Both fields are updated in place.
+ */
 export interface ServiceList {
   /** The catalogue is updated in place, so this object stays the same for the agent's lifetime. */
   readonly catalogue: ClusterCatalogue;
@@ -51,7 +54,7 @@ export interface ClusterQuery {
   readonly payload: Uint8Array | undefined;
   /** The names of the members to query. An empty array selects all members. */
   readonly nodes: readonly string[];
-  /** Tag → RE2 expression. */
+  /** Maps tag names to RE2 expressions. Only members whose tags match all of them are queried. */
   readonly tags: Readonly<Record<string, string>>;
   readonly ack: boolean;
   readonly relayFactor: number;
@@ -85,7 +88,7 @@ export interface ClusterAgent {
   readonly link: ReaderLink;
   /** Manages the agent's local instances. These calls may also reject with `ServiceError`. */
   readonly services: Required<ServiceCalls>;
-  /** Events as they happen. @see RecordFeed */
+  /** The live feed of the cluster's membership events, user events and queries. @see RecordFeed */
   readonly events: RecordFeed;
   /**
    * All members, sorted by name.
@@ -94,14 +97,17 @@ export interface ClusterAgent {
    * @returns the same array as before if nothing has changed. Do not modify it.
    */
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
-  /** Use the functions in `list-state-policy.ts` instead of calling this method directly. */
+  /**
+   * Returns the service list, even if it cannot be trusted yet. Do not call this method directly:
+   * the functions in `list-state-policy.ts` also check whether the list is safe to serve.
+   */
   serviceList(maxAgeMs?: number): Promise<ListReader>;
   /** The members that the agent knew before it restarted and has not seen since. */
   missingMembers(): Promise<readonly MissingMember[]>;
   stats(): Promise<AgentStats>;
   /** @returns `undefined` if the agent does not know that member's coordinate. */
   coordinate(name: string): Promise<Coordinate | undefined>;
-  /** @returns how many members were contacted at this address. */
+  /** Joins a cluster through the given address and returns how many members were contacted. */
   join(address: string, options: { readonly replay: boolean }): Promise<number>;
   leave(): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;

@@ -2,7 +2,10 @@
 import { RpcError, type Subscription } from "@x/agent/rpc-client";
 import type { RecordBody, RecordFeed } from "../records/record-feed.ts";
 
-/** Resolves when the stream ends or disconnects. Dropped items are marked with a gap record. */
+/**
+ * Copies each item of the stream into the feed, and adds a gap record if items were dropped.
+ * Resolves when the stream ends or disconnects.
+ */
 export async function copyStream<Item>(
   stream: Subscription<Item>,
   feed: RecordFeed,

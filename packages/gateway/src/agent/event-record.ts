@@ -1,4 +1,4 @@
-/** Converts events to records of a stream. */
+/** Converts cluster events to the records that the HTTP event stream sends. */
 import { memberJson, type RpcEvent } from "@x/agent/rpc-client";
 import { payloadFields } from "../records/payload-encoding.ts";
 import type { RecordBody } from "../records/record-feed.ts";

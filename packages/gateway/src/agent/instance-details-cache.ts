@@ -11,13 +11,19 @@ import type { ClusterInstance } from "./last-resort-view.ts";
 
 /** How long details are cached, unless an instance changes state. */
 const CACHE_TTL_MS = 1_000;
-/** The TTL grows with the number of instances, up to 5 times, as each may need its own query. */
+/**
+ * The cache TTL per requested instance, because each instance may need its own query. The total TTL
+ * is kept between one and five times `CACHE_TTL_MS`.
+ */
 const CACHE_TTL_PER_INSTANCE_MS = 50;
 
 /** Details in the same order as the requested instances. */
 type Details = Promise<readonly (InstanceDetails | undefined)[]>;
 
-/** Keyed by the event feed, which all wrappers of an agent share, and then by instance states. */
+/**
+ * The cached details, by agent and then by the requested instances and their states. An agent is
+ * identified by its event feed, because all wrappers of one agent share that object.
+ */
 const cache = new WeakMap<ClusterAgent["events"], Map<string, Details>>();
 
 /**
@@ -42,18 +48,18 @@ export async function instanceDetails(
   );
   const known = cache.get(agent.events) ?? new Map<string, Details>();
   cache.set(agent.events, known);
-  let asking = known.get(key);
-  if (asking === undefined) {
-    const keptMs = Math.min(
+  let request = known.get(key);
+  if (request === undefined) {
+    const ttlMs = Math.min(
       Math.max(CACHE_TTL_MS, notable.length * CACHE_TTL_PER_INSTANCE_MS),
       5 * CACHE_TTL_MS,
     );
-    asking = queryDetails(agent, notable).finally(() =>
-      setTimeout(() => known.delete(key), keptMs).unref(),
+    request = queryDetails(agent, notable).finally(() =>
+      setTimeout(() => known.delete(key), ttlMs).unref(),
     );
-    known.set(key, asking);
+    known.set(key, request);
   }
-  const answers = await asking;
+  const answers = await request;
   return new Map(
     notable.flatMap((instance, index) => {
       const details = answers[index];

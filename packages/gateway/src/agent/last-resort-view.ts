@@ -5,7 +5,10 @@ import type { ClusterCatalogue, ClusterMember } from "./cluster-agent.ts";
 
 export type ClusterInstance = Instance<ClusterMember>;
 
-/** Gives a fallback instance on a failed member its last known health check state. */
+/**
+ * Returns an instance as clients should see it. An instance on a failed member can be served as a
+ * last resort, so its state `failed` is replaced by its last known health check state.
+ */
 export function asServed(instance: ClusterInstance): ClusterInstance {
   return instance.state === "failed" ? { ...instance, state: instance.check } : instance;
 }

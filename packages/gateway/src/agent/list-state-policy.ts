@@ -1,4 +1,7 @@
-/** Decides what to serve in each list state. See docs/details/gateway.md#list-states. */
+/**
+ * Decides what to serve in each list state (`complete`, `remembered` or `unknown`), which says how
+ * far the service list can be trusted. See docs/details/gateway.md#list-states.
+ */
 import { setTimeout as delay } from "node:timers/promises";
 import { RpcError } from "@x/agent/rpc-client";
 import type {
@@ -22,9 +25,10 @@ export interface FreshnessOptions {
 }
 
 /**
- * Returns the list in any state. Call `requireKnown` before reporting that an entry is absent.
+ * Returns the service list, even if its state is `unknown`. Such a list may be partial, so call
+ * `requireKnown` before reporting that an entry does not exist.
  *
- * @throws {RpcError} if the agent has never answered.
+ * @throws {RpcError} if the agent has never responded.
  */
 export async function currentList(agent: ClusterAgent): Promise<ServiceList> {
   const list = await listOf(agent, {});
@@ -48,7 +52,11 @@ export async function readyList(
   return list;
 }
 
-/** @throws {RpcError} with the reason, if the list is unknown. */
+/**
+ * Asserts that the service list is complete or remembered.
+ *
+ * @throws {RpcError} with the reason, if the list state is `unknown`.
+ */
 export function requireKnown({ state }: ServiceList, { link }: ClusterAgent): void {
   if (state !== "unknown") return;
   const reason = link.isAnswering ? (link.incomplete ?? link.fault) : link.fault;
@@ -72,7 +80,7 @@ export async function listForFiles(
   return (list.state === "remembered" ? isAnswering : isReady) ? list : undefined;
 }
 
-/** Polls until `isPending` is false or `signal` is aborted. */
+/** Waits until a more complete service list is not expected any more, or `signal` is aborted. */
 export async function waitWhilePending(agent: ClusterAgent, signal?: AbortSignal): Promise<void> {
   const pause = (): Promise<boolean> =>
     delay(POLL_INTERVAL_MS, true, { signal }).catch(() => false);
@@ -85,7 +93,10 @@ export async function isPending(agent: ClusterAgent): Promise<boolean> {
   return isAnswering && incomplete !== undefined && (await agent.serviceList(0)).isPending;
 }
 
-/** Returns the agent's current members, excluding members that are only remembered. */
+/**
+ * Returns the members that the agent currently lists. The catalogue also contains members that are
+ * only remembered from before a restart, and those are left out.
+ */
 export function listedMembers(catalogue: ClusterCatalogue): readonly ClusterMember[] {
   const { missing, inherited } = catalogue;
   const members = catalogue.members();

@@ -168,7 +168,10 @@ export class LocalAgent implements ClusterAgent {
     };
   }
 
-  /** Wraps backend errors in `RpcError`, because their messages are intended for clients. */
+  /**
+   * Calls the backend and wraps any error in a `remote` `RpcError`. The messages of backend errors
+   * are intended for clients, and this wrapper marks them as such.
+   */
   async #callBackend<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
     try {
       return await call(this.#parts.backend);
@@ -177,9 +180,9 @@ export class LocalAgent implements ClusterAgent {
     }
   }
 
-  #followLog(least: string, feed: RecordFeed): LogSource {
+  #followLog(minLevel: string, feed: RecordFeed): LogSource {
     const { ring } = this.#parts.log;
-    const wanted = new Set(LEVELS.slice(LEVELS.findIndex((level) => level === least)));
+    const wanted = new Set(LEVELS.slice(LEVELS.findIndex((level) => level === minLevel)));
     const push = (entry: { readonly level: LogLevel; readonly line: string }): void => {
       // Check the level first, because reading `entry.line` formats the line.
       if (wanted.has(entry.level)) {

@@ -9,7 +9,10 @@ import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
 import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
 
-/** Bounds the cost of compiling an expression, which is paid even if it is then rejected. */
+/**
+ * The maximum size of a filter expression. It bounds the CPU time spent on compiling, which is
+ * spent even on an expression that is then rejected.
+ */
 export const EXPRESSION_BYTE_LIMIT = 4096;
 
 export interface MemberFilter {
@@ -17,7 +20,7 @@ export interface MemberFilter {
   readonly name?: string;
   /** An empty string matches any status. */
   readonly status?: string;
-  /** A missing tag counts as empty. */
+  /** Expressions that the member's tags must match. A missing tag counts as an empty string. */
   readonly tags?: TagExpressions;
 }
 
@@ -75,7 +78,10 @@ function tagTests(tags: TagExpressions): StringPredicate[] {
   }));
 }
 
-/** All tests of one call share one budget for compiling and matching. */
+/**
+ * Returns the members that pass all tests. The tests share one CPU budget for compiling and
+ * matching.
+ */
 function matching(
   members: readonly ClusterMember[],
   tests: readonly StringPredicate[],

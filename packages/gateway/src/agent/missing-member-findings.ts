@@ -1,4 +1,4 @@
-/** Doctor findings for missing members that only the gateway remembers. */
+/** Creates `serf doctor` findings for missing members that only the gateway remembers. */
 import type { Finding } from "@x/agent/doctor";
 import { harmless } from "@x/agent/formats/internal";
 import type { MissingMember } from "./cluster-agent.ts";

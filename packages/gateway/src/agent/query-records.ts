@@ -10,7 +10,7 @@ export interface QueryTally {
   readonly responses: ReadonlyMap<string, ReturnType<typeof payloadFields>>;
 }
 
-/** Pulls query results only as fast as the client reads them. */
+/** Converts a query's acks and responses to records, only as fast as the client reads them. */
 export class QueryRecords implements RecordSource {
   readonly #answers: ClusterAnswers;
   readonly #iterator: AsyncIterator<RpcAnswer>;
@@ -29,7 +29,7 @@ export class QueryRecords implements RecordSource {
     return { acks: this.#acks, responses: this.#responses };
   }
 
-  /** @returns `undefined` after the record `done`. */
+  /** Returns the next records, or `undefined` once the final `done` record has been returned. */
   async next(): Promise<readonly FeedRecord[] | undefined> {
     if (this.#isDone) return undefined;
     try {

@@ -51,8 +51,9 @@ export interface RemoteAgentOptions extends RemoteAddress {
 }
 
 /**
- * The maximum age of the cached member list. A burst of requests shares one RPC call, but the cache
- * expires before a newly started process could observe stale data.
+ * The default maximum age of the cached member list. It is long enough for a burst of requests to
+ * share one RPC call. It is shorter than a process takes to start, so a command that is run after a
+ * change sees that change.
  */
 const DEFAULT_AGE_MS = 5;
 
@@ -67,7 +68,7 @@ export class RemoteAgent implements ClusterAgent {
   );
   readonly #logs: LogFeeds;
   /** The dedicated connections opened for commands and queries. */
-  readonly #otherClients = new Set<RpcClient>();
+  readonly #dedicatedClients = new Set<RpcClient>();
   readonly #userEvents = new RemoteEventSender(() => this.#dial());
   readonly #missing: StaleIfErrorCache<readonly MissingMember[]> = new StaleIfErrorCache(() => 1);
   /** The last error that was logged, or an empty string after recovery. */
@@ -159,9 +160,9 @@ export class RemoteAgent implements ClusterAgent {
   }
 
   coordinate(name: string): Promise<Coordinate | undefined> {
-    const ask = (): Promise<Coordinate | undefined> =>
+    const load = (): Promise<Coordinate | undefined> =>
       this.#read((client) => client.coordinate(name));
-    return this.#coordinates.fetchOrStale(name, ask);
+    return this.#coordinates.fetchOrStale(name, load);
   }
 
   async query(query: ClusterQuery): Promise<ClusterAnswers> {
@@ -218,24 +219,35 @@ export class RemoteAgent implements ClusterAgent {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.events.close();
-    await Promise.all([this.#logs.close(), this.#replicator.close(), this.#closeOtherClients()]);
+    await Promise.all([
+      this.#logs.close(),
+      this.#replicator.close(),
+      this.#closeDedicatedClients(),
+    ]);
   }
 
   get #connection(): ConnectionWatchdog | undefined {
     return this.#replicator.connection;
   }
 
-  /** An agent without a snapshot forgets its members when it restarts, and the gateway does not. */
+  /**
+   * Returns the missing members that the agent reports (`ofAgent`) and those that only the gateway
+   * remembers (`ofGateway`). The latter exist because an agent without a snapshot forgets its
+   * members when it restarts.
+   */
   async #findMissing(): Promise<Record<"ofAgent" | "ofGateway", readonly MissingMember[]>> {
-    const ask = async (client: RpcClient): Promise<readonly MissingMember[]> =>
+    const load = async (client: RpcClient): Promise<readonly MissingMember[]> =>
       (await client.readiness())?.missingMembers ?? [];
-    const ofAgent = await this.#missing.fetchOrStale("missing", () => this.#read(ask));
+    const ofAgent = await this.#missing.fetchOrStale("missing", () => this.#read(load));
     const names = new Set(ofAgent.map(({ name }) => name));
     const all = missingMembersOf((await this.serviceList(0)).catalogue);
     return { ofAgent, ofGateway: all.filter(({ name }) => !names.has(name)) };
   }
 
-  /** Subscribes to events before the members are read, so that no change is missed. */
+  /**
+   * Subscribes to the agent's events on a new connection. This happens before the member list is
+   * read, so that no change is missed.
+   */
   async #follow(connection: ConnectionWatchdog): Promise<void> {
     const events = await connection.call(subscribeToAllEvents);
     await this.#stats.fetchOrStale("stats", () => connection.call((client) => client.stats()));
@@ -256,7 +268,7 @@ export class RemoteAgent implements ClusterAgent {
   #noteLoss(): void {
     this.#wasDisconnected = true;
     // Close the dedicated connections, which would wait forever for a hung agent.
-    if (this.#wasSilent) void this.#closeOtherClients();
+    if (this.#wasSilent) void this.#closeDedicatedClients();
   }
 
   /** Logs each new error once, and logs the recovery. */
@@ -287,16 +299,16 @@ export class RemoteAgent implements ClusterAgent {
     if (this.#isClosed) throw this.#unreachable("the gateway is shutting down");
     try {
       const client = await dialAgent(this.#remote, this.#connection?.silence);
-      this.#otherClients.add(client);
-      void client.closed.then(() => this.#otherClients.delete(client));
+      this.#dedicatedClients.add(client);
+      void client.closed.then(() => this.#dedicatedClients.delete(client));
       return client;
     } catch (error) {
       throw this.#unreachable((error as Error).message, error);
     }
   }
 
-  async #closeOtherClients(): Promise<void> {
-    await Promise.all([...this.#otherClients].map((client) => client.close()));
+  async #closeDedicatedClients(): Promise<void> {
+    await Promise.all([...this.#dedicatedClients].map((client) => client.close()));
   }
 
   #unreachable(fault: string, cause?: unknown): RpcError {
@@ -305,7 +317,10 @@ export class RemoteAgent implements ClusterAgent {
   }
 }
 
-/** Subscribes to all events, including those that only our agents have. */
+/**
+ * Subscribes to all events, including the kinds that HashiCorp Serf does not have. If the agent
+ * rejects the filter, retries with fewer kinds.
+ */
 async function subscribeToAllEvents(client: RpcClient): Promise<Subscription<RpcEvent>> {
   const withoutLosses = [...namedKinds].filter((kind) => kind !== "user-events-lost");
   for (const kinds of [namedKinds, withoutLosses]) {

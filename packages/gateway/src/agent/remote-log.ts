@@ -1,4 +1,4 @@
-/** The log of an agent in another process. */
+/** Streams the log of an agent in another process. */
 import { ReconnectingClient } from "@x/agent/readers/internal";
 import type { RecordFeed } from "../records/record-feed.ts";
 import { copyStream } from "./copy-stream.ts";
@@ -6,7 +6,10 @@ import type { LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 
-/** Uses a dedicated connection, because HashiCorp Serf allows one monitor per connection. */
+/**
+ * Copies the agent's log into `feed`, and reconnects if the connection is lost. Each call opens its
+ * own connection, because HashiCorp Serf allows only one log subscription per connection.
+ */
 export async function followRemoteLog(
   remote: RemoteAddress,
   level: string,

@@ -2,7 +2,7 @@
 import type { RpcAnswer, RpcClient, Subscription } from "@x/agent/rpc-client";
 import type { ClusterAnswers } from "./cluster-agent.ts";
 
-/** Owns the query's RPC connection and closes it when iteration ends. */
+/** The acks and responses to a query. Closes the query's RPC connection when iteration ends. */
 export class RemoteAnswers implements ClusterAnswers {
   readonly asked: readonly string[];
   readonly #answers: Subscription<RpcAnswer>;

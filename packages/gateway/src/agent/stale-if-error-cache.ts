@@ -13,23 +13,23 @@ export class StaleIfErrorCache<Value> {
 
   /** Calls `load`, and falls back to the cached value only if the agent is unreachable. */
   async fetchOrStale(key: string, load: () => Promise<Value>): Promise<Value> {
-    let answer: Value;
+    let value: Value;
     try {
-      answer = await load();
+      value = await load();
     } catch (error) {
-      const isAway = error instanceof RpcError && error.code !== "remote";
+      const isUnreachable = error instanceof RpcError && error.code !== "remote";
       const last = this.#entries.get(key);
-      if (isAway && last !== undefined) return last;
+      if (isUnreachable && last !== undefined) return last;
       throw error;
     }
-    this.#store(key, answer);
-    return answer;
+    this.#store(key, value);
+    return value;
   }
 
-  #store(key: string, answer: Value): void {
+  #store(key: string, value: Value): void {
     this.#entries.delete(key);
-    if (answer === undefined) return;
-    this.#entries.set(key, answer);
+    if (value === undefined) return;
+    this.#entries.set(key, value);
     const [oldest] = this.#entries.keys();
     if (oldest !== undefined && this.#entries.size > this.#limit()) this.#entries.delete(oldest);
   }

@@ -1,14 +1,14 @@
-/** Finds members that do not answer. */
+/** Finds members that are listed as alive but do not acknowledge a ping query. */
 import { RpcError } from "@x/agent/rpc-client";
 import type { ClusterAgent } from "./cluster-agent.ts";
 
-/** How long members have to answer, in milliseconds. */
+/** How long members have to acknowledge the query, in milliseconds. */
 const ACK_TIMEOUT_MS = 1_500;
 
 /**
  * Asks every alive member for an ack, as `serf reachability` does.
  *
- * @returns the members that did not answer; none if the cluster cannot be asked.
+ * @returns the names of the members that sent no ack, or an empty array if the query fails.
  */
 export async function findUnresponsiveMembers(agent: ClusterAgent): Promise<readonly string[]> {
   try {

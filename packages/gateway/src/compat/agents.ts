@@ -1,4 +1,7 @@
-/** The exported agent classes, which add the released constructor and list methods. */
+/**
+ * The exported agent classes. They extend the internal classes with the constructor signature and
+ * the service list methods of published versions, for backward compatibility.
+ */
 import { isPending, listForFiles, waitWhilePending } from "../agent/list-state-policy.ts";
 import { LocalAgent as InnerLocalAgent } from "../agent/local-agent.ts";
 import { RemoteAgent as InnerRemoteAgent, type RemoteAgentOptions } from "../agent/remote-agent.ts";
@@ -50,7 +53,8 @@ export class RemoteAgent extends InnerRemoteAgent {
   /** Returns the list from which a new output file would be rendered. @internal */
   async listForFiles(): Promise<TrustedList | undefined> {
     let list = await listForFiles(this, 0);
-    // A single lost response delays a service document, so wait as the first template update does.
+    // One lost response is enough to delay a service document. Wait for the pending documents, as
+    // the template runner does before its first render.
     if (list === undefined && (await isPending(this))) {
       await waitWhilePending(this);
       list = await listForFiles(this, 0);

@@ -30,18 +30,25 @@ export interface GatewayAgent extends Omit<ClusterAgent, Later> {
   /** Manages the agent's local instances. These calls may also reject with `ServiceError`. */
   readonly services?: ServiceCalls | undefined;
   /**
-   * The list, if it is complete or remembered. It rejects while the list is unknown.
+   * Returns the service list if its state is `complete` or `remembered`. Rejects while the state is
+   * `unknown`.
    *
    * @returns the same object as before if nothing has changed.
    */
   trusted?(maxAgeMs?: number): Promise<TrustedList>;
-  /** The service catalogue. If absent, views use only the port tags of `members`. */
+  /**
+   * Returns the service catalogue. If an agent lacks this method, the gateway derives the services
+   * from the port tags of `members`.
+   */
   catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
   /** The members that the agent knew before it restarted and has not seen since. */
   missingMembers?(): Promise<readonly MissingMember[]>;
 }
 
-/** Fallback catalogues, keyed by the event feed because all wrappers of an agent share it. */
+/**
+ * The catalogues that the gateway builds for agents that have none. An agent is identified by its
+ * event feed, because all wrappers of one agent share that object.
+ */
 const STAND_INS = new WeakMap<GatewayAgent["events"], StandIn>();
 
 interface StandIn {
@@ -123,7 +130,10 @@ async function standIn(agent: GatewayAgent, maxAgeMs: number | undefined): Promi
   return kept;
 }
 
-/** An agent without a catalogue has no remembered list, so trust depends only on its `link`. */
+/**
+ * Builds the catalogue for rendering templates, for an agent that has none. Such an agent has no
+ * remembered list, so its `link` alone decides whether the catalogue is trusted.
+ */
 async function standInForFiles(
   agent: GatewayAgent,
   maxAgeMs: number | undefined,

@@ -1,4 +1,7 @@
-/** Adapts the released constructor argument of `LocalAgent` to its current dependencies. */
+/**
+ * Converts the public constructor argument of `LocalAgent`, which is kept for backward
+ * compatibility, to the dependencies of the internal class.
+ */
 import type { Agent, AgentLog, Metrics } from "@x/agent";
 import { completeBackend, LocalCatalogue } from "@x/agent/readers/internal";
 import type { RunningSerf } from "@x/serf/node";

@@ -1,4 +1,7 @@
-/** Converts the member lists that released functions accept into catalogues. */
+/**
+ * Converts member lists to catalogues, for public functions that accept member lists for backward
+ * compatibility.
+ */
 import { Catalogue } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember, ServiceList } from "../agent/cluster-agent.ts";
 import type { TrustedList } from "./released-lists.ts";

@@ -1,4 +1,7 @@
-/** Converts a `ServiceList` to the released `KeptCatalogue` and `TrustedList` types. */
+/**
+ * Converts a `ServiceList` to `KeptCatalogue` and `TrustedList`, the public types that are kept for
+ * backward compatibility.
+ */
 import { completing, starting } from "@x/agent/readers/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type {
@@ -9,9 +12,9 @@ import type {
 } from "../agent/cluster-agent.ts";
 import { requireKnown } from "../agent/list-state-policy.ts";
 
-/** Programmatic access to an agent's catalogue. */
+/** An agent's service catalogue, and whether it can be trusted yet. */
 export interface KeptCatalogue {
-  /** Always the same object. Its contents survive an agent restart. */
+  /** The catalogue, which is updated in place. Its contents survive an agent restart. */
   readonly catalogue: ClusterCatalogue;
   /**
    * Whether the list is complete or remembered, in which case an unlisted entry can be treated as
@@ -19,8 +22,8 @@ export interface KeptCatalogue {
    */
   readonly isTrusted: boolean;
   /**
-   * Set while the first trusted list is waiting for service documents. Resolves when that wait
-   * ends.
+   * Set at startup, while the catalogue cannot be trusted until service documents have been
+   * fetched. Resolves when the wait for those documents ends.
    */
   readonly starting?: Promise<void> | undefined;
   /**
@@ -30,7 +33,10 @@ export interface KeptCatalogue {
   readonly completing?: Promise<void> | undefined;
 }
 
-/** Programmatic access to a member list whose state is complete or remembered. */
+/**
+ * A member list that can be trusted for routing traffic, because its list state is `complete` or
+ * `remembered`.
+ */
 export interface TrustedList {
   /** All members, sorted by name. */
   readonly members: readonly ClusterMember[];
@@ -69,7 +75,10 @@ export function keptCatalogue(reader: CatalogueReader<ClusterMember>): KeptCatal
   };
 }
 
-/** The result of `GatewayAgent.trusted`. */
+/**
+ * Implements `GatewayAgent.trusted`: waits for pending service documents if the list is unknown,
+ * and rejects if it is still unknown afterwards.
+ */
 export async function trustedList(agent: ClusterAgent, maxAgeMs?: number): Promise<TrustedList> {
   const list = await agent.serviceList(maxAgeMs);
   if (list.state === "unknown") await list.whenFetched(Infinity);
@@ -77,7 +86,7 @@ export async function trustedList(agent: ClusterAgent, maxAgeMs?: number): Promi
   return toTrustedList(list);
 }
 
-/** @returns the same object as before if nothing has changed. */
+/** Converts a service list. Returns the same object as before if nothing has changed. */
 export function toTrustedList({ catalogue }: ServiceList): TrustedList {
   const { revision, suspects } = catalogue;
   const last = LISTS.get(catalogue);

@@ -1,4 +1,7 @@
-/** The exported server functions, which accept any released form of `GatewayAgent`. */
+/**
+ * The exported server functions. For backward compatibility, they accept a `GatewayAgent` that was
+ * written for any published version.
+ */
 import * as consul from "../consul-api.ts";
 import * as dns from "../dns/dns-server.ts";
 import type { DnsServer } from "../dns/dns-server.ts";

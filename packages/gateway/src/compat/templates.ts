@@ -1,4 +1,7 @@
-/** The exported template classes, which also accept the released agent and member list types. */
+/**
+ * The exported template classes. For backward compatibility, they also accept a `GatewayAgent` and
+ * plain member lists.
+ */
 import {
   TemplateJob as InnerJob,
   type JobOutcome,
@@ -36,8 +39,9 @@ export class TemplateJob extends InnerJob {
   }
 
   /**
-   * Replaces the file and runs the command if the output has changed and passes the check. A failed
-   * command is retried even if the output is unchanged.
+   * Renders the template. If the output has changed and passes the check command, replaces the file
+   * and runs the reload command. A failed reload command is retried even if the output is
+   * unchanged.
    */
   override async update(members: TemplateInput): Promise<JobOutcome> {
     return super.update({ catalogue: catalogueOf(members) });

@@ -1,4 +1,7 @@
-/** Consul's read endpoints for the local agent. They work in every list state. */
+/**
+ * Consul's read endpoints for the local agent. They work even while the cluster's service list is
+ * unknown.
+ */
 import { joinHostPort } from "@x/agent/formats";
 import { isSameService, worstState } from "@x/services/internal";
 import { type HttpResponse, textResponse } from "../http/request-response.ts";
@@ -12,7 +15,8 @@ import { checkShape, serviceShape } from "./filterable-fields.ts";
 import { readFilter } from "./parameters.ts";
 
 /**
- * The version that we report. Clients use it to detect features, and Nomad needs at least 1.8.0.
+ * The Consul version that this API reports. Clients use it to detect features, and Nomad needs at
+ * least 1.8.0.
  */
 const CONSUL_VERSION = "1.8.0";
 
@@ -62,7 +66,8 @@ export const agentRoutes: readonly ConsulRoute[] = [
       Meta: nodeMeta(member),
     };
   }),
-  // Only Consul's servers have members in other datacenters.
+  // `?wan` lists the members in other datacenters. Only Consul servers have such members, so the
+  // list is empty.
   get("/v1/agent/members", "read", async ({ agent, query }) =>
     query.get("wan") ? [] : (await agent.members()).map(memberJson),
   ),

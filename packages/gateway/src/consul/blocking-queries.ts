@@ -1,9 +1,11 @@
 /**
  * Consul's blocking queries (long polling).
  *
- * Identical requests share a watch, which recomputes the response when a request arrives or times
- * out, and after a relevant change. The response goes to every client whose index differs from the
- * new index, so stale indexes and indexes from other agents need no special handling.
+ * A client sends the index (version number) of the last response that it saw, and waits until the
+ * response changes. Identical requests share a `Watch`, which recomputes the response when a
+ * request arrives or times out, and after a relevant change. The response goes to every client
+ * whose index differs from the new index. Indexes are compared only for equality, so stale indexes
+ * and indexes from other agents need no special handling.
  *
  * Source: https://developer.hashicorp.com/consul/api-docs/features/blocking
  */
@@ -67,7 +69,10 @@ export class BlockingQueries<Change> {
   }
 }
 
-/** Limits concurrent computations, because a large response holds megabytes while it yields. */
+/**
+ * The maximum number of responses that are computed concurrently. A large response occupies
+ * megabytes of memory while its computation yields to other work.
+ */
 const CONCURRENCY_LIMIT = 4;
 
 class Semaphore {
@@ -94,15 +99,18 @@ class Semaphore {
 }
 
 /**
- * A computation slower than this is followed by a cooldown of `COOLDOWN_FACTOR` times its duration.
- * Large clusters change constantly, and their list of checks is megabytes long.
+ * If computing a response takes longer than this, the next computation is delayed by
+ * `COOLDOWN_FACTOR` times that duration. Otherwise a large cluster, which changes constantly, would
+ * keep the CPU busy rebuilding megabytes of health checks.
  */
 const COSTLY_MS = 10;
 const COOLDOWN_FACTOR = 4;
 const MAX_COOLDOWN_MS = 1_000;
 
 interface Reader {
-  /** The reader waits until the response has a different index. */
+  /**
+   * The index that the client last saw. The client waits until the response has a different index.
+   */
   index: number;
   readonly resolve: (answer: IndexedResponse) => void;
   readonly reject: (error: unknown) => void;
@@ -178,8 +186,8 @@ class Watch<Change> {
     const readers = [...this.#readers];
     try {
       const body = await this.question.answer();
-      const whole = body + (this.question.hiddenState?.() ?? "");
-      const answer = { body, index: this.#indexes.of(this.question.key, whole) };
+      const state = body + (this.question.hiddenState?.() ?? "");
+      const answer = { body, index: this.#indexes.of(this.question.key, state) };
       for (const reader of readers) if (reader.index !== answer.index) reader.resolve(answer);
     } catch (error) {
       for (const reader of readers) reader.reject(error);

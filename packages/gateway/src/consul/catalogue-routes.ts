@@ -39,7 +39,10 @@ const oneService: ScopeOf = (catalogue, name) => ({
     true,
 });
 
-/** Also watches the node's services, because their last-resort status depends on other members. */
+/**
+ * The scope of a response about one node. It includes the node's services, because a change on
+ * another member can turn this node's instances into a last resort.
+ */
 const oneNode: ScopeOf = (catalogue, name) => {
   const isNamed = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
   return {
@@ -61,7 +64,10 @@ interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
   readonly reading: CatalogueView;
   /** Compiles `?filter`. The predicate has a CPU budget, so do not keep it across an `await`. */
   readonly newFilter: () => ItemFilter;
-  /** Serialises the subjects' items as a JSON array, applying `?filter` and `?near`. */
+  /**
+   * Converts each subject (a node or an instance) to items with `itemsOf`, and serialises all items
+   * as one JSON array. Applies `?filter` and `?near`.
+   */
   readonly listText: <Subject extends { readonly member: ClusterMember }>(
     subjects: readonly Subject[],
     itemsOf: (subject: Subject) => readonly object[],
@@ -71,13 +77,16 @@ interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
 /** How many nodes or instances are serialised before yielding to other work. */
 const BATCH_SIZE = 100;
 
-/** How the answers of a route are watched and filtered. */
+/** How a route's responses are watched for changes and filtered. */
 interface ReadRules {
   readonly scopeOf: ScopeOf;
   readonly shape: Shape;
   /** Whether the route supports `?passing`. Other routes ignore the parameter, as in Consul. */
   readonly takesPassing?: true;
-  /** See `BlockingQuery.hiddenState`. */
+  /**
+   * Returns extra state that is not in the response body, but must wake blocking queries when it
+   * changes.
+   */
   readonly hiddenState?: (catalogue: ClusterCatalogue) => string;
 }
 
@@ -85,7 +94,7 @@ function get(
   path: string,
   needs: RequiredPermission,
   { scopeOf, shape, takesPassing, hiddenState }: ReadRules,
-  text: (material: ResponseInputs) => string | Promise<string>,
+  text: (inputs: ResponseInputs) => string | Promise<string>,
 ): ConsulRoute {
   return {
     method: "get",
@@ -96,10 +105,10 @@ function get(
       const { agent, name, datacenter, waitForTimeSlice } = call;
       const given = readSelection(call.query);
       const selection = { ...given, isPassingOnly: given.isPassingOnly && takesPassing === true };
-      const kept = await call.catalogue();
-      const { catalogue } = kept;
+      const list = await call.catalogue();
+      const { catalogue } = list;
       // Never serve a partial cluster-wide list, because clients treat absent entries as removed.
-      if (scopeOf === everything) requireKnown(kept, agent);
+      if (scopeOf === everything) requireKnown(list, agent);
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
       const newFilter = (): ItemFilter => itemFilter(selection.filter, shape);
@@ -123,7 +132,7 @@ function get(
           const ownChecks = needsChecks ? await call.localState.checks() : undefined;
           const reading = new CatalogueView({ catalogue, selection, ownChecks });
           const body = await text({ reading, newFilter, listText, name, datacenter });
-          if (body === "[]" || body === "null") requireKnown(kept, agent);
+          if (body === "[]" || body === "null") requireKnown(list, agent);
           return body;
         },
       });
@@ -169,7 +178,8 @@ const readRoutes: readonly ConsulRoute[] = [
         allChecksOn(node).filter(({ Status }) => name === "any" || Status === name),
       ),
   ),
-  // Spring Cloud looks for new instances only when the index of this list changes.
+  // Spring Cloud looks for new instances only when the index of this list changes. The body does
+  // not list instances, so `hiddenState` makes the index depend on them.
   get(
     "/v1/catalog/services",
     "read",
@@ -219,8 +229,8 @@ function constantQuery(key: string, body: string): Parameters<ConsulCall["block"
 }
 
 /**
- * Emulates an empty key/value store. Fabio and Spring Cloud read their settings from the store, and
- * silently fall back to their defaults.
+ * Emulates an empty key/value store. Fabio and Spring Cloud read their settings from the store.
+ * They silently use their defaults if it is empty, so a read logs a warning.
  */
 const kvRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
   method: "get",

@@ -10,7 +10,7 @@ import type { Selection } from "./parameters.ts";
 
 /** The health checks that the local agent runs. */
 export interface LocalChecks {
-  /** By the id of the instance. */
+  /** The checks of each local instance, keyed by instance ID. */
   readonly ofInstances: ReadonlyMap<string, readonly OwnCheck[]>;
   readonly ofMember: readonly OwnCheck[];
 }
@@ -18,11 +18,14 @@ export interface LocalChecks {
 export interface CatalogueViewParts {
   readonly catalogue: ClusterCatalogue;
   readonly selection: Selection;
-  /** `undefined` if the response does not include local checks. */
+  /** The local agent's health checks, or `undefined` if the response does not include them. */
   readonly ownChecks: LocalChecks | undefined;
 }
 
-/** The view for one response. All methods are synchronous, so their results are consistent. */
+/**
+ * The catalogue as one response presents it. All methods are synchronous, so the catalogue cannot
+ * change in the middle of a result.
+ */
 export class CatalogueView {
   readonly #parts: CatalogueViewParts;
   readonly #serving = new Map<string, ReadonlySet<Instance<ClusterMember>>>();
@@ -68,7 +71,8 @@ export class CatalogueView {
     const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
       (instance) => this.#isSelected(instance.member) && hasTags(instance),
     );
-    // Rank after filtering, so that an instance is never excluded in favour of a non-matching one.
+    // `mostTrusted` drops doubtful instances if better ones exist. Apply it after filtering, so
+    // that an instance is never dropped in favour of one that does not match the request.
     const trusted = new Set(mostTrusted(selected));
     return selected
       .map((instance) => ({
@@ -143,7 +147,7 @@ export function registrationsFingerprint(catalogue: ClusterCatalogue): string {
 
 /**
  * Sorts by the estimated round-trip time from the member `near`. Members without a coordinate come
- * last. If `near` has none, the order stays, as in Consul.
+ * last. If `near` itself has no coordinate, the order is unchanged, as in Consul.
  */
 export async function nearestFirst<Item extends { readonly member: ClusterMember }>(
   items: readonly Item[],

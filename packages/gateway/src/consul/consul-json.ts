@@ -19,7 +19,10 @@ export function isNode({ status }: ClusterMember): boolean {
   return status === "alive" || status === "failed";
 }
 
-/** Derives a UUID from the name (RFC 9562 §5.8). Traefik uses it to match checks to instances. */
+/**
+ * Derives a node's UUID from its name (RFC 9562 §5.8). Traefik uses the node ID to match checks to
+ * instances.
+ */
 export function nodeId(name: string): string {
   const hex = createHash("sha256").update(name).digest("hex");
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-8$3-a$4-$5");
@@ -36,7 +39,7 @@ export function nodeMeta({ tags }: ClusterMember): Readonly<Record<string, strin
   return sortedKeys(Object.fromEntries(Object.entries(tags).filter(isOrdinary)));
 }
 
-/** A node of the catalogue. */
+/** Formats a member as a node in Consul's catalog. */
 export function nodeJson(member: ClusterMember, datacenter: string): Record<string, unknown> {
   const { name, address } = member;
   return {
@@ -49,7 +52,7 @@ export function nodeJson(member: ClusterMember, datacenter: string): Record<stri
   };
 }
 
-/** An item of `agent/members`. */
+/** Formats a member as an item of the `agent/members` response. */
 export function memberJson(member: ClusterMember): Record<string, unknown> {
   const { name, address, port, tags, status, versions } = member;
   return {
@@ -96,13 +99,13 @@ function addressesJson(addresses: NonNullable<InstanceFields["taggedAddresses"]>
 
 /** Hashes an instance's fields, member name and host to a number of at most 14 digits. */
 export function instanceFingerprint(instance: Instance): number {
-  let mark = FINGERPRINTS.get(instance);
-  if (mark === undefined) {
+  let fingerprint = FINGERPRINTS.get(instance);
+  if (fingerprint === undefined) {
     const text = JSON.stringify([instance.member.name, instance.host, serviceJson(instance)]);
-    mark = createHash("sha256").update(text).digest().readUIntBE(0, 5) + 1;
-    FINGERPRINTS.set(instance, mark);
+    fingerprint = createHash("sha256").update(text).digest().readUIntBE(0, 5) + 1;
+    FINGERPRINTS.set(instance, fingerprint);
   }
-  return mark;
+  return fingerprint;
 }
 
 /** Formats the matching instances as an object keyed by instance ID. */
@@ -114,7 +117,10 @@ export function servicesJson(
   return Object.fromEntries(pairs.filter(([, item]) => isWanted(item)));
 }
 
-/** An item of `catalog/service`, which has the fields of a node and of an instance side by side. */
+/**
+ * Formats an instance as an item of the `catalog/service` response, which combines the node's
+ * fields and the instance's fields in one flat object.
+ */
 export function catalogServiceJson(
   instance: InstanceFields & { readonly member: ClusterMember },
   datacenter: string,

@@ -11,14 +11,17 @@ import type { LocalState } from "./local-state.ts";
 export interface ConsulCall {
   /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
-  /** `undefined` if the client has no token, which only an open route allows. */
+  /**
+   * The access level of the client's token. `undefined` if the client has no valid token, which is
+   * possible only on routes that need no permission.
+   */
   readonly role: Role | undefined;
   readonly localState: LocalState;
   readonly datacenter: string;
   /** The value of the `{name}` path parameter. */
   readonly name: string;
   readonly query: URLSearchParams;
-  /** The header `Accept`. */
+  /** The value of the `Accept` header. */
   readonly accept: string;
   readonly log: ServerLog;
   /** Reads the body as a JSON object. */
@@ -28,12 +31,15 @@ export interface ConsulCall {
   /** Waits for a time slice, so that a large response does not starve other work. */
   readonly waitForTimeSlice: () => Promise<void>;
   /** Runs a blocking query according to the request's `?index` and `?wait`. */
-  readonly block: (question: BlockingQuery<CatalogueChange>) => Promise<HttpResponse>;
+  readonly block: (query: BlockingQuery<CatalogueChange>) => Promise<HttpResponse>;
 }
 
 export interface ConsulRoute {
   readonly method: "get" | "put";
-  /** Use `nothing` only where Consul needs no token. Spring Cloud's health page relies on this. */
+  /**
+   * The permission that a client needs. Use `nothing` only for endpoints that Consul also serves
+   * without a token. Spring Cloud's health page relies on such endpoints.
+   */
   readonly needs: RequiredPermission;
   /** The path, with at most one parameter, as in `/v1/health/service/{name}`. */
   readonly path: string;

@@ -41,16 +41,22 @@ import { rejectKvWrite, redactedPath, unknownPath } from "./unsupported-endpoint
 import { writeRoutes } from "./write-routes.ts";
 
 /**
- * The limits are high because Prometheus holds one blocking query (a stream) per service and job.
- * The read token must be able to use every stream and still make non-blocking requests.
+ * The default limits of the Consul API, where each blocking query counts as a stream. They are high
+ * because Prometheus holds one blocking query per service and job. There are more connections than
+ * streams, so that clients with the read token can use every stream and still make non-blocking
+ * requests.
  */
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
 /**
- * Reserves extra blocking queries for the full token, so that read-only clients cannot starve it.
+ * The factor by which clients with the full-access token may exceed the limit on blocking queries,
+ * so that read-only clients cannot lock them out.
  */
 const FULL_TOKEN_HEADROOM = 9 / 8;
 
-/** Allows the hosts `consul` (Compose) and `*.consul` (DNS), which no public website can use. */
+/**
+ * Additional names that are allowed in the `Host` header: `consul` (Docker Compose) and `*.consul`
+ * (Consul DNS). They are safe from DNS rebinding, because no public website can use them.
+ */
 const CONSUL_NAME = /(?:^|\.)consul$/;
 
 /**
@@ -61,9 +67,10 @@ const SEND_TOKEN_HINT =
   "the agent's http_read_token, or to its services_token if the client registers services";
 
 /**
- * Starts to listen.
+ * Starts the Consul-compatible API server.
  *
- * @throws as `startHttpServer`.
+ * @throws if the tokens conflict, a non-loopback address has no token, or the address cannot be
+ *   bound.
  */
 export async function serveConsulApi(
   options: ServerOptions,
@@ -94,7 +101,10 @@ class ConsulApp implements ServedApp {
     this.#localState = new LocalState(this.gate.agent);
   }
 
-  /** Returns errors as plain text, because Consul clients display the body verbatim. */
+  /**
+   * Handles a request. Errors are sent as plain text, because Consul clients display the body
+   * verbatim.
+   */
   async answer(request: HttpRequest): Promise<HttpResponse> {
     try {
       return await this.#call(request);
@@ -125,8 +135,8 @@ class ConsulApp implements ServedApp {
     const admitted = await gate
       .admit(client, authorizationOf(request, query))
       .catch((error: unknown) => {
-        const isStranger = error instanceof HttpProblem && error.status === 401;
-        if (isStranger && route.needs === "nothing") return undefined;
+        const isUnauthenticated = error instanceof HttpProblem && error.status === 401;
+        if (isUnauthenticated && route.needs === "nothing") return undefined;
         throw error;
       });
     const { role, agent } = admitted ?? gate.admission("reader");
@@ -144,12 +154,13 @@ class ConsulApp implements ServedApp {
       body: async () => asObject(parseJson(await readBody(request, gate.limits.bodyBytes))),
       catalogue: () => this.#catalogue(agent),
       waitForTimeSlice: () => gate.waitForTimeSlice(),
-      block: (question) => this.#block(question, query, client),
+      block: (blockingQuery) => this.#block(blockingQuery, query, client),
     };
-    if (admitted === undefined) return route.answer(call).catch(refuseWithoutDetails);
+    if (admitted === undefined) return route.answer(call).catch(rejectWithoutDetails);
     if (route.method === "get") return route.answer(call);
-    // Compare the checks before and after a write, because the catalogue tracks only each
-    // instance's overall state.
+    // A write can change a check without changing its instance's overall state, which is all that
+    // the catalogue tracks. Compare the checks before and after the write, so that blocking queries
+    // see such a change too.
     const { answer, change } = await this.#localState.watchChecks(
       () => route.answer(call),
       () => this.#blockingQueries.hasReaders,
@@ -193,7 +204,7 @@ class ConsulApp implements ServedApp {
   }
 
   async #block(
-    question: BlockingQuery<CatalogueChange>,
+    blockingQuery: BlockingQuery<CatalogueChange>,
     query: URLSearchParams,
     client: HttpClient,
   ): Promise<HttpResponse> {
@@ -207,7 +218,7 @@ class ConsulApp implements ServedApp {
     if (count > 0) client.watchForEnd();
     this.#waitingCount += count;
     try {
-      const { body, index } = await this.#blockingQueries.read(question, wait);
+      const { body, index } = await this.#blockingQueries.read(blockingQuery, wait);
       return { status: 200, headers: { ...jsonHeaders, ...indexHeaders(index) }, body };
     } finally {
       this.#waitingCount -= count;
@@ -215,7 +226,10 @@ class ConsulApp implements ServedApp {
   }
 }
 
-/** The Go client requires the leader and contact headers. Some clients need this exact case. */
+/**
+ * Creates the headers of a blocking query's response. Consul's Go client requires
+ * `X-Consul-Knownleader` and `X-Consul-Lastcontact`. Some clients need this exact capitalisation.
+ */
 function indexHeaders(index: number): Record<string, string> {
   return {
     "X-Consul-Index": String(index),
@@ -236,7 +250,10 @@ function asObject(value: unknown): object {
   throw new HttpProblem(400, "The body must be a JSON object");
 }
 
-/** Hides RPC error messages, which may reveal the agent's address. */
-function refuseWithoutDetails(error: unknown): never {
+/**
+ * Rethrows an error for an unauthenticated client. An RPC error's message is replaced, because it
+ * may reveal the agent's address.
+ */
+function rejectWithoutDetails(error: unknown): never {
   throw error instanceof RpcError ? new HttpProblem(503, "The agent is not responding") : error;
 }

@@ -5,7 +5,7 @@
  */
 import { HttpProblem } from "../http/problem-details.ts";
 
-/** The longest filter, in characters. */
+/** The maximum length of a filter, in characters. */
 export const FILTER_LENGTH_LIMIT = 4_096;
 /** How deeply brackets and `not` may be nested. */
 export const FILTER_DEPTH_LIMIT = 32;
@@ -107,7 +107,10 @@ class FilterParser {
     return this.#expected("==, !=, in, not in, contains, is empty or matches");
   }
 
-  /** A value without quotes is written like a field. */
+  /**
+   * Parses a quoted string, a number or an unquoted value, which has the same syntax as a field
+   * path.
+   */
   #value(): string | undefined {
     return this.#quoted() ?? this.#take(NUMBER) ?? this.#path()?.join(".");
   }
