@@ -55,7 +55,7 @@ export async function runAgentProgram(
     return 1;
   }
   const output = new ProgramOutput(world, read.config.logFormat);
-  for (const fault of read.faults) output.printStatus(fault, "ERR");
+  for (const message of read.faults) output.printStatus(message, "ERR");
   if (read.faults.length > 0) return 1;
   for (const notice of read.notices) output.printStatus(notice, "WARN");
   for (const each of read.brokenFiles) output.printStatus(brokenFileText(each), "ERR");
@@ -159,22 +159,23 @@ class AgentProgram {
     for (const text of unwritableFileWarnings(config, process.env)) logLimited("WARN", text);
     const removeErrorHandler = this.#world.onFault?.((text) => logLimited("ERR", text));
     const stopSampling = startSampling(this.#metrics, (text) => logLimited("WARN", text));
-    // Defer this work, so that clients waiting for the RPC port are served first.
+    // Tune V8 and initialise encryption in a later event loop iteration, so that this work does not
+    // delay clients that are already waiting for the RPC server.
     setImmediate(() => {
       tuneV8();
       this.#agent.prepareEncryption();
     });
-    let gate: NodeJS.Timeout | undefined;
+    let logGateTimer: NodeJS.Timeout | undefined;
     try {
       // Joining can be slow, so SIGINT and SIGTERM must be able to interrupt it.
       const hasJoined = await this.#signals.untilSignal(this.#join());
-      if (hasJoined !== true) return await this.#end(1);
+      if (hasJoined !== true) return await this.#shutDown(1);
       this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
-      gate = setTimeout(() => this.#log.openGate(), LOG_GATE_DELAY_MS);
+      logGateTimer = setTimeout(() => this.#log.openGate(), LOG_GATE_DELAY_MS);
       this.#systemd.notifyWhenReady(this.#agent);
-      return await this.#end(await this.#loop());
+      return await this.#shutDown(await this.#loop());
     } finally {
-      clearTimeout(gate);
+      clearTimeout(logGateTimer);
       this.#log.openGate();
       stopSampling();
       removeErrorHandler?.();
@@ -219,7 +220,8 @@ class AgentProgram {
               "for its address. Stop that member, or choose a unique -node name.",
             "ERR",
           );
-          // Deviation: HashiCorp Serf exits with 0 here, so its supervisor does not restart it.
+          // Deviation: HashiCorp Serf exits with 0 here, which a supervisor treats as a clean stop.
+          // We exit with 1, so that the supervisor sees a failure and can restart the agent.
           return 1;
         case "retry-exhausted":
           return 1;
@@ -244,7 +246,11 @@ class AgentProgram {
     return signal === "SIGTERM" && config.leaveOnTerminate;
   }
 
-  /** @returns 0 if the leave completes, or 1 after a second signal or a timeout. */
+  /**
+   * Leaves the cluster gracefully.
+   *
+   * @returns the exit code: 0 if the leave completes, or 1 after a second signal or a timeout.
+   */
   async #leaveGracefully(): Promise<number> {
     this.#output.printStatus("Gracefully shutting down agent...");
     // Deviation: HashiCorp Serf times out after 3 s, although a leave can take longer (agent
@@ -282,7 +288,7 @@ class AgentProgram {
     }
   }
 
-  async #end(exitCode: number): Promise<number> {
+  async #shutDown(exitCode: number): Promise<number> {
     const notified = this.#systemd.notify("stopping");
     void this.#waitForForcedStop();
     let hasClosed = true;
@@ -298,19 +304,25 @@ class AgentProgram {
   }
 }
 
-/** Log output starts after this delay, so that waiting RPC clients are served first. */
+/**
+ * How long the log stays buffered after startup. The delay lets the agent serve waiting RPC clients
+ * before it spends time on printing the log.
+ */
 const LOG_GATE_DELAY_MS = 30;
 
-/** Added to the leave timeout to cover the propagation delay, plus a safety margin. */
+/**
+ * The time that a graceful leave may take in addition to its two broadcasts. It covers the wait for
+ * the leave to propagate through the cluster, plus a safety margin.
+ */
 const LEAVE_MARGIN_MS = 3_000;
 
 function signalText(signal: NodeJS.Signals): string {
-  const words: Partial<Record<NodeJS.Signals, string>> = {
+  const descriptions: Partial<Record<NodeJS.Signals, string>> = {
     SIGINT: "interrupt",
     SIGTERM: "terminated",
     SIGHUP: "hangup",
   };
-  return words[signal] ?? signal;
+  return descriptions[signal] ?? signal;
 }
 
 function startupErrorMessage(error: AgentError, origin: ReadConfig["origin"]): string {

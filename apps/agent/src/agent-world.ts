@@ -1,12 +1,16 @@
 import type { WithPriority } from "@x/agent/formats/internal";
 
-/** The process facilities that the agent program depends on. */
+/** The agent program's interface to its process: output streams, signals and uncaught errors. */
 export interface AgentWorld {
   /** Writes to standard output. */
   writeOut(text: string): void;
   /** Writes to standard error. */
   writeErr(text: string): void;
-  /** Adds journal priorities to text before it is written. @internal */
+  /**
+   * Prefixes each line with its syslog priority if the stream is connected to the systemd journal.
+   *
+   * @internal
+   */
   readonly withPriority?: WithPriority;
   /** The usage message to print for invalid arguments, without a trailing newline. */
   readonly usage: string;

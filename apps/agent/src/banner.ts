@@ -18,7 +18,7 @@ function line(label: string, value: string): string {
  * Formats the startup banner.
  *
  * @param network - the resolved bind and advertise addresses.
- * @param rpcAddress - `undefined` if the RPC server is disabled.
+ * @param rpcAddress - the address of the RPC server, or `undefined` if the server is disabled.
  * @param gateway - the URLs of the HTTP and Consul APIs, if they are enabled.
  */
 export function banner(

@@ -33,8 +33,9 @@ export class BoundedOutput {
   }
 
   /**
-   * Batches all output of the current event loop iteration into one write. Logging 10,000 new
-   * members takes 5 ms of CPU time as a batch, compared with 115 ms line by line.
+   * Queues text for writing. All text from one event loop iteration is batched into a single write.
+   * Logging 10,000 new members takes 5 ms of CPU time as a batch, compared with 115 ms line by
+   * line.
    */
   write(text: string): void {
     if (this.#batch === "") setImmediate(() => this.flush());

@@ -18,7 +18,10 @@ const IDLE_TOLERANCE_BYTES = 4 * 1_048_576;
 export class IdleGc {
   readonly #collect: () => void;
   #lastBytes = Infinity;
-  /** The heap size after the last collection. Initially, the first sample. */
+  /**
+   * The heap size that growth is measured from: the first sample after startup or after the last
+   * forced collection.
+   */
   #baselineBytes: number | undefined;
   #needsSecondPass = false;
 
@@ -27,7 +30,12 @@ export class IdleGc {
     this.#collect = collect;
   }
 
-  /** @param heapBytes - the total heap size, including unused pages. */
+  /**
+   * Records a sample of the heap size, and forces a collection if the heap has grown and
+   * stabilised.
+   *
+   * @param heapBytes - the total heap size, including unused pages.
+   */
   observe(heapBytes: number): void {
     const isStable = Math.abs(heapBytes - this.#lastBytes) <= IDLE_TOLERANCE_BYTES;
     this.#lastBytes = heapBytes;

@@ -6,20 +6,21 @@ import { processWorld } from "./process-world.ts";
 /**
  * Runs the agent, or prints the help or the version.
  *
- * @param words - the command-line arguments, without the program name.
+ * @param args - the command-line arguments, without the program name.
  * @param version - returns the version. Called only if the version is requested.
  */
-export function main(words: readonly string[], version: () => string): void {
+export function main(args: readonly string[], version: () => string): void {
   const usage = (): string =>
     "Usage: serf-agent [options]\n\n  Runs a Serf agent in the foreground until it is stopped.\n\nOptions:\n\n" +
     agentFlags.map(flagHelp).join("").trimEnd();
-  if (words.some((word) => ["-h", "-help", "--help"].includes(word))) {
+  if (args.some((arg) => ["-h", "-help", "--help"].includes(arg))) {
     process.stderr.write(`${usage()}\n`);
-  } else if (words.some((word) => ["-v", "-version", "--version"].includes(word))) {
+  } else if (args.some((arg) => ["-v", "-version", "--version"].includes(arg))) {
     process.stdout.write(`${version()}\n`);
   } else {
-    // Read the raw arguments before `hideSecrets` overwrites them.
-    const given = exactWords(words);
+    // Read the raw arguments first, because `hideSecrets` overwrites the process's command line in
+    // order to hide secrets from `ps`.
+    const given = exactWords(args);
     hideSecrets();
     const world = processWorld(usage);
     void runAgentProgram(given, world).then(async (exitCode) => {

@@ -42,7 +42,10 @@ export async function nonLocalAddressWarnings(
   return warnings;
 }
 
-/** Tests the address with a real `bind`, because the system may permit non-local binds. */
+/**
+ * Whether this machine can listen on the address. The test binds a real socket, because the system
+ * may allow binding to an address that none of its interfaces has.
+ */
 async function isBindable(text: string): Promise<boolean> {
   let address: string;
   try {

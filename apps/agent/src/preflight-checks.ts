@@ -26,8 +26,9 @@ export interface PreflightCheck {
   /** The setting to cite in the error message, unless the thrown error has a `field`. */
   readonly field?: keyof AgentConfig;
   /**
-   * Whether the check covers reloadable settings. If so, a reload also runs the check on the
-   * running configuration with the new values of the reloadable settings merged in.
+   * Whether the check covers reloadable settings. A reload runs such a check an extra time, on the
+   * configuration that would take effect: the running configuration with the new values of the
+   * reloadable settings.
    */
   readonly isForReload?: true;
   /**
@@ -88,7 +89,8 @@ export async function runChecks(
 }
 
 /**
- * Converts an error to messages that cite the responsible flag, or setting and file.
+ * Converts an error to messages that say where the bad value was set: in which flag, or in which
+ * setting of which file.
  *
  * @param error - a single error or an `AggregateError`.
  * @param field - the setting to cite if the error does not specify a setting.
@@ -100,7 +102,8 @@ export function errorsWithOrigin(
 ): readonly string[] {
   const errors = (error instanceof AggregateError ? error.errors : [error]) as readonly Error[];
   return errors.map((each) => {
-    // Look up the origin per entry, because services can be defined in different files.
+    // An error with an `entry` is about one service definition. Cite the file that contains that
+    // definition, because services can be spread over several files.
     if ("entry" in each) return each.message + origin("services", each.entry);
     const setting = (each instanceof AgentError ? each.field : undefined) ?? field;
     return each.message + (setting === undefined ? "" : origin(setting));

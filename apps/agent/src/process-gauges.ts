@@ -13,10 +13,11 @@ const SINK_INTERVAL_MS = 1_000;
 const DUMP_INTERVAL_MS = 10_000;
 
 /**
- * Samples the process metrics periodically, and feeds the heap size to the idle GC.
+ * Samples the process metrics periodically. The heap size is also passed to `IdleGc`, which decides
+ * when to force a garbage collection.
  *
- * Samples are taken every second only if a metrics sink is configured, because that rate would
- * account for a tenth of an idle agent's work. Otherwise, they are taken once per dump interval.
+ * With a metrics sink, a sample is taken every second. Without a sink, one is taken every 10 s,
+ * because sampling every second would account for a tenth of an idle agent's work.
  *
  * @param warn - called for the first of a series of sampling failures.
  * @returns a function that stops the sampling.

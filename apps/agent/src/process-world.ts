@@ -8,8 +8,8 @@ import { redirectWarnings, surviveUncaughtErrors } from "./uncaught-errors.ts";
 const dumpSignal = process.platform === "win32" ? "SIGBREAK" : "SIGUSR1";
 const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP", dumpSignal];
 /**
- * These signals always need a listener. By default, Node exits on SIGHUP and starts its debugger on
- * SIGUSR1.
+ * The signals that have a listener for the whole life of the process. Without a listener, Node
+ * would exit on SIGHUP and start its debugger on SIGUSR1.
  */
 const NON_TERMINATING_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", dumpSignal];
 

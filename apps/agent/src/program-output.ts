@@ -41,10 +41,8 @@ export class ProgramOutput {
 }
 
 /** Extracts `-log-format` from the raw arguments, for use when flag parsing has failed. */
-export function logFormatFromArgs(words: readonly string[]): string {
-  return (
-    [...words.join("\0").matchAll(/(?:^|\0)--?log-format[=\0]([^\0]*)/g)].at(-1)?.[1] ?? "text"
-  );
+export function logFormatFromArgs(args: readonly string[]): string {
+  return [...args.join("\0").matchAll(/(?:^|\0)--?log-format[=\0]([^\0]*)/g)].at(-1)?.[1] ?? "text";
 }
 
 function recordOf(text: string, level: LogLevel): string {

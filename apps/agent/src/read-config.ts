@@ -12,7 +12,11 @@ export interface ReadConfig extends ExaminedFiles {
   readonly words: readonly string[];
 }
 
-/** @throws {FlagError} if the arguments are not valid flags. */
+/**
+ * Loads the configuration from the command-line arguments and the files that they refer to.
+ *
+ * @throws {FlagError} if the arguments are not valid flags.
+ */
 export async function readConfig(args: readonly string[]): Promise<ReadConfig> {
   let words: readonly string[];
   const keyErrors: string[] = [];

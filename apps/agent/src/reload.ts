@@ -33,7 +33,7 @@ export interface ReloadedParts extends NodeParts {
 export class Reloader {
   readonly #args: readonly string[];
   readonly #parts: ReloadedParts;
-  #last: Promise<unknown> = Promise.resolve();
+  #lastReload: Promise<unknown> = Promise.resolve();
 
   /** @param words - the agent's command-line arguments. */
   constructor(words: readonly string[], parts: ReloadedParts) {
@@ -43,19 +43,19 @@ export class Reloader {
 
   /** Applies the configuration if it is valid. Concurrent reloads are serialised. */
   reload(): Promise<ReloadOutcome> {
-    const reloaded = this.#last.then(async () => {
+    const reloaded = this.#lastReload.then(async () => {
       const { agent, output } = this.#parts;
       output.printStatus("Reloading configuration...");
       const logged: string[] = [];
       const outcome = await this.#apply((text) => logged.push(text));
       agent.files.reloadFailedAt = outcome.faults.length > 0 ? new Date().toISOString() : undefined;
       for (const notice of outcome.notices) output.printStatus(notice, "WARN");
-      for (const fault of outcome.faults) output.printStatus(fault, "ERR");
+      for (const error of outcome.faults) output.printStatus(error, "ERR");
       for (const key of outcome.restartKeys)
         output.printStatus(`Warning: ${restartWarning(key)}`, "WARN");
       return { ...outcome, notices: [...outcome.notices, ...logged] };
     });
-    this.#last = reloaded.catch(() => undefined);
+    this.#lastReload = reloaded.catch(() => undefined);
     return reloaded;
   }
 
@@ -83,7 +83,8 @@ export class Reloader {
       ...reloadErrors,
       ...startupErrors.filter((text) => !existingErrors.includes(text)),
     ];
-    // An invalid `retry_join` address does not prevent startup, so it is only a warning here.
+    // An invalid `retry_join` address does not prevent startup, so it does not block a reload
+    // either.
     const warnings = [
       ...startupErrors.filter((text) => existingErrors.includes(text)),
       ...joinAddressErrors(examined, ["retryJoin"]),
@@ -122,7 +123,10 @@ export class Reloader {
   }
 }
 
-/** Returns the preflight, port and join address errors that would prevent startup. */
+/**
+ * Returns the errors that would prevent the agent from starting with this configuration: failed
+ * preflight checks, port conflicts and invalid `start_join` addresses.
+ */
 async function preflightErrors(examined: ExaminedConfig): Promise<readonly string[]> {
   const found = [
     ...(await runChecks(preflightChecks, examined)),

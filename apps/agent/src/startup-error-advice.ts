@@ -1,4 +1,7 @@
-/** Suggests fixes for startup errors. Hints are appended, to keep HashiCorp Serf's wording. */
+/**
+ * Suggests fixes for startup errors. A hint is appended to the error message, so that the message
+ * itself keeps HashiCorp Serf's wording.
+ */
 import type { AgentConfig, AgentError } from "@x/agent";
 import { writablePathAdvice } from "./unwritable-file-warnings.ts";
 

@@ -19,7 +19,10 @@ const MESSAGES: Readonly<Record<SystemdState, string>> = {
   reloading: "RELOADING=1",
   stopping: "STOPPING=1",
 };
-/** Added to systemd's start timeout, because a busy machine can delay the ready notification. */
+/**
+ * The agent asks systemd to wait for `ready_timeout` plus this margin, because a busy machine can
+ * delay the ready notification.
+ */
 const START_MARGIN_MS = 30_000;
 const NANOSECONDS_PER_MICROSECOND = 1_000n;
 
@@ -27,7 +30,10 @@ const NANOSECONDS_PER_MICROSECOND = 1_000n;
 export class SystemdNotifier {
   readonly #socket: string | undefined;
   readonly #onError: (text: string) => void;
-  /** Serialises the notifications, so that `ready` cannot overtake `reloading`. */
+  /**
+   * The most recently queued send. Each send waits for the previous one, so that `ready` cannot
+   * overtake `reloading`.
+   */
   #lastSend: Promise<void> = Promise.resolve();
   #isStarting = false;
 
@@ -61,8 +67,8 @@ export class SystemdNotifier {
 
   /** Reports a state, and resolves when the send succeeds or fails. A no-op without systemd. */
   notify(state: SystemdState): Promise<void> {
-    // Do not report reloads during startup: systemd would treat their `READY=1` as a completed
-    // start.
+    // Do not report reloads during startup. A reload ends with `READY=1`, which systemd would take
+    // to mean that startup has finished.
     if (this.#isStarting && state !== "stopping") return this.#lastSend;
     const assignments = [MESSAGES[state]];
     if (state === "reloading") {

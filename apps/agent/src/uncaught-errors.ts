@@ -32,8 +32,8 @@ export function surviveUncaughtErrors(report: (text: string) => void): () => voi
  * @returns a function that restores the default behaviour.
  */
 export function redirectWarnings(report: (text: string) => void): () => void {
-  // Node prints warnings from a default listener. With `--no-warnings`, that listener is absent, so
-  // we stay silent too.
+  // Node prints warnings through a default listener. If that listener is absent, as it is with
+  // `--no-warnings`, we do not report warnings either.
   const printers = process.listeners("warning");
   const listener = ({ name, message, code }: NodeJS.ErrnoException): void => {
     if (printers.length > 0) report(`${code === undefined ? "" : `[${code}] `}${name}: ${message}`);

@@ -1,16 +1,19 @@
 /**
  * Warns at startup about state files that the agent's user cannot write, and suggests a fix.
  *
- * Such files are common after migrating from a service that ran as root. The problem could
- * otherwise go unnoticed for months, because the keyring and tags files are written only on a
- * change.
+ * Such files are common after migrating from a service that ran as root. Without a warning, the
+ * problem could go unnoticed for months, because the keyring and tags files are written only when
+ * the keys or tags change.
  */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { AgentConfig } from "@x/agent";
 import { errnoText } from "@x/agent/internal";
 
-/** The variables in which systemd passes a service's directories. Source: systemd.exec(5). */
+/**
+ * The environment variables in which systemd passes a service's writable directories. Source:
+ * systemd.exec(5).
+ */
 const SYSTEMD_DIRECTORY_VARIABLES = {
   file: "STATE_DIRECTORY",
   socket: "RUNTIME_DIRECTORY",

@@ -9,7 +9,11 @@ import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/in
 
 /** Matches `file:` and `exec:` seed sources, but not a host and port such as `file:7946`. */
 const SEED_SOURCE = /^(?:file|exec):(?!\d*$)/;
-/** Captures the command of an event handler, if it is a literal path with no shell expansion. */
+/**
+ * Captures the script's path from an event handler specification (`[filter=]command`). It matches
+ * only if the command starts with a literal path that contains a slash and needs no shell
+ * expansion.
+ */
 const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 
 type JoinField = "startJoin" | "retryJoin";

@@ -12,8 +12,8 @@ const NO_FILE_WARNING =
 /** The errors and warnings found in a configuration. */
 export interface Validation {
   /**
-   * The errors, each with the flag, or the setting and file, that caused it. Empty if the
-   * configuration is valid.
+   * The error messages. Each says which flag, or which setting in which file, caused the error.
+   * Empty if the configuration is valid.
    */
   readonly faults: readonly string[];
   /** Warnings, which either do not prevent startup or prevent it only on this machine. */
@@ -42,7 +42,8 @@ export async function validateConfig(
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
   const fileNotices = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
-  // A file that could not be read already has its own error.
+  // Warn about the lack of a configuration file only if there are no errors, because a file that
+  // could not be read has its own error message.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {

@@ -9,7 +9,11 @@ import { processTerminal } from "./process-terminal.ts";
 
 export { processWorld, runAgentProgram, validateConfig } from "@x/agent-app";
 
-/** @param words - the arguments after `agent`. */
+/**
+ * Runs `serf agent`, and exits the process when the agent has shut down.
+ *
+ * @param words - the command-line arguments after `agent`.
+ */
 export function main(words: readonly string[]): void {
   const terminal = processTerminal();
   const command = agentCommand(() => ({ processWorld, runAgentProgram }));

@@ -1,6 +1,7 @@
 /** The command `serf agent`. */
 import type { Command } from "@x/cli";
-// Avoid the package index here, because it would pull the other commands into the agent bundle.
+// Do not import from the index of `@x/cli`, because that would pull all other commands into the
+// agent bundle.
 import { usage } from "@x/cli/usage/internal";
 import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
 import type { processWorld, runAgentProgram } from "@x/agent-app";

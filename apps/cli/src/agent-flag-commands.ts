@@ -1,6 +1,7 @@
 /**
- * The commands that accept the agent's flags. They are bundled separately, so that other commands
- * avoid the cost of building the settings table.
+ * The commands that accept the agent's flags: `serf agent` and `serf validate`. They are in a
+ * separate bundle, so that other commands do not spend startup time on building the table of agent
+ * settings.
  */
 import type { Command } from "@x/cli";
 import { agentCommand } from "./agent-command.ts";

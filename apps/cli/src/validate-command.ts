@@ -33,7 +33,7 @@ export const validateCommand: Command = {
     const { validateConfig } = await import("@x/agent-app");
     const { faults, notices } = await validateConfig(words, { expectsFile: true });
     for (const notice of notices) print("WARN", `==> ${notice}`);
-    for (const fault of faults) print("ERR", `==> ${fault}`);
+    for (const error of faults) print("ERR", `==> ${error}`);
     if (faults.length > 0) {
       print("ERR", "The configuration is not valid.");
       return 1;

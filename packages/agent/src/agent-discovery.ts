@@ -5,7 +5,11 @@ import { AgentError } from "./agent-error.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
 
-/** @throws {AgentError} `listener-failed`, with a message for the operator. */
+/**
+ * Starts mDNS discovery. Returns `undefined` if `discover` is not set.
+ *
+ * @throws {AgentError} `listener-failed`, with a message for the operator.
+ */
 export async function openDiscovery(
   { config, log }: CompleteAgentParts,
   advertised: Endpoint,

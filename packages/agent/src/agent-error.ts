@@ -19,7 +19,7 @@ export type AgentErrorCode =
 export class AgentError extends Error {
   override readonly name = "AgentError";
   readonly code: AgentErrorCode;
-  /** The configuration value that caused the error, if there is one. */
+  /** The configuration field that caused the error, if there is one. */
   readonly field: keyof AgentConfig | undefined;
 
   constructor(

@@ -1,4 +1,4 @@
-/** Opens the RPC port of an agent, and warns if it is not protected. */
+/** Starts an agent's RPC server. */
 import { AgentError } from "./agent-error.ts";
 import { parsePort, splitHostPort } from "./formats/host-port.ts";
 import { listenError } from "./rpc/server/session/rpc-listener.ts";
@@ -11,7 +11,11 @@ import { parseUnixAddress } from "./rpc/unix-address.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { rpcWarnings } from "./start/security-warnings.ts";
 
-/** @throws {AgentError} `listener-failed`, with a message for the operator. */
+/**
+ * Starts the RPC server on `rpc_addr`, and logs a warning if its port is not adequately protected.
+ *
+ * @throws {AgentError} `listener-failed`, with a message for the operator.
+ */
 export async function openRpc(
   { config: { rpcAddress }, log }: CompleteAgentParts,
   options: Omit<RpcServerOptions, "host" | "port" | "unix">,
@@ -20,8 +24,8 @@ export async function openRpc(
   try {
     const unix = parseUnixAddress(rpcAddress);
     const { host, port } = unix ? { host: "", port: "0" } : splitHostPort(rpcAddress);
-    const place = { host, port: parsePort(port), ...(unix && { unix }) };
-    const server = await startRpcServer({ ...options, ...place });
+    const endpoint = { host, port: parsePort(port), ...(unix && { unix }) };
+    const server = await startRpcServer({ ...options, ...endpoint });
     // A Unix socket is protected by its file mode, so it needs no warning.
     if (unix) return server;
     const hasToken = Boolean(options.authKey);

@@ -58,7 +58,8 @@ import { quantityMetrics } from "./telemetry/metric-names.ts";
 import { handleVersionQuery } from "./telemetry/version-query.ts";
 
 /**
- * The member's lost-events metric, which also counts events dropped for slow handlers and clients.
+ * The name of the metric that counts lost events. Besides the events that the member missed, it
+ * counts those that the agent drops because an event handler or RPC client is too slow.
  */
 const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 
@@ -74,7 +75,11 @@ export class Agent {
   readonly backend: AgentBackend;
   /** Registers, drains and sends heartbeats for the agent's local instances. */
   readonly services: ServiceCalls;
-  /** @internal The status of the agent's files, which the application updates on reload. */
+  /**
+   * The status of the agent's configuration and state files. `serf agent` updates it on reload.
+   *
+   * @internal
+   */
   readonly files: AgentFiles;
   readonly #parts: CompleteAgentParts;
   readonly #serf: LocalSerf;
@@ -116,7 +121,8 @@ export class Agent {
     });
     events.subscribe((event) => this.#handlers.handle(event));
     events.subscribeLosses((event) => this.#handlers.handle(event));
-    // If this member was renamed, do not wait for its former name to rejoin.
+    // After a restart, the agent waits for the members that it knew before. If this member has been
+    // renamed, its former name will never reappear, so do not wait for that name.
     if (found?.saved?.formerName !== undefined) serf.giveUpMissing?.(found.saved.formerName);
     this.#readiness = new ReadinessTracker({
       serf,
@@ -153,9 +159,10 @@ export class Agent {
   }
 
   /**
-   * Reads the agent's files and starts its member. Discovery, RPC and joins need separate calls. A
-   * process warning lists any unused settings. To apply every setting, use `startNode` from
-   * `@x/gateway/node`.
+   * Reads the agent's files and starts its member. This method does not start mDNS discovery or the
+   * RPC server, and does not join a cluster: each of these has its own method. If the configuration
+   * has settings that are never applied, a process warning lists them. To apply every setting in
+   * one call, use `startNode` from `@x/gateway/node`.
    *
    * @throws {AgentError} `setup-failed` or `start-failed`, with a message for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.
@@ -173,11 +180,11 @@ export class Agent {
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
     // Buffer events that arrive before the constructor has subscribed the agent's listeners.
-    const early: EventOrLoss[] = [];
-    let deliver = (event: EventOrLoss): void => void early.push(event);
+    const earlyEvents: EventOrLoss[] = [];
+    let deliver = (event: EventOrLoss): void => void earlyEvents.push(event);
     let serf: LocalSerf;
     const earlyReports: MemberReport[] = [];
-    let follow = (report: MemberReport): void => void earlyReports.push(report);
+    let forwardReport = (report: MemberReport): void => void earlyReports.push(report);
     try {
       const options = memberOptions(parts, { ...setup, tags: localServices.startTags });
       serf = await startSerf({
@@ -186,7 +193,7 @@ export class Agent {
         onReport(report) {
           options.onReport?.(report);
           serviceLog.handleReport(report);
-          follow(report);
+          forwardReport(report);
           const event = reportedEvent(report);
           if (event !== undefined) deliver(event);
         },
@@ -205,13 +212,13 @@ export class Agent {
       serviceLog,
       files,
     });
-    follow = (report) => {
+    forwardReport = (report) => {
       agent.#readiness.handleReport(report);
       agent.#persistentCatalogue.handleReport(report);
     };
-    for (const report of earlyReports.splice(0)) follow(report);
+    for (const report of earlyReports.splice(0)) forwardReport(report);
     await localServices.attach(serf);
-    const answering = { config, log, keyKeeping: setup.keyKeeping };
+    const queryContext = { config, log, keyKeeping: setup.keyKeeping };
     deliver = (event) => {
       if (event.kind !== "query") return events.handle(event);
       agent.#persistentCatalogue.catalogue.answer(event);
@@ -219,10 +226,10 @@ export class Agent {
         agent.#persistentCatalogue.catalogue.read(),
       );
       if (respondWithin(event, serf.localMember.name, () => confirmation)) return;
-      if (!handleVersionQuery(event, answering) && !localServices.handleQuery(event))
+      if (!handleVersionQuery(event, queryContext) && !localServices.handleQuery(event))
         events.handle(event);
     };
-    for (const event of early.splice(0)) deliver(event);
+    for (const event of earlyEvents.splice(0)) deliver(event);
     if (given.isFullNode !== true) agent.#unusedSettings.watch(config, given);
     return agent;
   }
@@ -240,7 +247,7 @@ export class Agent {
     return this.#serf;
   }
 
-  /** Whether the agent is still waiting for its cluster, and why. */
+  /** Whether the agent is ready or is still waiting to join its cluster, and why. */
   get readiness(): Readiness {
     return {
       ...this.#readiness.readiness,
@@ -306,7 +313,7 @@ export class Agent {
     if (config.disableRpc) return;
     this.#unusedSettings.noteRpc({ ...options, authKey });
     const onDrop = (count: number): void => metrics.count(LOST_EVENTS, count);
-    // The constructor supplied every optional part, so the backend is complete.
+    // The cast is safe, because the constructor passed every optional dependency to `AgentBackend`.
     const backend = this.backend as Backend;
     const settings = { ...options, authKey, backend, onDrop };
     this.#rpc = await openRpc(this.#parts, settings, this.#serf);
@@ -373,9 +380,10 @@ export class Agent {
    * to any other setting logs a warning and takes effect only after a restart.
    *
    * @param next - the whole configuration, such as `{ ...agent.config, tags }`.
-   * @param onWarning - receives each warning that the reload logs, such as about discarded tags.
-   * @throws if the reload fails. No setting is applied in that case, unless the error comes from a
-   * full node's HTTP server.
+   * @param onWarning - receives each warning that the reload logs, for example that tags were
+   *   discarded.
+   * @throws if the reload fails. In that case no setting is applied. The exception is an error from
+   *   the HTTP server of an agent started with `startNode`, because that server is reloaded last.
    */
   async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
     const { log, onReloaded } = this.#parts;

@@ -1,7 +1,7 @@
 /**
- * Sets the process title of the standalone binary by overwriting `argv` in memory. In Bun,
- * assigning to `process.title` has no effect outside the process, so tokens and keys on the command
- * line would stay visible to all users of the machine.
+ * Sets the process title of the standalone binary by overwriting `argv` in memory. This hides
+ * tokens and keys on the command line from other users of the machine. Assigning to `process.title`
+ * is not enough, because in Bun it has no effect outside the process.
  *
  * Source: proc(5), `cmdline`, and `arg_start` and `arg_end` of `stat`.
  */

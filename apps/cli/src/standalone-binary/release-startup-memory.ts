@@ -17,7 +17,10 @@ export interface AddressRange {
   readonly byteCount: bigint;
 }
 
-/** On Linux, this value is the same for every architecture that Bun supports. */
+/**
+ * The `madvise` advice that releases pages. On Linux, its value is the same for every architecture
+ * that Bun supports.
+ */
 const MADV_DONTNEED = 4;
 
 /**
@@ -47,6 +50,7 @@ export function releaseStartupPages(): void {
     const system = libc();
     for (const { start, byteCount } of ranges) system.madvise(start, byteCount, MADV_DONTNEED);
   } catch {
-    // The pages stay resident if the system is not Linux with glibc, or forbids generated code.
+    // The FFI call fails if the system is not Linux with glibc, or if it forbids code that is
+    // generated at run time. The pages then simply stay resident.
   }
 }

@@ -6,8 +6,8 @@ import type { MonitoringConfig } from "./settings/monitoring.ts";
 import type { NetworkConfig } from "./settings/network.ts";
 
 /**
- * The configuration that an application passes to an agent. Each part is in `settings/`, with its
- * defaults and its names in files and flags.
+ * The configuration that an application passes to an agent. The settings are declared by topic in
+ * `settings/`, each with its default, its key in configuration files and its flag.
  *
  * A new field is always optional, so that programs that list every field keep compiling.
  *

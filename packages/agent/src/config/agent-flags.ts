@@ -11,11 +11,15 @@ import { flagName, isSet, type Setting, type SettingKind } from "./settings/sett
 import { shownDefault } from "./redacted-config.ts";
 import { parseTag, TagError } from "../formats/parse-tag.ts";
 
-/** Files and directories share one list, which keeps the order in which they were given. */
+/**
+ * Collects `-config-file` and `-config-dir` values in one list, so that they are loaded in the
+ * order in which they appear on the command line.
+ */
 const CONFIG_LIST = { sharedList: "config" } as const;
 
 /**
- * Durations are parsed later, because HashiCorp Serf reports them with the configuration errors.
+ * The flag type for each kind of setting. Duration flags are read as strings and parsed later,
+ * because HashiCorp Serf reports an invalid duration as a configuration error, not as a flag error.
  */
 const FLAG_KINDS: Readonly<Record<SettingKind, FlagKind>> = {
   text: "text",
@@ -78,13 +82,17 @@ function usageText(markdown: string): string {
 export interface AgentFlags {
   readonly config: PartialAgentConfig;
   readonly configPaths: readonly string[];
-  /** All invalid tags and durations with HashiCorp Serf's message. */
+  /** An error message for each invalid tag or duration, in HashiCorp Serf's wording. */
   readonly faults: readonly string[];
   /** Warnings about ignored arguments. */
   readonly notices: readonly string[];
 }
 
-/** @throws {FlagError} if a flag is unknown or malformed. */
+/**
+ * Parses the command-line arguments of `serf agent`.
+ *
+ * @throws {FlagError} if a flag is unknown or malformed.
+ */
 export function readAgentFlags(words: readonly string[]): AgentFlags {
   const { values, lists, positional } = parseFlags(words, agentFlags);
   const config: Record<string, unknown> = {};
@@ -109,8 +117,11 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
 }
 
 /**
- * Deviation: HashiCorp Serf silently ignores everything from the first argument that is not a flag.
- * The warning contains only known flag names, because any other text may be a key or token.
+ * Builds the warning that an argument is not a flag, and is therefore ignored along with all later
+ * arguments. The warning quotes only known flag names, because any other text may be a key or
+ * token.
+ *
+ * Deviation: HashiCorp Serf ignores these arguments silently.
  */
 function strayArgumentWarning(words: readonly string[], ignored: readonly string[]): string {
   const flagsIn = (part: readonly string[]): FlagSpec[] =>
@@ -141,9 +152,12 @@ function readTags(texts: readonly string[], faults: string[]): Readonly<Record<s
 }
 
 /**
- * Deviation: the flag's name is added to HashiCorp Serf's message, which does not contain it.
+ * Parses the value of a duration flag into units of `unitMs` milliseconds.
  *
- * @returns `undefined` if the text is invalid.
+ * Deviation: the error message includes the flag's name, which HashiCorp Serf's message does not.
+ *
+ * @returns the duration, or `undefined` if the text is invalid, in which case a message is added to
+ *   `faults`.
  */
 function readDuration(
   flag: string,

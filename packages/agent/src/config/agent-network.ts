@@ -15,7 +15,7 @@ import { parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 
 /** A resolved address and port. */
 export interface ResolvedAddress {
-  /** IP text; IPv6 without brackets. */
+  /** An IP address. An IPv6 address has no brackets. */
   readonly address: string;
   readonly port: number;
 }
@@ -30,13 +30,12 @@ export interface AgentNetwork {
 }
 
 /**
- * An address of the configuration cannot be resolved.
- *
- * `message` is the line for the operator.
+ * Thrown when a configured address or network interface cannot be resolved. The message is written
+ * for the operator.
  */
 export class NetworkError extends Error {
   override readonly name = "NetworkError";
-  /** The configuration value that caused the error. */
+  /** The configuration field that caused the error. */
   readonly field: keyof AgentConfig | undefined;
 
   constructor(message?: string, options?: ErrorOptions & { readonly field?: keyof AgentConfig }) {
@@ -95,7 +94,7 @@ async function resolveAdvertised(text: string): Promise<ResolvedAddress> {
   throw new NetworkError(`Invalid advertise address "${text}": ${advice}`, { field: "advertise" });
 }
 
-/** The first address of the name. IPv4 is preferred. */
+/** Resolves a host name to its first IP address, preferring IPv4. */
 async function resolveHost(host: string): Promise<string> {
   const [address] = await lookupHost(host).catch(() => []);
   if (address === undefined) throw new Error(`lookup ${host}: no such host`);
@@ -122,8 +121,8 @@ function isWildcard(address: string): boolean {
 }
 
 /**
- * For a wildcard bind address, takes the interface's first usable address. Any other bind address
- * must belong to the interface.
+ * Chooses the bind address when `-iface` is set. A wildcard address is replaced with the
+ * interface's first address that is not link-local. Any other address must belong to the interface.
  */
 function bindToInterface(
   name: string,
@@ -132,7 +131,7 @@ function bindToInterface(
 ): { bind: ResolvedAddress; notice: string } {
   if (addresses.length === 0) throw interfaceError(`Interface '${name}' has no addresses`);
   if (!isWildcard(bind.address)) {
-    // Addresses with a zone are listed without the zone.
+    // Strip the IPv6 zone (`%eth0`) before comparing, because the interface's addresses have none.
     if (!addresses.includes(withoutZone(bind.address))) {
       throw interfaceError(`Interface '${name}' has no '${bind.address}' address`);
     }

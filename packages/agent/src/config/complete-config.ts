@@ -1,4 +1,7 @@
-/** Checks and completes a configuration that a program has created, perhaps in plain JavaScript. */
+/**
+ * Type-checks a configuration object at run time and fills in its defaults. The check is needed
+ * because the caller may be written in plain JavaScript.
+ */
 import { argumentKinds, checkOptions, shownValue } from "@x/swim/core/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";

@@ -1,7 +1,8 @@
 /**
- * Converts the JSON of one configuration file to options, and reports all errors at once.
+ * Converts the JSON of one configuration file to `AgentConfig` fields, and reports all errors at
+ * once.
  *
- * Source: agent specification §2 (strict types, case-insensitive keys, unknown keys refused) and
+ * Source: agent specification §2 (strict types, case-insensitive keys, unknown keys rejected) and
  * its recorded error messages.
  */
 import { type ConfigKey, configKeys } from "./config-keys.ts";
@@ -12,7 +13,7 @@ import { isSet } from "./settings/setting.ts";
 import { REDACTED, redactUrls } from "./redacted-config.ts";
 import type { JsonValue } from "@x/serf/node/internal";
 
-/** The value is valid JSON but not a valid configuration. `faults` has every error. */
+/** Thrown when a file is valid JSON but not a valid configuration. `faults` lists every error. */
 export class ConfigDecodeError extends Error {
   override readonly name = "ConfigDecodeError";
   /**
@@ -22,7 +23,10 @@ export class ConfigDecodeError extends Error {
   readonly faults: readonly string[];
   /** True if the file has no known setting, so it is probably not an agent configuration. */
   readonly isForeign: boolean;
-  /** The keys that could be decoded, so that their values can be checked too. */
+  /**
+   * The settings that were decoded successfully, so that the caller can still validate their
+   * values.
+   */
   readonly decoded: PartialAgentConfig;
 
   constructor(faults: readonly string[], isForeign = false, decoded: PartialAgentConfig = {}) {
@@ -33,28 +37,32 @@ export class ConfigDecodeError extends Error {
   }
 }
 
-/** The errors of one file, by the form in which they are reported. */
+/** The errors of one file, grouped by how they are reported. */
 interface DecodeErrors {
-  /** Wrong types and unknown keys: reported together. */
+  /** Wrong types and unknown keys, which are combined into a single message. */
   readonly decoding: string[];
-  /** Invalid durations: reported one by one. */
+  /** Invalid durations, each of which is reported as a separate message. */
   readonly durations: string[];
 }
 
 type JsonObject = { readonly [key: string]: JsonValue };
 
-/** @throws {ConfigDecodeError} naming each bad key. */
+/**
+ * Converts the parsed JSON of a configuration file to `AgentConfig` fields.
+ *
+ * @throws {ConfigDecodeError} listing each key that is unknown or has an invalid value.
+ */
 export function decodeConfig(value: JsonValue): PartialAgentConfig {
   const config: Record<string, unknown> = {};
   if (value === null) return config;
   if (!isObject(value)) {
     throw new ConfigDecodeError([`'' expected a map, got '${goKind(value)}'`], true);
   }
-  const faults: DecodeErrors = { decoding: [], durations: [] };
-  decodeGroup(value, "", config, faults);
-  const messages = [...faults.durations];
-  if (faults.decoding.length > 0) {
-    const lines = faults.decoding.sort().map((fault) => `* ${fault}`);
+  const errors: DecodeErrors = { decoding: [], durations: [] };
+  decodeGroup(value, "", config, errors);
+  const messages = [...errors.durations];
+  if (errors.decoding.length > 0) {
+    const lines = errors.decoding.sort().map((error) => `* ${error}`);
     messages.unshift(`${lines.length} error(s) decoding:\n\n${lines.join("\n")}`);
   }
   if (messages.length > 0)
@@ -67,13 +75,17 @@ function isConfigKey(name: string): boolean {
   return configKeys.some(({ key }) => key.split(".")[0]?.toLowerCase() === name.toLowerCase());
 }
 
-/** Deviation: the key's name is added to HashiCorp Serf's message, which does not contain it. */
-function decodeDuration(key: string, text: string, faults: DecodeErrors): number | undefined {
+/**
+ * Parses a duration into milliseconds. If it is invalid, records an error and returns `undefined`.
+ *
+ * Deviation: the error message includes the key's name, which HashiCorp Serf's message does not.
+ */
+function decodeDuration(key: string, text: string, errors: DecodeErrors): number | undefined {
   try {
     return parseDuration(text).ms;
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
-    faults.durations.push(`${error.message} (key '${key}')`);
+    errors.durations.push(`${error.message} (key '${key}')`);
     return undefined;
   }
 }
@@ -83,7 +95,7 @@ function decodeGroup(
   object: JsonObject,
   prefix: string,
   config: Record<string, unknown>,
-  faults: DecodeErrors,
+  errors: DecodeErrors,
 ): void {
   const unused = new Set(Object.keys(object));
   const take = (key: string): JsonValue => {
@@ -94,49 +106,56 @@ function decodeGroup(
     unused.delete(spelling);
     return object[spelling] ?? null;
   };
-  const isMine = ({ key }: ConfigKey): boolean =>
+  const isInGroup = ({ key }: ConfigKey): boolean =>
     prefix === "" ? !key.includes(".") : key.startsWith(prefix);
-  for (const entry of configKeys.filter(isMine)) {
+  for (const entry of configKeys.filter(isInGroup)) {
     const value = take(entry.key.slice(prefix.length));
-    const decoded = value === null ? undefined : decodeValue(entry, value, faults);
+    const decoded = value === null ? undefined : decodeValue(entry, value, errors);
     if (decoded !== undefined && entry.field !== undefined) config[entry.field] = decoded;
   }
   if (prefix === "") {
-    const consuls = [
+    const consulDefinitions = [
       ...consulEntries("service", take("service")),
       ...consulEntries("check", take("check")),
       ...consulEntries("check", take("checks")),
     ];
-    if (consuls.length > 0) config["services"] = [config["services"] ?? [], consuls].flat();
+    if (consulDefinitions.length > 0)
+      config["services"] = [config["services"] ?? [], consulDefinitions].flat();
     const mdns = take("mdns");
-    if (isObject(mdns)) decodeGroup(mdns, "mdns.", config, faults);
-    else if (mdns !== null) faults.decoding.push(`'mdns' expected a map, got '${goKind(mdns)}'`);
+    if (isObject(mdns)) decodeGroup(mdns, "mdns.", config, errors);
+    else if (mdns !== null) errors.decoding.push(`'mdns' expected a map, got '${goKind(mdns)}'`);
   }
   if (unused.size > 0) {
     const group = prefix.replace(/\.$/, "");
     const names = [...unused].sort();
     // Deviation: we suggest similar keys, which HashiCorp Serf does not.
-    const free = configKeys
-      .filter(isMine)
+    const absentKeys = configKeys
+      .filter(isInGroup)
       .map(({ key }) => key.slice(prefix.length))
       .filter((key) => !(key in object));
     const advice = names
-      .map((name) => (prefix === "" ? consulKeyAdvice(name) : undefined) ?? didYouMean(name, free))
+      .map(
+        (name) =>
+          (prefix === "" ? consulKeyAdvice(name) : undefined) ?? didYouMean(name, absentKeys),
+      )
       .join("");
     const dot = advice === "" ? "" : ".";
-    faults.decoding.push(`'${group}' has invalid keys: ${names.join(", ")}${dot}${advice}`);
+    errors.decoding.push(`'${group}' has invalid keys: ${names.join(", ")}${dot}${advice}`);
   }
 }
 
 /**
- * @returns `undefined` for a duration that is not set, and for an invalid value, which is reported.
+ * Checks the type of one setting's value and converts the value.
+ *
+ * @returns the converted value, or `undefined` if it is an unset duration or is invalid. An invalid
+ *   value also records an error.
  */
-function decodeValue(entry: ConfigKey, value: JsonValue, faults: DecodeErrors): unknown {
+function decodeValue(entry: ConfigKey, value: JsonValue, errors: DecodeErrors): unknown {
   const { key, kind } = entry;
   const expected = (type: "boolean" | "number" | "string", goType: string): unknown => {
     if (typeof value === type) return value;
     // Deviation: we redact keys and tokens, whereas HashiCorp Serf prints them.
-    faults.decoding.push(wrongType(key, goType, value, entry.isSecret ? REDACTED : undefined));
+    errors.decoding.push(wrongType(key, goType, value, entry.isSecret ? REDACTED : undefined));
     return undefined;
   };
   switch (kind) {
@@ -151,48 +170,48 @@ function decodeValue(entry: ConfigKey, value: JsonValue, faults: DecodeErrors): 
       if (kind === "seconds" && typeof value === "number") return value;
       if (typeof value !== "string") {
         const advice = 'A duration is a string with a unit, such as "200ms" or "30s"';
-        faults.decoding.push(`${wrongType(key, "string", value)}. ${advice}`);
+        errors.decoding.push(`${wrongType(key, "string", value)}. ${advice}`);
         return undefined;
       }
       if (kind === "duration" && !isSet(entry, value)) return undefined;
-      const ms = decodeDuration(key, value, faults);
+      const ms = decodeDuration(key, value, errors);
       return ms === undefined || kind === "duration" ? ms : ms / 1_000;
     }
     case "list":
-      return decodeList(key, value, faults);
+      return decodeList(key, value, errors);
     case "items":
       if (Array.isArray(value)) return value;
-      faults.decoding.push(notAList(key, value));
+      errors.decoding.push(notAList(key, value));
       return undefined;
     case "tags":
-      return decodeTags(key, value, faults);
+      return decodeTags(key, value, errors);
   }
 }
 
-function decodeList(key: string, value: JsonValue, faults: DecodeErrors): string[] {
+function decodeList(key: string, value: JsonValue, errors: DecodeErrors): string[] {
   if (!Array.isArray(value)) {
-    faults.decoding.push(notAList(key, value));
+    errors.decoding.push(notAList(key, value));
     return [];
   }
   const texts: string[] = [];
   for (const [index, item] of (value as readonly JsonValue[]).entries()) {
     if (typeof item === "string") texts.push(item);
     else if (item === null) texts.push("");
-    else faults.decoding.push(wrongType(`${key}[${index}]`, "string", item));
+    else errors.decoding.push(wrongType(`${key}[${index}]`, "string", item));
   }
   return texts;
 }
 
-function decodeTags(key: string, value: JsonValue, faults: DecodeErrors): Record<string, string> {
+function decodeTags(key: string, value: JsonValue, errors: DecodeErrors): Record<string, string> {
   const tags = new Map<string, string>();
   if (!isObject(value)) {
-    faults.decoding.push(`'${key}' expected a map, got '${goKind(value)}'`);
+    errors.decoding.push(`'${key}' expected a map, got '${goKind(value)}'`);
     return {};
   }
   for (const [name, item] of Object.entries(value)) {
     if (typeof item === "string") tags.set(name, item);
     else if (item === null) tags.set(name, "");
-    else faults.decoding.push(wrongType(`${key}[${name}]`, "string", item));
+    else errors.decoding.push(wrongType(`${key}[${name}]`, "string", item));
   }
   return Object.fromEntries(tags);
 }
@@ -215,7 +234,7 @@ function wrongType(
   return `'${key}' expected type '${wanted}', got unconvertible type '${type ?? goKind(value)}', value: '${shown}'`;
 }
 
-/** The name of a JSON value's type in HashiCorp Serf's decoder. */
+/** Returns the Go name of a JSON value's type, as it appears in HashiCorp Serf's error messages. */
 function goKind(value: JsonValue): string {
   if (Array.isArray(value)) return "slice";
   if (value === null) return "invalid";

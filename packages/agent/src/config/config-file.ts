@@ -26,7 +26,9 @@ import {
   rejectedEntries,
 } from "./hcl-definitions.ts";
 
-/** The content of all configuration files, in the order of merging, and their errors. */
+/**
+ * The contents of all configuration files, in the order in which they are merged, and their errors.
+ */
 export interface ConfigFiles {
   readonly configs: readonly { readonly file: string; readonly config: PartialAgentConfig }[];
   /** The error messages, each with the file name and, if known, the setting. */
@@ -34,20 +36,21 @@ export interface ConfigFiles {
   /** Warnings about invalid encoding, duplicate keys and ignored parts of `.hcl` files. */
   readonly notices: readonly string[];
   /**
-   * Skipped files whose missing checks could make a dead service look healthy. Startup tolerates
-   * them, but validation and reload must fail.
+   * The `.hcl` files whose service or check definitions were skipped because of an error. Without
+   * its check, a dead service could look healthy. The agent starts despite these files, but
+   * validation and reload must fail.
    */
   readonly brokenFiles: readonly BrokenFile[];
 }
 
 /**
- * Reads every file. For a directory, reads its `*.json` and `*.hcl` files (no subdirectories), in
- * byte order.
+ * Reads the given configuration files and directories. From a directory, it reads the `*.json` and
+ * `*.hcl` files, sorted bytewise by name, and ignores subdirectories.
  *
  * Deviation: HashiCorp Serf stops at the first bad file. Here all bad files are reported at once.
  *
- * The second argument holds the settings from flags. An `.hcl` entry found in a directory is
- * skipped if it conflicts with them.
+ * The second argument holds the settings from flags. A service or check from an `.hcl` file in a
+ * directory is skipped if it conflicts with those settings.
  */
 export function readConfigFiles(
   paths: readonly string[],
@@ -84,8 +87,11 @@ export function readConfigFiles(
       } catch (error) {
         if (error instanceof ConfigDecodeError) configs.push({ file, config: error.decoded });
         const advice = file === path ? "" : unrelatedFileAdvice(error, path);
-        const whys = error instanceof ConfigDecodeError ? error.faults : [(error as Error).message];
-        for (const fault of whys.map((why) => `Error decoding '${file}': ${why}${advice}`)) {
+        const reasons =
+          error instanceof ConfigDecodeError ? error.faults : [(error as Error).message];
+        for (const fault of reasons.map(
+          (reason) => `Error decoding '${file}': ${reason}${advice}`,
+        )) {
           if (isOptional && hasDefinitions(decoded.text)) brokenFiles.push({ file, fault });
           else report(fault);
         }
@@ -98,8 +104,8 @@ export function readConfigFiles(
     mergeConfig,
     defaultAgentConfig,
   );
-  const refused = rejectedEntries(optional, { ...rest, refusesTtl }, { notices, brokenFiles });
-  return { configs: without(configs, refused), faults, notices, brokenFiles };
+  const rejected = rejectedEntries(optional, { ...rest, refusesTtl }, { notices, brokenFiles });
+  return { configs: without(configs, rejected), faults, notices, brokenFiles };
 }
 
 const HCL_FILE = /\.hcl$/i;
@@ -115,10 +121,12 @@ function without(
 }
 
 /** The maximum number of duplicate-key warnings per file. */
-const NAMED_KEY_LIMIT = 10;
+const DUPLICATE_KEY_WARNING_LIMIT = 10;
 
 /**
- * Deviation: we warn about duplicate keys, whereas HashiCorp Serf silently drops the first value.
+ * Parses the JSON of a configuration file, and adds a warning to `notices` for each duplicate key.
+ *
+ * Deviation: HashiCorp Serf silently drops the first value of a duplicate key.
  */
 function readValue(file: string, text: string, notices: string[]): JsonValue {
   if (text.trim() === "") {
@@ -127,7 +135,7 @@ function readValue(file: string, text: string, notices: string[]): JsonValue {
   }
   const repeated = new Set<string>();
   const value = readFirstJson(text, (key) => repeated.add(key));
-  for (const key of [...repeated].slice(0, NAMED_KEY_LIMIT)) {
+  for (const key of [...repeated].slice(0, DUPLICATE_KEY_WARNING_LIMIT)) {
     notices.push(
       `Warning: duplicate key '${nameForLog(key)}' in '${file}': only the last value is used`,
     );
@@ -135,7 +143,7 @@ function readValue(file: string, text: string, notices: string[]): JsonValue {
   return value;
 }
 
-/** For a file with bytes that are neither UTF-8 nor UTF-16. */
+/** Formats the warning for a file that is neither valid UTF-8 nor UTF-16. */
 export function invalidEncodingWarning(file: string, line: number): string {
   return `${file}, line ${line}: some characters are not valid UTF-8 and cannot be read. Save the file as UTF-8`;
 }

@@ -1,4 +1,4 @@
-/** All settings of an agent as one table. `settings/` has the entries. */
+/** Combines the settings that are declared by topic in `settings/` into one table. */
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { detectionSettings } from "./settings/detection.ts";
 import { gatewaySettings } from "./settings/gateway.ts";
@@ -20,14 +20,16 @@ export const settings: Settings<AgentConfig> = {
   ...gatewaySettings,
 };
 
-/** A key in configuration files, and the field that it fills, if any. */
+/**
+ * A key that configuration files may contain, with the `AgentConfig` field that it sets, if any.
+ */
 export type ConfigKey = Setting & { readonly field?: keyof AgentConfig };
 
 /** The settings that map to an `AgentConfig` field. */
 export const fieldKeys: readonly (Setting & { readonly field: keyof AgentConfig })[] =
   Object.entries(settings).map(([field, each]) => ({ ...each, field: field as keyof AgentConfig }));
 
-/** All keys that a file may have. */
+/** All keys that a configuration file may contain. */
 export const configKeys: readonly ConfigKey[] = [
   ...fieldKeys,
   legacySetting("MsgpackUseNewTimeFormat", "boolean", false, {
@@ -35,7 +37,7 @@ export const configKeys: readonly ConfigKey[] = [
   }),
 ];
 
-/** The configuration of an agent without files and flags. */
+/** The default configuration, which applies when no files or flags are given. */
 export const defaultAgentConfig: CompleteAgentConfig = Object.fromEntries(
   fieldKeys.map(({ field, defaultValue }) => [field, defaultValue]),
 ) as never;

@@ -13,8 +13,8 @@ export type PartialAgentConfig = {
 };
 
 /**
- * Lists are joined, tags are merged by name, and any other value that is set replaces the earlier
- * one.
+ * Merges `later` into `earlier`. Arrays are concatenated and tags are merged by name. Any other
+ * value that is set in `later` replaces the earlier value.
  */
 export function mergeConfig(
   earlier: CompleteAgentConfig,

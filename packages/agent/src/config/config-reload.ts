@@ -16,7 +16,7 @@ export interface ConfigChanges {
 export interface ReloadOutcome extends ConfigChanges {
   /** Warnings about the configuration. */
   readonly notices: readonly string[];
-  /** Empty if the reload has succeeded. */
+  /** The error messages. Empty if the reload succeeded. */
   readonly faults: readonly string[];
 }
 

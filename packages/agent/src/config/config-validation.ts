@@ -1,5 +1,6 @@
 /**
- * Finds invalid values in a configuration, as far as that is possible without the operating system.
+ * Finds the invalid values in a configuration that can be detected without opening files or
+ * resolving host names.
  *
  * Source: agent specification §2 (order and messages).
  */
@@ -15,7 +16,7 @@ import { InvalidHandlerError, parseHandlerSpec } from "../handler/handler-spec.t
 import { isLogLevel, logLevels } from "../log/log-level.ts";
 import { facilityNumber } from "../log/syslog.ts";
 
-/** Source: RFC 2181 §8. */
+/** The largest TTL that DNS allows, in seconds. Source: RFC 2181 §8. */
 const MAX_DNS_TTL = 2 ** 31 - 1;
 
 const DURATIONS = [
@@ -27,7 +28,7 @@ const DURATIONS = [
 const SIZE_LIMITS = ["querySizeLimit", "queryResponseSizeLimit"] as const;
 const MAX_SIZE_LIMIT = 1_048_576;
 
-/** @returns `undefined` for a valid level. */
+/** Returns the error message for an invalid log level, or `undefined` if the level is valid. */
 export function logLevelError(level: string): string | undefined {
   if (isLogLevel(level.toUpperCase())) return undefined;
   return `Invalid log level: ${level.toUpperCase()}. Valid log levels are: [${logLevels.join(" ")}]`;
@@ -38,14 +39,14 @@ export function findConfigErrors(
   config: CompleteAgentConfig,
   origins: ValueOrigins,
 ): readonly string[] {
-  const faults: string[] = [];
-  const add = (field: keyof AgentConfig, fault: string | undefined, item?: string): void => {
-    if (fault !== undefined) faults.push(`${fault}${origins.of(field, item)}`);
+  const errors: string[] = [];
+  const add = (field: keyof AgentConfig, error: string | undefined, item?: string): void => {
+    if (error !== undefined) errors.push(`${error}${origins.of(field, item)}`);
   };
-  const checkChoice = (field: "logFormat" | "profile", fault: string, noun: string): void => {
+  const checkChoice = (field: "logFormat" | "profile", error: string, noun: string): void => {
     const { choices = [] } = settings[field];
     if (choices.includes(config[field])) return;
-    add(field, `${fault} ${noun}: ${config[field]}. Valid ${noun}s are: [${choices.join(" ")}]`);
+    add(field, `${error} ${noun}: ${config[field]}. Valid ${noun}s are: [${choices.join(" ")}]`);
   };
   for (const spec of config.eventHandlers) {
     add(
@@ -59,7 +60,7 @@ export function findConfigErrors(
       add("mdnsInterface", "mDNS interface specified without enabling mDNS discovery");
     }
     if (config.mdnsDisableIpv4 && config.mdnsDisableIpv6) {
-      faults.push("Invalid mDNS configuration: both IPv4 and IPv6 are disabled");
+      errors.push("Invalid mDNS configuration: both IPv4 and IPv6 are disabled");
     }
   }
   add("logLevel", logLevelError(config.logLevel));
@@ -71,13 +72,13 @@ export function findConfigErrors(
   for (const field of ["bind", "advertise"] as const) {
     const parse = (): unknown =>
       config[field] && parsePort(splitHostOptionalPort(config[field]).port);
-    const fault = parserError(parse, AddressError);
-    if (fault !== undefined)
-      add(field, `Invalid ${field} address: ${fault}${interfaceAdvice(config[field])}`);
+    const error = parserError(parse, AddressError);
+    if (error !== undefined)
+      add(field, `Invalid ${field} address: ${error}${interfaceAdvice(config[field])}`);
   }
-  const keyFault = parserError(() => decodeBase64(config.encryptKey), Base64Error);
-  if (keyFault !== undefined) {
-    add("encryptKey", `Invalid encryption key: ${keyFault}. 'serf keygen' generates a valid key`);
+  const keyError = parserError(() => decodeBase64(config.encryptKey), Base64Error);
+  if (keyError !== undefined) {
+    add("encryptKey", `Invalid encryption key: ${keyError}. 'serf keygen' generates a valid key`);
   }
   checkChoice("profile", "Unknown", "profile");
   if (settings.profile.choices?.includes(config.profile) === true) {
@@ -105,10 +106,13 @@ export function findConfigErrors(
   if (!Number.isInteger(ttl) || ttl < 0 || ttl > MAX_DNS_TTL) {
     add("dnsTtlSeconds", `Invalid TTL: ${ttl}s. It must be whole seconds, 0 to ${MAX_DNS_TTL}`);
   }
-  return faults;
+  return errors;
 }
 
-/** @returns the message of the error that the parser throws for an invalid string. */
+/**
+ * Runs `parse` and returns its error message, or `undefined` if it succeeds. Errors other than the
+ * `expected` type are rethrown.
+ */
 function parserError(
   parse: () => unknown,
   expected: typeof AddressError | typeof Base64Error | typeof InvalidHandlerError,

@@ -34,10 +34,11 @@ export function consulKeyAdvice(key: string): string | undefined {
 }
 
 /**
- * Converts Consul definitions to `services` entries. Each entry stays wrapped in its `service` or
- * `check` key, which selects Consul's defaults.
+ * Converts Consul service or check definitions to entries of the `services` setting. Each entry has
+ * the form `{ service: … }` or `{ check: … }`. This wrapper marks it as a Consul definition, so
+ * that Consul's defaults apply.
  *
- * @param value - one definition, or a list of them.
+ * @param value - one definition, or an array of definitions.
  */
 export function consulEntries(
   key: "service" | "check",

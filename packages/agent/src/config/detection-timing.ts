@@ -9,17 +9,23 @@ import { type DetectionTiming, profileTiming } from "@x/swim/core/internal";
 import { exactDuration } from "@x/swim/formatting/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 
-/** The maximum is that of `@x/swim`. */
+/**
+ * The allowed range of `probe_interval`. The maximum, one day, is the largest value that `@x/swim`
+ * accepts.
+ */
 const INTERVAL_MS = { min: 200, max: 86_400_000 } as const;
 /**
- * Below 3, a suspicion needs no confirmation from a second member. The maximum is that of
- * `@x/swim`.
+ * The allowed range of `suspicion_mult`. Below 3, a suspicion would need no confirmation from a
+ * second member. The maximum is the largest value that `@x/swim` accepts.
  */
 const MULTIPLIER = { min: 3, max: 1_000 } as const;
 /** A member must be able to pause for this long without being declared failed. */
 const TOLERATED_PAUSE_MS = 1_000;
 
-/** The timing that the agent runs with: its settings, completed from its profile. */
+/**
+ * Returns the effective failure detection timing. An unset value comes from the profile, except
+ * that the probe timeout defaults to half of an explicitly set probe interval.
+ */
 export function detectionTiming(config: CompleteAgentConfig): DetectionTiming {
   const defaults = profileTiming(config.profile as SwimProfile);
   return {
@@ -29,12 +35,13 @@ export function detectionTiming(config: CompleteAgentConfig): DetectionTiming {
   };
 }
 
-/** An error message for each invalid setting. The profile must be valid. */
+/** Returns an error message for each invalid timing setting. `config.profile` must be valid. */
 export function detectionErrors(config: CompleteAgentConfig): Map<keyof DetectionTiming, string> {
   const { probeIntervalMs, suspicionMultiplier } = detectionTiming(config);
   const interval = exactDuration(probeIntervalMs);
   const errors = new Map<keyof DetectionTiming, string>();
-  // Check only an explicit timeout, because the `wan` default exceeds half its probe interval.
+  // Validate the probe timeout only if the user has set it. The default timeout of the `wan`
+  // profile is more than half its probe interval, so it would fail the check below.
   const timeoutMs = config.probeTimeoutMs;
   if (probeIntervalMs < INTERVAL_MS.min || probeIntervalMs > INTERVAL_MS.max) {
     errors.set(

@@ -39,8 +39,8 @@ export function flagHelp(flag: FlagSpec): string {
 }
 
 /**
- * The line that follows the error of an unknown flag: `There is no flag "-bnd". Did you mean
- * "-bind"?`
+ * Returns the hint to print after an unknown-flag error, such as
+ * `There is no flag "-bnd". Did you mean "-bind"?`
  *
  * @returns an empty string if no flag is similar.
  */

@@ -1,5 +1,5 @@
 /**
- * The flag syntax of the whole command line: `-x`, `--x`, `-x=v`, `-x v`.
+ * The flag parser for all commands. It accepts `-x`, `--x`, `-x=v` and `-x v`.
  *
  * The syntax follows Go's `flag` package exactly, because scripts written for HashiCorp Serf rely
  * on it. For example, a boolean flag never consumes the next argument, and parsing stops at the
@@ -26,13 +26,13 @@ export interface FlagSpec {
   /** Values that shell completion offers. */
   readonly choices?: readonly string[];
   /**
-   * Flags with the same `sharedList` append to one list in their common order, such as
-   * `-config-file` and `-config-dir`.
+   * The name of a list that several flags share. Their values are collected in this one list, in
+   * command-line order. `-config-file` and `-config-dir` are an example.
    */
   readonly sharedList?: string;
 }
 
-/** A flag with a value. */
+/** Defines a flag that takes a value, that is, any flag other than a boolean. */
 export function valueFlag(
   kind: Exclude<FlagKind, "boolean">,
   name: string,
@@ -59,7 +59,9 @@ export interface ParsedFlags {
  */
 export class FlagError extends Error {
   override readonly name = "FlagError";
-  /** The name of a flag that the table does not have, without its dash. */
+  /**
+   * The name of the unknown flag, without its leading dash, if an unknown flag caused the error.
+   */
   readonly unknownFlag?: string | undefined;
 
   constructor(message?: string, options?: ErrorOptions & { readonly unknownFlag?: string }) {
@@ -132,7 +134,8 @@ function readValue(spec: FlagSpec, text: string): string | number {
   try {
     return spec.kind === "integer" ? parseIntegerText(text) : parseDuration(text).ms;
   } catch (error) {
-    // For an invalid value, HashiCorp Serf's parser gives the cause only if it is out of range.
+    // Match HashiCorp Serf's messages: they say only "parse error", unless the value is out of
+    // range.
     if (error instanceof SyntaxError || error instanceof DurationError) {
       throw new FlagError(`invalid value ${goQuote(text)} for flag -${spec.name}: parse error`);
     }

@@ -1,9 +1,10 @@
 /**
- * The services and checks of `.hcl` files.
+ * Loads Consul-style service and check definitions from `.hcl` files.
  *
- * Earlier releases ignored `.hcl` files in a configuration directory, so these files must never
- * prevent startup. An invalid entry is skipped with a warning. If skipping could leave an instance
- * without its health check, validation and reload fail instead.
+ * An `.hcl` file in a configuration directory must never prevent startup, because the directory may
+ * have been set up for an agent that ignores such files. An invalid entry is therefore skipped with
+ * a warning. If skipping it could leave an instance without its health check, the agent still
+ * starts, but validation and reload fail.
  */
 import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
 import {
@@ -20,21 +21,27 @@ import type { CompleteAgentConfig } from "./agent-config.ts";
 import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
 import { HclError, parseHcl } from "./hcl-parser.ts";
 
-/** More entries than a member can use. The limit bounds the cost of validating them one by one. */
+/**
+ * The maximum number of services and checks in one file, which is more than a member can use. The
+ * limit bounds the cost of validating the entries one by one.
+ */
 const ENTRY_LIMIT = 512;
 /** The maximum number of ignored keys listed in a warning. */
-const NAMED_KEY_LIMIT = 20;
+const LISTED_KEY_LIMIT = 20;
 
 /** Matches the start of a service or check block, even if its opening brace is missing. */
 const DEFINITION_START = /(?:^|[\s{},"])(?:service|check)s?"?\s{0,80}(?:[=:]\s{0,80})?(?:[{[]|$)/i;
 
-/** Restrictions of the process that will use the entries. */
+/** Features that the process loading the service definitions does not support. */
 export interface EntryRestrictions {
   /** Rejects TTL checks. Set by `serf check`, which cannot receive heartbeats. */
   readonly refusesTtl?: boolean | undefined;
 }
 
-/** An entry from an `.hcl` file in a configuration directory, which is skipped if invalid. */
+/**
+ * A service or check from an `.hcl` file in a configuration directory. It is optional in that the
+ * agent skips it, instead of failing, if it is invalid.
+ */
 export interface OptionalEntry {
   readonly file: string;
   readonly entry: ServiceEntry;
@@ -53,8 +60,8 @@ export function brokenFileText({ fault }: BrokenFile): string {
 }
 
 /**
- * Whether a string that cannot be parsed seems to have a block `service` or `check`, outside of
- * comments.
+ * Whether HCL text appears to contain a `service` or `check` block outside comment lines. This
+ * heuristic is for files that could not be parsed.
  */
 export function hasDefinitions(text: string): boolean {
   return text
@@ -63,8 +70,10 @@ export function hasDefinitions(text: string): boolean {
 }
 
 /**
+ * Parses an `.hcl` file and returns its services and checks.
+ *
  * @param notices - receives a warning about keys other than services and checks.
- * @throws if the text cannot be read.
+ * @throws if the text cannot be parsed or has too many entries.
  */
 export function readHclEntries(
   file: string,
@@ -83,7 +92,7 @@ export function readHclEntries(
   if (entries.length > ENTRY_LIMIT)
     throw new HclError(`it has more than ${ENTRY_LIMIT} services and checks`);
   if (others.length > 0) {
-    const named = others.slice(0, NAMED_KEY_LIMIT);
+    const named = others.slice(0, LISTED_KEY_LIMIT);
     notices.push(
       `Warning: only services and checks are loaded from '${file}', ignoring ` +
         `${named.map(nameForLog).join(", ")}. Move settings to a *.json ` +
@@ -98,8 +107,10 @@ export function readHclEntries(
  * Finds the invalid entries. An instance and its checks are accepted or rejected together, because
  * a dead instance could look healthy without one of its checks.
  *
- * @param config - the rest of the configuration. If its services are invalid, they are ignored.
- * @param found - collects errors: standalone checks in `brokenFiles`, and the rest in `notices`.
+ * @param config - the rest of the configuration, which the entries must not conflict with. If
+ *   `config.services` is itself invalid, the entries are validated without it.
+ * @param found - collects the errors. An error in a check that belongs to none of the services in
+ *   `optional` is added to `brokenFiles`, and any other error to `notices`.
  * @returns the entries that startup would reject.
  */
 export function rejectedEntries(
@@ -108,7 +119,7 @@ export function rejectedEntries(
   found: { readonly notices: string[]; readonly brokenFiles: BrokenFile[] },
 ): ReadonlySet<ServiceEntry> {
   const { tags, protocol, refusesTtl = false } = config;
-  const faultsOf = (services: readonly unknown[]): readonly string[] => {
+  const errorsOf = (services: readonly unknown[]): readonly string[] => {
     const start = { kind: "start", tags, services } as const;
     const { state, faults = [] } = applyChange(
       emptyMember({ hash: documentHash, protocol }),
@@ -128,24 +139,27 @@ export function rejectedEntries(
   };
   const entriesOf = (group: readonly OptionalEntry[]): ServiceEntry[] =>
     group.map(({ entry }) => entry);
-  const refused = new Set<ServiceEntry>();
-  if (faultsOf([...config.services, ...entriesOf(optional)]).length === 0) return refused;
-  const accepted = faultsOf(config.services).length === 0 ? [...config.services] : [];
+  const rejected = new Set<ServiceEntry>();
+  if (errorsOf([...config.services, ...entriesOf(optional)]).length === 0) return rejected;
+  const accepted = errorsOf(config.services).length === 0 ? [...config.services] : [];
   for (const group of groupByInstance(optional)) {
-    const faults = faultsOf([...accepted, ...entriesOf(group)]);
+    const faults = errorsOf([...accepted, ...entriesOf(group)]);
     if (faults.length === 0) accepted.push(...entriesOf(group));
-    else for (const entry of entriesOf(group)) refused.add(entry);
+    else for (const entry of entriesOf(group)) rejected.add(entry);
     const files = [...new Set(group.map(({ file }) => `'${file}'`))].join(" and ");
     const what = group.length > 1 ? "a service and its checks in" : "an entry of";
     const [check] = group.every(isCheck) ? group : [];
-    for (const why of faults) {
+    for (const reason of faults) {
       if (check === undefined)
-        found.notices.push(`Warning: the agent skips ${what} ${files}: ${why}`);
+        found.notices.push(`Warning: the agent skips ${what} ${files}: ${reason}`);
       else
-        found.brokenFiles.push({ file: check.file, fault: `Error in a check of ${files}: ${why}` });
+        found.brokenFiles.push({
+          file: check.file,
+          fault: `Error in a check of ${files}: ${reason}`,
+        });
     }
   }
-  return refused;
+  return rejected;
 }
 
 /** Groups each instance with its checks. Every remaining check forms its own group. */

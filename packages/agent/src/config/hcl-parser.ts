@@ -9,7 +9,7 @@
  */
 import type { JsonValue } from "@x/serf/node/internal";
 
-/** The longest text, in characters. */
+/** The maximum length of an HCL file, in characters. */
 export const HCL_LENGTH_LIMIT = 1_048_576;
 /** How deeply blocks and lists may be nested. */
 export const HCL_DEPTH_LIMIT = 16;
@@ -23,7 +23,10 @@ type Block = Record<string, JsonValue>;
 
 const SPACE = /\s+|(?:#|\/\/).*|\/\*[^]*?\*\//y;
 const WORD = /[\p{L}_][\p{L}\p{N}_.-]*/uy;
-/** Excludes leading zeros, which HCL would read as octal. */
+/**
+ * Matches a decimal number. Leading zeros are not accepted, because HCL would read the number as
+ * octal.
+ */
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?(?![\w.])/iy;
 const BOOLEAN = /(?:true|false)(?![\w.-])/y;
 const PLAIN_TEXT = /[^"\\\n$]+|\$(?!\{)/y;
@@ -177,8 +180,8 @@ class HclParser {
     return found;
   }
 
-  #fail(why: string): never {
-    throw new HclError(`line ${this.#text.slice(0, this.#offset).split("\n").length}: ${why}`);
+  #fail(reason: string): never {
+    throw new HclError(`line ${this.#text.slice(0, this.#offset).split("\n").length}: ${reason}`);
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * `@x/agent/flags`: the command line of the `serf` program.
+ * `@x/agent/flags`: the command-line flag parser that `serf` uses.
  *
  * @packageDocumentation
  */

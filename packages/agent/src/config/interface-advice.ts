@@ -2,13 +2,17 @@
 import { networkInterfaces } from "node:os";
 
 /**
- * Common interface names are recognised even if this machine lacks them, because `serf validate`
- * may not run on the agent's machine.
+ * Matches common interface names, such as `eth0`. The machine's own list of interfaces is not
+ * enough, because `serf validate` may run on a different machine from the agent.
  */
 const INTERFACE_NAME = /^(?:eth|en[opsx]?|wlan|wlp|bond|br|tun|wg)\d\w*$/;
 const USE_IFACE = "To use the address of a network interface, specify -iface=NAME";
 
-/** @returns a sentence to append to the error about an invalid address, or an empty string. */
+/**
+ * Suggests `-iface` if an invalid address looks like an attempt to select a network interface.
+ *
+ * @returns a sentence to append to the error message, or an empty string.
+ */
 export function interfaceAdvice(address: string): string {
   if (address.includes("{{")) return `. Address templates are not supported. ${USE_IFACE}`;
   if (/^\[?[\da-f.:]+\]?\/\d/i.test(address))

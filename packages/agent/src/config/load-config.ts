@@ -1,8 +1,11 @@
 /**
- * Creates an agent's configuration from a command line, or a list of all errors in it.
+ * Builds an agent's configuration from its command line and configuration files, and collects all
+ * errors.
  *
- * Host names are resolved and files opened later, since that may take time. This file checks only
- * what the configuration itself shows. Source: agent specification §2 (order of checks, messages).
+ * Only the values themselves are validated here. Resolving host names and opening the files that
+ * settings refer to can be slow, so both happen later.
+ *
+ * Source: agent specification §2 (order of checks, messages).
  */
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
@@ -16,8 +19,8 @@ import { ValueOrigins } from "./value-origin.ts";
 import type { LogLevel } from "../log/log-level.ts";
 
 /**
- * A configuration error that prevents an agent from starting. Each text is one line (or block) for
- * the operator.
+ * Thrown when an invalid configuration prevents an agent from starting. Each entry of `faults` is
+ * one message for the operator, and may span several lines.
  */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
@@ -38,11 +41,11 @@ export interface LoadOptions {
 /** A validated configuration. */
 export interface LoadedConfig {
   readonly config: CompleteAgentConfig;
-  /** Warnings for the operator. They do not prevent the start. */
+  /** Warnings for the operator. They do not prevent startup. */
   readonly notices: readonly string[];
   /**
-   * Returns an error message suffix that says where a value was set, such as ` (flag -bind)` or `
-   * (key 'bind' in 'a.json')`. The suffix is empty for a default.
+   * Returns a suffix for error messages that says where a value was set, such as `(flag -bind)` or
+   * `(key 'bind' in 'a.json')`, with a leading space. The suffix is empty for a default value.
    */
   readonly origin: (field: keyof AgentConfig, item?: unknown) => string;
 }
@@ -79,8 +82,8 @@ export function loadConfig(
   checkArgument("hostName", hostName, argumentKinds.callback);
   checkOptions("loadConfig", options, { keepLevel: argumentKinds.text });
   const { faults, brokenFiles, config, notices, origin } = examineConfig(words, hostName, options);
-  const ofReload = options.keepLevel === undefined ? [] : brokenFiles.map(({ fault }) => fault);
-  if (faults.length + ofReload.length > 0) throw new ConfigError([...faults, ...ofReload]);
+  const reloadErrors = options.keepLevel === undefined ? [] : brokenFiles.map(({ fault }) => fault);
+  if (faults.length + reloadErrors.length > 0) throw new ConfigError([...faults, ...reloadErrors]);
   return { config, origin, notices: [...notices, ...brokenFiles.map(brokenFileText)] };
 }
 
@@ -124,9 +127,9 @@ export function examineConfig(
   if (config.rejoinAfterLeave && config.snapshotPath === "") {
     notices.push("Warning: 'RejoinAfterLeave' enabled without snapshot file");
   }
-  const levelFault = logLevelError(config.logLevel);
-  if (levelFault !== undefined && options.keepLevel !== undefined) {
-    notices.push(levelFault + origins.of("logLevel"));
+  const levelError = logLevelError(config.logLevel);
+  if (levelError !== undefined && options.keepLevel !== undefined) {
+    notices.push(levelError + origins.of("logLevel"));
     changes.logLevel = options.keepLevel;
   }
   config = { ...config, ...changes };
