@@ -9,13 +9,19 @@ import { type Clock, systemClock } from "./runtime/clock.ts";
 import { type Logger, logOptionWriter, type LogWriter } from "./runtime/logger.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";
 
-/** The maximum number of lines of one kind and level per window. */
+/** The rate limit: the maximum number of log lines with the same kind and level per `WINDOW_MS`. */
 const LINE_LIMIT = 100;
 const WINDOW_MS = 10_000;
-/** Messages are truncated to this many characters, since a name can be as long as a packet. */
+/**
+ * Log messages are truncated to this many characters. They can contain names sent by peers, and
+ * such a name can be as long as a packet.
+ */
 const TEXT_LIMIT = 1_024;
 
-/** Names that other libraries use for the `log` option, for `warnOfMisplacing`. */
+/**
+ * Option names that users may try instead of `log`, each paired with the correction that
+ * `warnOfMisplacing` suggests.
+ */
 export const logOptionAliases: readonly (readonly [string, string])[] = [
   ["logger", "log"],
   ["logging", "log"],
@@ -51,7 +57,11 @@ export class MemberLog {
     return write && new MemberLog(write, options.transport?.simulation?.clock ?? systemClock);
   }
 
-  /** @param text - called only if the line is within the rate limit. */
+  /**
+   * Writes a log line, unless its class has exceeded the rate limit.
+   *
+   * @param text - builds the message. It is not called for a suppressed line.
+   */
   write({ component, kind, level }: LineClass, text: () => string): void {
     const write = (message: string): void => this.#write(level, `${component}: ${message}`);
     const summarise = (count: number): void =>
@@ -71,7 +81,10 @@ export class MemberLog {
     this.write({ component: "swim", kind, level: "warn" }, () => transportReportText(report));
   }
 
-  /** Logs joins, leaves and failures, which this layer emits as events instead of reports. */
+  /**
+   * Logs joins, leaves and failures. The SWIM core emits these as events, so `handleReport` never
+   * sees them.
+   */
   handleEvent(event: SwimEvent): void {
     if (event.kind !== "member-joined" && event.kind !== "member-left") return;
     const { name, endpoint, state } = event.member;

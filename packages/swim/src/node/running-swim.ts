@@ -58,7 +58,7 @@ export interface JoinOptions extends Cancellable {
    * Receives the result of the join attempt for each address, before the call resolves or rejects.
    */
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
-  /** @internal Set if the addresses come from `retryJoin` or `retry_join`. */
+  /** Describes the seed list, if the addresses come from `retryJoin` or `retry_join`. @internal */
   readonly listed?: SeedListInfo;
 }
 
@@ -73,7 +73,7 @@ export interface RunningSwimParts {
   readonly driver: NodeDriver<SwimEvent, SwimReport>;
   readonly events: EventBuffer<SwimEvent>;
   readonly resolve: JoinResolver;
-  /** The readiness gate. If omitted, the member is ready immediately. */
+  /** Decides when `ready` resolves. If omitted, the member is ready immediately. */
   readonly wait?: ReadinessGate;
 }
 
@@ -89,7 +89,12 @@ export class RunningSwim implements AsyncDisposable {
   readonly #resolve: JoinResolver;
   readonly #readinessGate: ReadinessGate;
   readonly #pending = new PendingCalls();
-  /** @internal See {@link PauseRecovery.catchUp}. */
+  /**
+   * Starts to refresh the member list if it is stale after a process pause. See
+   * {@link PauseRecovery.catchUp} for the return value.
+   *
+   * @internal
+   */
   readonly catchUp?: () => number;
   #closing: Promise<void> | undefined;
 
@@ -105,8 +110,9 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Resolves once this member has found a peer or `readyTimeoutMs` has elapsed, or immediately if
-   * `retryJoin` lists no other member. Rejects if the member is closed first.
+   * Resolves once this member has found a peer or `readyTimeoutMs` has elapsed. If `retryJoin`
+   * lists no other member, it resolves without waiting for a peer. It rejects if the member is
+   * closed first.
    */
   get ready(): Promise<void> {
     return this.#readinessGate.ready;
@@ -142,7 +148,10 @@ export class RunningSwim implements AsyncDisposable {
     return this.#driver.localEndpoint;
   }
 
-  /** The local health score: 0 is healthy. A higher score means that this member seems slow. */
+  /**
+   * This member's estimate of its own health (Lifeguard's local health score). 0 is healthy. With a
+   * higher score, the member waits longer before it suspects its peers.
+   */
   get healthScore(): number {
     return this.#core.healthScore;
   }
@@ -157,7 +166,10 @@ export class RunningSwim implements AsyncDisposable {
     return this.#driver.clock;
   }
 
-  /** The keyring. Changes take effect with the next packet. `undefined` without encryption. */
+  /**
+   * The encryption keys, or `undefined` without encryption. Changes take effect with the next
+   * packet.
+   */
   get keyring(): Keyring | undefined {
     return this.#core.keyring;
   }
@@ -283,7 +295,8 @@ export class RunningSwim implements AsyncDisposable {
    * Sends a message over a new TCP connection. A string is encoded as UTF-8. The call resolves once
    * the message is sent, with no confirmation that the recipient has processed it.
    *
-   * @throws {SwimError} `send-failed` with the reason; `unknown-member`, `too-large`, `shut-down`.
+   * @throws {SwimError} `unknown-member`, `too-large`, `shut-down`, or `send-failed` with the
+   *   reason in its message.
    */
   async sendReliable(target: Target, given: Payload, options: Cancellable = {}): Promise<void> {
     checkTarget("sendReliable", target);

@@ -83,7 +83,8 @@ export interface StartSwimOptions
   readonly log?: Logger;
   /**
    * Receives diagnostic reports. `swimReportLevel` and `swimReportText` return a report's log level
-   * and message. Default: a failing hook or a name conflict emits a process warning.
+   * and message. Default: reports are dropped, except that a failing hook or a conflict over this
+   * member's name emits a process warning.
    */
   readonly onReport?: (report: SwimReport) => void;
   /** Receives diagnostic reports about the sockets. */
@@ -108,7 +109,7 @@ export interface StartSwimOptions
 }
 
 const DEFAULT_BIND = "0.0.0.0";
-/** Source: RFC 4648 §4. */
+/** Matches padded base64. Source: RFC 4648 §4. */
 const BASE64 = /^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i;
 
 /**
@@ -327,8 +328,9 @@ function listener(
 }
 
 /**
- * Creates the default report handler, which warns once about each problem that would otherwise go
- * unnoticed: a failing hook, or a name conflict (peers ignore one of the conflicting members).
+ * Creates the default report handler. It emits one process warning for each problem that would
+ * otherwise go unnoticed: a failing delegate hook, or another member using this member's name. In a
+ * name conflict, peers ignore one of the two members.
  */
 function reportWarner(name: string): (report: SwimReport) => void {
   const warnedOf = new Set<string>();
@@ -338,11 +340,11 @@ function reportWarner(name: string): (report: SwimReport) => void {
   };
   return (report) => {
     if (report.kind === "hook-failed") {
-      const fact = `the ${report.hook} hook failed with ${JSON.stringify(report.message)}`;
-      warn(report.hook, `${fact}: use onReport to receive every such error`, "HOOK_FAILED");
+      const problem = `the ${report.hook} hook failed with ${JSON.stringify(report.message)}`;
+      warn(report.hook, `${problem}: use onReport to receive every such error`, "HOOK_FAILED");
     } else if (report.kind === "name-conflict" && report.name === name) {
-      const fact = `the member at ${endpointText(report.other)} is also named ${JSON.stringify(name)}`;
-      warn(report.kind, `${fact}: give each process a unique name`, "NAME_CONFLICT");
+      const problem = `the member at ${endpointText(report.other)} is also named ${JSON.stringify(name)}`;
+      warn(report.kind, `${problem}: give each process a unique name`, "NAME_CONFLICT");
     }
   };
 }

@@ -16,7 +16,8 @@ export function startSwimRetryJoin(
   options: RetryJoinSetup,
 ): void {
   if (options.retryJoin === undefined) return;
-  // Track departed members here, because the member table reaps them soon after they leave.
+  // The addresses of members that left gracefully, which seed polling normally skips. They are
+  // tracked here because the member table reaps such members soon after they leave.
   const left = new Map<string, Endpoint>();
   const follow = async (): Promise<void> => {
     for await (const event of swim.events()) {

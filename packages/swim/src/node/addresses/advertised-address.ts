@@ -31,11 +31,13 @@ export interface AdvertisedAddressOptions {
   readonly boundPort: number;
   /** An IP address configured by the user, which overrides automatic selection. */
   readonly advertiseAddress?: string;
-  /** Default: `boundPort`. Used only with `advertiseAddress`. */
+  /**
+   * The port to advertise. It is ignored unless `advertiseAddress` is set. Default: `boundPort`.
+   */
   readonly advertisePort?: number;
   /**
-   * Whether inbound traffic must be encrypted, in which case a public address may be chosen.
-   * Default false.
+   * Whether inbound traffic must be encrypted. If so, a machine without a private address
+   * advertises a public one. Default false.
    */
   readonly isEncrypted?: boolean;
   /** The addresses of this machine. Default: read from the operating system. */
@@ -103,7 +105,11 @@ export function needsExplicitSource(bound: Endpoint, advertised: Endpoint): bool
   return bound.address !== advertised.address || bound.port !== advertised.port;
 }
 
-/** The core options that describe a member's bound and advertised addresses. @internal */
+/**
+ * The options of the protocol core that depend on a member's bound and advertised addresses.
+ *
+ * @internal
+ */
 export interface WhereFound {
   readonly bindPort: number;
   readonly advertiseEndpoint: Endpoint;
@@ -116,7 +122,8 @@ export interface WhereFound {
  *
  * @internal
  * @param found.advertise - the advertise address configured by the user, with an optional port.
- * @param found.isForeign - true for a custom transport, whose source address is unknown.
+ * @param found.isForeign - true if the application supplied its own transport. The source address
+ *   of its datagrams is unknown, so pings must carry a reply address.
  * @param found.isEncrypted - true if inbound traffic must be encrypted, in which case a public
  *   address may be chosen.
  * @throws {TypeError} if `advertise` is malformed.

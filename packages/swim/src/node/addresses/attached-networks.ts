@@ -3,7 +3,10 @@ import { BlockList } from "node:net";
 import { networkInterfaces } from "node:os";
 import { isLoopback, withoutZone } from "../../address.ts";
 
-/** The interface list is cached, because reading it costs more than responding to a packet. */
+/**
+ * How long the list of network interfaces is cached. Reading the list for every packet would cost
+ * more than responding to the packet.
+ */
 const CACHE_TTL_MS = 1_000;
 
 /** Lets a server check whether a client is on a directly attached subnet. */

@@ -9,7 +9,7 @@ export interface BindAddress {
   readonly port: number;
 }
 
-/** The same default port as in memberlist. Source: behaviour specification §16. */
+/** The default gossip port, as in memberlist. Source: behaviour specification §16. */
 export const DEFAULT_PORT = 7_946;
 
 /**
@@ -34,7 +34,10 @@ export function parseBindAddress(text: string, defaultPort: number = DEFAULT_POR
   return { address, port };
 }
 
-/** Avoids calling `isIPv6` on strings with fewer than two colons, as its first call takes 5 ms. */
+/**
+ * Whether `text` is an IP address. The first call to `isIPv6` takes 5 ms, so it is called only for
+ * strings with at least two colons.
+ */
 function isAddress(text: string): boolean {
   return text.indexOf(":") === text.lastIndexOf(":") ? isIPv4(text) : isIPv6(text);
 }

@@ -7,7 +7,10 @@
 import type { InterfaceAddress } from "./private-address.ts";
 
 const COMMAND_TIMEOUT_MS = 2_000;
-/** A system service may be started without these directories on its PATH. */
+/**
+ * The directories that are searched first for `ip` and `ifconfig`. A system service may be started
+ * without them on its PATH.
+ */
 const COMMAND_PATH = "/usr/sbin:/sbin:/usr/bin:/bin";
 
 /** Returns the addresses of all interfaces, or an empty array if the command is unavailable. */

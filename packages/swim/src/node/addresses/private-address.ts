@@ -23,7 +23,7 @@ export interface InterfaceAddress {
  * use, benchmarking and unique local addresses. Non-routable ranges such as loopback and link-local
  * are excluded.
  */
-const FORWARDED_PRIVATE_NETWORKS: readonly (readonly [string, number, "ipv4" | "ipv6"])[] = [
+const ROUTABLE_PRIVATE_NETWORKS: readonly (readonly [string, number, "ipv4" | "ipv6"])[] = [
   ["10.0.0.0", 8, "ipv4"],
   ["100.64.0.0", 10, "ipv4"],
   ["172.16.0.0", 12, "ipv4"],
@@ -34,16 +34,16 @@ const FORWARDED_PRIVATE_NETWORKS: readonly (readonly [string, number, "ipv4" | "
 
 function privateNetworks(): BlockList {
   const networks = new BlockList();
-  for (const [network, prefixBits, family] of FORWARDED_PRIVATE_NETWORKS) {
+  for (const [network, prefixBits, family] of ROUTABLE_PRIVATE_NETWORKS) {
     networks.addSubnet(network, prefixBits, family);
   }
   return networks;
 }
 
 /**
- * Picks a private address in the same order of preference as go-sockaddr: the interface of the
- * default route, then IPv4, then the larger subnet. The last rule ranks the LAN above a VPN's `/32`
- * address.
+ * Picks a private address. Like go-sockaddr, it prefers the interface of the default route, then
+ * IPv4, then the larger subnet. Preferring the larger subnet ranks a LAN address above a VPN's
+ * `/32` address.
  *
  * @returns `undefined` if the machine has no private address.
  */
@@ -59,7 +59,8 @@ export function choosePrivateAddress(
 }
 
 /**
- * Picks a routable address, in the same order of preference as `choosePrivateAddress`.
+ * Picks a routable address. It prefers the interface of the default route, then IPv4, then the
+ * larger subnet.
  *
  * @param temporary - temporary IPv6 addresses. They expire within days, so they are chosen only if
  *   no stable address exists.
@@ -155,7 +156,9 @@ export function defaultIpv6RouteInterface(routeTable: string): string | undefine
   return /^0{32} 00 .* (?!lo$)(\S+)$/m.exec(routeTable)?.[1];
 }
 
-/** Source: `IFA_F_TEMPORARY` of Linux's `if_addr.h`. */
+/**
+ * The flag that marks a temporary IPv6 address. Source: `IFA_F_TEMPORARY` of Linux's `if_addr.h`.
+ */
 const TEMPORARY_FLAG = 0x01;
 
 /**

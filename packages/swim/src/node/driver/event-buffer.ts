@@ -26,8 +26,11 @@ export interface SubscribeOptions {
    */
   readonly bufferLimit?: number;
   /**
-   * @internal Set by consumers that ignore user events. Events buffered during startup are then
-   *   saved for the application's first consumer.
+   * Whether this consumer skips the replay of events that were buffered during startup. Consumers
+   * that ignore user events set this option, so that the buffered events are still available to the
+   * application's own first consumer.
+   *
+   * @internal
    */
   readonly isBystander?: boolean;
 }
@@ -36,8 +39,8 @@ export interface EventBufferOptions<Event> {
   /** The maximum number of events buffered per consumer. Default 1,024. */
   readonly bufferLimit?: number;
   /**
-   * Returns an event's size in bytes, and must be deterministic. If omitted, `bytesLimit` has no
-   * effect.
+   * Returns an event's size in bytes. It must always return the same size for the same event. If
+   * omitted, `bytesLimit` has no effect.
    */
   readonly sizeOf?: (event: Event) => number;
   /** The maximum number of bytes buffered per consumer. Default 16 MiB. */
@@ -50,6 +53,8 @@ const DEFAULT_BUFFER_LIMIT = 1_024;
 const DEFAULT_BYTES_LIMIT = 16 * 1_048_576;
 
 /**
+ * Delivers each event to every consumer, through a separate bounded queue per consumer.
+ *
  * @internal
  * @example
  * const buffer = new EventBuffer<string>();
@@ -150,7 +155,8 @@ class Subscription<Event> implements AsyncIterableIterator<Event | Overflow> {
   readonly #signal: AbortSignal | undefined;
   readonly #unsubscribe: () => void;
   /**
-   * The latest overflow marker. Further drops are added to its count while it is last in the queue.
+   * The latest overflow marker. While this marker is the last item in the queue, further drops
+   * increase its count instead of adding another marker.
    */
   #overflow = { kind: "overflow" as const, droppedCount: 0 };
 

@@ -7,7 +7,10 @@
  * Source: behaviour specification §14 ("measure loop delay").
  */
 
-/** Event loop delay, measured as how many milliseconds late timers fire. */
+/**
+ * Event loop delay statistics. Each sample is the time, in milliseconds, by which a timer fired
+ * late.
+ */
 export interface LoopDelay {
   readonly lastMs: number;
   /** An exponentially weighted moving average, in which each new sample has a weight of 1/8. */

@@ -29,7 +29,10 @@ export interface DriverListener<Event, Report> {
   onEvent?(event: Event): void;
   onReport?(report: Report): void;
   onTransportReport?(report: TransportReport): void;
-  /** Receives metric samples. See `core/metrics.ts`. */
+  /**
+   * Receives traffic metrics, such as the size of each datagram or a count of 1 for each new
+   * stream.
+   */
   onMeasure?(quantity: TrafficQuantity, value: number): void;
 }
 
@@ -41,10 +44,15 @@ type Notice<Event, Report> =
 /** The maximum `setTimeout` delay. Node fires a timer with a longer delay immediately. */
 const MAX_TIMER_MS = 0x7fff_ffff;
 
-/** The timer is not rescheduled when the deadline is postponed by less than this. */
+/**
+ * If the core's deadline moves later by less than this, the existing timer is kept and fires early.
+ */
 const NEGLIGIBLE_WAIT_MS = 100;
 
-/** If a timer is later than this, the driver polls the sockets before the core handles timeouts. */
+/**
+ * A timer that fires more than this late indicates a stalled event loop. The driver then reads the
+ * sockets before it lets the core handle timeouts.
+ */
 const STALL_MS = 10;
 
 /**
@@ -165,8 +173,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /**
-   * Calls the core from a socket or timer callback. An error here will be uncaught, so it is marked
-   * for `isCoreError`.
+   * Calls the core from a socket or timer callback. An error thrown here becomes an uncaught
+   * exception, so it is marked to let the application recognise it with `isCoreError`.
    */
   #enterFromEventLoop(timeMs: number, enter: (nowMs: number) => void): void {
     try {
@@ -187,8 +195,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /**
-   * Keeps the core's time monotonic, since timestamps from different sources can arrive out of
-   * order.
+   * Advances the core's time to `timeMs`, checks for a process pause and returns the new time. The
+   * time never goes backwards, although timestamps from different sources can arrive out of order.
    */
   #advance(timeMs: number): number {
     this.#lastNowMs = Math.max(this.#lastNowMs, timeMs);
@@ -258,9 +266,9 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
    * Schedules the timer for the core's next deadline.
    *
    * If the existing timer is only slightly early, it is kept, because one spurious wake-up is
-   * cheaper than rescheduling on every datagram. If it is much too early, for example after a ping
-   * has been acked, it is rescheduled. Those wake-ups would cost an idle process about 8% of its
-   * CPU time.
+   * cheaper than rescheduling on every datagram. A timer that is much too early, such as the
+   * timeout of a ping that has been acked, is rescheduled. Letting such timers fire would cost an
+   * idle process about 8% of its CPU time.
    */
   #arm(): void {
     if (this.#isClosed) return;
@@ -270,7 +278,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     if (dueMs > timerDueMs && dueMs < timerDueMs + NEGLIGIBLE_WAIT_MS) return;
     this.#disarm();
     if (dueMs === Infinity) return;
-    // The cached time is enough, as Node's timers also count from the start of the loop iteration.
+    // There is no need to read the clock again: Node's timers also count from a cached time, the
+    // start of the current event loop iteration.
     const waitMs = dueMs - this.#lastNowMs;
     this.#timerDueMs = dueMs;
     if (this.clock !== systemClock) {

@@ -7,8 +7,9 @@ import type { DetectionTiming } from "../../option-defaults.ts";
 import { type Clock, systemClock } from "../runtime/clock.ts";
 
 /**
- * Bounds on the delay that counts as a pause. The minimum is above ordinary timer jitter, and the
- * maximum is above the delays of an application that is merely busy.
+ * The range of the pause threshold, which is how overdue a timer must be to count as a process
+ * pause. The minimum is above ordinary timer jitter, and the maximum is above the delays of an
+ * application that is merely busy.
  */
 const THRESHOLD_MS = { min: 100, max: 1_000 } as const;
 
@@ -22,8 +23,9 @@ export class PauseDetector {
   readonly #core: { nextDeadlineMs(): number };
   readonly #isRealTime: boolean;
   /**
-   * When the core was last known to be on schedule. Lateness is never measured from before this
-   * time, because a core with immediate work may report a deadline arbitrarily far in the past.
+   * When the core was last known to be on schedule. Lateness is measured from this time at the
+   * earliest. A core with immediate work may report a deadline far in the past, which would
+   * otherwise look like a pause.
    */
   #onTimeMs: number;
   #wallOffsetMs: number;
@@ -37,14 +39,17 @@ export class PauseDetector {
     this.#wallOffsetMs = Date.now() - this.#onTimeMs;
   }
 
-  /** Whether the core's timers were still overdue from a pause at the last call to `observe`. */
+  /**
+   * Whether the last call to `observe` found the core's next deadline overdue by at least the pause
+   * threshold.
+   */
   get isLate(): boolean {
     return this.#isLate;
   }
 
   /**
-   * Sets the threshold to half the suspicion timeout, in order to detect every pause that is long
-   * enough for peers to declare this member failed.
+   * Sets the pause threshold to half the suspicion timeout, clamped to `THRESHOLD_MS`. The aim is
+   * to detect every pause that is long enough for peers to declare this member failed.
    */
   adaptTo({ probeIntervalMs, suspicionMultiplier }: DetectionTiming): void {
     // If probing is disabled locally, the peers' timing cannot be inferred, so keep the default.
@@ -63,7 +68,10 @@ export class PauseDetector {
     if (this.#suspendedMs(nowMs) >= this.#thresholdMs || this.#isLate) this.onPause?.();
   }
 
-  /** Records that the core's timers are running at `nowMs`. */
+  /**
+   * Records that the driver is handling the core's timers at `nowMs`, so the core is back on
+   * schedule.
+   */
   noteOnTime(nowMs: number): void {
     this.#onTimeMs = nowMs;
   }

@@ -9,16 +9,27 @@
 import type { Swim } from "../../swim.ts";
 import type { NodeDriver } from "./node-driver.ts";
 
-/** A new push/pull may start after this interval, so an unresponsive peer cannot block recovery. */
+/**
+ * How long to wait for a push/pull before starting another, so that one unresponsive peer cannot
+ * block recovery.
+ */
 const ATTEMPT_INTERVAL_MS = 500;
 
 type Driver = Pick<NodeDriver<unknown, unknown>, "call" | "isClosed" | "nowMs" | "pauses">;
 
-/** Tracks a member's pauses. It sends traffic only when `catchUp` is called. @internal */
+/**
+ * Tracks whether the member list is stale after a process pause, and refreshes it on demand. It
+ * sends traffic only when `catchUp` is called.
+ *
+ * @internal
+ */
 export class PauseRecovery {
   readonly #core: Swim;
   readonly #driver: Driver;
-  /** The latest pause, or `undefined` once the member list has been refreshed. */
+  /**
+   * The latest pause, or `undefined` once the member list has been refreshed. `attemptMs` is when
+   * the latest push/pull for this pause started.
+   */
   #pause: { attemptMs: number } | undefined;
   #caughtUpMs = -Infinity;
 

@@ -12,6 +12,8 @@ export class PendingCalls {
   }
 
   /**
+   * Starts an operation and returns a promise for its outcome.
+   *
    * @param begin - starts the operation, and may call `settled` synchronously. Only the first call
    *   to `settled` has an effect. If `begin` throws, the returned promise rejects with that error.
    */

@@ -18,7 +18,10 @@ export type AddressOutcomeKind =
   | "refused"
   /** The encryption keys differ, or only one side has encryption enabled. */
   | "wrong-key"
-  /** The peer closed the connection without responding, as happens when labels differ. */
+  /**
+   * The peer closed the connection without responding, as happens when its `label` option differs
+   * from this member's.
+   */
   | "other-label"
   /** Any other failure. See `message` for the reason. */
   | "failed";
@@ -45,7 +48,8 @@ export interface AddressOutcome {
 export interface JoiningMember {
   readonly endpoint: Endpoint;
   /**
-   * Whether the member has a live peer. If not, any successful join must have reached only itself.
+   * Whether the member has a live peer. If it has none, every address that responded must belong to
+   * the member itself.
    */
   readonly hasCompany: boolean;
 }
@@ -76,7 +80,8 @@ export function unresolvedOutcome(text: string, message: string): AddressOutcome
 function kindOf({ code, wireCode }: JoinFailure): AddressOutcomeKind {
   if (code === "refused") return "refused";
   if (code === "timed-out" || code === "unreachable") return "unanswered";
-  // A peer that closes the connection with unread data causes a reset, so treat both alike.
+  // If the peer closes the connection before reading all our data, we see a TCP reset instead of a
+  // normal close. Treat both alike.
   if (code === "closed" || code === "reset") return "other-label";
   return KEY_ERROR_CODES.has(wireCode) ? "wrong-key" : "failed";
 }

@@ -4,8 +4,9 @@
  * The first retries use a fixed interval. The delay then grows, so that many joining members do not
  * overload the seeds. After a successful join, `seed-poller.ts` takes over.
  *
- * Deviation: HashiCorp Serf stops retrying even if the member has reached only itself. If machines
- * share a seed list and start during a network outage, each one then stays isolated forever.
+ * Deviation: HashiCorp Serf stops retrying even if the member has reached only itself. If the seeds
+ * themselves start during a network outage, each seed reaches only itself and stays isolated
+ * forever.
  *
  * Source: agent specification §9.
  */
@@ -80,7 +81,8 @@ export async function joinWithBackoff(options: JoinAttemptsOptions): Promise<boo
       if (isDone()) return true;
       onStep?.({ kind: "only-itself", waitMs });
     } catch (error) {
-      // The signal aborts when another join has succeeded or the member is leaving.
+      // An abort is not a failed attempt. It means that another join has succeeded or that the
+      // member is leaving.
       if (signal.aborted) return false;
       failureCount += 1;
       if (maxAttempts > 0 && failureCount > maxAttempts) {

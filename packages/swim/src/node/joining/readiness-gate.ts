@@ -10,7 +10,10 @@ import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
 
-/** Matches the default of the agent's `ready_timeout` setting. */
+/**
+ * How long a member waits for a peer before it becomes ready anyway. The agent's `ready_timeout`
+ * setting has the same default.
+ */
 const DEFAULT_TIMEOUT_MS = 60_000;
 /** The delay before warning that the member is not ready. A healthy join finishes sooner. */
 const WARNING_MS = 3_000;
@@ -19,8 +22,8 @@ const WARNING_ADDRESS_LIMIT = 3;
 
 export interface ReadinessGateOptions {
   /**
-   * Whether seeds are configured. With no seeds and no `missing` members, the gate opens
-   * immediately.
+   * Whether seeds are configured. If there are no seeds and `missing` returns no members, the
+   * member is ready immediately.
    */
   readonly hasSeeds: boolean;
   /** Returns the members recorded in the snapshot that have not responded yet. */
@@ -66,7 +69,8 @@ export class ReadinessGate {
   }
 
   /**
-   * Records the latest outcome for each seed, and opens the gate if there is no peer to wait for.
+   * Records the latest outcome for each seed. The member becomes ready if it is the only seed and
+   * is not waiting for any member from the snapshot.
    */
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
     if (this.#isReady) return;
@@ -90,21 +94,21 @@ export class ReadinessGate {
   }
 
   #warn(timeoutMs: number): void {
-    const facts = [
+    const problems = [
       ...this.#seeds
         .filter(({ kind }) => kind !== "only-itself")
         .map(({ kind, text }) => `${text}: ${kind}`),
       ...this.#missing().map(({ address }) => `${address} from the snapshot: unanswered`),
     ];
-    const moreCount = facts.length - WARNING_ADDRESS_LIMIT;
-    const named = [
-      ...facts.slice(0, WARNING_ADDRESS_LIMIT),
+    const moreCount = problems.length - WARNING_ADDRESS_LIMIT;
+    const listed = [
+      ...problems.slice(0, WARNING_ADDRESS_LIMIT),
       ...(moreCount > 0 ? [`${moreCount} more`] : []),
     ];
     const limit = timeoutMs === Infinity ? "indefinitely" : `for ${durationText(timeoutMs)}`;
     process.emitWarning(
       "this member is not ready, because it has not found another member " +
-        `(${named.join("; ") || "no seed has responded"}). It waits ${limit}: check retryJoin, ` +
+        `(${listed.join("; ") || "no seed has responded"}). It waits ${limit}: check retryJoin, ` +
         "or lower readyTimeoutMs if it runs alone",
       { code: "NOT_READY" },
     );

@@ -39,8 +39,8 @@ export interface RetryJoinOptions {
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /**
-   * The delay between join attempts, at least 1 ms. The delay increases while the member has no
-   * peers. Default 5,000.
+   * The delay between join attempts in milliseconds, at least 1. The delay increases while the
+   * member has no peers. Default 5,000.
    */
   readonly retryJoinIntervalMs?: number;
   /**

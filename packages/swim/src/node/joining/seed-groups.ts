@@ -6,15 +6,16 @@ export interface SeedListInfo {
   /** Maps an address to the DNS or SRV name that it was resolved from. */
   readonly origins: ReadonlyMap<string, string> | undefined;
   /**
-   * Whether the seed list will be polled again. If so, the member does not need to remember
-   * unreachable addresses.
+   * Whether the seed list will be polled again. If so, polling retries the unreachable addresses,
+   * so the member does not need to remember them.
    */
   readonly isPolled: boolean;
 }
 
 /**
- * Groups targets by DNS or SRV name for sampling. An explicit join has no `list`, so its targets
- * stay ungrouped and are all contacted.
+ * Labels each target with the DNS or SRV name that it came from, so that the join can contact only
+ * a sample of each name's addresses. For an explicit call to `join`, `list` is `undefined` and the
+ * targets are returned unchanged, so all of them are contacted.
  */
 export function groupedTargets(
   targets: readonly JoinTarget[],

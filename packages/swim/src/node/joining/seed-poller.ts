@@ -2,8 +2,9 @@
  * Seed polling, which implements the library's `retryJoin` and the agent's `retry_join`.
  *
  * The poller first retries the whole seed list until the member finds a peer (`join-backoff.ts`).
- * It then keeps polling the seeds in rounds. The core already reconnects to failed members, but
- * only the seed list can help if those members were replaced or if separate clusters have formed.
+ * It then keeps polling the seeds in rounds. The core already reconnects to failed members, but it
+ * cannot discover members that it has never known. Polling finds those members, for example after
+ * machines have been replaced or when separate clusters have formed.
  *
  * An isolated member tries the whole list in every round. In a cluster, about two members per round
  * read the list and contact one address each (`seed-tracker.ts`), so the load does not grow with
@@ -61,7 +62,10 @@ export interface SeedList {
 /** Fetches the current seed list. It must not reject. */
 type ReadSeedList = (signal: AbortSignal) => Promise<SeedList>;
 
-/** Configures the join attempts that precede periodic polling. */
+/**
+ * Configures the initial join, which is retried until it succeeds. Periodic polling starts
+ * afterwards.
+ */
 export interface InitialJoinAttempts {
   readonly readList: ReadSeedList;
   /** Resolves to the number of addresses that responded, or rejects if none did. */
@@ -75,7 +79,10 @@ export interface InitialJoinAttempts {
 
 export interface SeedPollerOptions extends RetryTiming {
   readonly member: SearchingMember;
-  /** If `undefined`, the poller skips the initial join and starts with periodic polling. */
+  /**
+   * The settings for the initial join. If `undefined`, the poller skips that join and starts with
+   * periodic polling.
+   */
   readonly attempts: InitialJoinAttempts | undefined;
   /**
    * Fetches the seeds for periodic polling. If `undefined`, the poller stops after the initial
@@ -87,7 +94,8 @@ export interface SeedPollerOptions extends RetryTiming {
   /** Called after each attempt or polling round with the latest outcome for every seed address. */
   readonly onOutcomes: (outcomes: Outcomes) => void;
   /**
-   * Called before `onOutcomes` with only the seeds that this round contacted or failed to resolve.
+   * Called after each polling round, before `onOutcomes`. It receives outcomes only for the seeds
+   * that this round contacted or failed to resolve.
    */
   readonly onRound?: (outcomes: Outcomes) => void;
 }

@@ -18,7 +18,7 @@ interface SeedState {
 /** Tracks the outcome and backoff of each address in the latest seed list. */
 export class SeedTracker {
   readonly #localAddress: string;
-  /** Keyed by `ip:port`. */
+  /** The polling state of each seed, keyed by `ip:port`. */
   #seeds = new Map<string, SeedState>();
   #round = 0;
 
@@ -39,11 +39,12 @@ export class SeedTracker {
   }
 
   /**
-   * Replaces the tracked seed list, and returns the targets that are worth contacting.
+   * Replaces the tracked seed list, and returns the targets to contact. Seeds that are already live
+   * members are never returned.
    *
-   * Seeds that left gracefully are skipped, because they may have been retired and restarted as
-   * standalone members. However, if no seed is a live member, a restarted seed has no way to rejoin
-   * by itself, so it is contacted after all.
+   * Seeds that left gracefully are normally skipped too, because they may have been retired and
+   * restarted as standalone members. The exception is when no seed is a live member. A restarted
+   * seed then cannot find the cluster through the seed list, so the cluster must contact that seed.
    */
   refreshCandidates(
     targets: readonly JoinTarget[],
@@ -85,9 +86,9 @@ export class SeedTracker {
   note(outcome: AddressOutcome): void {
     const seed = this.#seeds.get(outcome.address);
     if (seed === undefined) return;
-    // Retrying an unreachable address is cheap, so back off only from addresses that respond. A
-    // foreign cluster logs every attempt, and an alias of a known member (such as a load balancer)
-    // costs a full push/pull.
+    // Retrying an unreachable address is cheap, so back off only from addresses that respond. Those
+    // cost more: a member of another cluster logs every attempt, and a second address of a known
+    // member (such as a load balancer) causes a full push/pull.
     const isUnreachable = outcome.kind === "unanswered" || outcome.kind === "refused";
     seed.outcome = outcome;
     seed.backoffRounds = isUnreachable ? 1 : Math.min(MAX_BACKOFF_ROUNDS, seed.backoffRounds * 2);

@@ -23,13 +23,16 @@ export interface AddressQuery {
 }
 
 /**
+ * Queries one DNS server for a name's A and AAAA records.
+ *
  * @returns the name's addresses, with IPv4 before IPv6. The array may be empty.
  * @throws the resolver's error if a query fails and no address was found.
  */
 export async function queryAddresses(query: AddressQuery): Promise<string[]> {
   const { server, hostName, timeoutMs, signal } = query;
   signal?.throwIfAborted();
-  // Loaded lazily, because most members are configured with IP addresses.
+  // Load `node:dns` lazily, because most members are configured with IP addresses and never need
+  // it.
   const { Resolver } = process.getBuiltinModule("node:dns").promises;
   const resolver = new Resolver({ timeout: timeoutMs, tries: 1 });
   resolver.setServers([endpointText(server)]);

@@ -9,8 +9,11 @@ import { isIPv4 } from "node:net";
 import { isMalformedIpv4 } from "../../address.ts";
 
 /**
+ * Resolves a host name with the system's resolver.
+ *
  * @internal
- * @returns every address of the name, IPv4 before IPv6, otherwise in the resolver's order.
+ * @returns every address of the name. IPv4 comes before IPv6, and each family keeps the resolver's
+ *   order.
  * @throws the system error if the name is unknown, or `ENOTFOUND` for a malformed IPv4 address.
  */
 export async function lookupHost(hostName: string): Promise<string[]> {

@@ -16,9 +16,14 @@ import { errorCode, isError } from "../runtime/error-inspection.ts";
 
 /** @internal */
 export interface ResolveOptions {
-  /** Used if the address has no port. As in memberlist, this is the member's own bind port. */
+  /**
+   * The port to use if the address has none. As in memberlist, this is the member's own bind port.
+   */
   readonly defaultPort: number;
-  /** The file whose first name server is queried. Default `/etc/resolv.conf`. */
+  /**
+   * The path of the resolver configuration file. Only its first name server is queried. Default
+   * `/etc/resolv.conf`.
+   */
   readonly dnsConfigPath?: string;
   /**
    * How long to wait for the name server before falling back to the system resolver. Default 2 s.
@@ -92,10 +97,14 @@ async function resolveHost(
     options.signal?.throwIfAborted();
     errors.push(error);
   }
-  const asked = server === undefined ? "" : ` on ${endpointText(server)}`;
-  throw new SwimError("unresolved-address", `lookup ${host}${asked}: ${lastMessage(errors)}`, {
-    cause: new AggregateError(errors, "all resolvers failed"),
-  });
+  const serverSuffix = server === undefined ? "" : ` on ${endpointText(server)}`;
+  throw new SwimError(
+    "unresolved-address",
+    `lookup ${host}${serverSuffix}: ${lastMessage(errors)}`,
+    {
+      cause: new AggregateError(errors, "all resolvers failed"),
+    },
+  );
 }
 
 async function queryNameServer(
@@ -112,7 +121,8 @@ async function queryNameServer(
 }
 
 /**
- * Races `work` against the signal. A system lookup cannot be cancelled, so it is abandoned instead.
+ * Waits for `work`, but rejects as soon as the signal aborts. `work` keeps running in that case,
+ * because a system lookup cannot be cancelled.
  */
 async function unlessAborted<Result>(
   work: Promise<Result>,

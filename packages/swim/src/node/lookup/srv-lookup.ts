@@ -44,7 +44,8 @@ export async function lookupSrv(
   options: SrvLookupOptions = {},
 ): Promise<readonly SrvTarget[]> {
   const file = await readResolverFile(options.dnsConfigPath);
-  // Loaded lazily, because most members are configured with IP addresses.
+  // Load `node:dns` lazily, because most members are configured with IP addresses and never need
+  // it.
   const { Resolver } = process.getBuiltinModule("node:dns").promises;
   const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES });
   if (file.servers.length > 0) resolver.setServers(file.servers);

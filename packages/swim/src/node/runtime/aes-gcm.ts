@@ -38,8 +38,9 @@ export const nodeAead: Aead = {
 };
 
 /**
- * Warms up OpenSSL, which takes about 5 ms. Call this at startup to avoid delaying the first
- * packet. Such delays add up when many processes on one machine join at once.
+ * Performs a dummy encryption, because OpenSSL takes about 5 ms to initialise on first use. Call
+ * this at startup to avoid delaying the first packet. Such delays add up when many processes on one
+ * machine join at once.
  *
  * @internal
  */

@@ -9,8 +9,9 @@ export interface DecodedText {
   /** The contents, without the byte-order mark. */
   readonly text: string;
   /**
-   * The 1-based number of the first line with invalid bytes, which are decoded as `U+FFFD`. Invalid
-   * bytes usually mean that the file uses a legacy encoding such as Windows-1252.
+   * The 1-based number of the first line that contains invalid bytes, if any. Such bytes are
+   * decoded as `U+FFFD`, and usually mean that the file uses a legacy encoding such as
+   * Windows-1252.
    */
   readonly invalidLine?: number;
 }
@@ -34,13 +35,17 @@ function encodingOf(bytes: Uint8Array): Encoding {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return "utf-16le";
   if (first === 0xfe && second === 0xff) return "utf-16be";
-  // There is no BOM. Our files start with an ASCII character, so a zero byte indicates UTF-16.
+  // There is no byte-order mark. The files that we read start with an ASCII character, which UTF-16
+  // encodes as one zero byte and one non-zero byte.
   if (bytes.length >= 2 && first !== 0 && second === 0) return "utf-16le";
   if (bytes.length >= 2 && first === 0 && second !== 0) return "utf-16be";
   return "utf-8";
 }
 
-/** Returns `undefined` if all bytes are valid, as when the file contains a literal `U+FFFD`. */
+/**
+ * Returns the 1-based number of the first line with invalid bytes. Returns `undefined` if all bytes
+ * are valid, which happens when the file contains a correctly encoded `U+FFFD`.
+ */
 function firstInvalidLine(bytes: Uint8Array, encoding: Encoding): number | undefined {
   const strict = new TextDecoder(encoding, { fatal: true });
   const isValid = (end: number): boolean => {

@@ -33,8 +33,8 @@ export function loggerOf(write: LogWriter): Logger {
 }
 
 /**
- * Wraps a logger so that a throw or rejection only drops the line. The first such failure emits a
- * process warning.
+ * Wraps a logger in a writer that never throws. If the logger throws or rejects, the line is
+ * dropped, and the first such failure emits a process warning.
  */
 export function guardedWriter(logger: Logger): LogWriter {
   let hasWarned = false;
@@ -52,8 +52,8 @@ export function guardedWriter(logger: Logger): LogWriter {
 }
 
 /**
- * Returns the writer for a member's `log` option, if there is a logger. An invalid value causes a
- * warning instead of an error, because earlier releases ignored the option.
+ * Returns the writer for a member's `log` option, or `undefined` if there is no valid logger. For
+ * backward compatibility, an invalid value causes a warning instead of an error.
  */
 export function logOptionWriter(log: unknown): LogWriter | undefined {
   if (!log) return undefined;
@@ -67,7 +67,8 @@ export function logOptionWriter(log: unknown): LogWriter | undefined {
   }
   const write = guardedWriter(log);
   if (log !== console) return write;
-  // The console has no level filter, and would print a line for every gossip message.
+  // Drop debug lines, because the console has no level filter and would print a line for every
+  // gossip message.
   return (level, line) => {
     if (level !== "debug") write(level, line);
   };

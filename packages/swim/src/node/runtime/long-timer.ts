@@ -6,7 +6,7 @@
  */
 
 /** The maximum delay that `setTimeout` supports. */
-const LONGEST_WAIT_MS = 2_147_483_647;
+const MAX_TIMER_MS = 2_147_483_647;
 
 /** A running timer. @internal */
 export interface LongTimer {
@@ -33,12 +33,12 @@ export function startLongTimer(
   { keepsAlive = true }: LongTimerOptions = {},
 ): LongTimer {
   if (Number.isNaN(delayMs)) throw new RangeError("delayMs must be a number, not NaN");
-  let leftMs = delayMs;
+  let remainingMs = delayMs;
   let timer: NodeJS.Timeout | undefined;
   const wait = (): void => {
-    const partMs = Math.min(leftMs, LONGEST_WAIT_MS);
-    leftMs -= partMs;
-    timer = setTimeout(leftMs > 0 ? wait : callback, partMs);
+    const partMs = Math.min(remainingMs, MAX_TIMER_MS);
+    remainingMs -= partMs;
+    timer = setTimeout(remainingMs > 0 ? wait : callback, partMs);
     if (!keepsAlive) timer.unref();
   };
   wait();

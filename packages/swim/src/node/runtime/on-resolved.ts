@@ -23,7 +23,11 @@ export function onResolved(promise: Promise<unknown>, listener: () => void): () 
   return () => void listeners.delete(notify);
 }
 
-/** This is a separate function so that its closures do not retain the first listener. */
+/**
+ * Creates the listener set for a promise, and runs the listeners when the promise resolves. If this
+ * code were inside `onResolved`, its closures would keep the first listener in memory even after
+ * that listener had unsubscribed.
+ */
 function watch(promise: Promise<unknown>): Listeners {
   const listeners: Listeners = new Set();
   LISTENERS.set(promise, listeners);

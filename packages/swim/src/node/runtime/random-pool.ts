@@ -9,14 +9,14 @@ import { randomFillSync } from "node:crypto";
 
 const POOL_BYTES = 8_192;
 /** Requests larger than this bypass the pool. */
-const PORTION_LIMIT_BYTES = 256;
+const MAX_POOLED_REQUEST_BYTES = 256;
 
 const POOL = new Uint8Array(POOL_BYTES);
 let usedBytes = POOL_BYTES;
 
 /** Fills `bytes` with cryptographically secure random data. @internal */
 export function fillRandom(bytes: Uint8Array): void {
-  if (bytes.length > PORTION_LIMIT_BYTES) {
+  if (bytes.length > MAX_POOLED_REQUEST_BYTES) {
     randomFillSync(bytes);
     return;
   }

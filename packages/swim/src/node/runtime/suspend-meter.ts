@@ -1,15 +1,19 @@
 /**
  * Measures how long the machine has been suspended.
  *
- * On Linux, the monotonic clock stops during a suspend. Without a correction, a member would report
- * too recent a join time to its peers, and would miss the events sent while it was suspended.
+ * On Linux, the monotonic clock stops during a suspend. Without a correction, a member would
+ * underestimate how long ago it joined. It reports that time to its peers, so it would miss the
+ * events sent while it was suspended.
  *
  * The wall clock keeps running during a suspend, but also jumps when it is set. The uptime keeps
  * running and cannot be set, but is coarse and slow to read. We therefore watch for wall-clock
  * jumps, and count only the part of a jump that the uptime confirms.
  */
 
-/** Some systems report uptime in whole seconds, so shorter suspends cannot be detected. */
+/**
+ * The shortest suspend that is counted. Some systems report uptime in whole seconds, so shorter
+ * suspends cannot be detected.
+ */
 const MIN_SUSPEND_MS = 1_000;
 
 /** The clocks that a `SuspendMeter` compares, in milliseconds. */
@@ -24,7 +28,8 @@ export interface MachineClocks {
 export class SuspendMeter {
   readonly #clocks: MachineClocks;
   /**
-   * The offsets of the wall clock and the uptime from the monotonic clock, at their last readings.
+   * How far the wall clock was ahead of the monotonic clock at the last reading. `#uptimeLeadMs` is
+   * the same offset for the system uptime.
    */
   #dateLeadMs: number;
   #uptimeLeadMs: number;
@@ -50,8 +55,9 @@ export class SuspendMeter {
   }
 
   /**
-   * Measures a suspected suspend. All clocks are read again, because the apparent jump may only
-   * mean that the process was stopped between two clock readings.
+   * Checks whether a wall-clock jump was a suspend, and if so adds it to the total. All clocks are
+   * read again, because the apparent jump may only mean that the process was stopped between two
+   * clock readings.
    */
   #measure(): void {
     const clocks = this.#clocks;

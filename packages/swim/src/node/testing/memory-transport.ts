@@ -19,7 +19,10 @@ interface StreamEnd {
   readonly transport: MemoryTransport;
   readonly streamId: StreamId;
   other?: StreamEnd;
-  /** Set when a partition drops an event bound for this end. All later events are dropped too. */
+  /**
+   * Whether a partition has dropped a stream event on its way to this end. All later events are
+   * then dropped too, because a TCP stream cannot have gaps.
+   */
   isBroken?: boolean;
 }
 
@@ -45,7 +48,7 @@ export class MemoryTransport implements Transport {
   #handler: TransportHandler | undefined;
   #lastAcceptedId = 0;
   #state: "open" | "closed" | "crashed" = "open";
-  /** Defined only while the transport is paused. */
+  /** The deferred input and timers, or `undefined` if the transport is not paused. */
   #backlog: Backlog | undefined;
 
   constructor(fabric: NetworkFabric, localEndpoint: Endpoint) {
@@ -129,7 +132,10 @@ export class MemoryTransport implements Transport {
     this.#backlog ??= { inputs: [], timers: [] };
   }
 
-  /** Delivers deferred input before deferred timers, as the driver does in a real process. */
+  /**
+   * Ends a pause. Deferred input is delivered before deferred timers fire, which is the order that
+   * `NodeDriver` uses after a real stall.
+   */
   resume(): void {
     const { inputs = [], timers = [] } = this.#backlog ?? {};
     this.#backlog = undefined;
@@ -151,9 +157,9 @@ export class MemoryTransport implements Transport {
     };
   }
 
-  #input(give: (handler: TransportHandler, nowMs: number) => void): void {
-    if (this.#backlog !== undefined) this.#backlog.inputs.push(() => this.#input(give));
-    else if (this.#handler !== undefined) give(this.#handler, this.#fabric.clock.nowMs());
+  #input(deliver: (handler: TransportHandler, nowMs: number) => void): void {
+    if (this.#backlog !== undefined) this.#backlog.inputs.push(() => this.#input(deliver));
+    else if (this.#handler !== undefined) deliver(this.#handler, this.#fabric.clock.nowMs());
   }
 
   #end(state: "closed" | "crashed"): void {

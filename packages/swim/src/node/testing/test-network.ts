@@ -69,8 +69,11 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   readonly #fabric: NetworkFabric;
   readonly #hosts = new Map<string, Host<Member>>();
   readonly #hostsByAddress = new Map<string, Host<Member>>();
-  /** Maps each address to its partition group. Addresses without an entry form one more group. */
-  #sides = new Map<string, number>();
+  /**
+   * Maps each address to the index of its group in the current partition. Addresses without an
+   * entry together form one additional group.
+   */
+  #groupByAddress = new Map<string, number>();
   #lossRatio = 0;
 
   /**
@@ -96,7 +99,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
         const transport = this.#hostsByAddress.get(address)?.transport;
         return port === PORT && transport?.isOpen === true ? transport : undefined;
       },
-      isPartitioned: (source, target) => this.#sides.get(source) !== this.#sides.get(target),
+      isPartitioned: (source, target) =>
+        this.#groupByAddress.get(source) !== this.#groupByAddress.get(target),
       losesDatagram: () => this.#lossRatio > 0 && random() < this.#lossRatio,
     };
   }
@@ -137,9 +141,9 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   /**
-   * Starts a member on a simulated host of the same name, which peers use as the join address. All
-   * work that takes no virtual time is complete on return. With zero latency, that includes the
-   * join and its events.
+   * Starts a member on a simulated host of the same name. Other members can pass that name to
+   * `join`. Before it resolves, this call runs all work that takes no virtual time. With zero
+   * latency, that includes any join at startup and the resulting events.
    */
   async start(
     options: Options & {
@@ -159,7 +163,10 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     }
   }
 
-  /** Starts a member for each name, joins them, and advances virtual time by two seconds. */
+  /**
+   * Starts a member for each name and joins them into one cluster. It then advances virtual time by
+   * two seconds, so that the joins can propagate.
+   */
   async startCluster<const Names extends readonly string[]>(
     names: Names,
     options?: Options,
@@ -183,7 +190,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
 
   /**
    * Advances virtual time until a condition holds or a promise settles. Use it for calls that wait
-   * for gossip, such as `leave`. The clock pauses for file I/O, but not for real sockets or timers.
+   * for gossip, such as `leave`. Virtual time stands still while file I/O is in flight, but it does
+   * not wait for real sockets or real timers.
    *
    * @returns the value of the promise. If the promise rejects, this call rejects too.
    * @throws {SwimError} `timed-out`.
@@ -248,9 +256,9 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
    */
   partition(...groups: readonly (readonly string[])[]): void {
     for (const group of groups) checkArgument("group", group, argumentKinds.texts);
-    this.#sides = new Map(
-      groups.flatMap((group, side) =>
-        group.map((name) => [this.#host(name).address, side] as const),
+    this.#groupByAddress = new Map(
+      groups.flatMap((group, index) =>
+        group.map((name) => [this.#host(name).address, index] as const),
       ),
     );
   }
@@ -306,12 +314,14 @@ function seededRandom(seed: number): () => number {
 }
 
 /**
+ * Calls a condition that was passed to `until`.
+ *
  * @throws {TypeError} if the condition is async. A promise is always truthy, so the test would
  *   otherwise pass by mistake.
  */
 function evaluateCondition(condition: () => boolean): boolean {
-  const answer: unknown = condition();
-  if (!types.isPromise(answer)) return Boolean(answer);
+  const result: unknown = condition();
+  if (!types.isPromise(result)) return Boolean(result);
   throw new TypeError(
     "the condition returned a promise: return a boolean, or pass the promise itself",
   );

@@ -4,7 +4,10 @@ import { TimerTable } from "../../core/timer-table.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 
-/** Captured at import time, so that a test runner's fake timers cannot stall the network. */
+/**
+ * The real timer functions. They are captured at import time, so that a test runner's fake timers
+ * cannot stall the test network.
+ */
 const { setImmediate, setTimeout } = timers;
 
 const FILE_REQUEST = /^(FSReq|CloseReq)/;
@@ -35,7 +38,7 @@ export class VirtualClock implements Clock {
   async runUntil(endMs: number, isDone: () => boolean): Promise<boolean> {
     for (;;) {
       await new Promise((resolve) => setImmediate(resolve));
-      while (isWorkingOnFiles()) await new Promise((resolve) => setTimeout(resolve, 1));
+      while (hasPendingFileIo()) await new Promise((resolve) => setTimeout(resolve, 1));
       const dueMs = this.#timers.nextDueMs;
       if (dueMs > this.#nowMs) {
         if (isDone()) return true;
@@ -64,7 +67,7 @@ export class VirtualClock implements Clock {
  * Whether file I/O is in flight. The clock waits for it, because hours of virtual time could
  * otherwise pass while a member accesses its snapshot or keyring file.
  */
-function isWorkingOnFiles(): boolean {
+function hasPendingFileIo(): boolean {
   // Some runtimes do not implement `getActiveResourcesInfo`.
   const resources = (process as Partial<NodeJS.Process>).getActiveResourcesInfo?.() ?? [];
   return resources.some((resource) => FILE_REQUEST.test(resource));

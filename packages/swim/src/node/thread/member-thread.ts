@@ -26,9 +26,9 @@ import {
 /** Additional options for a member that runs in a worker thread. */
 export interface ThreadOptions {
   /**
-   * If the application is blocked for this long, the member stops responding until the application
-   * resumes, so that peers detect the hang. The minimum is 100 ms, and 0 disables the check.
-   * Default 0.
+   * If the application's event loop is blocked for this many milliseconds, the member stops
+   * responding until the application resumes. This lets peers detect a hung application as a
+   * failure. The minimum is 100, and 0 disables the check. Default 0.
    */
   readonly blockedLimitMs?: number;
 }
@@ -52,17 +52,20 @@ interface Callbacks {
 }
 
 /**
- * An option function that runs in the parent and returns its result to the worker. The signal
- * aborts when the worker stops.
+ * A function passed as an option, such as `retryJoin`, that the worker calls remotely. It runs in
+ * the parent thread, and its result is sent to the worker. The signal aborts when the worker stops.
  */
 type RemoteFunction = (signal: AbortSignal) => unknown;
 
 const ERROR_CLASSES = { TypeError, RangeError, SwimError, KeyringError, InvariantError };
-const SHORTEST_BLOCKED_LIMIT_MS = 100;
-const LONGEST_BLOCKED_LIMIT_MS = 86_400_000;
+const MIN_BLOCKED_LIMIT_MS = 100;
+const MAX_BLOCKED_LIMIT_MS = 86_400_000;
 /** The number of heartbeats that the parent sends per `blockedLimitMs`. */
 const HEARTBEATS_PER_LIMIT = 8;
-/** After this many waits without a response, the worker is presumed dead (out of memory, say). */
+/**
+ * How many times a synchronous call waits `RESPONSE_WAIT_MS` for its result. After that, the worker
+ * is presumed dead, for example because it ran out of memory.
+ */
 const RESPONSE_WAIT_LIMIT = 30;
 const RESPONSE_WAIT_MS = 1_000;
 
@@ -124,7 +127,8 @@ export class MemberThread {
     const cells = this.#cells;
     Atomics.compareExchange(cells, Cell.call, CallState.done, CallState.running);
     this.#post({ kind: "now", name, args });
-    // Count waits instead of using a deadline, so that a process pause does not cause a timeout.
+    // Count the waits instead of setting a deadline. If the whole process were paused, a deadline
+    // would expire although the worker had no chance to respond.
     for (let count = 0; count < RESPONSE_WAIT_LIMIT; count += 1) {
       this.#sendHeartbeat();
       if (Atomics.wait(cells, Cell.call, CallState.running, RESPONSE_WAIT_MS) === "not-equal")
@@ -238,10 +242,10 @@ export class MemberThread {
 }
 
 function checkBlockedLimit(limitMs: number): void {
-  const isInRange = limitMs >= SHORTEST_BLOCKED_LIMIT_MS && limitMs <= LONGEST_BLOCKED_LIMIT_MS;
+  const isInRange = limitMs >= MIN_BLOCKED_LIMIT_MS && limitMs <= MAX_BLOCKED_LIMIT_MS;
   if (limitMs === 0 || (typeof limitMs === "number" && isInRange)) return;
   throw new RangeError(
-    `blockedLimitMs must be 0 or between ${SHORTEST_BLOCKED_LIMIT_MS} and ${LONGEST_BLOCKED_LIMIT_MS}, got ${shownValue(limitMs)}`,
+    `blockedLimitMs must be 0 or between ${MIN_BLOCKED_LIMIT_MS} and ${MAX_BLOCKED_LIMIT_MS}, got ${shownValue(limitMs)}`,
   );
 }
 
@@ -250,8 +254,9 @@ function sharedCells(): Int32Array {
 }
 
 /**
- * Separates functions and the signal, which need proxies, from the cloneable options. Invalid
- * options are passed through so that the member's own validation reports them.
+ * Splits options into plain values, which can be cloned to the worker, and the functions and
+ * `signal`, which need proxies. Invalid options are passed on unchanged, so that the member's own
+ * validation reports them.
  */
 function splitOptions(options: object): {
   plain: unknown;
@@ -276,8 +281,9 @@ function splitOptions(options: object): {
 }
 
 /**
- * Replaces values that cannot be cloned with empty objects. The member then either ignores the
- * option as unknown, or rejects it with an error that includes the option's name.
+ * Copies an argument for the worker, replacing any option that cannot be cloned with an empty
+ * object. The member then ignores that option if it is unknown, or rejects it with an error that
+ * names the option.
  */
 function toCloneable(argument: unknown): unknown {
   const copy = (value: unknown): unknown => {

@@ -3,7 +3,7 @@ import { argumentKinds, checkArgument } from "../../core/argument-validation.ts"
 import { type Logger, logOptionWriter } from "../runtime/logger.ts";
 import type { MemberThread } from "./member-thread.ts";
 
-/** Callbacks that notify the parent thread about a running member. */
+/** Callbacks that run in the parent thread when the worker drops events or its member stops. */
 export interface RunListener {
   /** Called in place of events that were dropped while the parent thread was blocked. */
   readonly onOverflow: (droppedCount: number) => void;
@@ -61,7 +61,9 @@ export async function runInThread(
 }
 
 /**
- * @param options - the options that are not supported in a worker thread, keyed by name.
+ * Rejects options that work only for a member on the application's own thread.
+ *
+ * @param options - the values that the caller passed for those options, keyed by option name.
  * @throws {TypeError} if any of these options is set.
  */
 export function rejectMainThreadOptions(options: Readonly<Record<string, unknown>>): void {

@@ -14,8 +14,9 @@ import {
 } from "./thread-messages.ts";
 
 /**
- * The maximum size of unread messages per callback. If a blocked parent lets the backlog reach this
- * size, further invocations are dropped and counted.
+ * Each invocation of a callback option, such as `onEvent`, is a message to the parent thread. This
+ * limits the total size of one callback's unread messages. If a blocked parent lets the backlog
+ * reach this size, further invocations are dropped and counted.
  */
 const BACKLOG_LIMIT_BYTES = 32 * 1024 * 1024;
 /** The estimated size of a callback message, excluding its payload. */
@@ -131,7 +132,8 @@ function callback(
 }
 
 /**
- * Sums the lengths of string fields, since names received from peers can be as large as payloads.
+ * Sums the lengths of an object's string fields. They count towards the backlog limit, because a
+ * name received from a peer can be as large as a payload.
  */
 function textBytes(message: object | undefined): number {
   const texts = Object.values(message ?? {}).filter((value) => typeof value === "string");

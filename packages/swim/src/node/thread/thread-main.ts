@@ -15,7 +15,8 @@ interface RunOptions extends StartSwimOptions {
 }
 
 /**
- * Events are forwarded immediately, but the buffer must absorb large bursts from a single packet.
+ * The event buffer limit in the worker. Events are forwarded to the parent immediately, but a
+ * single packet can produce a large burst of events before any of them is forwarded.
  */
 const BURST_EVENTS = 1_048_576;
 

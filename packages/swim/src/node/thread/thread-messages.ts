@@ -14,7 +14,10 @@ export interface ThreadData {
   readonly results: MessagePort;
   /** Shared memory, indexed by `Cell`. */
   readonly cells: Int32Array;
-  /** See `ThreadOptions.blockedLimitMs`. 0 disables the check. */
+  /**
+   * How long the parent thread may be blocked before the worker stops responding to peers. 0
+   * disables the check.
+   */
   readonly blockedLimitMs: number;
 }
 
@@ -28,8 +31,9 @@ export const Cell = { call: 0, beat: 1 } as const;
 export const CallState = { done: 0, running: 1, threadEnded: 2 } as const;
 
 /**
- * Indices into a callback's shared memory. `bytes` is the size of the messages that the parent has
- * not read yet, and `droppedCount` counts the messages dropped because the backlog was full.
+ * Indices into the shared memory that tracks the backlog of one callback option, such as `onEvent`.
+ * `bytes` is the size of the messages that the parent has not read yet, and `droppedCount` counts
+ * the messages dropped because the backlog was full.
  */
 export const Backlog = { bytes: 0, droppedCount: 1 } as const;
 
@@ -37,8 +41,8 @@ export const Backlog = { bytes: 0, droppedCount: 1 } as const;
 export type OptionProxy =
   | { readonly kind: "callback"; readonly option: string; readonly backlog: Int32Array }
   /**
-   * A function option whose name does not start with `on`. Its proxy in the worker returns a
-   * promise of the function's result.
+   * A function option whose result the worker needs, meaning any whose name does not start with
+   * `on`. Its proxy in the worker returns a promise of the function's result.
    */
   | { readonly kind: "question"; readonly option: string }
   | { readonly kind: "signal"; readonly option: string };
@@ -101,8 +105,8 @@ export function serializeError(error: unknown): ErrorData {
 }
 
 /**
- * Rebuilds an error with its original class. `classes` is keyed by explicit names because bundlers
- * may rename the constructors.
+ * Rebuilds an error with its original class. `classes` maps each error's `name` to its class.
+ * Constructor names are not used for the lookup, because bundlers may rename constructors.
  */
 export function deserializeError(
   data: ErrorData,

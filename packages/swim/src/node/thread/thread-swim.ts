@@ -12,7 +12,11 @@ import type { StartSwimOptions } from "../start-swim.ts";
 import { MemberThread, type ThreadOptions } from "./member-thread.ts";
 import { rejectMainThreadOptions, runInThread, warnOfFailedThread } from "./run-in-thread.ts";
 
-/** The options of `startSwim`, except callbacks whose results the member needs synchronously. */
+/**
+ * The options of `startSwimThread`. They include all options of `startSwim` except `transport`,
+ * `delegate` and `disableStreamPingsFor`, which the member would have to call synchronously across
+ * threads.
+ */
 export interface StartSwimThreadOptions
   extends
     Omit<StartSwimOptions, "transport" | "delegate" | "disableStreamPingsFor">,
@@ -25,7 +29,7 @@ export interface ThreadSwim extends Omit<RunningSwim, "keyring"> {
 }
 
 /** The properties that are cached so that they stay readable after the worker has stopped. */
-const FINAL_VALUES = [
+const CACHED_PROPERTIES = [
   "localMember",
   "members",
   "allMembers",
@@ -66,11 +70,11 @@ export async function startSwimThread(given: StartSwimThreadOptions = {}): Promi
       if (error?.cause !== undefined) warnOfFailedThread(error);
     },
   });
-  return swimIn(thread, events);
+  return swimProxy(thread, events);
 }
 
-function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>): ThreadSwim {
-  const readAll = (): void => FINAL_VALUES.forEach((name) => thread.read(`member.${name}`));
+function swimProxy(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>): ThreadSwim {
+  const readAll = (): void => CACHED_PROPERTIES.forEach((name) => thread.read(`member.${name}`));
   const allMembers = (): readonly Member[] => thread.read("member.allMembers");
   let closing: Promise<void> | undefined;
   const closeAll = async (): Promise<void> => {
@@ -91,7 +95,7 @@ function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>)
       return thread.read<boolean>("member.isReady");
     },
     clock: systemClock,
-    keyring: thread.call("hasKeyring") ? keyringIn(thread) : undefined,
+    keyring: thread.call("hasKeyring") ? keyringProxy(thread) : undefined,
     get localMember() {
       return thread.read<Member>("member.localMember");
     },
@@ -133,7 +137,7 @@ function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>)
   };
 }
 
-function keyringIn(thread: MemberThread): ThreadSwim["keyring"] {
+function keyringProxy(thread: MemberThread): ThreadSwim["keyring"] {
   return {
     get keys() {
       return thread.call<Keyring["keys"]>("member.keyring.keys");

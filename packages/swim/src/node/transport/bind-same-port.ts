@@ -12,7 +12,7 @@ export interface SamePortOptions<First, Second> {
   readonly portOf: (first: First) => number;
   readonly release: (first: First) => void;
   readonly bindSecond: (port: number) => Promise<Second>;
-  /** Checked before each attempt. */
+  /** Cancels the call. The signal is checked before each socket is bound. */
   readonly signal?: AbortSignal;
 }
 

@@ -26,7 +26,7 @@ export interface SocketTransportOptions {
    * Cancels the call while the sockets are being bound. The call then rejects with `signal.reason`.
    */
   readonly signal?: AbortSignal;
-  /** Overrides for the default limits. */
+  /** Overrides for the limits on TCP connections. Default: `defaultTcpStreamLimits`. */
   readonly limits?: Partial<TcpStreamLimits>;
   /**
    * The size of the UDP receive buffer in bytes. If the operating system rejects the size, it is
@@ -40,7 +40,7 @@ export interface SocketTransportOptions {
 /** How long closing connections may keep flushing after the transport is closed. */
 const CLOSE_GRACE_MS = 1_000;
 
-const EVERY_ADDRESS = "0.0.0.0";
+const WILDCARD_ADDRESS = "0.0.0.0";
 /** Bind errors that mean IPv6 is unavailable, or that this process is not allowed to use it. */
 const NO_IPV6: ReadonlySet<string> = new Set([
   "EAFNOSUPPORT",
@@ -100,7 +100,7 @@ export class SocketTransport implements Transport {
       portOf: ({ listener }) => listener.port,
       release: (unwanted) => void closePair(unwanted),
       bindSecond: async (port) =>
-        bindAddress === EVERY_ADDRESS ? bindIpv6Pair(options, port) : undefined,
+        bindAddress === WILDCARD_ADDRESS ? bindIpv6Pair(options, port) : undefined,
     });
     const transport = new SocketTransport(bindAddress, first, ipv6, options.limits ?? {});
     if (signal?.aborted === true) {
@@ -140,11 +140,11 @@ export class SocketTransport implements Transport {
 
   sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     const udp = isIpv6(target.address) ? (this.#ipv6Udp ?? this.#udp) : this.#udp;
-    udp.send(this.#reachable(target), bytes, isCopy);
+    udp.send(this.#withLocalZone(target), bytes, isCopy);
   }
 
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void {
-    this.#streams?.open(streamId, this.#reachable(target), timeoutMs);
+    this.#streams?.open(streamId, this.#withLocalZone(target), timeoutMs);
   }
 
   writeStream(streamId: StreamId, bytes: Uint8Array): void {
@@ -164,7 +164,7 @@ export class SocketTransport implements Transport {
     return this.#closing;
   }
 
-  #reachable(target: Endpoint): Endpoint {
+  #withLocalZone(target: Endpoint): Endpoint {
     if (this.#zone === undefined) return target;
     return { address: withZone(target.address, this.#zone), port: target.port };
   }
