@@ -27,8 +27,9 @@ import type { ServiceCalls } from "@x/services/internal";
 import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 
 /**
- * The maximum number of RPC client log lines per level in ten seconds. Excess lines are only
- * counted. The limit is needed because even unauthenticated connections are logged.
+ * The maximum number of lines that the agent logs about RPC clients, per log level, in ten seconds.
+ * Further lines are counted instead of logged. Even unauthenticated connections are logged, so
+ * without a limit anyone who can reach the port could flood the log.
  */
 export const CLIENT_LINE_LIMIT = 500;
 const CLIENT_WINDOW_MS = 10_000;
@@ -44,7 +45,10 @@ export class AgentBackend {
   readonly #stats: AgentStats;
   readonly #clientLines = new LineLimit(CLIENT_LINE_LIMIT, CLIENT_WINDOW_MS);
 
-  /** These counters are looked up once, because they are on the hot path. */
+  /**
+   * The functions that increment the connection and command counters. They are looked up once,
+   * because they are called on the hot path.
+   */
   readonly #counters: Readonly<
     Record<"agent.ipc.accept" | "agent.ipc.command", (value: number) => void>
   >;
@@ -300,8 +304,9 @@ export class AgentBackend {
 }
 
 /**
- * Suggests a likely cause when a peer closes the connection during a join. A peer that cannot
- * decode a message logs the reason but does not send it.
+ * Returns a hint to append to a join error if the peer closed the connection, and otherwise `""`.
+ * The hint is a guess, because a peer that cannot decode a message logs the reason but does not
+ * send it.
  */
 function adviceFor(failure: string): string {
   return failure.endsWith("the stream ended before a message began")
@@ -325,8 +330,9 @@ export function joinFailure(error: unknown): AgentError {
 }
 
 /**
- * Unwraps the error that has HashiCorp Serf's message. The library's wrapper adds advice about
- * options that an agent does not have.
+ * Returns the `SerfError` that `error` wraps, or `error` itself if it wraps none. The inner error
+ * has HashiCorp Serf's message, whereas the wrapper adds advice about library options that an agent
+ * does not have.
  */
 function withoutAdvice(error: unknown): Error {
   const { cause } = error as Error;

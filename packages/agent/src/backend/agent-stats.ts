@@ -14,11 +14,11 @@ type Group = BackendStats[string];
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
 
 /**
- * The `runtime` group is cached, because it never changes and is the slowest group to read.
+ * The cached `runtime` group of the statistics. It never changes and is the slowest group to read.
  */
-let machine: Group | undefined;
+let runtimeGroup: Group | undefined;
 
-function machineFacts(): Group {
+function runtimeStats(): Group {
   return {
     os: process.platform === "win32" ? "windows" : process.platform,
     arch: ARCHITECTURES[process.arch] ?? process.arch,
@@ -40,8 +40,9 @@ export class AgentStats {
   }
 
   /**
+   * Returns the statistics in the groups `agent`, `runtime`, `serf`, `tags` and `event_handlers`.
+   *
    * @param more - additional entries for the `agent` group.
-   * @returns the groups `agent`, `runtime`, `serf`, `tags` and `event_handlers`.
    */
   read(handlers: readonly HandlerSpec[], more?: Group): BackendStats {
     const revision = this.#serf.memberRevision;
@@ -53,7 +54,7 @@ export class AgentStats {
       this.#scripts = { of: handlers, group: scriptsOf(handlers) };
     return {
       agent: more === undefined ? this.#self.agent : { ...this.#self.agent, ...more },
-      runtime: (machine ??= machineFacts()),
+      runtime: (runtimeGroup ??= runtimeStats()),
       serf: this.#serf.stats(),
       tags: this.#self.tags,
       event_handlers: this.#scripts.group,

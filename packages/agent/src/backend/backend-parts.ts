@@ -18,9 +18,10 @@ export interface BackendParts {
   readonly events: EventFanout;
   readonly handlers: () => readonly HandlerSpec[];
   /**
-   * Stores and sets the tags that clients can change.
+   * Replaces the tags that clients can change with the result of `next`, and persists them.
    *
-   * @returns once the tags are applied locally. `told` resolves once they have been broadcast.
+   * @returns a promise that resolves once the tags are applied locally. The `told` promise in its
+   *   result resolves once they have been broadcast.
    */
   readonly changeTags: (
     next: (previous: Tags) => Tags,

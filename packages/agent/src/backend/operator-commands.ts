@@ -11,11 +11,19 @@ export interface OperatorCommands {
   /** Reloads the configuration. Configuration errors are returned in the outcome, not thrown. */
   reload(): Promise<ReloadOutcome>;
   config(): ShownConfig;
-  /** @param rpcAddress - the address that the client connected to, used in suggested commands. */
+  /**
+   * Runs the checks of `serf doctor` inside the agent.
+   *
+   * @param rpcAddress - the address that the client connected to, used in suggested commands.
+   */
   diagnose(rpcAddress?: string): Promise<Diagnosis>;
 }
 
-/** @param agent - not read until a command runs, so it may still be under construction. */
+/**
+ * Creates the operator commands for an agent.
+ *
+ * @param agent - may still be under construction, because it is not read until a command runs.
+ */
 export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): OperatorCommands {
   let doctor: InProcessDoctor | undefined;
   return {

@@ -1,4 +1,4 @@
-/** Implements the released `AgentCatalogue` API on top of `CatalogueReader`. */
+/** Implements the deprecated `AgentCatalogue` API on top of `CatalogueReader`. */
 import type { QueryEvent } from "@x/serf";
 import {
   type Catalogue,
@@ -24,7 +24,11 @@ import {
 /** A snapshot of the state that an agent reports. @internal */
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
   readonly members?: readonly Member[];
-  /** `undefined` for an agent whose settings are unknown. Its `members` must be complete. */
+  /**
+   * The agent's readiness and the members that it suspects, or `undefined` if the agent does not
+   * report them. In that case `members` must list every member, because the member count is used to
+   * infer whether the agent has joined a cluster.
+   */
   readonly knowledge: (AgentKnowledge & Pick<Readiness, "suspects">) | undefined;
   readonly verdict?: ListVerdict | undefined;
 }

@@ -1,4 +1,7 @@
-/** The released `AgentBackend` constructor, which adapts its arguments to `BackendParts`. */
+/**
+ * The deprecated public `AgentBackend` class, whose constructor converts its argument to the
+ * internal `BackendParts`.
+ */
 import { SerfError, type Tags } from "@x/serf";
 import type { JoinOptions } from "@x/serf/node";
 import type { ServiceCalls } from "@x/services/internal";
@@ -24,7 +27,7 @@ export interface AgentBackendParts
   readonly persistTags: (tags: Tags) => void | Promise<void>;
   /** Returns the tags that clients can change. Defaults to all of the member's tags. */
   readonly baseTags?: () => Tags;
-  /** Adds the read-only tags just before a change is broadcast. */
+  /** Adds the tags that clients cannot change. Called just before a tag change is broadcast. */
   readonly completeTags?: (tags: Tags) => Tags;
   /** Called as soon as the member has new tags. */
   readonly onTagsChanged?: () => void;
@@ -36,7 +39,10 @@ export class AgentBackend extends CurrentBackend {
     super(completeParts(parts));
   }
 
-  /** Keeps `agent.backend instanceof AgentBackend` true, although an agent uses the base class. */
+  /**
+   * Makes `agent.backend instanceof AgentBackend` true, although `agent.backend` is an instance of
+   * the base class and not of this subclass.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     const type = this === AgentBackend ? CurrentBackend : this;
     return Function.prototype[Symbol.hasInstance].call(type, value);
@@ -76,10 +82,10 @@ function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
     lastChange = changed.catch(() => undefined);
     return changed;
   };
-  const takeBack = async (error: unknown): Promise<never> => {
+  const rollBack = async (error: unknown): Promise<never> => {
     const isSet = error instanceof SerfError && error.code === "broadcast-timeout";
-    // Deviation: we roll the file back. HashiCorp Serf keeps the rejected tags, and then fails to
-    // restart.
+    // Deviation: if the member rejects the new tags, we persist the previous tags again. HashiCorp
+    // Serf leaves the rejected tags in its tags file, and then fails to restart.
     if (!isSet) await inOrder(async () => parts.persistTags(baseTags()));
     throw error;
   };
@@ -90,6 +96,6 @@ function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
       // The broadcast is not awaited, so that it does not block the next change.
       const told = parts.serf.setTags(parts.completeTags?.(tags) ?? tags, { mayEndDrain: true });
       parts.onTagsChanged?.();
-      return { told: told.catch(takeBack) };
+      return { told: told.catch(rollBack) };
     });
 }

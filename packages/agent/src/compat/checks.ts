@@ -47,7 +47,7 @@ export type {
 export type Probe =
   /** A `url` that starts with `/` is a path at the service's own address. */
   | { readonly kind: "http"; readonly url: string; readonly skipsVerify: boolean }
-  /** An empty `host` is the service's own address. */
+  /** An empty `host` means the service's own address. */
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
   | { readonly kind: "script"; readonly script: string };
 
@@ -81,14 +81,19 @@ export interface DeclaredService {
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export interface ChecksListener {
-  /** Called when `tags` may have changed, except for changes made by `apply`. */
+  /**
+   * Called when `ServiceChecks.tags` may have changed, except for changes made by
+   * `ServiceChecks.apply`.
+   */
   readonly onChange: () => void;
   readonly log: (level: LogLevel, text: string) => void;
 }
 
 /**
- * @throws {AggregateError} listing every invalid entry, including any that `DeclaredService` cannot
- * represent.
+ * Validates service entries and applies their defaults.
+ *
+ * @throws {AggregateError} listing every invalid entry. Also thrown for a valid entry that uses
+ *   features that `DeclaredService` cannot represent.
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function readServices(entries: readonly unknown[]): readonly DeclaredService[] {
@@ -96,19 +101,20 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
     const { service: name, port = 0 } = definition.fields;
     const service = { name, port, check: definition.checks.map(declaredCheck)[0] };
     const [same] = definitionsOf([service]);
-    const said = ({ fields, checks } = definition): string =>
+    const serialise = ({ fields, checks } = definition): string =>
       JSON.stringify([
         fields,
         checks.map((each) => ({
           ...each,
           ...(each.kind === "script" && { script: commandOf(each) }),
-          // Ignore the fields that only record how the check was written.
+          // Leave these fields out of the comparison. They record how the check was written, not
+          // what it does.
           form: undefined,
           isTimeoutDefault: undefined,
           isRedirectDefault: undefined,
         })),
       ]);
-    if (said(same) === said(definition) && port !== 0) return service;
+    if (serialise(same) === serialise(definition) && port !== 0) return service;
     const error = new RangeError(
       `Invalid service "${name}": only a name, a port and a basic check are supported`,
     );
@@ -117,20 +123,27 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
 }
 
 /**
- * @param paths - files and directories, in the format of an agent. Other keys have no effect.
+ * Reads the service entries from agent configuration files. Other settings in the files have no
+ * effect.
+ *
+ * @param paths - configuration files, and directories that contain them.
  * @throws {Error} with one line for each error in the files.
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function readServiceFiles(paths: readonly string[]): readonly ServiceEntry[] {
   const { configs, faults } = readConfigFiles(paths);
   if (faults.length > 0) throw new Error(faults.join("\n"));
-  // Skip `.hcl` files: this API never loaded them, and `readServices` may reject their entries.
+  // Skip `.hcl` files. Callers of this legacy API do not expect their entries, which `readServices`
+  // may reject.
   const known = configs.filter(({ file }) => !/\.hcl$/i.test(file));
   return known.flatMap(({ config }) => config.services ?? []);
 }
 
 /**
- * @throws {RangeError} if the tags leave no room for the services.
+ * Verifies that `tags` and the services' port tags together fit into the 512-byte limit for a
+ * member's tags.
+ *
+ * @throws {RangeError} if they do not fit.
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function checkRoom(services: readonly DeclaredService[], tags: Tags): void {
@@ -138,7 +151,10 @@ export function checkRoom(services: readonly DeclaredService[], tags: Tags): voi
 }
 
 /**
- * @throws {RangeError} if the tags leave no room for the services and a drain.
+ * Verifies that `tags`, the services' port tags and a drain tag together fit into the 512-byte
+ * limit for a member's tags.
+ *
+ * @throws {RangeError} if they do not fit.
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function checkRoomWithDrain(services: readonly DeclaredService[], tags: Tags): void {
@@ -146,7 +162,7 @@ export function checkRoomWithDrain(services: readonly DeclaredService[], tags: T
 }
 
 /**
- * The services of one member with their running checks. Has none until `apply` is called.
+ * Runs the health checks of one member's services. There are no services until `apply` is called.
  *
  * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
@@ -170,7 +186,7 @@ export class ServiceChecks {
     return this.#services;
   }
 
-  /** The tags `service.NAME`, with the present states. */
+  /** The port tags (`service.NAME`), which carry each service's current health state. */
   get tags(): Tags {
     const { state } = this.#driver;
     const { tags } = this.#isClosed ? announcementOf(allCritical(state), {}) : state;
@@ -217,18 +233,22 @@ export class RemoteChecks {
     this.#instances = new SidecarChecks(definitionsOf(services), options);
   }
 
-  /** Replaces the services, unless they do not fit. */
+  /** Replaces the services, unless the new services exceed the size limit for tags. */
   reload(services: readonly DeclaredService[]): void {
     this.#instances.reload(definitionsOf(services));
   }
 
-  /** Runs until `stop` is aborted, and then sets every service `critical`. */
+  /** Runs the checks until `stop` is aborted, and then marks every service `critical`. */
   run(stop: AbortSignal): Promise<void> {
     return this.#instances.run(stop);
   }
 }
 
-/** `ServiceChecks` publishes no service document, so only port tags matter to its callers. */
+/**
+ * Computes the tags that announce the services in their initial `critical` state. Throws a
+ * `RangeError` if the services would need a service document, because `ServiceChecks` can only
+ * publish port tags.
+ */
 function announceCritical(services: readonly DeclaredService[], tags: Tags): Announcement {
   const { state } = applyOrThrow(newMember(), { kind: "start", services: entriesOf(services) });
   const announced = announcementOf(state, tags);

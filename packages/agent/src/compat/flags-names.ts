@@ -2,7 +2,7 @@
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   DurationError,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   didYouMean,
   /** @deprecated Import it from `@x/agent/formats`. */
   parseDuration,
@@ -20,15 +20,15 @@ export {
   agentFlags,
 } from "../config/agent-flags.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   eventKinds,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   namedKinds,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   isValidFilter,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   matchesFilter,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseEventFilters,
 } from "../formats/event-filter.ts";
 export {
@@ -36,31 +36,31 @@ export {
   programVersion,
 } from "../config/program-version.ts";
 export {
-  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  /** @deprecated Use `runCli` of `@x/cli` to add your own commands. */
   exactWords,
 } from "../config/raw-argv.ts";
 export {
-  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  /** @deprecated Use `runCli` of `@x/cli` to add your own commands. */
   flagAdvice,
-  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  /** @deprecated Use `runCli` of `@x/cli` to add your own commands. */
   flagHelp,
-  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  /** @deprecated Use `runCli` of `@x/cli` to add your own commands. */
   wrapText,
 } from "../config/flag-help.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   goQuote,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseBooleanText,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseIntegerText,
 } from "../formats/go-literals.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   harmless,
 } from "../formats/escape-unprintable.ts";
 export {
-  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  /** @deprecated Use `runCli` of `@x/cli` to add your own commands. */
   hideSecrets,
   /** @deprecated Use `loadConfig` of `@x/agent`. */
   readEncryptWord,
@@ -72,9 +72,9 @@ export {
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   jsonText,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   sortedKeys,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   unicodeJson,
 } from "../formats/json.ts";
 export {

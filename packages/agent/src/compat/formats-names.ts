@@ -1,14 +1,14 @@
 /** The deprecated names of `@x/agent/formats`. */
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   eventKinds,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   namedKinds,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   isValidFilter,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   matchesFilter,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseEventFilters,
 } from "../formats/event-filter.ts";
 export {
@@ -20,19 +20,19 @@ export {
   type CertificateDates,
 } from "../formats/certificate-dates.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   didYouMean,
 } from "@x/swim/formatting/internal";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   goQuote,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseBooleanText,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseIntegerText,
 } from "../formats/go-literals.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   harmless,
 } from "../formats/escape-unprintable.ts";
 export {
@@ -42,8 +42,8 @@ export {
   readSecret,
 } from "../formats/input-file.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   sortedKeys,
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   unicodeJson,
 } from "../formats/json.ts";

@@ -1,5 +1,6 @@
 /**
- * `@x/agent/line-limit`, as it was released. Our own packages use `@x/agent/line-limit/internal`.
+ * `@x/agent/line-limit`: deprecated exports, kept for backwards compatibility. Our own packages use
+ * `@x/agent/line-limit/internal`.
  *
  * @packageDocumentation
  */

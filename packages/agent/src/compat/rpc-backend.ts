@@ -7,21 +7,27 @@ import type { CallHost } from "../rpc/commands/calls.ts";
 import { UNSUPPORTED_COMMAND } from "../rpc/commands/command.ts";
 import type { Backend, Unsubscribe } from "../rpc/server/requests/backend.ts";
 
-/** The `Backend` members that were optional or absent in every release. */
-type Later = keyof CallHost | "hasRoomForEvent" | "roomForEvent" | "subscribeLosses";
+/**
+ * The members of `Backend` that an application's backend may omit, because no release has required
+ * them.
+ */
+type OptionalMember = keyof CallHost | "hasRoomForEvent" | "roomForEvent" | "subscribeLosses";
 
 /** The backend that executes an RPC server's commands. */
-export interface RpcBackend extends Omit<Backend, Later> {
+export interface RpcBackend extends Omit<Backend, OptionalMember> {
   /** If absent, the `reload`, `config` and `doctor` commands are unsupported. */
   readonly operator?: OperatorCommands | undefined;
   /** If absent, clients are told that the service commands are not supported. */
   readonly services?: ServiceCalls | undefined;
   /**
-   * Signals that the catalogue has a consumer, so it holds service documents from now on and the
-   * log can use them.
+   * Called when a client reads the catalogue. From then on the catalogue fetches service documents,
+   * so the agent can log instance changes from the catalogue instead of from member tags.
    */
   noteCatalogueReader?(): void;
-  /** Whether the outbound event queue is short. If absent, there is no backpressure. */
+  /**
+   * Whether the queue of outgoing user events has capacity. If absent, the server applies no
+   * backpressure to clients that send events.
+   */
   readonly hasRoomForEvent?: boolean;
   /** Resolves as soon as the outbound event queue has capacity. */
   roomForEvent?(): Promise<void>;
@@ -36,8 +42,8 @@ export interface RpcBackend extends Omit<Backend, Later> {
 }
 
 /**
- * Fills in the optional members. A call that needs a missing feature fails as an unsupported
- * command.
+ * Converts an `RpcBackend` to a `Backend` by supplying defaults for its optional members. A command
+ * that needs a missing feature fails with `Unsupported command`.
  */
 export function completeBackend(backend: RpcBackend): Backend {
   return {

@@ -4,7 +4,7 @@ export type {
   RpcSession,
 } from "../rpc/client/rpc-session.ts";
 export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   NO_ROOM,
 } from "../rpc/commands/command.ts";
 export {

@@ -28,8 +28,9 @@ export interface RpcServerOptions {
   readonly servicesToken?: string;
   /**
    * The maximum number of connected clients. At the limit, a new client evicts the oldest client
-   * that has not authenticated (or, without `authKey`, has not completed the handshake). If there
-   * is no such client, the new client is disconnected. Default 1024.
+   * that has not authenticated. Without `authKey`, it evicts the oldest client that has not
+   * completed the handshake. If there is no client to evict, the new client is disconnected.
+   * Default 1024.
    */
   readonly connectionLimit?: number;
   /**
@@ -37,7 +38,7 @@ export interface RpcServerOptions {
    * Default 30,000.
    */
   readonly writeTimeoutMs?: number;
-  /** Overrides for the default limits. */
+  /** Overrides for the default per-connection limits. */
   readonly limits?: Partial<ConnectionLimits>;
   /** Called when an event is dropped, with the number of slow streams that missed it. */
   readonly onDrop?: (streamCount: number) => void;
@@ -49,10 +50,12 @@ export interface RpcServerOptions {
  * @throws the system error if listening fails, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  // Validate first, because the adapter would hide a missing backend.
+  // Validate before calling `completeBackend`, which returns an object even if `backend` is missing
+  // and would therefore hide that mistake.
   checkServerOptions(options);
   const backend = completeBackend(options.backend);
-  // Spreading would lose inherited options, such as an `authKey` getter of a class.
+  // Read each option by name. Spreading `options` would lose inherited properties, such as an
+  // `authKey` getter defined on a class.
   const { host, port, unix, authKey, servicesToken, connectionLimit, writeTimeoutMs, limits } =
     options;
   const onDrop = (count: number): void => options.onDrop?.(count);

@@ -10,23 +10,23 @@ export {
   Catalogue,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
   DEFAULT_DRAIN_REASON,
-  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
   DOCUMENT_QUERY,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   DOCUMENT_TAG,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   FIELD_BYTES_LIMIT,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   INSTANCE_LIMIT,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   WITHHELD_TAG,
   /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
   announcement,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   checkInstances,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   decodeDocument,
-  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
   documentAnswer,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
   drainTagName,
@@ -34,21 +34,21 @@ export {
   encodeDocument,
   /** @deprecated Use `client.services` of an RPC client. */
   forwardedCalls,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   instanceFields,
-  /** @deprecated Use `serviceJson` of `@x/serf/services`, which has the instances. */
+  /** @deprecated Use `serviceJson` of `@x/serf/services`, whose result includes the instances. */
   instanceJson,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   instanceOn,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
   isDrainTag,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   isInstanceName,
   /** @deprecated Use `isIP` of `node:net`. */
   isIpAddress,
   /** @deprecated Compare both names in lower case. */
   isSameService,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   isServiceName,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   isStateTag,
@@ -64,7 +64,7 @@ export {
   reasonTagName,
   /** @deprecated Use `serviceTags` of `@x/serf/services`. */
   serviceTagName,
-  /** @deprecated Use `serving` of a catalogue's service. */
+  /** @deprecated Use the `serving` property of a service in the catalogue. */
   wouldBeUsable,
   /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
   type AnnouncedInstance,
@@ -80,7 +80,7 @@ export {
   type MemberNews,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   type AddressedMember,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   type InstanceFieldsInput,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   type ServiceDocument,
@@ -140,9 +140,9 @@ export {
   type TagChange,
 } from "@x/serf/services";
 export {
-  /** @deprecated Use `respond` of a query. */
+  /** @deprecated Use the `respond` method of a query event. */
   answerBytes,
-  /** @deprecated Use `respond` of a query. */
+  /** @deprecated Use the `respond` method of a query event. */
   respondWithin,
 } from "@x/serf/internal";
 export {

@@ -1,5 +1,6 @@
 /**
- * `@x/agent/shell`, as it was released. Our own packages use `@x/agent/shell/internal`.
+ * `@x/agent/shell`: deprecated exports, kept for backwards compatibility. Our own packages use
+ * `@x/agent/shell/internal`.
  *
  * @packageDocumentation
  */

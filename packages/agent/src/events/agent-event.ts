@@ -8,7 +8,7 @@ import type { SwimReport } from "@x/swim";
 /** Emitted when a large fraction of the members fail together or recover. */
 export interface PartitionEvent {
   readonly kind: "member-partition" | "member-partition-healed";
-  /** The members that failed, or those that are back. */
+  /** The members that failed or, for `member-partition-healed`, the members that recovered. */
   readonly members: readonly Member[];
 }
 
@@ -19,8 +19,8 @@ export interface SuspicionEvent {
 }
 
 /**
- * Emitted when this member has missed user events. Like all our added events, it is shaped like a
- * member event.
+ * Emitted when this member has missed user events. Like every event that we add to HashiCorp
+ * Serf's, it has the shape of a member event, but its `members` array is empty.
  */
 export interface LossEvent {
   readonly kind: "user-events-lost";
@@ -33,17 +33,23 @@ export interface LossEvent {
 export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent;
 
 /**
- * Any event for handlers and streams. Losses are separate because `AgentEvent` is a closed union.
+ * Any event that handlers and streams can receive. `LossEvent` is not part of the public
+ * `AgentEvent` union, because adding a variant would break code that handles that union
+ * exhaustively.
  */
 export type EventOrLoss = AgentEvent | LossEvent;
 
 /**
  * A listener for agent events. Method syntax makes the parameter bivariant, so a listener typed for
- * `SerfEvent` is also accepted. Such a listener sees the added events as new member event kinds.
+ * `SerfEvent` is also accepted. Such a listener receives partition and suspicion events as member
+ * events with an unfamiliar `kind`.
  */
 export type AgentEventHandler = { handle(event: AgentEvent): void }["handle"];
 
-/** @returns the event for a report, if there is one. */
+/**
+ * Converts a member's diagnostic report to the event that the agent delivers for it. Returns
+ * `undefined` if the report has no corresponding event.
+ */
 export function reportedEvent(
   report: SerfReport | SwimReport,
 ): PartitionEvent | SuspicionEvent | LossEvent | undefined {

@@ -9,8 +9,8 @@ import { LineLimit } from "../log/line-limit.ts";
 import { nameForLog } from "../log/log-line.ts";
 
 /**
- * The maximum number of user events and queries logged per `EVENT_WINDOW_MS`. Excess lines are only
- * counted.
+ * The maximum number of user events and queries logged per `EVENT_WINDOW_MS`. Further events and
+ * queries are counted instead of logged.
  */
 export const EVENT_LINE_LIMIT = 500;
 /** The window for `EVENT_LINE_LIMIT`, in milliseconds. */
@@ -22,7 +22,10 @@ export function eventText(event: EventOrLoss): string {
   return event.kind === "query" ? `query: ${nameForLog(event.name)}` : event.kind;
 }
 
-/** Listeners are called synchronously, in the order of their subscription, and must not throw. */
+/**
+ * Logs an agent's events and delivers them to listeners. Listeners are called synchronously, in the
+ * order in which they subscribed, and must not throw.
+ */
 export class EventFanout {
   readonly #handlers = new Set<AgentEventHandler>();
   readonly #lossHandlers = new Set<(event: LossEvent) => void>();
@@ -33,7 +36,7 @@ export class EventFanout {
   #isClosed = false;
   #isStopping = false;
 
-  /** @param nowMs - monotonic milliseconds. */
+  /** @param nowMs - reads a monotonic clock, in milliseconds. */
   constructor(
     log: (level: LogLevel, text: () => string) => void,
     nowMs: () => number = () => performance.now(),
@@ -42,7 +45,11 @@ export class EventFanout {
     this.#nowMs = nowMs;
   }
 
-  /** @returns a function that ends the subscription. */
+  /**
+   * Subscribes to every event except `user-events-lost`.
+   *
+   * @returns a function that ends the subscription.
+   */
   subscribe(handler: AgentEventHandler): () => void {
     this.#handlers.add(handler);
     return () => {
@@ -57,14 +64,15 @@ export class EventFanout {
   }
 
   /**
-   * Begins shutdown. Only user events and losses are still delivered, because they would never be
-   * reported again.
+   * Begins shutdown. From here on, only user events and `user-events-lost` events are delivered.
+   * Dropping those would lose them for good, because a restarted agent would not receive them
+   * again.
    */
   beginStop(): void {
     this.#isStopping = true;
   }
 
-  /** Events that come later are ignored. */
+  /** Stops delivery. Any later event is ignored. */
   close(): void {
     this.#isClosed = true;
     this.#handlers.clear();
@@ -72,7 +80,7 @@ export class EventFanout {
 
   handle(event: EventOrLoss): void {
     if (this.#isClosed) return;
-    // Losses are already logged elsewhere.
+    // Do not log this event, because the report that it was created from is already logged.
     if (event.kind === "user-events-lost") {
       for (const handler of this.#lossHandlers) handler(event);
       return;
@@ -86,8 +94,8 @@ export class EventFanout {
   }
 
   /**
-   * Members may send user events and queries at any rate, so their lines are limited. Member events
-   * are always logged.
+   * Whether to log this event. Log lines for user events and queries are rate limited, because
+   * members can send them at any rate. Member events are always logged.
    */
   #mayLog(event: EventOrLoss): boolean {
     if (event.kind !== "user" && event.kind !== "query") return true;

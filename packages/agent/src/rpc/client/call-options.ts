@@ -1,4 +1,4 @@
-/** The arguments of the client's calls. */
+/** The argument types of the `RpcClient` methods. */
 import type { RpcPayload, RpcTags } from "./validate-arguments.ts";
 import type { Cancellable } from "./rpc-session.ts";
 
@@ -13,7 +13,10 @@ export interface SubscribeOptions extends Cancellable {
 
 /** The filter for `membersFiltered`. */
 export interface MembersFilter {
-  /** Tag → RE2 expression for its value. A missing tag counts as empty. */
+  /**
+   * Maps tag names to RE2 expressions that their values must match. A missing tag is matched as an
+   * empty string.
+   */
   readonly tags?: RpcTags;
   /** An RE2 expression for the member's status. Default: all statuses. */
   readonly status?: string;
@@ -37,7 +40,7 @@ export interface RpcQuery {
   readonly timeoutMs?: number;
 }
 
-/** A change of tags. */
+/** The tags that `updateTags` sets and deletes. */
 export interface TagChange {
   /** The tags to add or overwrite. */
   readonly set?: RpcTags;

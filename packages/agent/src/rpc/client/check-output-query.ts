@@ -1,20 +1,23 @@
 /**
  * Queries the latest health check output from the members that have a service's port tag. Every
- * release supports this query. See `instance-details-query.ts` for per-member details.
+ * release supports this query. The query for one member's instance details is in
+ * `instance-details-query.ts`.
  *
- * The payload is a service name, and each response is `STATE: OUTPUT`. The query name avoids the
- * `_serf_` prefix, because HashiCorp Serf would not deliver it to `serf check`. Members are
- * selected by tag, because a list of names might exceed the query size limit.
+ * The payload is a service name, and each response is `STATE: OUTPUT`. The query name has no
+ * `_serf_` prefix, because a HashiCorp Serf agent does not pass such queries on to RPC clients such
+ * as `serf check`. Members are selected by tag, because a list of names might exceed the query size
+ * limit.
  */
 import type { CheckState, ServiceInstance } from "@x/serf/services";
 import { serviceTagName } from "@x/services/internal";
 import { CHECK_QUERY } from "../commands/service-queries.ts";
 import type { RpcAnswer } from "./client-records.ts";
 
-/** How long the members have to answer. */
+/** How long members have to respond to a query for check output. */
 const RESPONSE_TIMEOUT_MS = 2_000;
 /**
- * Caps the number of queries (one per service), since peers can announce any number of services.
+ * The maximum number of services whose check output is fetched in one call. Each service takes one
+ * query, and peers can announce any number of services.
  */
 const QUERIED_SERVICE_LIMIT = 32;
 /** The timeout for a query to the local member. */
@@ -22,13 +25,13 @@ const LOCAL_TIMEOUT_MS = 1_000;
 /** The prefix of a valid response. */
 const RESPONSE_PATTERN = /^(?:passing|warning|critical): /;
 
-/** A query to send. */
+/** A query about health checks or instances, as passed to an `AskCluster` function. */
 export interface CheckQuery {
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Tag → RE2 expression. */
+  /** Selects members by tag. Maps tag names to RE2 expressions that their values must match. */
   readonly filterTags: Readonly<Record<string, string>>;
-  /** Names of members. Defaults to all members. */
+  /** The names of the members to query. Defaults to all members. */
   readonly filterNodes?: readonly string[];
   readonly timeoutMs: number;
 }
@@ -44,7 +47,7 @@ export type AskCluster = (query: CheckQuery) => CheckAnswers | Promise<CheckAnsw
 /**
  * Sends a query to one member.
  *
- * @returns `undefined` if it does not answer in time.
+ * @returns the payload of the response, or `undefined` if the member does not respond in time.
  */
 export async function askMember(
   member: string,
@@ -73,10 +76,10 @@ export async function isChecked(
 }
 
 /**
- * Fetches the outputs of those instances whose member is alive and whose check does not pass, with
- * one query for each of at most 32 services.
+ * Fetches the health check output of every instance whose check is not passing and whose member is
+ * alive. Sends one query per service, for at most 32 services.
  *
- * @throws what `ask` throws.
+ * @throws any error that `ask` throws.
  */
 export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
   instances: readonly Instance[],

@@ -14,13 +14,16 @@ export interface RpcMember {
   readonly name: string;
   /** The IP address as text. An IPv4-mapped IPv6 address is shown as IPv4. */
   readonly address: string;
-  /** As announced: 4 or 16 bytes. */
+  /** The raw IP address that the member advertises: 4 or 16 bytes. */
   readonly addressBytes: Uint8Array;
   readonly port: number;
   readonly tags: Readonly<Record<string, string>>;
   /** `none`, `alive`, `leaving`, `left` or `failed`. */
   readonly status: string;
-  /** `protocol*` are SWIM's versions, `delegate*` Serf's. */
+  /**
+   * The protocol versions that the member supports and uses. The `protocol*` fields refer to the
+   * SWIM (memberlist) protocol, and the `delegate*` fields to the Serf protocol.
+   */
   readonly versions: {
     readonly protocolMin: number;
     readonly protocolMax: number;
@@ -67,25 +70,33 @@ export type RpcEvent =
     }
   | {
       readonly kind: "query";
-      /** Pass this to `respond`. It is only valid on this connection. */
+      /**
+       * The ID to pass to `respond`. It is only valid on the connection that received the query.
+       */
       readonly id: bigint;
       readonly lamportTime: bigint;
       readonly name: string;
       readonly payload: Uint8Array;
     };
 
-/** An ack or a response of a member. */
+/** A member's ack or response to a query. */
 export type RpcAnswer =
   | { readonly kind: "ack"; readonly from: string }
   | { readonly kind: "response"; readonly from: string; readonly payload: Uint8Array };
 
 /** The result of a key command on the whole cluster. */
 export interface RpcKeyOutcome {
-  /** The agent's text, such as `2/3 nodes reported failure`; absent if all members succeeded. */
+  /**
+   * The agent's error message, such as `2/3 nodes reported failure`. Absent if all members
+   * succeeded.
+   */
   readonly error?: string;
-  /** Member → its error or notice. */
+  /** The errors and notices that members returned, keyed by member name. */
   readonly messages: Readonly<Record<string, string>>;
-  /** Base64 key → how many members have it. Only filled in by `listKeys`. */
+  /**
+   * Maps each base64-encoded key to the number of members that have it. Only `listKeys` fills this
+   * in.
+   */
   readonly keys: Readonly<Record<string, number>>;
   readonly memberCount: number;
   readonly errorCount: number;
@@ -93,7 +104,7 @@ export interface RpcKeyOutcome {
 }
 
 /**
- * The text of an address in an RPC message.
+ * Formats the raw IP address from an RPC message as a string.
  *
  * @returns dotted IPv4 (for an IPv4-mapped IPv6 address too), IPv6 in its shortest form (RFC 5952),
  *   or `""` if there are not 4 or 16 bytes.
@@ -127,7 +138,7 @@ export function toRpcMember(member: WireMember): RpcMember {
 /** A member as `serf members -format=json` shows it. Source: CLI specification §5.1. */
 export interface MemberJson {
   readonly name: string;
-  /** `ADDRESS:PORT`, IPv6 in brackets. */
+  /** The member's `ADDRESS:PORT`, with an IPv6 address in brackets. */
   readonly addr: string;
   readonly port: number;
   readonly tags: Readonly<Record<string, string>>;
@@ -135,7 +146,7 @@ export interface MemberJson {
   readonly protocol: { readonly max: number; readonly min: number; readonly version: number };
 }
 
-/** A member as `serf members -format=json` prints it. */
+/** Converts a member to the form that `serf members -format=json` prints. */
 export function memberJson({ name, address, port, tags, status, versions }: RpcMember): MemberJson {
   const { delegateMax: max, delegateMin: min, delegateCurrent: version } = versions;
   const addr = joinHostPort(address, port);
@@ -188,7 +199,11 @@ export function decodeEvent(body: Uint8Array): RpcEvent | undefined {
   return { kind, members: decodeValue(recordCodecs.memberEvent, body).Members.map(toRpcMember) };
 }
 
-/** @returns `undefined` for a record without a name, which HashiCorp Serf sometimes sends. */
+/**
+ * Converts a record from a query's stream to an ack or a response. Returns `undefined` for any
+ * other type of record, and for a record with an empty sender name, which HashiCorp Serf sometimes
+ * sends.
+ */
 export function toAnswer(record: AnswerRecord): RpcAnswer | undefined {
   const { Type: kind, From: from, Payload: payload } = record;
   if (from === "") return undefined;

@@ -21,7 +21,7 @@ export interface ConnectRpcOptions {
   readonly authKey?: string;
   /**
    * The timeout in milliseconds for connecting, for the handshake response, and for sending each
-   * later request. Waiting for a request's response never times out. Default 10,000.
+   * later request. There is no timeout for the responses to those later requests. Default 10,000.
    */
   readonly timeoutMs?: number;
   /** Aborts the connection attempt. It has no effect on the returned client. */
@@ -35,9 +35,9 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /**
  * Connects to an agent, performs the handshake, and authenticates if a token is given.
  *
- * @throws {RpcError} `dial-failed` and `timed-out` with HashiCorp Serf's messages; `remote` if the
- *   agent rejects, for example with `Invalid authentication token`; `client-closed` if the agent
- *   closes the connection.
+ * @throws {RpcError} `dial-failed` or `timed-out`, with HashiCorp Serf's messages, if the agent
+ *   cannot be reached; `remote` if the agent rejects the handshake or the token, for example with
+ *   `Invalid authentication token`; `client-closed` if the agent closes the connection.
  *
  * @example
  * await using client = await connectRpc({ address: "127.0.0.1:7373" });
@@ -64,7 +64,8 @@ async function openSession(
   const timer = setTimeout(() => {
     handshake.abort(new RpcError("timed-out", `handshake with ${address}: i/o timeout`));
   }, timeoutMs);
-  // Avoid `AbortSignal.any`, which leaks an entry in the caller's signal on Node 20.
+  // Forward the abort by hand. On Node 20, `AbortSignal.any` leaks memory by leaving an entry in
+  // the caller's signal.
   const abort = (): void => handshake.abort(signal?.reason);
   signal?.addEventListener("abort", abort);
   try {

@@ -7,10 +7,10 @@
 import type { Format } from "@x/swim/wire/internal";
 import { decodeValue } from "../codec/rpc-values.ts";
 
-/** Longer bodies are not stored, and are decoded each time. */
+/** The size in bytes of the largest response body that is cached. */
 export const CACHED_BODY_LIMIT: number = 256 * 1024;
 
-/** Stores one body with its decoded value. */
+/** A decoder that caches the last response body together with its decoded value. */
 export class DecodeCache<T> {
   readonly #codec: Format<T>;
   #last: { readonly bytes: Uint8Array; readonly value: T } | undefined;
@@ -20,8 +20,9 @@ export class DecodeCache<T> {
   }
 
   /**
-   * @param bytes - may change after the call.
-   * @returns the stored value if the bytes are the same as last time.
+   * Decodes a body, or returns the cached value if the bytes are the same as in the previous call.
+   *
+   * @param bytes - the caller may reuse this buffer after the call, because the cache keeps a copy.
    * @throws {WireError} if the bytes are not a valid value.
    */
   decode(bytes: Uint8Array): T {

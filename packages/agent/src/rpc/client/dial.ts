@@ -18,7 +18,10 @@ export interface DialOptions {
 }
 
 /**
- * @param address - `host:port`, IPv6 in brackets. An empty host means this machine.
+ * Opens a TCP or Unix socket connection to an agent.
+ *
+ * @param address - `host:port`, with an IPv6 address in brackets, or `unix:PATH`. An empty host
+ *   means 127.0.0.1.
  * @throws {RpcError} `dial-failed` or `timed-out`; `signal.reason` when aborted.
  */
 export function dial(address: string, options: DialOptions): Promise<Socket> {
@@ -42,7 +45,8 @@ export function dial(address: string, options: DialOptions): Promise<Socket> {
       clearTimeout(timer);
       signal?.removeEventListener("abort", onAbort);
       socket.off("error", onError);
-      // Later errors, such as that of a destroyed socket, do not change the result.
+      // Ignore later errors, such as those from a destroyed socket. Without a listener, they would
+      // be thrown as uncaught exceptions.
       socket.on("error", () => {});
     };
     signal?.addEventListener("abort", onAbort);
@@ -54,12 +58,12 @@ export function dial(address: string, options: DialOptions): Promise<Socket> {
   });
 }
 
-/** A port, or a socket file. */
+/** The TCP endpoint or Unix socket to connect to. */
 export type DialTarget =
   | { readonly host: string; readonly port: number }
   | { readonly path: string };
 
-/** `tcp 127.0.0.1:7373` or `unix /run/serf.sock`. */
+/** Formats a target for error messages, such as `tcp 127.0.0.1:7373` or `unix /run/serf.sock`. */
 function formatTarget(target: DialTarget): string {
   return "path" in target ? `unix ${target.path}` : `tcp ${joinHostPort(target.host, target.port)}`;
 }
@@ -99,36 +103,42 @@ interface SystemError extends Error {
   readonly port?: number;
 }
 
-/** @returns an error with HashiCorp Serf's message. Its cause is the system error. */
+/** Wraps a system error from connecting in an `RpcError` that has HashiCorp Serf's message. */
 export function toDialError(error: Error, target: DialTarget): RpcError {
-  const fault = firstError(error);
+  const systemError = firstError(error);
   if ("path" in target) {
-    const why = CONNECT_ERRORS.get(fault.code ?? "") ?? fault.message;
+    const why = CONNECT_ERRORS.get(systemError.code ?? "") ?? systemError.message;
     return new RpcError("dial-failed", `dial ${formatTarget(target)}: connect: ${why}`, {
       cause: error,
     });
   }
-  if (fault.syscall === "getaddrinfo") {
-    const text = `dial tcp: lookup ${target.host}${lookupError(fault)}`;
+  if (systemError.syscall === "getaddrinfo") {
+    const text = `dial tcp: lookup ${target.host}${lookupError(systemError)}`;
     return new RpcError("dial-failed", text, { cause: error });
   }
-  const endpoint = joinHostPort(fault.address ?? target.host, fault.port ?? target.port);
-  const why = CONNECT_ERRORS.get(fault.code ?? "") ?? fault.message;
+  const endpoint = joinHostPort(
+    systemError.address ?? target.host,
+    systemError.port ?? target.port,
+  );
+  const why = CONNECT_ERRORS.get(systemError.code ?? "") ?? systemError.message;
   return new RpcError("dial-failed", `dial tcp ${endpoint}: connect: ${why}`, { cause: error });
 }
 
-/** If a name has several addresses, the error of the first one is reported. */
+/**
+ * Returns the first error of an `AggregateError`, or else the error itself. Node reports an
+ * `AggregateError` when a host name has several addresses and connecting to each of them fails.
+ */
 function firstError(error: Error): SystemError {
   // Avoid `instanceof`, which fails for Node's built-in errors under Jest.
   return (error as Partial<AggregateError>).errors?.[0] ?? error;
 }
 
-function lookupError(fault: SystemError): string {
-  if (fault.code !== "ENOTFOUND") return ": Temporary failure in name resolution";
+function lookupError(systemError: SystemError): string {
+  if (systemError.code !== "ENOTFOUND") return ": Temporary failure in name resolution";
   // Load `node:dns` lazily, because loading it takes a tenth of a CLI command's run time.
   const [server] = process.getBuiltinModule("node:dns").getServers();
   if (server === undefined) return ": no such host";
-  // Node adds the port of a name server only if it is not 53.
+  // `getServers` omits a name server's port if it is the default, 53.
   const { host, port = "53" } = splitAddress(server);
   return ` on ${joinHostPort(host, port)}: no such host`;
 }

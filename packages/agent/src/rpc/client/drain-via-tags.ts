@@ -1,4 +1,7 @@
-/** Drains by editing tags: the fallback for HashiCorp Serf and releases without a drain command. */
+/**
+ * Starts and ends drains by editing the member's tags. This is the fallback for HashiCorp Serf and
+ * for older releases, which have no `drain` command.
+ */
 import type { Tags } from "@x/serf";
 import { instancesOf, startDrain } from "@x/serf/services";
 import {
@@ -45,7 +48,12 @@ export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDra
 /** The statistics key that reports whether the current drains would survive a restart. */
 export const SURVIVES_KEY = "drain_survives_restart";
 
-/** @param survives - the value of {@link SURVIVES_KEY}. */
+/**
+ * Returns a warning if a drain may be lost when the agent restarts.
+ *
+ * @param survives - the value of {@link SURVIVES_KEY} in the agent's statistics, or `undefined` if
+ *   the agent does not report it.
+ */
 export function restartWarnings(survives: string | undefined): readonly string[] {
   if (survives === "true") return [];
   return [
@@ -77,8 +85,8 @@ async function readMember(
 /**
  * Lists the instances announced in the local member's port tags.
  *
- * @param wanted - a service to include even without a port tag, if `serf check` announces it in a
- * service document.
+ * @param wanted - the service that the caller is looking for. If it has no port tag, it is still
+ *   included when `serf check` announces it in a service document.
  */
 export async function instancesInTags(
   { name, tags }: { readonly name: string; readonly tags: Tags },

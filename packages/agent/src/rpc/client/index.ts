@@ -1,8 +1,9 @@
 /**
- * A client for the RPC port of a Serf agent, this project's or HashiCorp Serf's.
+ * A client for the RPC port of a Serf agent. It works with both this project's agent and HashiCorp
+ * Serf's.
  *
- * Start with `connectRpc`, which returns all other objects. The client does not reconnect by
- * itself: after the end of its connection, every call fails with `client-closed`.
+ * Start with `connectRpc`, which returns an `RpcClient`. The client does not reconnect
+ * automatically: once its connection has closed, every call fails with `client-closed`.
  *
  * @packageDocumentation
  */

@@ -15,10 +15,11 @@ export class OptionalCommands {
   }
 
   /**
-   * Sends a command. Its first use goes over a separate connection, because an agent disconnects a
-   * client that sends an unknown command.
+   * Sends a command that the agent may not support. The first time that a command is sent, it goes
+   * over a temporary second connection, because an agent disconnects a client that sends an unknown
+   * command.
    *
-   * @returns `undefined` if the agent does not have the command.
+   * @returns `undefined` if the agent does not support the command.
    */
   async call<C extends CommandName>(
     command: C,
@@ -28,13 +29,14 @@ export class OptionalCommands {
     if (!this.#isSupported.has(command)) {
       const { error, body } = await this.#session.call("stats", null, options);
       if (error !== "") throw new RpcError("remote", error);
-      // Do not probe HashiCorp Serf, because it logs an error for every unknown command.
+      // A Go runtime version identifies HashiCorp Serf, which has none of the optional commands. Do
+      // not send the command to it, because it logs an error for every unknown command.
       if (body?.["runtime"]?.["version"]?.startsWith("go") === true)
         this.#isSupported.set(command, false);
     }
-    const isKnown = this.#isSupported.get(command);
-    if (isKnown === false) return undefined;
-    const trial = isKnown === true ? undefined : await this.#openConnection?.(options);
+    const isSupported = this.#isSupported.get(command);
+    if (isSupported === false) return undefined;
+    const trial = isSupported === true ? undefined : await this.#openConnection?.(options);
     try {
       const { error, body } = await (trial ?? this.#session).call(command, request, options);
       this.#isSupported.set(command, refusalOf(error) !== "unsupported-command");

@@ -13,7 +13,10 @@ const OUTCOME_KINDS: readonly AddressOutcomeKind[] = [
   "other-label",
 ];
 
-/** Unknown join outcomes are mapped to `failed`. */
+/**
+ * Converts a `readiness` response. A join outcome that this client does not recognise becomes
+ * `failed`.
+ */
 export function toReadiness(body: ResponseBody<"readiness">): Readiness {
   return {
     isReady: body.Ready,

@@ -1,9 +1,10 @@
 /**
  * Demultiplexes an agent's messages to calls and streams by sequence number, without doing I/O.
  *
- * A header does not say whether a body follows, so the dispatcher looks up the pending call. A
- * header with an unknown sequence number may also have a body, so stray values that are not headers
- * are skipped. HashiCorp Serf's client loses synchronisation in that case.
+ * A response header does not say whether a body follows, so the dispatcher finds that out from the
+ * pending call with the same sequence number. If the sequence number is unknown, a body may still
+ * follow. The dispatcher therefore skips any value that arrives in place of a header but is not
+ * one. HashiCorp Serf's client loses its place in the stream in that case.
  *
  * Source: RPC specification §3, §4, §5 (which responses have a body) and §12.
  */
@@ -11,14 +12,18 @@ import { AUTHENTICATION_REQUIRED, decodeResponseHeader } from "../commands/comma
 import { FrameSplitter, responseLimits } from "../codec/frame-codec.ts";
 import type { RpcError } from "./rpc-error.ts";
 
-/** Errors without a body, even if the command normally has one. Source: RPC specification §5. */
+/**
+ * The errors whose response has no body, even if the command's response normally has one.
+ *
+ * Source: RPC specification §5.
+ */
 const BODILESS_ERRORS: ReadonlySet<string> = new Set([
   AUTHENTICATION_REQUIRED,
   "Handshake required",
   "Unsupported command",
 ]);
 
-/** A command that waits for its response. */
+/** A command that has been sent and is awaiting its response. */
 export interface PendingCall {
   readonly hasBody: boolean;
   /**
@@ -63,17 +68,25 @@ export class ResponseDispatcher {
     this.#calls.set(seq, call);
   }
 
-  /** Call this inside `onReply`, since records may follow in the same segment. */
+  /**
+   * Routes the records with this sequence number to `sink`. Call it synchronously from `onReply`,
+   * because the first records may arrive in the same chunk of bytes as the response and would
+   * otherwise be missed.
+   */
   subscribe(seq: bigint, sink: RecordSink): void {
     this.#sinks.set(seq, sink);
   }
 
-  /** Later records of this subscription are ignored. */
+  /** Stops routing the records with this sequence number. Any that still arrive are ignored. */
   unsubscribe(seq: bigint): void {
     this.#sinks.delete(seq);
   }
 
-  /** @throws {WireError} if the bytes are not valid. The connection cannot be used any more. */
+  /**
+   * Parses received bytes and dispatches every complete message.
+   *
+   * @throws {WireError} if the bytes are not valid. The connection is then unusable.
+   */
   handleBytes(segment: Uint8Array): void {
     this.#splitter.push(segment);
     for (;;) {
@@ -84,20 +97,20 @@ export class ResponseDispatcher {
   }
 
   /**
-   * Called when the connection has ended.
+   * Fails all pending calls and ends all streams. Call it when the connection has closed.
    *
-   * @param fault - the error for waiting calls.
+   * @param error - the error that pending calls fail with.
    * @param wasWanted - true if the connection was closed locally, so streams end without an error.
    */
-  close(fault: RpcError, { wasWanted }: { readonly wasWanted: boolean }): void {
+  close(error: RpcError, { wasWanted }: { readonly wasWanted: boolean }): void {
     const calls = [...this.#calls.values()];
     const sinks = [...this.#sinks.values()];
     if (this.#expected.kind === "body") calls.push(this.#expected.call);
     this.#expected = EXPECT_HEADER;
     this.#calls.clear();
     this.#sinks.clear();
-    for (const call of calls) call.onLost(fault);
-    for (const sink of sinks) sink.onLost(wasWanted ? undefined : fault);
+    for (const call of calls) call.onLost(error);
+    for (const sink of sinks) sink.onLost(wasWanted ? undefined : error);
   }
 
   #handleValue(value: Uint8Array): void {

@@ -55,7 +55,7 @@ import { RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 import type { Subscription } from "./subscription.ts";
 
-const QUERY_NAMES: readonly (keyof RpcQuery)[] = [
+const QUERY_FIELDS: readonly (keyof RpcQuery)[] = [
   "name",
   "payload",
   "filterNodes",
@@ -66,12 +66,17 @@ const QUERY_NAMES: readonly (keyof RpcQuery)[] = [
 ];
 
 const DEFAULT_BUFFER_LIMIT = 1024;
-/** Responses arrive in a burst, so the buffer holds an ack and a response from 4096 members. */
-const DEFAULT_ANSWER_LIMIT = 8192;
+/**
+ * The default `bufferLimit` for a query. Responses arrive in a burst, so it is large enough for an
+ * ack and a response from each of 4096 members.
+ */
+const DEFAULT_QUERY_BUFFER_LIMIT = 8192;
 
 /** One connection to an agent. `connectRpc` creates it. */
 export class RpcClient implements AsyncDisposable {
-  /** Registers, drains and sends heartbeats for the agent's local instances. */
+  /**
+   * The API for the agent's local service instances, including registration, heartbeats and drains.
+   */
   readonly services: ServiceCalls = forwardedCalls(async (call) => {
     const { rpcServices } = await import("./rpc-services.ts");
     return call(rpcServices((command, body) => this.#optional.call(command, body, {}), this));
@@ -112,7 +117,7 @@ export class RpcClient implements AsyncDisposable {
     return this.#lastMembers.members;
   }
 
-  /** Lists the members that match the filter's anchored RE2 expressions. */
+  /** Lists the members that match the filter. Each RE2 expression must match the whole value. */
   async membersFiltered(
     filter: MembersFilter,
     options: Cancellable = {},
@@ -188,7 +193,10 @@ export class RpcClient implements AsyncDisposable {
     );
   }
 
-  /** Sets and deletes tags of the agent's local member. A tag that is in both lists is set. */
+  /**
+   * Sets and deletes tags of the agent's local member. A tag that appears in both `set` and
+   * `deleted` is set.
+   */
   async updateTags(change: TagChange, options: Cancellable = {}): Promise<void> {
     checkOptions("updateTags", options);
     checkNames("change", change, ["set", "deleted"]);
@@ -216,7 +224,7 @@ export class RpcClient implements AsyncDisposable {
    * All four key commands resolve even if some members report a failure. Check `error` and
    * `messages` in the result.
    *
-   * @param key - base64 of 16, 24 or 32 bytes.
+   * @param key - a base64-encoded key of 16, 24 or 32 bytes.
    */
   async installKey(key: string, options: Cancellable = {}): Promise<RpcKeyOutcome> {
     return this.#keys("install-key", { Key: secretOf("key", key) }, options);
@@ -244,8 +252,9 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Reports whether the agent is still waiting for its cluster, and why. Call this before
-   * `members`, because the agent may become ready between the two calls.
+   * Reports whether the agent is still waiting for its cluster, and why. If you also call
+   * `members`, call this first. Otherwise the agent could become ready between the two calls, and
+   * you would trust a member list from before it was ready.
    *
    * @returns `undefined` for HashiCorp Serf and older releases, which do not report readiness.
    */
@@ -258,7 +267,7 @@ export class RpcClient implements AsyncDisposable {
   /**
    * Reloads the agent's configuration, like SIGHUP.
    *
-   * @returns `undefined` if the agent does not support the command. HashiCorp Serf does not.
+   * @returns `undefined` for an agent that does not support the command, such as HashiCorp Serf.
    */
   async reload(options: Cancellable = {}): Promise<ReloadOutcome | undefined> {
     checkOptions("reload", options);
@@ -287,18 +296,24 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
+   * Asks the agent to diagnose itself.
+   *
    * @internal Used by `diagnose` in `@x/agent/doctor`. Prefer `diagnose`, which supports any agent.
    */
   async selfDiagnosis(RpcAddr: string, options: Cancellable): Promise<unknown> {
     return this.call("doctor", { RpcAddr }, options);
   }
 
-  /** @internal Used by `followServices`. Prefer `followServices`, which supports any agent. */
+  /**
+   * Fetches or waits for changes to the agent's catalogue.
+   *
+   * @internal Used by `followServices`. Prefer `followServices`, which supports any agent.
+   */
   async catalogue(request: RequestBody<"catalogue">, options: Cancellable): Promise<unknown> {
     return this.call("catalogue", request, options);
   }
 
-  /** @returns `undefined` if the agent does not know that member's coordinate. */
+  /** Returns a member's network coordinate, or `undefined` if the agent does not know it. */
   async coordinate(name: string, options: Cancellable = {}): Promise<Coordinate | undefined> {
     checkOptions("coordinate", options);
     return toCoordinate(
@@ -327,7 +342,8 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Subscribes to the agent's log: first its last lines, then the new ones.
+   * Subscribes to the agent's log. The stream starts with the most recent lines and continues with
+   * new lines as they are logged.
    *
    * @param level - TRACE, DEBUG, INFO, WARN or ERR, in upper or lower case.
    */
@@ -349,8 +365,8 @@ export class RpcClient implements AsyncDisposable {
    */
   query(query: RpcQuery, options: SubscribeOptions = {}): Subscription<RpcAnswer> {
     checkOptions("query", options, ["bufferLimit"]);
-    const limit = numberOf("bufferLimit", options.bufferLimit, DEFAULT_ANSWER_LIMIT);
-    checkNames("query", query, QUERY_NAMES);
+    const limit = numberOf("bufferLimit", options.bufferLimit, DEFAULT_QUERY_BUFFER_LIMIT);
+    checkNames("query", query, QUERY_FIELDS);
     const body = {
       FilterNodes: stringsOf("query.filterNodes", query.filterNodes ?? []),
       FilterTags: tagsOf("query.filterTags", query.filterTags ?? {}),

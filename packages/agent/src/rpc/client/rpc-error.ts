@@ -1,20 +1,23 @@
 import { NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
 
-/** Why an RPC call failed. Use the code, not the text, to distinguish errors. */
+/** Why an RPC call failed. Use the code, not the message, to distinguish errors. */
 export type RpcErrorCode =
   /** The connection could not be opened. */
   | "dial-failed"
   /** A read or write timed out. */
   | "timed-out"
-  /** The connection has ended, or `close()` was called. Text: `client closed`. */
+  /** The connection has ended, or `close()` was called. The message is `client closed`. */
   | "client-closed"
-  /** The connection ended before a stream, monitor or query was accepted. Text: `Stream closed`. */
+  /**
+   * The connection ended before the agent accepted a stream, monitor or query. The message is
+   * `Stream closed`.
+   */
   | "stream-closed"
   /** The agent rejected the request. The message is the agent's, verbatim. */
   | "remote"
   /** The agent sent bytes that are not valid RPC messages. */
   | "protocol"
-  /** Too many calls are waiting for their answers. */
+  /** Too many calls are awaiting a response. */
   | "too-many-calls";
 
 /** The rejection reasons that a client can handle programmatically. Later versions may add more. */
@@ -30,7 +33,10 @@ export function refusalOf(text: string): RpcRefusal | undefined {
   return text.startsWith(NO_ROOM) ? "no-room" : undefined;
 }
 
-/** Every failure of this client except an abort by the caller's `AbortSignal`. */
+/**
+ * The error for a failed RPC connection or call. An aborted call rejects with the reason of the
+ * caller's `AbortSignal` instead.
+ */
 export class RpcError extends Error {
   override readonly name = "RpcError";
   readonly code: RpcErrorCode;

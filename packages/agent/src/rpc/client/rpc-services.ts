@@ -9,7 +9,7 @@ import { type TagAgent, tagDrains, unsupported } from "./drain-via-tags.ts";
 import type { RequestBody, ResponseBody, ServiceCommand } from "../commands/command.ts";
 import { checkNames, nanosecondsOf, stringOf } from "./validate-arguments.ts";
 
-/** Sends a command. @returns `undefined` if the agent does not have it. */
+/** Sends a service command. Resolves to `undefined` if the agent does not support the command. */
 export type ServiceSender = <C extends ServiceCommand>(
   command: C,
   request: RequestBody<C>,
@@ -82,7 +82,10 @@ function forwardWarnings(
   for (const text of warnings) options?.onWarning?.(text);
 }
 
-/** Rejects empty strings, which mean "omitted" on the wire and would select the whole member. */
+/**
+ * Encodes the target of a drain. An empty `service` or `id` is rejected, because an empty string
+ * means "omitted" on the wire, so the request could apply to the whole member.
+ */
 function targetBody({ service, id }: DrainTarget): RequestBody<"end-drain"> {
   if (service === "" || id === "") {
     throw new ServiceError("refused", `the ${id === "" ? "id" : "service"} must not be empty`);

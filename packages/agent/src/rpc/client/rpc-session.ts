@@ -50,7 +50,7 @@ export class RpcSession {
     this.#socket = socket;
     this.#writeTimeoutMs = options.writeTimeoutMs;
     socket.on("data", (segment: Buffer) => this.#handleBytes(segment));
-    // The `close` event that follows informs all waiting calls, so the error itself is not needed.
+    // Ignore the error. A `close` event always follows it, and that event fails all pending calls.
     socket.on("error", () => {});
     this.closed = new Promise((resolve) => {
       socket.once("close", () => {
@@ -70,7 +70,7 @@ export class RpcSession {
     return this.closed.then(() => clearTimeout(timer));
   }
 
-  /** Makes the handshake, and authenticates if there is a key. */
+  /** Performs the handshake, and then authenticates unless `authKey` is empty. */
   async open(authKey: string, options: Cancellable): Promise<void> {
     await this.command("handshake", { Version: IPC_VERSION }, options);
     if (authKey !== "") await this.command("auth", { AuthKey: authKey }, options);
@@ -109,11 +109,11 @@ export class RpcSession {
           hasBody: codec !== null,
           onReply(error, bytes) {
             try {
-              const isBodied = codec !== null && bytes !== undefined;
-              resolve({ error, body: isBodied ? read(codec, bytes) : undefined });
-            } catch (fault) {
-              reject(toProtocolError(fault));
-              throw fault;
+              const hasBody = codec !== null && bytes !== undefined;
+              resolve({ error, body: hasBody ? read(codec, bytes) : undefined });
+            } catch (cause) {
+              reject(toProtocolError(cause));
+              throw cause;
             }
           },
           onLost: reject,
@@ -125,7 +125,10 @@ export class RpcSession {
   }
 
   /**
-   * @param onRecord - decodes a record. If it throws an `RpcWireError`, the connection is closed.
+   * Sends a command that opens a stream, and returns a subscription to the stream's items.
+   *
+   * @param onRecord - decodes a record and adds it to the subscription. If it throws a `WireError`,
+   *   the connection is closed.
    */
   subscribe<C extends "stream" | "monitor" | "query", Item>(
     command: C,
@@ -162,7 +165,8 @@ export class RpcSession {
         subscription.grant();
         this.#dispatcher.subscribe(seq, {
           onRecord: (record) => onRecord(record, subscription),
-          onLost: (fault) => (fault === undefined ? subscription.end() : subscription.fail(fault)),
+          onLost: (reason) =>
+            reason === undefined ? subscription.end() : subscription.fail(reason),
         });
       },
       onLost: () => subscription.fail(new RpcError("stream-closed", "Stream closed")),
@@ -170,7 +174,7 @@ export class RpcSession {
     return subscription;
   }
 
-  /** Tells the agent to end the stream. Without a connection there is nothing to end. */
+  /** Asks the agent to stop a stream, unless the connection has already closed. */
   #stop(seq: bigint): void {
     if (this.#isClosed) return;
     const ignored = (): void => {};
@@ -200,8 +204,9 @@ export class RpcSession {
   }
 
   /**
-   * Batches the requests from one event loop turn into one write, because socket writes dominate
-   * the cost of a call. A lone request is written immediately.
+   * Writes a request. While other calls are pending, the requests from one event loop turn are
+   * batched into a single write, because socket writes dominate the cost of a call. Otherwise the
+   * request is written immediately.
    */
   #write(bytes: Uint8Array): void {
     if (this.#socket.writableCorked === 0 && this.#dispatcher.pendingCallCount > 1) {
@@ -240,16 +245,16 @@ export class RpcSession {
     }
   }
 
-  #settle(fault: RpcError): void {
+  #settle(reason: RpcError): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#dispatcher.close(fault, { wasWanted: this.#isCloseRequested });
+    this.#dispatcher.close(reason, { wasWanted: this.#isCloseRequested });
   }
 }
 
-function toProtocolError(fault: unknown): RpcError {
-  const why = fault instanceof Error ? fault.message : String(fault);
+function toProtocolError(thrown: unknown): RpcError {
+  const why = thrown instanceof Error ? thrown.message : String(thrown);
   return new RpcError("protocol", `the agent sent an invalid RPC message: ${why}`, {
-    cause: fault,
+    cause: thrown,
   });
 }

@@ -1,8 +1,9 @@
 /**
- * The items of a stream, a monitor or a query, as an async iterable with a limited queue.
+ * The items of a stream, a monitor or a query, as an async iterable with a bounded queue.
  *
  * One connection carries all streams of its client, so a slow reader of one stream must not delay
- * the others. Items that do not fit into its queue are dropped and counted.
+ * the others. Instead of applying backpressure, a stream drops and counts the items that do not fit
+ * into its queue.
  */
 import { AsyncQueue } from "@x/swim/queue/internal";
 
@@ -23,8 +24,8 @@ export interface SubscriptionOptions {
  * A stream of items that an RPC client has subscribed to.
  *
  * Iterate it to get the items; leaving the loop closes it. The iteration ends when the query is
- * over or either side closes the subscription. It throws if the agent rejects or the connection is
- * lost.
+ * over or either side closes the subscription. It throws if the agent rejects the subscription or
+ * the connection is lost.
  */
 export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable {
   /**
@@ -47,7 +48,8 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
       this.#resolveReady = resolve;
       this.#rejectReady = reject;
     });
-    // Iterating reports the same error, so callers need not wait for `ready`.
+    // Prevent an unhandled rejection. Callers need not await `ready`, because iterating throws the
+    // same error.
     this.ready.catch(() => {});
   }
 
@@ -118,7 +120,10 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
     this.#onClose();
   }
 
-  /** An error is thrown once. After that the iteration has ended. */
+  /**
+   * Returns the next item. If the subscription failed, its error is thrown only once, and later
+   * calls report the end of the iteration.
+   */
   async #next(): Promise<IteratorResult<Item, undefined>> {
     try {
       return await this.#queue.next();

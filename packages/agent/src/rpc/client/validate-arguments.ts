@@ -1,6 +1,7 @@
 /**
- * Checks the arguments of the client's callers, who may use plain JavaScript. An invalid argument
- * throws a `TypeError` that names it and its value.
+ * Validates the arguments of the RPC client's methods at run time, because callers may use plain
+ * JavaScript. An invalid argument causes a `TypeError` whose message includes the argument's name
+ * and value.
  *
  * The validators in `@x/swim` are not reused, so that the client does not load the gossip protocol.
  */
@@ -19,7 +20,10 @@ export function stringOf(name: string, value: unknown): string {
   throw argumentError(name, value, "a string");
 }
 
-/** Like {@link stringOf}, for a key or a token: the error does not show the value. */
+/**
+ * Validates that a key or token is a string. Unlike {@link stringOf}, it leaves the value out of
+ * the error message.
+ */
 export function secretOf(name: string, value: unknown): string {
   if (typeof value === "string") return value;
   throw new TypeError(`${name} must be a string, got a value of type ${typeof value}`);
@@ -50,18 +54,14 @@ export function tagsOf(name: string, value: unknown): Readonly<Record<string, st
   );
 }
 
-/** @param value - `undefined` gives the fallback. */
+/** Validates a boolean. Returns `fallback` if the value is `undefined`. */
 export function booleanOf(name: string, value: unknown, fallback = false): boolean {
   if (value === undefined) return fallback;
   if (typeof value === "boolean") return value;
   throw argumentError(name, value, "true or false");
 }
 
-/**
- * Validates a non-negative number.
- *
- * @param value - `undefined` gives the fallback.
- */
+/** Validates a non-negative number. Returns `fallback` if the value is `undefined`. */
 export function numberOf(name: string, value: unknown, fallback: number): number {
   if (value === undefined) return fallback;
   if (typeof value === "number" && value >= 0) return value;
@@ -89,7 +89,10 @@ export function idOf(name: string, value: unknown): bigint {
   throw argumentError(name, value, "the ID of a query event (a bigint)");
 }
 
-/** Checks the last argument of a call, which always takes a `signal`. */
+/**
+ * Validates a method's options object, which may contain `signal` as well as the options in
+ * `names`.
+ */
 export function checkOptions(call: string, options: unknown, names: readonly string[] = []): void {
   checkNames(call, options, [...names, "signal"]);
   const { signal } = options as { readonly signal?: unknown };
@@ -98,7 +101,10 @@ export function checkOptions(call: string, options: unknown, names: readonly str
   }
 }
 
-/** Unknown options are ignored, with one warning if they look misspelt. */
+/**
+ * Validates that `options` is an object. Unknown properties are allowed, but a property that looks
+ * like a misspelling of a known name causes one warning.
+ */
 export function checkNames(call: string, options: unknown, known: readonly string[]): void {
   if (typeof options !== "object" || options === null)
     throw argumentError(call, options, "an object");

@@ -42,7 +42,10 @@ interface Types {
 /** The fields of a record, in HashiCorp Serf's order. */
 type Fields = Readonly<Record<string, keyof Types>>;
 
-/** A type, a record, or null for no body. */
+/**
+ * The schema of a message body: a type name, the fields of a record, or `null` if the message has
+ * no body.
+ */
 export type BodySchema = keyof Types | Fields | null;
 
 /** The TypeScript type that a schema describes. */
@@ -54,7 +57,7 @@ export type ValueOf<Body extends BodySchema> = Body extends keyof Types
 
 const memberFields = {
   Name: "text",
-  /** Raw IP, 4 or 16 bytes. */
+  /** The raw IP address: 4 or 16 bytes. */
   Addr: "bytes",
   Port: "uint16",
   Tags: "textMap",
@@ -77,7 +80,10 @@ const coordinateFields = {
 
 const keysFields = {
   Messages: "textMap",
-  /** Base64 key → how many members have it; null unless keys were listed. */
+  /**
+   * Maps each base64-encoded key to the number of members that have it. `null` except in the
+   * response to `list-keys`.
+   */
   Keys: "counts",
   NumNodes: "int53",
   NumErr: "int53",
@@ -124,7 +130,10 @@ const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
   missingMembers: listOf(recordOf(missingMemberFields, primitiveCodecs)),
 };
 
-/** Lists need no item limit, because `frame-codec.ts` limits the size of the whole value. */
+/**
+ * Builds an array codec. It needs no limit on the number of items, because `frame-codec.ts` limits
+ * the size of the whole value.
+ */
 function listOf<Item>(item: Format<Item>): Format<readonly Item[]> {
   return list(item, Infinity, "items");
 }

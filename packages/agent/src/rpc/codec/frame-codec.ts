@@ -1,9 +1,10 @@
 /**
  * Splits a stream of bytes into MessagePack values.
  *
- * The protocol has no length field: a message ends where its value ends. This class finds the end,
- * no matter how the bytes are split into segments. It reads every byte once, and stores at most one
- * value and one segment. It does not decode the values; `rpc-values.ts` does.
+ * The protocol has no length field: a message ends where its value ends. `FrameSplitter` finds that
+ * end, no matter how the socket splits the bytes into chunks (segments). It reads every byte once,
+ * and stores at most one value and one segment. It does not decode the values; `rpc-values.ts`
+ * does.
  *
  * Source: RPC specification §1 (framing) and §15 (limits).
  */
@@ -23,7 +24,7 @@ export const requestLimits: FrameLimits = { valueBytesLimit: 1 << 20 };
  */
 export const responseLimits: FrameLimits = { valueBytesLimit: 64 << 20 };
 
-/** Collects segments and returns complete values. */
+/** Buffers received bytes and splits them into complete MessagePack values. */
 export class FrameSplitter {
   #limits: FrameLimits;
   readonly #buffer = new StreamBuffer();
@@ -38,7 +39,10 @@ export class FrameSplitter {
     return this.#buffer.length;
   }
 
-  /** Whether an incomplete value has begun. Only valid after `next` has returned undefined. */
+  /**
+   * Whether the buffer holds the start of an incomplete value. Only valid after `next` has returned
+   * `undefined`.
+   */
   get isMidValue(): boolean {
     return this.#buffer.length > 0;
   }
@@ -48,7 +52,10 @@ export class FrameSplitter {
     this.#limits = limits;
   }
 
-  /** @param segment - must not be changed afterwards. */
+  /**
+   * Adds received bytes. The caller must not modify `segment` afterwards, because it may be stored
+   * without copying.
+   */
   push(segment: Uint8Array): void {
     if (this.#buffer.length === 0) this.#buffer.replace(segment);
     else this.#buffer.append(segment);
@@ -81,8 +88,8 @@ export class FrameSplitter {
 /**
  * Joins several frames in one buffer.
  *
- * `Buffer.concat` is not used: its pooled memory would be kept until the slowest client has read
- * its part.
+ * `Buffer.concat` is avoided because it allocates from a shared pool. One frame queued for a slow
+ * client would keep a whole block of that pool in memory.
  */
 export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
   const [first] = frames;

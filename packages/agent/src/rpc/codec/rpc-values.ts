@@ -16,7 +16,11 @@ import {
 } from "@x/swim/wire/internal";
 import { joinFrames } from "./frame-codec.ts";
 
-/** Larger values bypass the shared writer, which would have to grow and would copy them twice. */
+/**
+ * The size of the largest `next` value that `encodeValue` appends through the shared writer. A
+ * larger value is joined separately, because the writer would have to grow and would copy the value
+ * twice.
+ */
 const APPENDED_BYTES_LIMIT = 1_024;
 const sharedWriter = new MsgpackWriter();
 
@@ -25,7 +29,11 @@ export function decodeValue<T>(format: Format<T>, encoded: Uint8Array): T {
   return format.read(new MsgpackReader(encoded));
 }
 
-/** @param next - an encoded value to append. */
+/**
+ * Encodes a value as MessagePack.
+ *
+ * @param next - an already encoded value to append, such as the body that follows a header.
+ */
 export function encodeValue<T>(format: Format<T>, value: T, next?: Uint8Array): Uint8Array {
   // Discard any partial output left by a failed call.
   sharedWriter.reset();
@@ -61,7 +69,10 @@ export const bin: Format<Uint8Array> = {
   },
 };
 
-/** A value that may be nil, which differs from an empty one. */
+/**
+ * Wraps a format so that MessagePack nil decodes to `null` instead of to an empty value, and `null`
+ * encodes as nil.
+ */
 export function nullable<T>(format: Format<T>): Format<T | null> {
   return {
     read: (reader) => (reader.takeNil() ? null : format.read(reader)),

@@ -1,9 +1,10 @@
 /**
- * The single declaration of each RPC command that we add to HashiCorp Serf's protocol.
+ * The table of "calls", which are the RPC commands that we add to HashiCorp Serf's protocol. Each
+ * call is declared only here.
  *
  * The RPC server, `RpcClient.call` and the gateway's `ClusterAgent.call` all read this table.
- * Because clients load it, handlers get their dependencies from `CallHost` instead of importing
- * large modules.
+ * Handlers get their dependencies from `CallHost` instead of importing them, because clients load
+ * this file too and should not have to load the agent's large modules.
  */
 import type { CheckState } from "@x/serf/services";
 import type { LocalSerf } from "@x/serf/node";
@@ -37,8 +38,8 @@ export interface CallHost {
     waitAfter(cursor: string): Promise<void>;
   };
   /**
-   * Signals that the catalogue has a consumer, so it holds service documents from now on and the
-   * log can use them.
+   * Called when a client reads the catalogue. From then on the catalogue fetches service documents,
+   * so the agent can log instance changes from the catalogue instead of from member tags.
    */
   noteCatalogueReader(): void;
   readiness(): Readiness;
@@ -51,9 +52,13 @@ interface Page {
 
 /** Extra context that the RPC server passes to the service commands. */
 export interface ServiceCaller {
-  /** Whether the caller authenticated with the restricted services token. */
+  /** Whether the caller has restricted access, as a client with the services token does. */
   readonly isLimited: boolean;
-  /** @throws {ServiceError} if the text is not JSON. */
+  /**
+   * Parses the service definitions in a `register` request.
+   *
+   * @throws {ServiceError} if the string is not valid JSON.
+   */
   readonly readEntries: (json: string) => readonly ServiceInput[];
 }
 
@@ -66,12 +71,15 @@ interface Sent<Name> {
   readonly fields: Name extends CallName ? CallFields<Name> : never;
 }
 
-/** An entry of the table. */
+/** An entry in the `calls` table, which declares one command. */
 interface Call<Given, Caller> {
   readonly needs: Permission;
   /** The request schema. An empty string or 0 means that a field is omitted. */
   readonly request: BodySchema;
-  /** `json` takes any object that `run` returns. `serviceResult` also carries a `ServiceError`. */
+  /**
+   * The response schema. With `json`, the result of `run` is sent as a JSON string. `serviceResult`
+   * does the same, and can also carry the code and message of a `ServiceError`.
+   */
   readonly response: BodySchema;
   /** Executes the call. If it throws, the client receives the error's message. */
   readonly run: (host: CallHost, sent: Given, caller: Caller) => object | Promise<object>;
@@ -84,7 +92,10 @@ interface Call<Given, Caller> {
  * `callOf`.
  */
 export const calls = {
-  /** Returns the catalogue changes after `Cursor`. With `Wait`, long-polls and returns no data. */
+  /**
+   * Returns the catalogue changes after `Cursor`. With `Wait`, it instead long-polls for a change
+   * and returns no data.
+   */
   catalogue: {
     needs: "read",
     request: { Cursor: "text", Wait: "boolean" },
@@ -185,14 +196,14 @@ export const calls = {
     request: { ID: "text" },
     response: "serviceResult",
     run: ({ services }: CallHost, sent: Sent<"deregister">): Promise<object> =>
-      warned((options) => services.deregister(sent.fields.ID, options)),
+      collectWarnings((options) => services.deregister(sent.fields.ID, options)),
   },
   "deregister-check": {
     needs: "services",
     request: { ID: "text" },
     response: "serviceResult",
     run: ({ services }: CallHost, sent: Sent<"deregister-check">): Promise<object> =>
-      warned((options) => services.deregisterCheck(sent.fields.ID, options)),
+      collectWarnings((options) => services.deregisterCheck(sent.fields.ID, options)),
   },
   heartbeat: {
     needs: "services",
@@ -205,7 +216,7 @@ export const calls = {
         state: (sent.fields.State as CheckState | "") || undefined,
         output: sent.fields.Output,
       };
-      return warned((options) => services.heartbeat(heartbeat, options));
+      return collectWarnings((options) => services.heartbeat(heartbeat, options));
     },
   },
   drain: {
@@ -251,10 +262,16 @@ export type CallWith<Response> = {
 export type CallFields<Name extends CallName> = ValueOf<Calls[Name]["request"]>;
 export type CallResult<Name extends CallName> = Awaited<ReturnType<Calls[Name]["run"]>>;
 
-/** JSON calls get no caller context, because the gateway makes them on behalf of any client. */
+/**
+ * The type of a handler's `caller` argument. It is `undefined` for calls with a `json` response,
+ * because the gateway also makes those calls, on behalf of any of its clients.
+ */
 type CallerOf<Name> = Name extends CallWith<"json"> ? undefined : ServiceCaller;
 
-/** Looks up a call, erasing its field types. The assignment below type-checks every entry. */
+/**
+ * Returns the table entry for a call, with the types of its request fields erased. Assigning
+ * `calls` to `checked` makes the compiler verify every entry.
+ */
 export function callOf<Name extends CallName>(
   name: Name,
 ): Call<{ readonly fields: unknown }, CallerOf<Name>> {
@@ -262,8 +279,11 @@ export function callOf<Name extends CallName>(
   return checked[name] as never;
 }
 
-/** Runs a void operation and returns its warnings as the result, which older clients ignore. */
-async function warned(
+/**
+ * Runs an operation that has no result, and returns the warnings that it emits as `{ warnings }`.
+ * Older clients ignore this result.
+ */
+async function collectWarnings(
   run: (options: { readonly onWarning: (text: string) => void }) => Promise<void>,
 ): Promise<object> {
   const warnings: string[] = [];

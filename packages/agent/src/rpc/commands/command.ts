@@ -2,7 +2,7 @@
  * Describes every message of HashiCorp Serf's protocol. Our own commands are in `calls.ts`.
  *
  * The names and the order of the fields are those on the wire, and all existing clients depend on
- * them. `server/` and `client/` convert them to the types that programs use.
+ * them. `server/` and `client/` convert them to and from the types that applications use.
  *
  * Source: RPC specification §5 to §8.
  */
@@ -14,16 +14,24 @@ import { calls, type CallWith, type Permission } from "./calls.ts";
 /** The only version of the protocol. Source: RPC specification §1. */
 export const IPC_VERSION = 1;
 
-/** After this error, clients expect no body. Source: RPC specification §11 item 2. */
+/**
+ * The error for a command sent before authenticating. Clients expect this response to have no body.
+ *
+ * Source: RPC specification §11 item 2.
+ */
 export const AUTHENTICATION_REQUIRED = "Authentication required";
 
-/** After this error, the agent closes the connection. Source: RPC specification §4. */
+/**
+ * The error for an unknown command. The agent closes the connection after sending it.
+ *
+ * Source: RPC specification §4.
+ */
 export const UNSUPPORTED_COMMAND = "Unsupported command";
 
 /** The prefix of the error message for an event rejected with `event-limit`. @internal */
 export const NO_ROOM = "no room for the event";
 
-/** Headers, and the records of streams. */
+/** The schemas of request and response headers, and of the records that streams deliver. */
 const recordFields = {
   /** `Seq` is chosen by the client. */
   requestHeader: { Command: "text", Seq: "uint64" },
@@ -38,7 +46,9 @@ const recordFields = {
     Payload: "payload",
     Coalesce: "boolean",
   },
-  /** `ID` is counted per connection. `respond` refers to it. */
+  /**
+   * `ID` numbers the queries on one connection. The client passes it back in the `respond` command.
+   */
   queryEvent: { Event: "text", ID: "uint64", LTime: "uint64", Name: "text", Payload: "payload" },
   /** Decodes only the discriminator of a member, user or query event. */
   eventKind: { Event: "text" },
@@ -81,7 +91,7 @@ const hashicorpCommands = {
       FilterTags: "textMap",
       RequestAck: "boolean",
       RelayFactor: "uint8",
-      /** Nanoseconds; 0 is the agent's default. */
+      /** The timeout in nanoseconds. 0 selects the agent's default. */
       Timeout: "int64",
       Name: "text",
       Payload: "payload",
@@ -104,7 +114,8 @@ const hashicorpCommands = {
 
 type Records = typeof recordFields;
 
-// The compiler cannot see that each codec fits its description, so the two tables below are cast.
+// `recordCodecs` and `commandCodecs` need casts, because the compiler cannot verify that each codec
+// matches its schema.
 
 /** The codecs of headers and of the records of streams. */
 export const recordCodecs: { readonly [Name in keyof Records]: Format<ValueOf<Records[Name]>> } =
@@ -114,7 +125,7 @@ export const recordCodecs: { readonly [Name in keyof Records]: Format<ValueOf<Re
 
 export type RequestHeader = ValueOf<Records["requestHeader"]>;
 export type ResponseHeader = ValueOf<Records["responseHeader"]>;
-/** An answer to a query. */
+/** A record in a query's stream: an ack, a response or the final `done` marker. */
 export type AnswerRecord = ValueOf<Records["answer"]>;
 
 type Bodies = typeof hashicorpCommands & typeof calls;
@@ -136,7 +147,7 @@ export type ServiceCommand = CallWith<"serviceResult">;
 export type QueryRequest = RequestBody<"query">;
 export type MembersResponse = ResponseBody<"members">;
 
-/** A request with its body. `command` distinguishes the types. */
+/** A request with its body, as a union discriminated by `command`. */
 export type Request = {
   readonly [C in CommandName]: { readonly command: C; readonly body: RequestBody<C> };
 }[CommandName];
@@ -174,13 +185,13 @@ const requestHeaderFields = new MsgpackFields(Object.keys(recordFields.requestHe
 const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.responseHeader));
 
 /**
- * Decodes a request header. Fields that have not changed may be missing: as in HashiCorp Serf, they
- * keep their previous value.
+ * Decodes a request header. As in HashiCorp Serf, a missing field keeps the value that it had in
+ * the previous header.
  *
  * Source: RPC specification §2, last rule.
  *
- * @returns the header. `namesNothing` marks a stray body, which has neither `Command` nor `Seq`
- * (§11 item 3).
+ * @returns the header. `namesNothing` is true if the value has neither `Command` nor `Seq`, which
+ *   indicates a request body that arrived in place of a header (§11 item 3).
  * @throws {WireError} if the value is not a header.
  */
 export function decodeRequestHeader(
@@ -199,7 +210,10 @@ export function decodeRequestHeader(
   return { Command, Seq, namesNothing };
 }
 
-/** @returns `undefined` for a stray body, which has neither `Seq` nor `Error`. */
+/**
+ * Decodes a response header. Returns `undefined` if the value has neither `Seq` nor `Error`, which
+ * indicates a body that arrived in place of a header.
+ */
 export function decodeResponseHeader(value: Uint8Array): ResponseHeader | undefined {
   const reader = new MsgpackReader(value);
   let Seq = 0n;

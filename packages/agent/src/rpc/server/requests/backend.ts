@@ -15,7 +15,8 @@ import type { CallHost } from "../../commands/calls.ts";
 export interface BackendQuery {
   readonly name: string;
   /**
-   * `undefined` is distinct from an empty payload, because `_serf_ping` accepts only `undefined`.
+   * The query's payload, or `undefined` if it has none. This differs from an empty payload: a
+   * `_serf_ping` query is only accepted with `undefined`.
    */
   readonly payload: Uint8Array | undefined;
   readonly filterNodes: readonly string[];
@@ -23,9 +24,11 @@ export interface BackendQuery {
   readonly ack: boolean;
   /** The number of members that relay each response, from 0 to 255. */
   readonly relayFactor: number;
-  /** Milliseconds. 0 selects the default, which depends on the size of the cluster. */
+  /**
+   * The timeout in milliseconds. 0 selects the default, which depends on the size of the cluster.
+   */
   readonly timeoutMs: number;
-  /** End the query before its deadline if all expected members have answered. */
+  /** Whether to end the query before its deadline once all expected members have responded. */
   readonly endEarly: boolean;
 }
 
@@ -40,7 +43,7 @@ export interface BackendKeys {
 /** Grouped statistics with string values. Source: RPC specification §5.1, stats. */
 export type BackendStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** Ends a subscription. It may be called again. */
+/** Ends a subscription. Safe to call more than once. */
 export type Unsubscribe = () => void;
 
 /** The backend that executes an RPC server's commands. */
@@ -50,39 +53,46 @@ export interface Backend extends CallHost {
   members(): readonly Member[];
   /** Changes whenever the result of `members` may have changed. */
   readonly memberRevision: number;
-  /** @returns the number of addresses contacted. */
+  /** Joins a cluster through the given addresses, and returns the number of addresses contacted. */
   join(
     addresses: readonly string[],
     options: { readonly ignoreOldEvents: boolean },
   ): Promise<number>;
   /**
-   * Runs the whole graceful leave. The server calls it once, even if several clients ask for it.
+   * Leaves the cluster gracefully. The server calls it only once, even if several clients send
+   * `leave`.
    */
   leave(): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
-  /** Returns as soon as the event is queued. */
+  /** Broadcasts a user event. Returns as soon as the event is queued. */
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void;
   /** Whether the outbound event queue has capacity. */
   readonly hasRoomForEvent: boolean;
   /** Resolves as soon as the outbound event queue has capacity. */
   roomForEvent(): Promise<void>;
   query(query: BackendQuery): RunningQuery;
-  /** Answers a query that this agent has received. Each can be answered once. */
+  /** Responds to a query that this agent has received. Only one response per query is allowed. */
   respond(event: QueryEvent, payload: Uint8Array): void;
-  /** Removes `deleted` from the current tags, then adds `set`. A tag that is in both is set. */
+  /**
+   * Removes `deleted` from the current tags, then adds `set`. A tag that appears in both ends up
+   * set.
+   */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
   coordinate(name: string): Coordinate | undefined;
-  /** Calls the handler synchronously, in the order of the events. The handler must not throw. */
+  /**
+   * Subscribes to the agent's events. The handler is called synchronously, in event order, and must
+   * not throw.
+   */
   subscribeEvents(handler: AgentEventHandler): Unsubscribe;
   /** Like `subscribeEvents`, but reports user events that never reached the agent. */
   subscribeLosses(handler: (event: LossEvent) => void): Unsubscribe;
   /**
-   * Calls the handler for log lines of all levels, without the newline at the end. A line is
-   * formatted when it is first read, so do not read lines that nobody needs.
+   * Subscribes to log lines of all levels. A line has no trailing newline. It is formatted lazily
+   * when `entry.line` is first read, so read that property only if the line is needed.
    */
   subscribeLog(handler: (entry: { readonly line: string }) => void): Unsubscribe;
-  /** The last lines of all levels, at most 512, oldest first. */
+  /** Returns up to 512 of the most recent log lines of all levels, oldest first. */
   recentLogLines(): readonly string[];
   log(level: LogLevel, text: string): void;
   /** Adds one to a counter of the agent's metrics. */

@@ -5,7 +5,10 @@ import { membersJson } from "../../../formats/json.ts";
 import { type CallHost, type CallName, callOf } from "../../commands/calls.ts";
 import type { Access } from "./services-token-access.ts";
 
-/** @returns the response body, synchronously if the handler is synchronous. */
+/**
+ * Runs a call's handler and returns the response body. The result is a promise only if the handler
+ * is asynchronous.
+ */
 export function runCall(
   host: CallHost,
   { command, body }: { readonly command: CallName; readonly body: unknown },
@@ -19,15 +22,15 @@ export function runCall(
     return { Json: membersJson(result), Code: "", Message: "" };
   };
   // A `ServiceError` is sent in the body, because the response header has no error code field.
-  const toRefusal = (error: unknown): object => {
+  const toErrorBody = (error: unknown): object => {
     if (call.response !== "serviceResult" || !(error instanceof ServiceError)) throw error;
     return { Json: "", Code: error.code, Message: error.message };
   };
   try {
     const result = call.run(host, { fields: body }, { isLimited, readEntries });
-    return "then" in result ? Promise.resolve(result).then(toBody, toRefusal) : toBody(result);
+    return "then" in result ? Promise.resolve(result).then(toBody, toErrorBody) : toBody(result);
   } catch (error) {
-    return toRefusal(error);
+    return toErrorBody(error);
   }
 }
 
