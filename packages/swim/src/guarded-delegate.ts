@@ -37,7 +37,10 @@ const BROADCASTS: ResultContract = {
   fallback: [],
 };
 
-/** Common hooks come first, because a typo warning suggests the first similar name. */
+/**
+ * The required return value of each hook. Common hooks come first, because the warning about a
+ * misspelt hook suggests the first similar name in this list.
+ */
 const HOOK_CONTRACTS: Readonly<Record<HookName, ResultContract>> = {
   handleUserMessage: NOTHING,
   takeBroadcasts: BROADCASTS,

@@ -3,7 +3,8 @@
  * `mergeState`.
  *
  * Merging ten thousand records in one go would delay our acks and make peers suspect us. The merge
- * therefore yields to the driver after each slice, and resumes from a zero-delay timer.
+ * therefore yields to the driver after each batch of `mergeSliceLimit` records, and resumes from a
+ * zero-delay timer.
  *
  * Source: behaviour specification §3.5, §8, §14.
  */
@@ -17,7 +18,10 @@ export interface IncomingState {
   readonly message: PushPullMessage;
   readonly endpoint: Endpoint;
   readonly isLeftOut: (node: PushPullNode) => boolean;
-  /** The number of leading records to merge without rebroadcasting, because peers have them. */
+  /**
+   * The number of records at the start of the message to merge without rebroadcasting them, because
+   * the rest of the cluster already has them.
+   */
   readonly oldCount?: number;
   readonly merged: (nowMs: number) => void;
 }
@@ -49,13 +53,16 @@ export class MergeQueue {
   }
 
   /**
-   * @param incoming.isLeftOut - whether a record must be skipped.
+   * Queues a remote state for merging.
+   *
+   * @param incoming.isLeftOut - whether a record must be skipped because of its protocol versions.
    * @param incoming.merged - called once, after all records and the delegate state are merged.
    */
   add(incoming: IncomingState, nowMs: number): void {
     this.#merges.push({ ...incoming, next: 0 });
     if (this.#merges.length > 1) return;
-    // Validating a large state is already slow, so yield before merging its first slice.
+    // The caller has just validated the state, which takes a while if it is large. Yield to the
+    // driver before merging the first batch of records.
     if (incoming.message.nodes.length > this.#context.options.mergeSliceLimit) {
       this.#continueSoon(nowMs);
     } else this.#mergeSlice(nowMs);

@@ -25,9 +25,10 @@ export function recordsToSend(
  * Returns the records for a push/pull response. O(n).
  *
  * If the request has a stale alive record for a reaped member, the response includes a dead record
- * built from the tombstone. A restarted member thus learns of its death and can refute it. Members
- * that left are also reported as dead, because a dead record only starts a suspicion, which is
- * harmless if the member has just rejoined.
+ * built from the tombstone. A restarted member thus learns of its death and can refute it. A reaped
+ * member that left is also reported as dead, in case it has just rejoined. The receiver treats a
+ * dead record only as a suspicion, which the member can refute, whereas it would apply a left
+ * record immediately.
  */
 export function recordsForResponse(
   context: CoreContext,

@@ -3,8 +3,8 @@
  * memberlist is `pushPullNode` in `state.go`.
  *
  * Push/pull is used to join a cluster and to recover updates that gossip missed. The receiver reads
- * the whole request, validates it, responds, and then merges it. A dead record only starts a
- * suspicion, because the peer may be wrong.
+ * the whole request, validates it, responds, and then merges it. If the peer lists a member as
+ * dead, the receiver only suspects that member, because the peer may be wrong.
  *
  * Deviation: memberlist responds before validating, so a rejected member believes that it has
  * joined. memberlist also syncs only with alive members, so a member that suspects all its peers
@@ -62,13 +62,14 @@ type CheckedState =
 
 /** The member to exchange state with. */
 export interface ExchangePartner {
-  /** Empty when only the address is known. */
+  /** The member's name, or an empty string if only its address is known. */
   readonly name: string;
   readonly endpoint: Endpoint;
 }
 
 /**
- * The interval between exchanges. It is longer in large clusters, to limit the traffic.
+ * Returns the periodic push/pull interval for a cluster size. The interval is longer in large
+ * clusters, to limit the traffic.
  *
  * @example
  * scaledPushPullMs(30_000, 33); // => 60_000
@@ -87,7 +88,10 @@ export class PushPull {
   readonly #merges: MergeQueue;
   #hasRegularExchanges = false;
   #catchUpTimer: Timer | undefined;
-  /** Several joins in a row share one extra exchange. */
+  /**
+   * The timer for the extra push/pull that follows a join in a small cluster. Joins that happen
+   * while the timer is pending share that one push/pull.
+   */
   #afterJoinTimer: Timer | undefined;
   readonly #catchUpSchedule: CatchUpSchedule;
   readonly repair: Repair;
@@ -103,7 +107,8 @@ export class PushPull {
     this.#catchUpSchedule = new CatchUpSchedule(context.random);
     this.repair = new Repair(context, (partner, nowMs) => this.#startExtraExchange(nowMs, partner));
     this.unknownPingerSync = new UnknownPingerSync(context, (pinger, nowMs) => {
-      // Skip this in large clusters, where push/pulls are expensive and catch-up fills the gaps.
+      // Do not sync with an unknown pinger in a large cluster. Push/pulls are expensive there, and
+      // catch-up push/pulls complete the member list anyway.
       if (context.table.size > SCALE_THRESHOLD_MEMBERS) return;
       if (membership.allowsAddress(addressBytes(pinger.endpoint.address))) {
         this.#startExtraExchange(nowMs, pinger);
@@ -232,11 +237,15 @@ export class PushPull {
     return reply;
   }
 
-  /** Schedules a catch-up in about a second, without affecting the periodic push/pulls. */
+  /**
+   * Schedules a catch-up push/pull, which fetches members that gossip missed, in about a second.
+   * The periodic push/pulls are not affected.
+   */
   catchUpSoon(nowMs: number): void {
     const { table } = this.#context;
     if (!this.#hasRegularExchanges) return;
-    // Small clusters need no catch-up, as gossip rarely misses a member. See also `#afterJoin`.
+    // Small clusters need no catch-up, because gossip rarely misses a member there. They get at
+    // most one extra push/pull after a join, from `#afterJoin`.
     if (table.size <= SCALE_THRESHOLD_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     this.#catchUpAt(this.#catchUpSchedule.request(nowMs));
   }
@@ -285,8 +294,8 @@ export class PushPull {
   }
 
   /**
-   * Whether the message has an unknown alive member. Members in other states are ignored, because a
-   * merge never adds them and they would look new every time.
+   * Whether the message lists an alive member that is not in the local table. Members in other
+   * states are ignored, because a merge never adds them and they would look new every time.
    */
   #hasNewMembers({ nodes }: PushPullMessage): boolean {
     const { table } = this.#context;

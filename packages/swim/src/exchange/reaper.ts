@@ -3,8 +3,8 @@
  *
  * Reaping leaves a tombstone with the member's incarnation (`tombstones.ts`). A member that was
  * reaped after failing is called *lost*. The reaper tries to reconnect to lost members in order to
- * heal partitions. It gives up after `lostMemberTimeoutMs`, because the address may be reassigned
- * to another cluster.
+ * heal partitions. It stops trying after `lostMemberTimeoutMs`, because the address may be
+ * reassigned to another cluster.
  *
  * Deviation: memberlist reaps only after probing every member (`resetNodes`). That takes hours in a
  * large cluster, and never happens if probing is disabled. memberlist also never reconnects to lost
@@ -18,13 +18,19 @@ import type { ExchangePartner, PushPull } from "./push-pull.ts";
 import { DAY_MS } from "../option-defaults.ts";
 import type { Timer } from "../core/timer-table.ts";
 
-/** The number of reaper runs per `gossipToTheDeadMs`, subject to the interval bounds below. */
+/**
+ * How many times the reaper runs per `gossipToTheDeadMs`, which is how long dead members stay in
+ * the table. The resulting interval is clamped to the bounds below.
+ */
 const RUNS_PER_WINDOW = 4;
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 60_000;
 /** Caps the exponential backoff between reconnect attempts to a lost member. */
 const MAX_BACKOFF_EXPONENT = 6;
-/** The average number of members in the cluster that make each scheduled reconnect attempt. */
+/**
+ * When a reconnect attempt to a lost member is due, only this many members of the cluster make it,
+ * on average. The other members skip the attempt.
+ */
 const RECONNECTING_MEMBERS = 3;
 
 interface LostMember {
@@ -88,8 +94,9 @@ export class Reaper {
 
   #addTombstone(name: string, incarnation: number, nowMs: number): void {
     const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
-    // Skip the tombstone if the incarnation exceeds the jump limit. A restarted member running an
-    // earlier release could not refute it, and would be locked out.
+    // Skip the tombstone if the incarnation exceeds the jump limit. After a restart, a member that
+    // runs an earlier release would reject a dead claim so far above its own incarnation. It would
+    // never refute the claim, so the tombstone would lock it out.
     if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
     this.#context.table.tombstones.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }
@@ -109,12 +116,15 @@ export class Reaper {
     const { options, table } = this.#context;
     const { lostMemberTimeoutMs = DAY_MS } = options;
     for (const [name, { diedMs }] of this.#lost) {
-      const isBack = !table.tombstones.has(name) && table.find(name) !== undefined;
-      if (isBack || nowMs - diedMs > lostMemberTimeoutMs) this.#lost.delete(name);
+      const hasRejoined = !table.tombstones.has(name) && table.find(name) !== undefined;
+      if (hasRejoined || nowMs - diedMs > lostMemberTimeoutMs) this.#lost.delete(name);
     }
   }
 
-  /** Contacts at most one lost member per run: after a large partition there may be very many. */
+  /**
+   * Tries to reconnect to at most one lost member per reaper run, because there may be very many
+   * after a large partition.
+   */
   #reconnectLostMember(nowMs: number): void {
     const { options, outbox, random, table } = this.#context;
     for (const [name, lost] of this.#lost) {

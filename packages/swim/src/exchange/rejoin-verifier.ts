@@ -13,12 +13,21 @@ import type { CoreContext } from "../core-context.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import type { ExchangePartner, PushPull } from "./push-pull.ts";
 
-/** A rate limit is needed because a peer back from a partition can send many stale claims. */
+/**
+ * The rate limit for verification push/pulls. After a partition heals, one peer can send stale
+ * alive claims about many dead members.
+ */
 const PUSH_PULLS_PER_SECOND = 5;
-/** The fraction of `probeTimeoutMs` to wait first, since a UDP refutation usually arrives. */
+/**
+ * The delay before a verification push/pull, as a fraction of `probeTimeoutMs`. A refutation
+ * usually arrives over UDP in this time, which makes the push/pull unnecessary.
+ */
 const DELAY_FRACTION = 1 / 5;
 
-/** Schedules at most one push/pull per member at a time. */
+/**
+ * Checks by push/pull whether a dead member has rejoined. At most one check is scheduled per member
+ * at a time.
+ */
 export class RejoinVerifier {
   readonly #context: CoreContext;
   readonly #pushPull: PushPull;

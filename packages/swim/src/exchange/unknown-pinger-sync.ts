@@ -6,7 +6,8 @@
  * behind that peers discard its events as old. See docs/evidence.md#other-optimisations for
  * measurements.
  *
- * Deviation: memberlist waits until a peer happens to pick it for a periodic push/pull.
+ * Deviation: memberlist waits until a peer happens to pick the restarted member for a periodic
+ * push/pull.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
@@ -14,7 +15,10 @@ import type { Endpoint } from "../endpoint.ts";
 
 /** How long to wait for the sender's alive message, in case the sender has only just joined. */
 const GRACE_PERIOD_MS = 500;
-/** The minimum time between these push/pulls, since any host can trigger one with a ping. */
+/**
+ * The minimum time between push/pulls with unknown senders. A limit is needed because any host can
+ * trigger such a push/pull with a ping.
+ */
 const COOLDOWN_MS = 5_000;
 
 /** The name and address of a ping's sender. */
@@ -23,7 +27,7 @@ export interface Pinger {
   readonly endpoint: Endpoint;
 }
 
-/** Handles one unknown sender at a time. */
+/** Starts push/pulls with the unknown senders of pings, one sender at a time. */
 export class UnknownPingerSync {
   readonly #context: CoreContext;
   readonly #exchange: (pinger: Pinger, nowMs: number) => void;

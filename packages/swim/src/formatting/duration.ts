@@ -27,7 +27,7 @@ const UNIT_NS = new Map<string, bigint>([
   ["m", 60_000_000_000n],
   ["h", 3_600_000_000_000n],
 ]);
-const WRITTEN_UNITS = [
+const OUTPUT_UNITS = [
   ["h", 3_600_000],
   ["m", 60_000],
   ["s", 1_000],
@@ -99,6 +99,6 @@ export function durationText(ms: number): string {
  */
 export function exactDuration(ms: number): string {
   if (ms === 0) return "0s";
-  const [unit, unitMs] = WRITTEN_UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1];
+  const [unit, unitMs] = OUTPUT_UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1];
   return `${ms / unitMs}${unit}`;
 }

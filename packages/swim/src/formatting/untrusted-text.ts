@@ -13,7 +13,10 @@ export function harmless(text: string): string {
   });
 }
 
-/** The `u` flag ensures that only lone surrogates match, and not valid surrogate pairs. */
+/**
+ * Matches control characters other than tab and newline, and the lone surrogates that `decodeName`
+ * uses for invalid UTF-8 bytes. The `u` flag prevents matches inside valid surrogate pairs.
+ */
 // oxlint-disable-next-line no-control-regex -- matching control characters is intended
 const UNPRINTABLE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u{dc80}-\u{dcff}]/gu;
 

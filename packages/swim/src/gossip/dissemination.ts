@@ -3,12 +3,14 @@
  * counterparts in memberlist are `gossip` in `state.go` and `sendMsg` in `net.go`.
  *
  * Every `gossipIntervalMs`, a member sends its queued broadcasts to `gossipFanout` random peers.
- * Each broadcast is transmitted λ·log n times, and push/pull covers any members that miss it
- * (`exchange/push-pull.ts`). A gossip strategy can send broadcasts earlier, skip rounds, and hold
- * back new broadcasts that it is about to send itself (`gossip-strategy.ts`).
+ * Each broadcast is transmitted about `retransmitMultiplier` · log n times in a cluster of n
+ * members, and push/pull covers any members that miss it (`exchange/push-pull.ts`). A gossip
+ * strategy can send broadcasts earlier, skip rounds, and hold back new broadcasts that it is about
+ * to send itself (`gossip-strategy.ts`).
  *
  * Deviation: packets to dead members do not count towards the retransmit limit. memberlist counts
- * them, so in a small cluster both transmissions of a dead message can be wasted on dead members.
+ * them, so in a small cluster, where a dead message may be sent only twice, both transmissions can
+ * be wasted on dead members.
  *
  * Source: behaviour specification §7; SWIM §4.1. Read next: `gossip-queue.ts`.
  */

@@ -5,8 +5,9 @@
  * Standard-gossip peers need special treatment:
  *
  * - Their parent in the broadcast tree forwards on their behalf (`strategies/broadcast-tree.ts`).
- * - A leaving member waits 450 ms, so that they receive its leave intent before the leave itself. A
- *   cluster of eager peers skips this wait (see docs/bench/cluster.md for measurements).
+ * - A leaving member waits 450 ms, so that these peers receive its Serf leave intent before its
+ *   SWIM leave message. A cluster of eager peers skips this wait (see docs/bench/cluster.md for
+ *   measurements).
  * - The delegate does not send them protocol extensions.
  *
  * An eager peer sets the high bit of its ping sequence numbers. memberlist counts from 1 and would
@@ -16,12 +17,15 @@ import type { CoreContext } from "../core-context.ts";
 import { chooseRows } from "../core/random-choice.ts";
 import type { MemberTable } from "../members/member-table.ts";
 
-/** The highest bit of a sequence number. */
+/** The highest bit of a ping's sequence number. A member sets it to advertise eager gossip. */
 export const EAGER_BIT = 0x8000_0000;
 
 /** Tracks which peers set `EAGER_BIT` in their latest ping. */
 export class EagerPeers {
-  /** Added to the sequence numbers of our pings. */
+  /**
+   * The value to add to the sequence numbers of our pings: `EAGER_BIT` if the local member uses
+   * eager gossip, otherwise 0.
+   */
   readonly capabilityBit: number;
   readonly #table: MemberTable;
   readonly #random: () => number;
@@ -38,7 +42,7 @@ export class EagerPeers {
     this.#localName = options.name;
   }
 
-  /** Whether the local member uses eager gossip. Disabling gossip rounds also disables it. */
+  /** Whether the local member uses eager gossip. It does not if gossip rounds are disabled. */
   get isLocalEager(): boolean {
     return this.capabilityBit !== 0;
   }
@@ -76,8 +80,8 @@ export class EagerPeers {
   }
 
   /**
-   * Returns `undefined` if the member has not pinged us since its last state change, because it may
-   * have restarted with a different implementation.
+   * Whether a member uses eager gossip. Returns `undefined` if the member has not pinged us since
+   * its last state change, because it may have restarted with a different implementation.
    */
   #isEager(row: number): boolean | undefined {
     const ping = this.#pings.get(this.#table.record(row).key.number);

@@ -27,7 +27,9 @@ const LARGEST_ENVELOPE_BYTES = 45 + 5 + 2 + compoundPartOverheadBytes;
 const SELF_CLAIM_LIMIT = 8;
 
 /**
- * - `join`: a member is new.
+ * The kind of a membership update, which the gossip strategy uses to decide how urgent it is.
+ *
+ * - `join`: a new member has joined.
  * - `update`: an alive member has new metadata.
  * - `suspicion`: a member is suspected, or refutes a suspicion.
  * - `failure`: a member is declared dead.
@@ -53,7 +55,10 @@ export interface Announcement {
 
 /** Options for selecting the broadcasts of a packet. */
 export interface TakeOptions {
-  /** The number of recipients. Each counts as one transmission of a membership update. */
+  /**
+   * The number of peers that will receive the packet. Each recipient counts as one transmission
+   * towards a membership update's retransmit limit.
+   */
   readonly copies: number;
   /** Skips broadcasts that have never been sent, except for claims about the local member. */
   readonly excludesFresh: boolean;
@@ -144,7 +149,8 @@ export class GossipQueue {
       parts.push(...updates);
       remaining -= sizeOf(updates);
     }
-    // `takeBroadcasts` cannot exclude unsent broadcasts, so skip the delegate if it has any.
+    // The delegate's `takeBroadcasts` cannot leave out broadcasts that have never been sent. If
+    // those must be excluded and the delegate has any, take nothing from the delegate.
     const skipsUserBroadcasts =
       excludesFresh && this.#context.delegate.hasFreshBroadcasts?.() === true;
     if (!skipsUserBroadcasts) this.userBroadcasts.fill(parts, remaining);

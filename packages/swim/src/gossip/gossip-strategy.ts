@@ -38,8 +38,8 @@ export interface GossipStrategy {
   /** Called before each periodic gossip round. Return false to skip the round. */
   roundBegins(nowMs: number): boolean;
   /**
-   * Whether the strategy is about to send the new broadcasts itself. If so, periodic rounds and
-   * piggybacking omit them.
+   * Whether the strategy is about to send the broadcasts that have not been sent yet. If so,
+   * periodic rounds and piggybacking omit those broadcasts.
    */
   readonly takesFreshBroadcasts: boolean;
   /** The time of the latest burst of joins or accusations, or `-Infinity` if there was none. */

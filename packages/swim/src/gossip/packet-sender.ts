@@ -18,7 +18,7 @@ export function supportsChecksums({ protocolMax }: MemberRecord): boolean {
 }
 
 export class PacketSender {
-  /** Set to false by `ChurnThrottle` to suspend compression during high churn. */
+  /** Whether packets may be compressed. `ChurnThrottle` sets this to false during high churn. */
   mayCompress = true;
   readonly #context: CoreContext;
 
@@ -45,7 +45,7 @@ export class PacketSender {
     for (let start = 0; start < parts.length; start += maxCompoundParts) {
       const isAll = parts.length <= maxCompoundParts;
       const chunk = isAll ? parts : parts.slice(start, start + maxCompoundParts);
-      this.#context.outbox.sendDatagram(target, this.#seal(chunk, checksum, mayCompress));
+      this.#context.outbox.sendDatagram(target, this.#encodePacket(chunk, checksum, mayCompress));
     }
   }
 
@@ -59,13 +59,13 @@ export class PacketSender {
     for (const record of records) {
       if (parts.length > maxCompoundParts || !supportsChecksums(record)) this.sendTo(record, parts);
       else {
-        checksummedPacket ??= this.#seal(parts, true, this.mayCompress);
+        checksummedPacket ??= this.#encodePacket(parts, true, this.mayCompress);
         this.#context.outbox.sendCopy(record.endpoint, checksummedPacket);
       }
     }
   }
 
-  #seal(parts: readonly Uint8Array[], checksum: boolean, mayCompress: boolean): Uint8Array {
+  #encodePacket(parts: readonly Uint8Array[], checksum: boolean, mayCompress: boolean): Uint8Array {
     const { options, settings } = this.#context;
     return sealPacket(parts, settings, { compress: options.compress && mayCompress, checksum });
   }

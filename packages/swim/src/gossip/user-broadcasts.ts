@@ -12,7 +12,10 @@ import { compoundPartOverheadBytes } from "../wire/compound.ts";
  * specification §6.
  */
 const PART_OVERHEAD_BYTES = compoundPartOverheadBytes + 1;
-/** After the delegate returns no broadcasts, this many packets reserve no space for it. */
+/**
+ * After the delegate returns no broadcasts, no space is reserved for it in this many packets, so
+ * that membership updates can use the whole packet.
+ */
 const PACKETS_WITHOUT_RESERVE = 3;
 export class UserBroadcasts {
   readonly #context: CoreContext;
@@ -22,7 +25,9 @@ export class UserBroadcasts {
     this.#context = context;
   }
 
-  /** How many of `freeBytes` to reserve in the next packet. */
+  /**
+   * Returns how many of `freeBytes` to reserve for the delegate's broadcasts in the next packet.
+   */
   reservedBytes(freeBytes: number): number {
     if (this.#context.delegate.takeBroadcasts === undefined) return 0;
     if (this.#packetsWithoutReserve > 0) {

@@ -22,7 +22,10 @@
 import type { Endpoint } from "../../endpoint.ts";
 import type { MemberTable } from "../../members/member-table.ts";
 
-/** Limits the CPU cost of sorting: ring rebuilds are at least 1 ms apart per this many members. */
+/**
+ * Limits the CPU time spent sorting the ring. With n members, the ring is rebuilt at most once
+ * every `n / SORTED_MEMBERS_PER_MS` milliseconds.
+ */
 const SORTED_MEMBERS_PER_MS = 50;
 /**
  * A ring key is `hash * NAME_NUMBER_RANGE + number`, using the fields of the member's `NameKey`.
@@ -33,8 +36,9 @@ const NAME_NUMBER_RANGE = 2 ** 21;
 /**
  * Returns the ring distances from a member to its targets.
  *
- * @param transmissionCount - the maximum number of targets, at least 1. Below log2(n), the targets
- *   are spaced further apart, and a broadcast needs more hops to reach every member.
+ * @param transmissionCount - the maximum number of targets, at least 1. If it is less than
+ *   log2(`memberCount`), the targets are spaced further apart, and a broadcast needs more hops to
+ *   reach every member.
  * @returns ascending distances starting at 1, or an empty array for a single member.
  *
  * @example
@@ -57,7 +61,7 @@ export class BroadcastTree {
   #ringKeys: Float64Array = new Float64Array(0);
   #localIndex = -1;
   #version = -1;
-  #sortedMs = -Infinity;
+  #rebuiltMs = -Infinity;
   /** The last result of `ringDistances`, with its arguments. */
   #cachedDistances = { memberCount: 0, transmissionCount: 0, distances: [] as readonly number[] };
 
@@ -89,7 +93,8 @@ export class BroadcastTree {
     const distances = this.#distances(transmissionCount);
     const maxRows = this.#hasDisjointSubtrees(transmissionCount) ? limit : transmissionCount;
     const rows: number[] = [];
-    // The loop appends each standard-gossip peer that it finds, so that we send on its behalf.
+    // The members whose children we send to, starting with the local member. Standard-gossip peers
+    // do not forward along the tree, so the loop appends each one that it finds.
     const senders = [{ ahead: 0, reach: subtreeSize }];
     for (const sender of senders) {
       for (const distance of distances) {
@@ -134,8 +139,8 @@ export class BroadcastTree {
   }
 
   /**
-   * Whether the ring can be split into disjoint subtrees, which requires log2(n) transmissions.
-   * Otherwise every member must forward to all its targets.
+   * Whether the ring can be split into disjoint subtrees. This requires that a member may send to
+   * at least log2(n) targets. Otherwise every member must forward to all its targets.
    */
   #hasDisjointSubtrees(transmissionCount: number): boolean {
     return transmissionCount >= Math.log2(this.#ringKeys.length);
@@ -157,7 +162,8 @@ export class BroadcastTree {
   }
 
   /**
-   * Walks up the tree from a member, through standard-gossip peers, looking for `source`.
+   * Finds the tree edge by which a broadcast from `source` reached a member. `source` is either the
+   * member's parent, or an ancestor that sent on behalf of the standard-gossip peers in between.
    *
    * @param behind - how far the starting member is behind the local member on the ring.
    * @param minDistance - only longer hops are considered, because hops get longer towards the root.
@@ -181,10 +187,10 @@ export class BroadcastTree {
         return this.#usesStandardGossip(row) ? Infinity : distance;
       }
       // If this parent uses standard gossip, `source` may be an ancestor sending on its behalf.
-      const isServed =
+      const isSentOnBehalf =
         this.#usesStandardGossip(row) &&
         this.#lastHopDistance(source, distances, behind + distance, distance) < Infinity;
-      if (isServed) return distance;
+      if (isSentOnBehalf) return distance;
     }
     return Infinity;
   }
@@ -198,9 +204,9 @@ export class BroadcastTree {
   #update(nowMs: number): void {
     const table = this.#table;
     if (this.#version === table.version) return;
-    if (nowMs - this.#sortedMs < table.size / SORTED_MEMBERS_PER_MS) return;
+    if (nowMs - this.#rebuiltMs < table.size / SORTED_MEMBERS_PER_MS) return;
     this.#version = table.version;
-    this.#sortedMs = nowMs;
+    this.#rebuiltMs = nowMs;
     this.#ringKeys = this.#sorted();
     this.#localIndex = this.#findLocalIndex();
   }
@@ -217,7 +223,10 @@ export class BroadcastTree {
     return ringKeys.subarray(0, count).sort();
   }
 
-  /** The local member stays on the ring after leaving, because it must broadcast its leave. */
+  /**
+   * Whether a member belongs on the ring. The ring has all live members, and also the local member
+   * after it has left, because it must still broadcast its leave.
+   */
   #isOnRing(row: number): boolean {
     return this.#table.isLive(row) || this.#table.record(row).name === this.#localName;
   }
@@ -234,7 +243,10 @@ export class BroadcastTree {
   }
 }
 
-/** Extracts `NameKey.number` from a ring key. This form is many times faster than `%`. */
+/**
+ * Extracts `NameKey.number` from a ring key. Dividing and subtracting is many times faster than
+ * `%`.
+ */
 function nameNumberOf(ringKey: number): number {
   return ringKey - Math.floor(ringKey / NAME_NUMBER_RANGE) * NAME_NUMBER_RANGE;
 }

@@ -1,11 +1,12 @@
 /**
  * Batches event forwarding during a burst.
  *
- * The collector (`event-collector.ts`) only takes over after members have observed a high event
- * rate. If hundreds of members send an event simultaneously, every member would receive one
- * datagram per event. A member that has just forwarded a few packets therefore buffers further
- * events briefly, per target. Events from different origins can share a packet, because the
- * receiver's subtree depends only on the last hop.
+ * Under steady load, one member (the collector, `event-collector.ts`) batches everyone's events,
+ * but it only starts once members have observed a high event rate. That is too late if hundreds of
+ * members send an event simultaneously: every member would receive one datagram per event. A member
+ * that has just forwarded a few packets therefore buffers further events briefly, in one packet per
+ * target. Events from different origins can share a packet, because where the receiver forwards
+ * them depends only on which member sent it the packet.
  *
  * Batching adds up to `BATCH_DELAY_MS` per hop, but never delays an event at its origin.
  *
@@ -21,7 +22,10 @@ import type { PacketSender } from "../packet-sender.ts";
 
 /** The maximum batching delay per hop. */
 const BATCH_DELAY_MS = 5;
-/** The burst of packets allowed without batching. It refills by one per `BATCH_DELAY_MS`. */
+/**
+ * How many packets can be forwarded in quick succession before batching starts. This is the
+ * capacity of a token bucket that gains one token per `BATCH_DELAY_MS`.
+ */
 const UNBATCHED_PACKETS = 2;
 
 interface Packet {
@@ -48,7 +52,11 @@ export class BurstBatcher {
     this.#sender = sender;
   }
 
-  /** @param parts - encoded messages that fit into one packet. */
+  /**
+   * Sends messages to the targets, immediately or, during a burst, after a short batching delay.
+   *
+   * @param parts - encoded messages that fit into one packet.
+   */
   forward(targets: readonly MemberRecord[], parts: readonly Uint8Array[], nowMs: number): void {
     if (targets.length === 0) return;
     if (this.#waiting.size === 0) {

@@ -3,9 +3,9 @@
  * have missed updates. There are two triggers:
  *
  * - A mass join, in which a tenth of the cluster joins within about a second. Members then disagree
- *   about the broadcast tree.
- * - A burst of accusations and refutations, typically after a partition. The push/pulls help
- *   refutations arrive before the suspicions expire.
+ *   about the broadcast tree, so broadcasts miss some of them.
+ * - A burst of accusations and refutations, typically after a partition. The push/pulls help the
+ *   refutations to reach every member before the suspicions expire.
  *
  * A catch-up costs one full state transfer per member. Tag changes, leaves and a few joins in a
  * large cluster therefore do not trigger it, since the tree delivers these updates reliably.

@@ -2,9 +2,9 @@
  * Batches membership updates during high churn, when members join, leave or change their metadata
  * several times a second.
  *
- * Eager rounds are delayed so that more updates share a packet, and the delay scales with the size
- * of a growing cluster (docs/evidence.md#other-optimisations). Compression is suspended too,
- * because a mass join is CPU-bound rather than network-bound.
+ * Eager gossip rounds are delayed so that more updates share a packet. While the cluster is
+ * growing, the delay is proportional to its size (docs/evidence.md#other-optimisations).
+ * Compression is suspended too, because a mass join is CPU-bound rather than network-bound.
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
@@ -21,9 +21,15 @@ const HIGH_CHURN_THRESHOLD = 6;
 const HALF_LIFE_MS = 500;
 /** Each recent update adds this much to the batch delay. */
 const DELAY_PER_CHANGE_MS = 2;
-/** The maximum batch delay in a cluster that is not growing. During growth, it is the minimum. */
+/**
+ * The maximum batch delay in a cluster that is not growing. While the cluster is growing, this is
+ * the minimum delay instead.
+ */
 const MAX_STEADY_DELAY_MS = 80;
-/** During growth, the delay scales with cluster size, which gives the seed time to serve joins. */
+/**
+ * The batch delay per member while the cluster is growing. A longer delay means less gossip, which
+ * leaves the seed time to serve joins.
+ */
 const DELAY_PER_MEMBER_MS = 5;
 const MAX_GROWTH_DELAY_MS = 400;
 /** Compression stays off for this long after high churn ends. */

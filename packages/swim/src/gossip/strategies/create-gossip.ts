@@ -7,7 +7,11 @@ import { EagerPeers } from "../eager-peers.ts";
 import { EagerGossip } from "./eager-gossip.ts";
 import { StandardGossip } from "./standard-gossip.ts";
 
-/** @param catchUp - schedules an extra push/pull (see `catch-up-trigger.ts`). */
+/**
+ * Creates the gossip layer, with the eager or standard strategy as the options require.
+ *
+ * @param catchUp - schedules an extra push/pull. Called after a mass join or a partition.
+ */
 export function createGossip(
   context: CoreContext,
   catchUp: (nowMs: number) => void,

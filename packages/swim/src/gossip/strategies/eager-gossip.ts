@@ -36,13 +36,17 @@ import { BroadcastTree } from "./broadcast-tree.ts";
 import { PacketLossThrottle } from "./packet-loss-throttle.ts";
 
 /**
- * The maximum fan-out of an event, including sends on behalf of standard-gossip peers. A single
- * eager member can therefore cover a cluster of this size.
+ * The maximum number of peers to which one member sends an event. This includes the peers that it
+ * sends to on behalf of standard-gossip peers, which do not forward along the tree. A single eager
+ * member can therefore cover a cluster of this size.
  */
 const MAX_EVENT_TARGETS = 64;
 /** The minimum time between eager rounds. Broadcasts queued in the meantime are batched. */
 const MIN_ROUND_INTERVAL_MS = 5;
-/** Burst batching is off up to this cluster size, as a socket can buffer one event per member. */
+/**
+ * `BurstBatcher` is used only in clusters larger than this. In a smaller cluster, a socket can
+ * buffer a simultaneous event from every member.
+ */
 const BURST_BATCHING_THRESHOLD_MEMBERS = 64;
 /** Limits the packets per target in one round, to avoid overflowing the target's socket buffer. */
 const PACKETS_PER_TARGET = 12;
@@ -80,10 +84,13 @@ export class EagerGossip implements GossipStrategy {
   #isRateLimited = false;
   /** The next eager round sends only to targets whose ring distance is below this value. */
   #subtreeSize = 0;
-  /** Whether the next eager round also sends to the collector. */
+  /**
+   * Whether the next eager round also sends to the collector, which is the member that batches
+   * everyone's events while the event rate is high.
+   */
   #sendsToCollector = false;
 
-  /** @param catchUp - schedules an extra push/pull (see `catch-up-trigger.ts`). */
+  /** @param catchUp - schedules an extra push/pull. Called after a mass join or a partition. */
   constructor(
     context: CoreContext,
     { broadcasts, eagerPeers, sender }: EagerGossipParts,
@@ -119,8 +126,8 @@ export class EagerGossip implements GossipStrategy {
   }
 
   userBroadcastsQueued(count: number, nowMs: number): void {
-    // Check the rate before counting these events, because the collector has not seen them yet and
-    // may not be batching.
+    // Decide whether to use the collector before adding these events to the measured rate. The
+    // collector has not seen them yet, so its own measurement may be too low for it to batch.
     const usesCollector = this.#collector.isUsed(nowMs);
     this.#collector.note(count, nowMs);
     this.#scheduleEventRound({ count, usesCollector }, nowMs);
@@ -205,8 +212,8 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Returns the recipients that the rate limits allow. Standard-gossip peers are dropped first (see
-   * `STANDARD_PEER_RATE_FRACTION`).
+   * Returns the recipients that the rate limits allow. Standard-gossip peers have a lower limit, so
+   * they are dropped first.
    *
    * @returns `undefined` if the packet must not be sent at all.
    */
@@ -220,8 +227,9 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Charges one token for every target in the full tree, even if we forward to fewer. Otherwise a
-   * member with a small subtree could send to a standard-gossip peer at a much higher rate than the
+   * Returns whether the rate limit allows a packet to go to standard-gossip peers. It charges one
+   * token for each of our targets in the full tree, even if we forward to fewer. Otherwise a member
+   * with a small subtree could send to a standard-gossip peer at a much higher rate than the
    * originator is allowed to.
    */
   #takeStandardPeerTokens(nowMs: number): boolean {
@@ -230,8 +238,9 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Metadata updates are forwarded only to our subtree. Other updates go to all targets, because
-   * they may have changed the ring.
+   * Returns how far along the ring a membership update must be forwarded. Metadata updates normally
+   * go only to our subtree. Other updates go to all targets (`Infinity`), because they may have
+   * changed the ring.
    */
   #subtreeSizeOf({ source, topic }: Announcement, nowMs: number): number {
     if (topic !== "update" || source === undefined || this.#churn.isChurnHigh(nowMs)) {
@@ -277,10 +286,12 @@ export class EagerGossip implements GossipStrategy {
   /** Runs an eager round, sending queued broadcasts to the tree targets or the collector. */
   #sendRound(nowMs: number): void {
     const isChurnHigh = this.#churn.isChurnHigh(nowMs);
-    // During high churn, members disagree about the ring, so save half of the transmissions for
-    // periodic rounds.
+    // During high churn, members disagree about the ring, so the tree misses some of them. Save
+    // half of the transmissions for periodic rounds, which pick random peers.
     const limit = Math.ceil(this.#transmissionLimit / (isChurnHigh ? 2 : 1));
-    // Membership updates need no extra fan-out, as every member forwards them to all its targets.
+    // If membership updates are queued, do not raise the fan-out to send on behalf of
+    // standard-gossip peers. Every member forwards these updates to all its targets, which gives
+    // enough redundancy.
     const maxTargets = this.#broadcasts.depth > 0 ? limit : MAX_EVENT_TARGETS;
     const rows = this.#tree.targets(limit, nowMs, this.#subtreeSize, maxTargets);
     const subtreeSize = this.#subtreeSize;
@@ -319,9 +330,9 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Picks recently dead members as extra recipients, at the same rate as periodic rounds would.
-   * Dead members are not in the tree, but a member wrongly declared dead must find out in order to
-   * refute.
+   * Picks recently dead members as extra recipients, as often as the random choice of a periodic
+   * round would pick them. Dead members are not in the tree, but a member wrongly declared dead
+   * must find out in order to refute.
    */
   #chooseDeadTargets(liveTargetCount: number, nowMs: number): readonly MemberRecord[] {
     const { options, random, table } = this.#context;

@@ -20,7 +20,9 @@ const HALF_LIFE_MS = 500;
 /** Members use the collector above this rate: about sixteen events per second. */
 const USE_COLLECTOR_THRESHOLD = 12;
 /**
- * The collector starts batching at a lower rate, since members measure slightly different rates.
+ * The collector batches above this rate: about twelve events per second. It is lower than
+ * `USE_COLLECTOR_THRESHOLD` because members measure slightly different rates, and the collector
+ * must already be batching when they start sending to it.
  */
 const BATCHING_THRESHOLD = 9;
 /** The base batch delay. Each recent event adds one millisecond. */
@@ -85,7 +87,10 @@ export class EventCollector {
     return Math.min(MIN_BATCH_DELAY_MS + this.#rate.amount(nowMs), MAX_BATCH_DELAY_MS);
   }
 
-  /** Whether to skip an events-only periodic round because the tree is delivering the events. */
+  /**
+   * Whether to skip a periodic round that would carry only events, because the tree is already
+   * delivering them.
+   */
   skipsRound(intervalMs: number, nowMs: number): boolean {
     return (
       this.#rate.amount(nowMs) > SKIP_ROUNDS_THRESHOLD &&

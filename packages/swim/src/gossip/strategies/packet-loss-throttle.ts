@@ -20,18 +20,22 @@
 import { RateMeter } from "../../core/rate-meter.ts";
 import type { UpdateTopic } from "../gossip-queue.ts";
 
-/** One incident causes up to four updates: a suspicion, two confirmations and a refutation. */
+/**
+ * The most updates that a single false suspicion causes: the suspicion, two confirmations and a
+ * refutation. Throttling starts when there are more recent updates than this.
+ */
 const UPDATES_PER_INCIDENT = 4;
 const HALF_LIFE_MS = 10_000;
 /**
  * Throttling is disabled below this retransmit limit, because periodic rounds alone would miss too
- * many members (a fraction e⁻ᵗ for t transmissions).
+ * many members. With t transmissions per member, random gossip misses a fraction e⁻ᵗ of them.
  */
 const MIN_TRANSMISSIONS = 8;
 
 /**
- * Tracks each topic separately, so that false suspicions do not delay updates about a real crash or
- * restart.
+ * Decides which updates wait for a periodic round, and which rounds are skipped. Suspicions,
+ * failures and refuted failures are measured separately, so that false suspicions do not delay
+ * updates about a real crash or restart.
  */
 export class PacketLossThrottle {
   readonly #rates = {
