@@ -1,5 +1,6 @@
 /**
- * User events: sends them, and delivers each once and in its sender's order. This file connects the parts that do it:
+ * Sends user events, and delivers each event once and in the order in which its sender sent it.
+ * This file connects the components:
  *
  *     local ─► rate limiter ─┬─► event-log ─► fifo-delivery ─► delivery-pipeline ─► the user
  *     gossip, push/pull ─────┤       │
@@ -41,8 +42,9 @@ const UNSENT_SHARE = 1 / 2;
 const EVENT_ID_BYTES = 17;
 
 /**
- * How an event arrived. `fetched` means by anti-entropy or push/pull. `old` means that a join
- * response listed it as history, so it is logged for deduplication but not delivered.
+ * How an event arrived, and how old it was on arrival. `fetched` means by anti-entropy or
+ * push/pull. `old` means that a join response included it as an event from before the join, so it
+ * is logged for deduplication but not delivered.
  */
 export interface EventOrigin {
   readonly way: "gossip" | "fetched" | "old";
@@ -64,7 +66,10 @@ export class UserEvents {
   readonly repair: EventRepair;
   readonly largeEventSender: LargeEventSender;
   readonly #context: SerfContext;
-  /** The number of local events sent after leaving. They are never handed off to a peer. */
+  /**
+   * The number of events that this member sent after it left. No peer is asked to confirm them, so
+   * shutdown reports them as unsent.
+   */
   #sentAfterLeaveCount = 0;
   /** The `copyHash` of each event that was delivered without an event ID before the restart. */
   #savedCopyHashes = new Set<number>();
@@ -89,7 +94,7 @@ export class UserEvents {
     if (time > this.log.minimumTime) this.log.minimumTime = time;
   }
 
-  /** Continues from the positions in a snapshot. */
+  /** Restores the event clock and each session's delivery position from a snapshot. */
   restore({ copies, eventLamportTime, runs = [] }: RecoveredState, nowMs: number): void {
     this.#savedCopyHashes = new Set(copies);
     if (this.#context.witness("event", eventLamportTime, "snapshot")) {
@@ -101,7 +106,12 @@ export class UserEvents {
       this.runs.restore(SenderSession.fromSnapshot(position, cluster, nowMs));
   }
 
-  /** @throws {SerfError} `event-too-large`, `event-limit`, or `not-alive` after shutdown. */
+  /**
+   * Checks the size of a local user event and passes it to the rate limiter, which sends or queues
+   * it.
+   *
+   * @throws {SerfError} `event-too-large`, `event-limit`, or `not-alive` after shutdown.
+   */
   send(name: string, given: Payload | undefined, coalesce: boolean, nowMs: number): void {
     checkArgument("event name", name, argumentKinds.text);
     const view = payloadBytes(given);
@@ -137,7 +147,8 @@ export class UserEvents {
    */
   handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
     const { firstSync, queues } = this.#context;
-    // Drop gossip until the join response identifies the old events. New events are fetched later.
+    // Until the join response arrives, this member cannot tell new events from events that predate
+    // its join, so drop them all. The new ones are fetched from peers later.
     if (nowMs < firstSync.holdsUntilMs) return NOT_FORWARDED;
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return NOT_FORWARDED;
@@ -197,8 +208,9 @@ export class UserEvents {
       if (lamportTime < this.log.evictedBelow) return this.#rejectTooOld(message, way);
       event.isSkipped = way === "old";
       event.shouldDeliver = !event.isSkipped;
-      // Save a hash to detect a copy with an ID after a restart. Only push/pull can strip an ID, so
-      // gossiped events do not need this.
+      // Save the event's hash in the snapshot, so that it is not delivered again if it arrives with
+      // its event ID after a restart. Gossiped events do not need this, because only push/pull can
+      // strip an ID.
       if (way === "fetched" && context.usesEventIds) {
         context.snapshot?.recordCopy(copyHash(event));
       }
@@ -234,8 +246,8 @@ export class UserEvents {
   }
 
   /**
-   * Drops an event that is too old to deduplicate. A gossiped event is reported, because it is
-   * probably new. Old events in a push/pull are normal.
+   * Drops an event that is too old to deduplicate. The drop is reported only for a gossiped event,
+   * which is probably new to this member. A push/pull routinely contains old events.
    */
   #rejectTooOld({ lamportTime, name }: UserEventMessage, way: EventOrigin["way"]): undefined {
     if (way !== "gossip") return;

@@ -11,7 +11,7 @@ import type { PushPullStateMessage } from "../wire/message.ts";
  * separate groups.
  */
 const FORMATION_GRACE_MS = 30_000;
-/** A single member that joins is not a cluster. */
+/** The minimum number of members on each side of a merge. With fewer, it is an ordinary join. */
 const MIN_CLUSTER_SIZE = 2;
 
 /** Emits the `clusters-merged` report. */
@@ -59,10 +59,10 @@ export class ClusterMergeDetector {
   }
 
   /**
-   * Detects a machine that was moved to a new cluster with its old snapshot and has joined both
-   * clusters. Only that machine can detect the merge, because each cluster sees a single member
-   * join. A peer belongs to a different cluster if it shares no live member and no cluster ID with
-   * the snapshot.
+   * Detects that this machine was moved to a new cluster with its old snapshot, and has joined both
+   * the old cluster and the new one. No other member can detect this merge, because each cluster
+   * sees only a single member join. A peer belongs to a different cluster if it shares no live
+   * member and no cluster ID with the snapshot.
    */
   #observeRestarted(state: PushPullStateMessage, { alive, cluster, failed }: RecoveredState): void {
     const seen = this.#seenSinceRestart;

@@ -89,7 +89,8 @@ export class MessageDispatcher {
     const { queues, registry } = this.#context;
     if (membership.handleJoinIntent(join, nowMs))
       membership.forwardJoinIntent(join, unshareBytes(bytes));
-    // Count the duplicate only if this is the member's latest intent. It may have left since.
+    // Count the message as a duplicate only if this join is still the member's latest intent. The
+    // member may have left since it joined.
     else if (registry.find(join.node)?.statusTime === join.lamportTime)
       queues.noteDuplicateJoin(join);
   }

@@ -1,7 +1,8 @@
 /**
  * Exchanges user events by push/pull, which also works when UDP is blocked. A state contains the
- * events of the last 512 Lamport times. Our members add the event sync state (`standing`), which
- * gives a new member its start offsets. Event IDs are checked in the same way as for gossip.
+ * events of the last 512 Lamport times. Our members add an anti-entropy digest, cluster IDs and
+ * session reports (the `standing` field), which tell a new member where to start delivering each
+ * sender's events. Event IDs are checked in the same way as for gossip.
  *
  * Deviation: HashiCorp Serf sends its last 512 events to every peer, regardless of age. Here only a
  * join response includes them all, to allow a replay. Other states include only events received
@@ -30,7 +31,7 @@ import { ID_SPAN, type SessionReport, type EventSyncState } from "../wire/sessio
 export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
 /** Events are merged in slices of this size, so that the member can handle packets in between. */
 export const SLICE_BYTES = 262_144;
-/** The policies that imply that this member initiated a join to another cluster. */
+/** The policies for old events that apply only when this member itself initiated the join. */
 const LOCAL_JOIN_MODES = new Set<OldEventPolicy>(["replay", "skip-all", "skip-listed"]);
 
 type EventPart = Pick<PushPullStateMessage, "events" | "standing">;
@@ -60,20 +61,23 @@ export class PushPullEvents {
   }
 
   /**
+   * Builds the event-related fields of an outgoing push/pull state.
+   *
    * @param partnerName - the peer's name if this member initiates the push/pull, otherwise
-   * `undefined`.
+   *   `undefined`.
    */
   write(isJoin: boolean, partnerName: string | undefined): EventPart {
     const { firstSync, usesEventIds, lineage, nowMs, registry } = this.#context;
     const { repair, reports, runs } = this.#events;
-    const answersJoin = isJoin && partnerName === undefined;
+    const isJoinResponse = isJoin && partnerName === undefined;
     const metMs =
       partnerName === undefined
         ? registry.lastAddedMs
         : (registry.find(partnerName)?.firstSeenMs ?? nowMs);
-    // Except in a join response, omit events from before the first sync. They are either of unknown
-    // age, or local events intended only for the first cluster.
-    const firstMs = answersJoin ? undefined : firstSync.atMs;
+    // Except in a join response, omit events from before this member's first push/pull. Their age
+    // is unknown, or they are local events meant only for the first cluster that this member
+    // joined.
+    const firstMs = isJoinResponse ? undefined : firstSync.atMs;
     const events = this.#slots(
       firstMs === undefined ? undefined : Math.max(firstMs, metMs - JOIN_PROPAGATION_MS),
     );
@@ -81,7 +85,7 @@ export class PushPullEvents {
     const standing = {
       summary: repair.digest(nowMs),
       lineage: lineage.report(partnerName === undefined ? "answer" : "request", nowMs),
-      runs: answersJoin ? reports.forJoinResponse(nowMs) : undefined,
+      runs: isJoinResponse ? reports.forJoinResponse(nowMs) : undefined,
       retired: runs.retiredReports(nowMs),
     };
     return { events, standing };
@@ -99,7 +103,7 @@ export class PushPullEvents {
     else if (clockTime !== undefined && isFirst) {
       events.raiseMinimumTime(clockTime - BigInt(this.#context.options.eventBufferSlots));
     }
-    if (isFirst) this.#begin(state, mergeContext, nowMs);
+    if (isFirst) this.#handleFirstSync(state, mergeContext, nowMs);
     else if (standing === undefined && LOCAL_JOIN_MODES.has(oldEvents) && !this.#listsSelf(state)) {
       events.joinTimes.noteStandardSeed(state, nowMs);
     }
@@ -117,12 +121,12 @@ export class PushPullEvents {
       this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
     } else {
       if (runs !== undefined && mergeResult === "adopted") this.#applyStartOffsets(runs, [], nowMs);
-      // A join response contains events of any age, so leave events with IDs to anti-entropy, which
-      // applies the start offsets.
-      const isTaken = ({ ageMs = 0, serial }: StateEvent): boolean =>
+      // A join response contains events of any age. Leave those with event IDs to anti-entropy,
+      // which fetches only the events that were sent after this member joined.
+      const shouldMerge = ({ ageMs = 0, serial }: StateEvent): boolean =>
         serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
       this.#queue(
-        oldEvents === "skip-listed" ? messages : messages.filter(isTaken),
+        oldEvents === "skip-listed" ? messages : messages.filter(shouldMerge),
         oldEvents,
         nowMs,
       );
@@ -132,7 +136,7 @@ export class PushPullEvents {
     events.handleRepair(standing.summary, nowMs);
   }
 
-  #begin(state: PushPullStateMessage, { oldEvents }: MergeContext, nowMs: number): void {
+  #handleFirstSync(state: PushPullStateMessage, { oldEvents }: MergeContext, nowMs: number): void {
     const { firstSync, lineage } = this.#context;
     const { joinTimes, localSession, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
@@ -142,8 +146,8 @@ export class PushPullEvents {
     }
     const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
     if (isOwnCluster) localSession.restampAll(nowMs);
-    // An unrelated member is joining this one. Treat that as a cluster merge, so that the earlier
-    // local events stay history.
+    // An unrelated member is joining this member. Treat that as a cluster merge, so that the events
+    // that this member sent earlier are not delivered to the newcomer.
     else if (localSession.session !== undefined) {
       lineage.isNew = false;
       localSession.confirmAll();
@@ -173,7 +177,8 @@ export class PushPullEvents {
   }
 
   /**
-   * Applies the start offsets in a join response, lowering them to include the `replayed` events.
+   * Applies the start offsets (the first sequence number to deliver in each session) from a join
+   * response. A session with events in `replayed` starts at the first of those events instead.
    */
   #applyStartOffsets(
     runs: readonly SessionReport[],
@@ -229,14 +234,14 @@ export class PushPullEvents {
 
   #mergeSlice(nowMs: number): void {
     const restBytes = this.#waitingBytes - SLICE_BYTES;
-    for (const [message, way] of this.#waiting) {
+    for (const [message, origin] of this.#waiting) {
       if (this.#waitingBytes <= restBytes) {
         this.#context.timers.set(nowMs, (dueMs) => this.#mergeSlice(dueMs));
         return;
       }
       this.#waiting.delete(message);
       this.#waitingBytes -= eventBytes(message);
-      this.#events.admit(message, way, nowMs);
+      this.#events.admit(message, origin, nowMs);
     }
   }
 

@@ -18,7 +18,7 @@ import { QueryClockSync } from "../queries/query-clock-sync.ts";
 import { ClusterMergeDetector } from "./cluster-merge-detector.ts";
 import { PushPullEvents } from "./push-pull-events.ts";
 
-/** Joins from a received state that have not been merged yet. */
+/** The join intents from a received push/pull state that have not been merged yet. */
 interface WaitingJoins {
   readonly entries: Iterator<readonly [node: string, lamportTime: LamportTime]>;
   /** Members that have left, according to the state. */
@@ -26,14 +26,18 @@ interface WaitingJoins {
 }
 
 /**
- * The size of `#sentStates`. Several seeds may resolve to this member, and each push/pull with
- * itself produces two states.
+ * The number of sent states that are remembered in order to detect a push/pull with this member
+ * itself. Several seed addresses may resolve to this member, and each such push/pull produces two
+ * states.
  */
 const SENT_LIMIT = 16;
 
 /** Intents are merged in slices of this size, so that the member can handle packets in between. */
 const INTENT_SLICE = 1_024;
-/** If more intents than this are pending, they are merged synchronously. */
+/**
+ * If more intents than this are waiting, they are merged in one go instead of in slices, which
+ * bounds the backlog.
+ */
 const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 
 /** Encodes the local state, and merges the states of peers. */
@@ -58,7 +62,12 @@ export class PushPullState {
     this.#queryClock = new QueryClockSync(context);
   }
 
-  /** @param partnerName - as in `SwimDelegate.localState`. */
+  /**
+   * Encodes the local state for a push/pull.
+   *
+   * @param partnerName - the peer's name if this member initiates the push/pull, otherwise
+   *   `undefined`.
+   */
   encode(isJoin: boolean = false, partnerName?: string): Uint8Array {
     const { clocks, registry } = this.#context;
     const statusTimes = new Map<string, LamportTime>();
@@ -96,19 +105,20 @@ export class PushPullState {
     this.#merges.observe(state, nowMs);
     this.#queryClock.observe(state, nowMs);
     const { firstSync, registry } = this.#context;
-    const isBelieved = this.#witnessClocks(state, joins === false ? "state" : "join");
+    const isClockPlausible = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
     // A state without members only transports large events, so it does not count as a sync.
-    const isMeeting = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
-    const circumstances = {
+    const isSync = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
+    const mergeContext = {
       oldEvents: joins === false ? undefined : joins.takeOldEvents(state.statusTimes ?? []),
-      // Ignore an implausible clock. As the minimum time, it would block all events without an ID.
-      clockTime: isBelieved ? state.eventLamportTime : undefined,
-      isFirst: isMeeting && firstSync.atMs === undefined,
+      // Ignore an implausible event clock. It could otherwise become the minimum Lamport time for
+      // delivery, which would block all events without an event ID.
+      clockTime: isClockPlausible ? state.eventLamportTime : undefined,
+      isFirst: isSync && firstSync.atMs === undefined,
     };
-    this.#events.merge(state, circumstances, nowMs);
-    if (isMeeting) firstSync.markSynced(nowMs);
-    if (isMeeting) this.#detectFirstSync(bytes);
+    this.#events.merge(state, mergeContext, nowMs);
+    if (isSync) firstSync.markSynced(nowMs);
+    if (isSync) this.#detectFirstSync(bytes);
   }
 
   /**
@@ -124,9 +134,10 @@ export class PushPullState {
   }
 
   /**
-   * Witnesses the last time that each of the peer's clocks issued, which is its value minus one.
+   * Advances the local Lamport clocks to match the peer's. A clock's value is the next time that it
+   * will issue, so each local clock witnesses the peer's value minus one.
    *
-   * @returns whether the event clock is plausible.
+   * @returns whether the peer's event clock is plausible.
    */
   #witnessClocks(state: PushPullStateMessage, source: "state" | "join"): boolean {
     const witness = (clock: keyof Clocks, time: LamportTime): boolean =>
@@ -158,8 +169,8 @@ export class PushPullState {
   }
 
   #mergeJoins(joins: WaitingJoins, nowMs: number): void {
-    const isCrowded = this.#waitingIntents > WAITING_INTENTS_LIMIT;
-    for (let count = 0; count < INTENT_SLICE || isCrowded; count += 1) {
+    const isOverLimit = this.#waitingIntents > WAITING_INTENTS_LIMIT;
+    for (let count = 0; count < INTENT_SLICE || isOverLimit; count += 1) {
       const next = joins.entries.next();
       if (next.done === true) return;
       const [node, lamportTime] = next.value;
@@ -172,9 +183,10 @@ export class PushPullState {
 }
 
 /**
- * Returns the status time to send. A state cannot express `leaving`, so a peer would read the
- * leave's time as a join, ignore the real leave intent, and report a failure. A leaving member is
- * therefore listed with the preceding time.
+ * Returns the Lamport time at which to list a member in a push/pull state. A `leaving` member is
+ * listed with the time just before its leave intent, because a state cannot express `leaving`. A
+ * peer would otherwise take the leave's time for a join, ignore the real leave intent as stale, and
+ * report the member as failed.
  *
  * Deviation: HashiCorp Serf lists the time of the leave.
  */
@@ -182,7 +194,10 @@ function advertisedStatusTime({ status, statusTime }: RegistryEntry): LamportTim
   return status === "leaving" && statusTime > 0n ? statusTime - 1n : statusTime;
 }
 
-/** When each of these members left; 0 if the state has no time for it. */
+/**
+ * Returns the Lamport time at which each member in `left` left the cluster, or 0 if the state has
+ * no time for that member.
+ */
 function leaveTimesOf(
   left: ReadonlySet<string>,
   { statusTimes }: PushPullStateMessage,

@@ -7,7 +7,7 @@ import type { SerfContext } from "../serf-context.ts";
 import { UnreachableSeeds } from "./unreachable-seeds.ts";
 import { TargetClusterDetector } from "./target-cluster-detector.ts";
 
-/** How many calls may wait. */
+/** The maximum number of `join` calls that may be queued. */
 const WAITING_LIMIT = 1_024;
 
 interface WaitingJoin {
@@ -20,7 +20,7 @@ interface WaitingJoin {
 /** How to handle the past user events contained in a join's push/pull state. */
 export type OldEventPolicy =
   | "deliver"
-  /** The caller of the join has asked for the old events too. */
+  /** For a join whose caller has asked for past events: deliver them, however old they are. */
   | "replay"
   /** For a new member: never deliver an event that predates this state. */
   | "skip-all"
@@ -30,26 +30,30 @@ export type OldEventPolicy =
    */
   | "skip-listed"
   /**
-   * For a rejoin of the same cluster: ignore the events in this state, because they may come from a
-   * merged cluster. Missed events are recovered in the usual way.
+   * For a rejoin of the same cluster: ignore the events in this state, because they may be the
+   * history of another cluster that has merged with this one in the meantime. Anti-entropy or a
+   * later push/pull recovers the events that this member missed.
    */
   | "leave-out";
 
 /** Runs joins one at a time, in FIFO order. */
 export class JoinQueue {
-  /** Addresses that have not answered yet. */
+  /** The seeds that did not respond to an otherwise successful join and are being retried. */
   readonly seeds: UnreachableSeeds;
   readonly targetCluster: TargetClusterDetector;
   readonly #context: SerfContext;
   readonly #membership: Membership;
   readonly #waiting: WaitingJoin[] = [];
   #current: WaitingJoin | undefined;
-  /** What this member knew when the current join began. */
+  /**
+   * The number of known members and the names of the failed members when the current join began.
+   */
   #before = { memberCount: 0, failed: new Set<string>() };
   /** Whether any join has reached a peer. */
   #hasJoined = false;
   /**
-   * Set if a join with `ignoreOldEvents` found no peer. The option then applies to the first sync.
+   * Whether a join with `ignoreOldEvents` found no peer. If so, the option stays in effect until
+   * the first push/pull with a peer, even if that peer initiates the join.
    */
   #stillIgnoresOldEvents = false;
 
@@ -83,7 +87,11 @@ export class JoinQueue {
     return isOwnCluster ? "leave-out" : "skip-listed";
   }
 
-  /** @throws {SerfError} `not-alive`. */
+  /**
+   * Starts a join, or queues it if another join is running.
+   *
+   * @throws {SerfError} `not-alive`, or `join-failed` if too many joins are queued.
+   */
   join(
     targets: readonly JoinTarget[],
     options: { readonly ignoreOldEvents: boolean; readonly isPolled?: boolean },

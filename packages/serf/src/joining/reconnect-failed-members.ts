@@ -12,7 +12,9 @@ import type { ReconnectSource } from "./reconnect-loop.ts";
 const RECENT_ATTEMPTS = 3;
 
 /**
- * Contacts each failed member about once per `reconnectIntervalMs` across the whole cluster.
+ * Returns a reconnect source for failed members. Across the whole cluster, each failed member is
+ * contacted about once per `reconnectIntervalMs`.
+ *
  * Source: Serf specification §15.
  */
 export function failedMemberSource(
@@ -35,10 +37,12 @@ export function failedMemberSource(
 }
 
 /**
- * Extra attempts with a bias towards recent failures, while failed members outnumber live ones. A
- * member makes only one uniform attempt per round, so among hundreds of dead members it would need
- * an hour to find a partitioned one. The k-th most recent failure is chosen with probability 1 / (k
- * · (k + 1)).
+ * Returns a reconnect source that makes extra attempts while failed members outnumber live ones,
+ * and favours recent failures. The k-th most recent failure is chosen with probability 1/(k·(k+1)).
+ *
+ * With `failedMemberSource` alone, a member makes at most one attempt per round and picks the
+ * target uniformly at random. Among hundreds of dead members, it would need an hour to find one
+ * that is only partitioned.
  *
  * Deviation: HashiCorp Serf makes only the uniform attempt.
  */

@@ -3,7 +3,8 @@
  *
  * For example, every Vagrant machine has 10.0.2.15, and every Docker host has 172.17.0.1. Two
  * members that advertise such an address can join, because the join uses the seed address.
- * Afterwards, each member's probes go to itself, so it declares its peer failed.
+ * Afterwards, the probes that each member sends to its peer arrive at its own machine, so it
+ * declares the peer failed.
  */
 import type { Endpoint } from "@x/swim";
 import { isLoopback } from "@x/swim/address/internal";

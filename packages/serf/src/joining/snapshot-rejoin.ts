@@ -32,15 +32,21 @@ const BACKOFF_LIMIT = 64;
  * missing peers are probably starting up too.
  */
 const FIRST_DELAY_SHARE = 1 / 8;
-/** The average number of attempts across the cluster in each of the first rounds. */
+/**
+ * The minimum number of reconnect attempts per round, as an average across the whole cluster. It
+ * applies to the first rounds.
+ */
 const MIN_ATTEMPTS_PER_ROUND = 2;
 /**
- * The cap on cluster-wide attempts per round. The number of attempts doubles with the backoff, so
- * that an address known to only one member is still tried within a few rounds.
+ * The maximum number of reconnect attempts per round, as an average across the whole cluster. The
+ * number doubles along with the backoff until it reaches this limit, so that an address known to
+ * only one member is still tried within a few rounds.
  */
 const MAX_ATTEMPTS_PER_ROUND = 16;
 
-/** Tries the members of the snapshot until all are found. */
+/**
+ * Contacts the members listed in the snapshot until all of them are found or the retries expire.
+ */
 export class SnapshotRejoin implements ReconnectSource<KnownMember> {
   readonly #context: SerfContext;
   readonly #membership: Membership;
@@ -67,7 +73,8 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
         .sort((a, b) => a.shuffleKey - b.shuffleKey);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
     this.#endMs = nowMs + this.#context.options.reconnectTimeoutMs;
-    // Snapshots of earlier releases have no failure dates.
+    // Snapshots from earlier releases do not record when a member failed. For those members, record
+    // the current time.
     for (const name of recovered.failed.keys()) this.#context.snapshot?.recordAbsent(name);
     this.#context.missing.start(this.#members);
     if (this.#members.length === 0) return;
@@ -98,8 +105,8 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
   }
 
   contact(member: KnownMember, nowMs: number): void {
-    this.#attemptJoin(member, nowMs, (hasAnswered) => {
-      if (hasAnswered) this.#membership.reannounce(this.#context.nowMs);
+    this.#attemptJoin(member, nowMs, (hasResponded) => {
+      if (hasResponded) this.#membership.reannounce(this.#context.nowMs);
     });
   }
 
@@ -110,18 +117,23 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
     let member = this.#members[index];
     while (member !== undefined && !missing.has(member.name)) member = this.#members[++index];
     if (member === undefined) return this.#retryLater(nowMs);
-    this.#attemptJoin(member, nowMs, (hasAnswered) => {
-      if (!hasAnswered) return this.#attemptJoinFrom(index + 1, this.#context.nowMs);
+    this.#attemptJoin(member, nowMs, (hasResponded) => {
+      if (!hasResponded) return this.#attemptJoinFrom(index + 1, this.#context.nowMs);
       this.#membership.announce(this.#context.clocks.member.time, this.#context.nowMs);
       this.#startReconnecting();
     });
   }
 
-  /** @param settled - not called if this member has left meanwhile. */
+  /**
+   * Makes one attempt to join a member from the snapshot.
+   *
+   * @param settled - receives whether the member responded. Not called if the local member has left
+   *   in the meantime.
+   */
   #attemptJoin(
     { name, address, target }: KnownMember,
     nowMs: number,
-    settled: (hasAnswered: boolean) => void,
+    settled: (hasResponded: boolean) => void,
   ): void {
     this.#context.report({ kind: "rejoin-attempted", name, address });
     this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
@@ -151,8 +163,10 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
   }
 
   /**
-   * @returns `undefined` for this member itself, and for an invalid address, since people may edit
-   * a snapshot.
+   * Converts a snapshot entry to a join target.
+   *
+   * @returns `undefined` if the entry is this member itself or its address is invalid, which can
+   *   happen if someone has edited the snapshot.
    */
   #targetOf(name: string, address: string): JoinTarget | undefined {
     const { name: self, options } = this.#context;

@@ -20,7 +20,7 @@ export class TargetClusterDetector {
   readonly #context: SerfContext;
   readonly #localSession: LocalSession;
   readonly #addresses = new Map<string, true>();
-  /** Whether a join that fails is tried again. */
+  /** Whether the caller will retry a join that fails. */
   #willRetry = false;
 
   constructor(context: SerfContext, localSession: LocalSession) {
@@ -52,8 +52,8 @@ export class TargetClusterDetector {
    */
   noteOutcome(targets: readonly JoinTarget[], { failures }: JoinOutcome, nowMs: number): void {
     const failed = new Set(failures.map(({ target }) => target));
-    const hasAnswer = this.#withoutSelf(targets).some((target) => !failed.has(target));
-    if (hasAnswer && this.#context.registry.size > 1) this.#localSession.markJoined(nowMs);
+    const hasResponse = this.#withoutSelf(targets).some((target) => !failed.has(target));
+    if (hasResponse && this.#context.registry.size > 1) this.#localSession.markJoined(nowMs);
     else if (!this.#willRetry) this.#localSession.isJoining = false;
   }
 

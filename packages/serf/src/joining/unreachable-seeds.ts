@@ -27,7 +27,7 @@ const BACKOFF_LIMIT = 64;
 interface Seed {
   readonly target: JoinTarget;
   readonly expiresMs: number;
-  /** The member clock at the join. */
+  /** The value of the membership Lamport clock when the join failed to reach this seed. */
   readonly joinTime: LamportTime;
   /** The current backoff, as a multiple of `seedRetryMs`. */
   backoff: number;
@@ -38,7 +38,7 @@ interface Seed {
 export class UnreachableSeeds implements ReconnectSource<Seed> {
   readonly #context: SerfContext;
   readonly #membership: Membership;
-  /** Keyed by `ip:port`, oldest first. */
+  /** The seeds to retry, keyed by `ip:port`, oldest first. */
   readonly #unreachable = new Map<string, Seed>();
 
   constructor(context: SerfContext, membership: Membership) {
@@ -55,11 +55,12 @@ export class UnreachableSeeds implements ReconnectSource<Seed> {
     const { reconnectTimeoutMs, seedRetryMs } = this.#context.options;
     if (joinedCount === 0 || seedRetryMs === 0) return;
     const failed = new Set(failures.map(({ target }) => target));
-    // A host name may resolve to several addresses. One that answers is enough.
+    // A host name may resolve to several addresses. If any of them responded, do not retry the
+    // rest.
     const nameOf = ({ group, text }: JoinTarget): string => group ?? text;
-    const answered = new Set(targets.filter((target) => !failed.has(target)).map(nameOf));
+    const responded = new Set(targets.filter((target) => !failed.has(target)).map(nameOf));
     for (const target of failed) {
-      if (answered.has(nameOf(target))) continue;
+      if (responded.has(nameOf(target))) continue;
       const key = endpointText(target.endpoint);
       this.#unreachable.delete(key);
       const seed = {

@@ -13,7 +13,8 @@ import type { SerfContext } from "../serf-context.ts";
 const POLL_INTERVAL_MS = 10;
 
 /**
- * Hands off the events accepted so far, waiting for at most `broadcastTimeoutMs`.
+ * Sends the local user events that have been accepted so far, and waits until a peer confirms them
+ * or `broadcastTimeoutMs` has passed.
  *
  * @param settled - called once, with the number of events that were reported as unsent.
  */
@@ -24,21 +25,24 @@ export function handOffEvents(
   settled: (unsentCount: number) => void,
 ): void {
   const { largeEventSender, localSession, rateLimiter, repair } = events;
-  // Ignore later events, so that an application that keeps sending cannot block the leave.
+  // Wait only for the events accepted up to this point, so that an application that keeps sending
+  // cannot block the leave.
   const acceptedCount = rateLimiter.sentCount + rateLimiter.waitingCount;
   let offerMs = startMs;
   const check = (nowMs: number): void => {
     const { firstSync, queues, registry } = context;
     const laterCount = rateLimiter.sentCount - acceptedCount;
-    const openCount = Math.max(0, localSession.unconfirmedCount - Math.max(0, laterCount));
-    const partner = openCount > 0 ? repair.choosePartner() : undefined;
+    const outstandingCount = Math.max(0, localSession.unconfirmedCount - Math.max(0, laterCount));
+    const partner = outstandingCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
-    // A member that has just joined may still turn out to support confirmations.
+    // A peer that has just joined may not have sent an anti-entropy message yet, but may still be
+    // able to confirm the events.
     const hasNewMember = nowMs - registry.lastAddedMs < JOIN_PROPAGATION_MS;
-    // A failed partner suggests a partition, even while other members are still listed as alive.
+    // If an anti-entropy partner has failed, there may be a partition, even while other members are
+    // still listed as alive. The partner may then come back and confirm the events.
     const mayFindPartner = isLast || hasNewMember || repair.hasFailedPartner;
     const isCutOff = mayFindPartner && (firstSync.isAwaited || registry.failed.size > 0);
-    const unconfirmedCount = partner !== undefined || isCutOff ? openCount : 0;
+    const unconfirmedCount = partner !== undefined || isCutOff ? outstandingCount : 0;
     const isSent = laterCount > 0 || (laterCount === 0 && !queues.hasFreshEvents);
     if (acceptedCount === 0 || (isSent && largeEventSender.isDone && unconfirmedCount === 0)) {
       return settled(0);

@@ -31,13 +31,17 @@ import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { minSuspicionMs, profileTiming, type Timer } from "@x/swim/core/internal";
 
-/** The maximum fraction of peers that may be held. */
+/**
+ * The maximum fraction of peers that may be held, that is, reported as failed although they are
+ * alive. If more peers are flapping, the problem is probably local or in the network.
+ */
 const MAX_HELD_SHARE = 1 / 3;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 /**
- * A failure declared within this fraction of the accuser's minimum suspicion timeout is attributed
- * to a refused connection, which halves the timeout. The cause is inferred from timing because only
+ * A failure does not count as flapping if the suspicion lasted less than this fraction of the
+ * minimum suspicion timeout of the member that declared the failure. Such a short suspicion implies
+ * a refused connection, which halves the timeout. The cause is inferred from timing because only
  * some members observe the refused connection.
  */
 const EARLY_FAILURE_SHARE = 3 / 4;
@@ -48,7 +52,9 @@ interface FlapHistory {
   suspicionCount: number;
   /** Whether the member has reached the flap threshold and will be held when it recovers. */
   isFlapping: boolean;
-  /** The time of the member's latest failure, refuted suspicion or release from a hold. */
+  /**
+   * The last time that the member failed, refuted a suspicion, or was released from the held state.
+   */
   lastIncidentMs: number;
   /** The Lamport time of the member's latest intent, recorded when the member last failed. */
   statusTime: LamportTime;
@@ -114,13 +120,14 @@ export class FlapDamping {
     if (isEarlyFailure || this.#outages.isOutage(nowMs)) return;
     history.failureCount += 1;
     this.#updateFlapping(history);
-    if (!this.#isShareSmall()) this.#releaseAll(nowMs);
+    if (!this.#isWithinShareLimit()) this.#releaseAll(nowMs);
   }
 
   /**
-   * The minimum suspicion timeout to assume for an accuser that does not advertise its timeout.
-   * Such an accuser either uses the profile defaults or is an older release, presumably configured
-   * like the local member. The lower of those two timeouts is used.
+   * The minimum suspicion timeout to assume when the member that declared a failure does not
+   * advertise its own timeout. Such a member either uses the profile defaults, or runs an older
+   * release and is presumably configured like the local member. The lower of those two timeouts is
+   * used.
    */
   get #assumedMinSuspicionMs(): number {
     const { options, swim } = this.#context;
@@ -137,7 +144,7 @@ export class FlapDamping {
     const { flapStableMs, flapWindowMs } = this.#context.options;
     const history = this.#histories.get(entry.name);
     if (history === undefined || !history.isFlapping) return false;
-    if (entry.statusTime > history.statusTime || !this.#isShareSmall()) return false;
+    if (entry.statusTime > history.statusTime || !this.#isWithinShareLimit()) return false;
     // A member that was down for longer than the flap window is no longer flapping.
     if (nowMs - history.lastIncidentMs > flapWindowMs) return false;
     history.isHeld = true;
@@ -149,7 +156,10 @@ export class FlapDamping {
     return true;
   }
 
-  /** Records that the member is suspected, and cancels its release timer. */
+  /**
+   * Records that the member is suspected. If the member is held, this cancels the timer that would
+   * report it as alive again.
+   */
   noteSuspected(name: string): void {
     this.#outages.beginSuspicion(name);
     const history = this.#histories.get(name);
@@ -168,7 +178,7 @@ export class FlapDamping {
   #countSuspicion(history: FlapHistory, nowMs: number): void {
     if (history.suspicionCount === 0) this.#suspectedCount += 1;
     history.suspicionCount += 1;
-    if (this.#isShareSmall(this.#suspectedCount)) return;
+    if (this.#isWithinShareLimit(this.#suspectedCount)) return;
     for (const each of this.#histories.values()) each.suspicionCount = 0;
     this.#suspectedCount = 0;
     this.#ignoresSuspicionsUntilMs = nowMs + this.#context.options.flapWindowMs;
@@ -210,7 +220,8 @@ export class FlapDamping {
   }
 
   /**
-   * Records the time of an incident in the member's history, creating the history if needed.
+   * Records the time of a failure or refuted suspicion in the member's history, creating the
+   * history if needed.
    *
    * @returns the history, or `undefined` if damping is disabled or the table is full.
    */
@@ -262,7 +273,7 @@ export class FlapDamping {
     this.#flappingCount += 1;
   }
 
-  #isShareSmall(count: number = this.#flappingCount): boolean {
+  #isWithinShareLimit(count: number = this.#flappingCount): boolean {
     const otherCount = this.#context.registry.size - 1;
     return count <= Math.floor(otherCount * MAX_HELD_SHARE);
   }

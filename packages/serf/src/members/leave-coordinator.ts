@@ -57,7 +57,8 @@ export class LeaveCoordinator {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
     this.#leaveSettled = settled;
-    // Stay in the `alive` state during the handoff, so that a pending first join can succeed.
+    // Stay in the `alive` state while waiting for a peer to confirm the local events. The first
+    // join may still be pending, and it must succeed for any peer to receive them.
     handOffEvents(this.#context, this.#events, nowMs, (unsentCount) => {
       if (unsentCount > 0) onUnsent?.(unsentCount);
       this.#context.state = "leaving";

@@ -16,10 +16,13 @@ import type { PushPullStateMessage } from "../../wire/message.ts";
 import type { LineageReport } from "../../wire/session-codec.ts";
 import { judgeSettling, receivedAllSessions } from "./settling-rules.ts";
 
-/** The maximum size of `#listedBySeed`. */
+/**
+ * The maximum number of member names that are remembered from the member lists of standard-gossip
+ * seeds.
+ */
 const SEED_MEMBER_LIMIT = 65_536;
 
-/** Describes the peer that sent a lineage. */
+/** Describes a peer that has sent its lineage (its history of cluster IDs). */
 export interface PeerInfo {
   readonly name: string;
   /** When the peer and this member first listed each other as members. */
@@ -35,16 +38,20 @@ export class JoinTimes {
   /** The event clock at the most recent join or cluster merge. */
   #latestJoinLamportTime: LamportTime = 0n;
   /**
-   * After a start from a snapshot, the startup time and the Lamport time of the last saved event.
+   * Set only if this member started from a snapshot. Holds the startup time and the Lamport time of
+   * the last event in the snapshot.
    */
   #restart: { readonly atMs: number; readonly savedTime: LamportTime } | undefined;
   /** Whether a push/pull has listed any member from the snapshot. */
   #hasMetSavedMember = false;
-  /** When the settling period started, or `undefined` if this member is settled. */
+  /**
+   * When this member started waiting to learn the sessions of a newly discovered cluster, or
+   * `undefined` if it is not waiting.
+   */
   #unsettledSinceMs: number | undefined;
   /**
-   * When a standard-gossip seed first listed each member, keyed by `nameHash`. See
-   * `noteStandardSeed`.
+   * The members that a standard-gossip seed has listed, keyed by `nameHash`. Each value is the time
+   * at which this member joined that seed's cluster.
    */
   readonly #listedBySeed = new Map<number, number>();
 
@@ -67,7 +74,10 @@ export class JoinTimes {
     return Math.max(this.atMs, lineage.sinceMs(cluster) ?? nowMs);
   }
 
-  /** Returns the event clock when this member joined a cluster. Earlier events have lower times. */
+  /**
+   * Returns the value of the event clock when this member joined the given cluster. Events sent
+   * before that join have lower Lamport times.
+   */
   lamportTimeIn(cluster: number): LamportTime {
     const isOwn = this.#context.lineage.sinceMs(cluster) === -Infinity;
     return isOwn
@@ -82,9 +92,9 @@ export class JoinTimes {
   }
 
   /**
-   * Whether this member knows the sessions of every cluster in its lineage. Until then, the
-   * snapshot keeps the old cluster ID, so that a restart does not replay the other cluster's
-   * history.
+   * Whether this member is *settled*: it knows the sender sessions of every cluster that has merged
+   * with its own. While it is unsettled, the snapshot keeps the old cluster ID, so that a restart
+   * does not replay the other cluster's events from before the merge.
    */
   get isSettled(): boolean {
     return this.#unsettledSinceMs === undefined;
@@ -103,9 +113,11 @@ export class JoinTimes {
    * Returns the Lamport time up to which events count as old, for a session that has no position in
    * the snapshot. This applies only to the two kinds of snapshot without a cluster ID:
    *
-   * - HashiCorp Serf and our first releases save no positions, so the last event's time is used.
-   * - An unsettled member saves a position for every session that it knows. It has delivered
-   * nothing from other sessions, so its join time is used.
+   * - A snapshot from HashiCorp Serf or from our first releases has no positions. The Lamport time
+   *   of its last event is used.
+   * - A snapshot from a member that was still learning its cluster's sessions has a position for
+   *   every session that the member knew. The member delivered nothing from other sessions, so the
+   *   Lamport time of its join is used.
    *
    * @param beganMs - when the session started. The result is `undefined` for a session that started
    * after the restart.
@@ -148,8 +160,8 @@ export class JoinTimes {
 
   /**
    * Records the members that a standard-gossip seed lists. Such a seed sends no cluster ID, so a
-   * later contact with one of those members looks like a cluster merge. That merge is then
-   * backdated to `enteredMs`.
+   * later contact with one of those members looks like a cluster merge. This record allows that
+   * merge to be backdated to `enteredMs`, the time at which this member joined the seed's cluster.
    */
   noteStandardSeed({ leftMembers, statusTimes }: PushPullStateMessage, enteredMs: number): void {
     for (const [name] of statusTimes ?? []) {
@@ -164,7 +176,11 @@ export class JoinTimes {
     for (const name of leftMembers ?? []) this.#listedBySeed.delete(nameHash(name));
   }
 
-  /** Merges a peer's lineage, and updates the settling period. */
+  /**
+   * Merges a peer's lineage (its history of cluster IDs) into the local lineage. Also restarts or
+   * ends the settling period, during which this member learns the sessions of a newly discovered
+   * cluster.
+   */
   mergePeerLineage(
     other: LineageReport,
     { name, listsSessions, sinceMs }: PeerInfo,

@@ -1,5 +1,6 @@
 /**
- * Records when a session's events arrived, in order to propose start offsets to peers.
+ * Records when a session's events arrived. This member uses the times to tell a new peer its start
+ * offset: the first sequence number that the peer should deliver.
  *
  * Each retained event has a timestamp. For other events, only bounds are known: the times of the
  * session's first event, its last event and its newest evicted event.
@@ -18,7 +19,10 @@ export interface StartOffsetProposal {
   readonly begin: number;
   /** Whether some evicted events below `begin` may have been sent after the peer joined. */
   readonly isUnsure: boolean;
-  /** The timestamp of the event before `begin`. `-Infinity` if there is none, or if `isUnsure`. */
+  /**
+   * The timestamp of the last event that the peer will skip, just before `begin`. `-Infinity` if
+   * the peer skips no events, or if `isUnsure` is set.
+   */
   readonly skippedMs: number;
 }
 
@@ -45,7 +49,9 @@ export class SessionTimestamps {
   }
 
   /**
-   * Records the newest event. Its Lamport time is ignored unless it is below the local `clockTime`.
+   * Records the arrival time and Lamport time of the session's newest event. The Lamport time is
+   * ignored unless it is below `clockTime`, the value of the local event clock. A higher time means
+   * that the clock has not accepted it.
    */
   noteLastEvent(lastMs: number, lastTime: LamportTime, clockTime: LamportTime): void {
     this.lastMs = lastMs;
@@ -84,7 +90,10 @@ export class SessionTimestamps {
     return { begin, isUnsure, skippedMs };
   }
 
-  /** Whether to withhold a proposal because another peer may be able to make a better one. */
+  /**
+   * Whether to leave it to other members to tell a new peer its start offset. This is the case if
+   * this member is unsure of the offset and another member may know it exactly.
+   */
   shouldDeferToPeers(
     { begin, isUnsure }: StartOffsetProposal,
     sinceMs: number,
@@ -92,8 +101,9 @@ export class SessionTimestamps {
   ): boolean {
     // Other peers may still have the events that this member has evicted.
     if (isUnsure && nowMs - this.#lastEvictedMs < EVENT_RETENTION_MS) return true;
-    // If the last skipped event predates its sender's join, the sender may restamp it for up to a
-    // minute. Only the sender knows whether that has happened.
+    // The last event that the peer would skip may have been sent before its sender joined. For up
+    // to a minute, the sender may reset such an event's timestamp to its join time, and the peer
+    // should then receive the event. Only the sender knows whether that has happened.
     return (
       begin > 1 && Math.min(sinceMs, nowMs) < this.#beforeJoinMs(begin - 1) + EVENT_RETENTION_MS
     );

@@ -1,6 +1,7 @@
 /**
- * Decides when a member is *settled*, meaning that it knows the sessions of every cluster in its
- * lineage. `README.md` explains why the snapshot must wait for that.
+ * Decides when a member is *settled*, meaning that it knows the sender sessions of every cluster
+ * that has merged with its own. Until then, the snapshot keeps the old cluster ID, so that a
+ * restart does not replay the other cluster's events. See `README.md` for details.
  */
 import type { LineageReport } from "../../wire/session-codec.ts";
 import type { LineageMergeResult } from "./cluster-lineage.ts";
@@ -8,7 +9,10 @@ import type { LineageMergeResult } from "./cluster-lineage.ts";
 /** The time that a connected member needs to learn the sessions of a newly discovered cluster. */
 export const SETTLE_MS = 30_000;
 
-/** Whether a new member has received a complete session list from a peer with no recent merge. */
+/**
+ * Whether a new member has learned all of the cluster's sessions from one join response. The peer's
+ * list counts as complete only if its cluster has not merged with another within `SETTLE_MS`.
+ */
 export function receivedAllSessions(
   result: LineageMergeResult,
   peer: Pick<LineageReport, "clusters"> & { readonly listsSessions: boolean },
@@ -18,12 +22,12 @@ export function receivedAllSessions(
 }
 
 /** Decides whether merging a peer's lineage restarts the settling period or finishes it. */
-export function judgeSettling(facts: {
+export function judgeSettling(inputs: {
   readonly knewAllClusters: boolean;
   readonly hasAllSessions: boolean;
-  /** 0 if the member is already settled. */
+  /** How long the current settling period has lasted, or 0 if the member is already settled. */
   readonly unsettledForMs: number;
 }): "restart" | "finish" | "unchanged" {
-  if (!facts.knewAllClusters && !facts.hasAllSessions) return "restart";
-  return facts.unsettledForMs > SETTLE_MS ? "finish" : "unchanged";
+  if (!inputs.knewAllClusters && !inputs.hasAllSessions) return "restart";
+  return inputs.unsettledForMs > SETTLE_MS ? "finish" : "unchanged";
 }
