@@ -3,6 +3,8 @@
  */
 export interface Aead {
   /**
+   * Encrypts and authenticates `plaintext`. `additionalData` is authenticated but not encrypted.
+   *
    * @param key - 16, 24 or 32 bytes.
    * @param nonce - 12 bytes, never used twice with one key.
    * @returns ciphertext followed by the 16-byte tag.
@@ -13,7 +15,11 @@ export interface Aead {
     plaintext: Uint8Array,
     additionalData: Uint8Array,
   ): Uint8Array;
-  /** @returns the plaintext, or `undefined` when the tag does not verify. Never throws on bad input. */
+  /**
+   * Verifies and decrypts the output of `seal`. It never throws on bad input.
+   *
+   * @returns the plaintext, or `undefined` when the tag does not verify.
+   */
   open(
     key: Uint8Array,
     nonce: Uint8Array,

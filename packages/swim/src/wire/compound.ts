@@ -10,7 +10,7 @@ import { MessageType } from "./message.ts";
 /** The maximum number of parts in a compound message. Source: wire specification §8. @internal */
 export const maxCompoundParts = 255;
 
-/** The size of the type byte and the count. */
+/** The size of a compound message's header: one byte for the type and one for the part count. */
 export const COMPOUND_HEAD_BYTES = 2;
 
 /** The size of each part's entry in the length table. @internal */
@@ -78,7 +78,11 @@ export function walkCompound(
   return 0;
 }
 
-/** @throws {WireError} `truncated` if the count or the length table is incomplete. */
+/**
+ * Returns the number of parts that a compound message declares.
+ *
+ * @throws {WireError} `truncated` if the count or the length table is incomplete.
+ */
 export function partCount(bytes: Uint8Array): number {
   const count = bytes[1];
   const headBytes = COMPOUND_HEAD_BYTES + compoundPartOverheadBytes * (count ?? 0);

@@ -35,12 +35,15 @@ export function compressEnvelope(bytes: Uint8Array): Uint8Array {
   return writer.finish();
 }
 
-/** Shorter messages rarely compress enough to make up for the 16-byte envelope. */
+/**
+ * The size below which messages are not compressed. They rarely shrink enough to make up for the
+ * 16-byte compression envelope.
+ */
 const MIN_COMPRESSIBLE_BYTES = 96;
 
 /**
- * Compresses a message if that makes it smaller. Short messages and acks are skipped, which saves
- * an idle member about 5% of its CPU time.
+ * Compresses a message if that makes it smaller. It does not even try for short messages and acks,
+ * which saves an idle member about 5% of its CPU time.
  */
 export function compressIfShorter(bytes: Uint8Array): Uint8Array {
   if (bytes.length < MIN_COMPRESSIBLE_BYTES || bytes[0] === MessageType.ack) return bytes;
@@ -58,21 +61,24 @@ export function openCompressEnvelope(bytes: Uint8Array, maxBytes: number): Uint8
   return notEmpty(decompressLzw(compressedBytes(bytes), maxBytes));
 }
 
-/** Decompresses an envelope incrementally, because its contents may be several megabytes. */
+/**
+ * Decompresses an envelope in steps, so that several megabytes of content do not block the event
+ * loop in one go.
+ */
 export class CompressEnvelope {
-  readonly #expansion: LzwDecompression;
+  readonly #decompression: LzwDecompression;
 
   /**
    * @param bytes - must not be modified until decompression has finished.
    * @throws {WireError} if the envelope is malformed or uses an unknown algorithm.
    */
   constructor(bytes: Uint8Array, maxBytes: number) {
-    this.#expansion = new LzwDecompression(compressedBytes(bytes), maxBytes);
+    this.#decompression = new LzwDecompression(compressedBytes(bytes), maxBytes);
   }
 
   /** How many bytes have been decompressed so far. */
   get expandedBytes(): number {
-    return this.#expansion.writtenBytes;
+    return this.#decompression.writtenBytes;
   }
 
   /**
@@ -82,7 +88,9 @@ export class CompressEnvelope {
    * @throws {WireError} if the data is malformed, too large or empty.
    */
   advance(moreBytes: number): Uint8Array | undefined {
-    return this.#expansion.advance(moreBytes) ? notEmpty(this.#expansion.takeBytes()) : undefined;
+    return this.#decompression.advance(moreBytes)
+      ? notEmpty(this.#decompression.takeBytes())
+      : undefined;
   }
 }
 

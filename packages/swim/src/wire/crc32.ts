@@ -11,8 +11,8 @@
 export type Crc32 = (bytes: Uint8Array) => number;
 
 /**
- * The lookup table. It is built lazily because the loop triggers V8's optimising compiler, which
- * adds 3.5 MiB to an agent's memory use.
+ * The CRC lookup table, built on first use. Building it triggers V8's optimising compiler, which
+ * would add 3.5 MiB to the memory use of an agent that never needs the table.
  */
 let remainders: Int32Array | undefined;
 
@@ -23,6 +23,8 @@ function remainderOf(byte: number): number {
 }
 
 /**
+ * Computes a CRC-32 in pure JavaScript.
+ *
  * @example
  * portableCrc32(Uint8Array.of(0x61)).toString(16); // => "e8b7be43"
  */

@@ -3,8 +3,9 @@
  * 12-byte nonce, the ciphertext and a 16-byte tag.
  *
  * Version 0 pads the plaintext to 16-byte blocks, and version 1 uses no padding. The version byte
- * is not authenticated, so a packet still decrypts if an attacker changes it from 1 to 0. For that
- * reason, every padding byte is validated.
+ * is not authenticated, so a packet still decrypts if an attacker changes it from 1 to 0. The end
+ * of the plaintext would then be stripped as padding, so every padding byte is validated to detect
+ * the change.
  *
  * Source: wire specification §4.1, §13.
  */

@@ -47,7 +47,11 @@ export class WireError extends Error {
   /** A machine-readable error code. */
   readonly code: WireErrorCode;
 
-  /** @param message - a human-readable description, which must not include untrusted input. */
+  /**
+   * Creates an error with the given code.
+   *
+   * @param message - a human-readable description, which must not include untrusted input.
+   */
   constructor(code: WireErrorCode, message: string) {
     super(message);
     this.name = "WireError";

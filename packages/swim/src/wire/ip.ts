@@ -151,7 +151,12 @@ function ipv6Bytes(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** @param isLast - whether `text` ends the address, the only place where dotted IPv4 is allowed. */
+/**
+ * Parses the colon-separated groups on one side of an IPv6 address's `::`, or of the whole address
+ * if it has no `::`.
+ *
+ * @param isLast - whether `text` ends the address, the only place where dotted IPv4 is allowed.
+ */
 function ipv6Groups(text: string, isLast: boolean): number[] | undefined {
   if (text === "") return [];
   const groups: number[] = [];

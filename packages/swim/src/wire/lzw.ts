@@ -6,9 +6,9 @@
  * table entries. The code width depends only on the number of data codes since the last clear, so
  * the decoder can derive it.
  *
- * Both directions process short blocks of equal-width codes, which helps V8. If the first call to a
- * loop runs for a long time, V8 optimises the loop for that call alone, and later calls take 50%
- * longer. Many short calls avoid this.
+ * The encoder and decoder call their inner loop once for each short block of equal-width codes,
+ * instead of once for the whole input. If the first call to a function loops for a long time, V8
+ * optimises the loop for that call alone, and later calls take 50% longer.
  *
  * Source: wire specification §7; T. Welch, "A technique for high-performance data compression",
  * IEEE Computer 17 (6), 1984.
@@ -29,7 +29,10 @@ const CODES_PER_TABLE = 3838;
 /** The number of uncompressed bytes processed per block. */
 const BLOCK_BYTES = 1_024;
 
-/** Returns the table entry at which codes grow by one bit, or `atMaxWidth` if they cannot grow. */
+/**
+ * Returns the table entry number at which the code width grows from `width` to `width + 1` bits. If
+ * `width` is already the maximum, it returns `atMaxWidth`.
+ */
 function nextSwitch(width: number, atMaxWidth: number): number {
   return width === MAX_CODE_BITS ? atMaxWidth : FIRST_ENTRY + (1 << width) - END_CODE;
 }
@@ -47,16 +50,19 @@ export function compressLzw(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * The fast path of the encoder's dictionary, indexed by prefix code. Each element packs the first
- * byte seen after that prefix (8 bits) with the resulting code (12 bits), or is −1 if unused. This
- * table serves two thirds of the lookups, in a quarter of the memory that `slots` takes.
+ * The first level of the encoder's dictionary, which maps a prefix code and the next byte to a new
+ * code. This array is indexed by prefix code, and holds only the first byte that was seen after
+ * each prefix. An element packs that byte (8 bits) with the resulting code (12 bits), or is −1 if
+ * unused. It serves two thirds of the lookups, in a quarter of the memory of the second level,
+ * `slots`.
  */
 const firstFollowers = new Int32Array(LAST_ENTRY + 1);
 
 /**
- * The rest of the encoder's dictionary, as an open-addressing hash table. Each slot packs a prefix
- * code (12 bits), the next byte (8 bits) and the resulting code (12 bits), or is 0 if free. Short
- * inputs use only part of the table, because clearing all of it is slow.
+ * The second level of the encoder's dictionary: an open-addressing hash table for the entries that
+ * are not in `firstFollowers`. Each slot packs a prefix code (12 bits), the next byte (8 bits) and
+ * the resulting code (12 bits), or is 0 if free. Short inputs use only part of the table, because
+ * clearing all of it is slow.
  */
 const slots = new Int32Array(16_384);
 
@@ -69,10 +75,9 @@ class LzwCompression {
   readonly #bytes: Uint8Array;
   readonly #output: Uint8Array<ArrayBuffer>;
   readonly #slotBits: number;
-  /**
-   * The offset of the next input byte. `#prefix` is the code of the pending match that ends here.
-   */
+  /** The offset of the next input byte. */
   #at = 1;
+  /** The code of the input that has been matched so far but not yet written. */
   #prefix: number;
   #entry = FIRST_ENTRY;
   #width = MIN_CODE_BITS;
@@ -167,8 +172,8 @@ class LzwCompression {
   }
 
   /**
-   * When the current width runs out of codes, adds a bit, or clears the table if already at 12
-   * bits.
+   * Widens the codes by one bit if the current width has run out of codes. At the maximum of 12
+   * bits, it clears the table instead.
    */
   #switchWidth(): void {
     if (this.#entry < this.#nextSwitch()) return;
@@ -199,15 +204,19 @@ class LzwCompression {
   }
 }
 
-/** An unreachable entry number, which keeps the decoder from widening codes beyond 12 bits. */
+/**
+ * An entry number that the table never reaches. The decoder uses it as the point at which 12-bit
+ * codes would widen, so they never do.
+ */
 const NO_ENTRY = 0x7fff_ffff;
 /**
- * Slack after each output block, for the longest possible string plus the overshoot of word copies.
+ * Spare room in the output buffer, because the decoder can write past the end of a block. It covers
+ * the longest possible string, plus the excess from copying eight bytes at a time.
  */
 const OVERRUN_BYTES = 4_096;
 
 /** The decoder's working memory. */
-interface ExpansionMemory {
+interface DecoderMemory {
   /**
    * The output offset at which each table entry's string starts. The string for entry n runs from
    * `starts[n]` to `starts[n + 1]` inclusive. Two extra elements absorb writes once the table is
@@ -217,11 +226,11 @@ interface ExpansionMemory {
   readonly allocate: (size: number) => ScratchBuffer;
 }
 
-function newMemory(): ExpansionMemory {
+function newMemory(): DecoderMemory {
   return { starts: new Int32Array(LAST_ENTRY + 3), allocate: newScratchBuffer };
 }
 
-const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), allocate: sharedScratchBuffer };
+const SHARED_MEMORY: DecoderMemory = { ...newMemory(), allocate: sharedScratchBuffer };
 
 /**
  * Decompresses `bytes` into a new array, ignoring any input after the end code.
@@ -230,9 +239,9 @@ const SHARED_MEMORY: ExpansionMemory = { ...newMemory(), allocate: sharedScratch
  *   or `too-large` if the output exceeds `maxBytes`.
  */
 export function decompressLzw(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  const expansion = new LzwDecompression(bytes, maxBytes, SHARED_MEMORY);
-  expansion.advance(maxBytes + 1);
-  return expansion.takeBytes();
+  const decompression = new LzwDecompression(bytes, maxBytes, SHARED_MEMORY);
+  decompression.advance(maxBytes + 1);
+  return decompression.takeBytes();
 }
 
 /**
@@ -245,7 +254,7 @@ export class LzwDecompression {
   readonly #input: DataView;
   readonly #bitLength: number;
   readonly #maxBytes: number;
-  readonly #memory: ExpansionMemory;
+  readonly #memory: DecoderMemory;
   #output: ScratchBuffer;
   #written = 0;
   #entry = FIRST_ENTRY;
@@ -253,9 +262,12 @@ export class LzwDecompression {
   #bitAt = 0;
 
   /**
-   * @param memory - may be shared only if decoding finishes in one step. Default: a new allocation.
+   * Prepares to decode `bytes` into at most `maxBytes` of output.
+   *
+   * @param memory - the working memory. Decoders may share it only if each finishes in a single
+   *   call to `advance`. Default: a new allocation.
    */
-  constructor(bytes: Uint8Array, maxBytes: number, memory: ExpansionMemory = newMemory()) {
+  constructor(bytes: Uint8Array, maxBytes: number, memory: DecoderMemory = newMemory()) {
     this.#input = paddedView(bytes);
     this.#bitLength = 8 * bytes.length;
     this.#maxBytes = maxBytes;
@@ -302,7 +314,10 @@ export class LzwDecompression {
     return false;
   }
 
-  /** Doubles the output buffer if the next block would not fit, up to `maxBytes` plus slack. */
+  /**
+   * Doubles the output buffer if the next block would not fit, up to `maxBytes` plus
+   * `OVERRUN_BYTES`.
+   */
   #makeRoom(until: number): void {
     const previous = this.#output.bytes;
     if (until + OVERRUN_BYTES <= previous.length) return;

@@ -37,7 +37,8 @@ export const rawBytes: Format<Uint8Array> = {
 let recentVersions: Uint8Array = new Uint8Array(0);
 
 /**
- * A version list. Most members have the same versions, so the previous array is reused if equal.
+ * The format of a member's protocol version list. Most members have the same versions, so decoding
+ * saves memory by reusing the previously decoded array if it is equal.
  */
 export const versions: Format<Uint8Array> = {
   write: (target, value) => rawBytes.write(target, value),
@@ -180,7 +181,10 @@ export function decodeMessage(
   return message;
 }
 
-/** Parses a message without validating it, and so accepts the same input as memberlist. */
+/**
+ * Parses a message without the checks in `message-validation.ts`. It accepts the same input as
+ * memberlist.
+ */
 export function decodeBody(bytes: Uint8Array): DatagramMessage {
   const type = bytes[0];
   if (type === undefined) throw new WireError("empty", "missing message type byte");

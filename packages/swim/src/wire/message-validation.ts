@@ -19,12 +19,16 @@ import { nameByteLength } from "./utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 /**
- * The required length of a version list. Extra entries are ignored. Source: wire specification
- * §10.6.
+ * The minimum length of a non-empty protocol version list. Extra entries are ignored. Source: wire
+ * specification §10.6.
  */
 const VERSION_COUNT = 6;
 
-/** @throws {WireError} `invalid-field`, or `too-large` for a name or metadata above its limit. */
+/**
+ * Validates the fields of a decoded datagram message.
+ *
+ * @throws {WireError} `invalid-field`, or `too-large` for a name or metadata above its limit.
+ */
 export function checkMessage(message: DatagramMessage, limits: WireLimits): void {
   switch (message.kind) {
     case "alive":

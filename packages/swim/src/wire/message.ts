@@ -28,7 +28,7 @@ export const MessageType = {
 
 /** The reply address of a message. Members older than memberlist 0.2.0 leave these fields out. */
 export interface SourceFields {
-  /** Raw IP, 4 or 16 bytes. */
+  /** The IP address to reply to, as 4 or 16 raw bytes. */
   readonly sourceAddress?: Uint8Array;
   readonly sourcePort?: number;
   readonly sourceNode?: string;
@@ -38,7 +38,9 @@ export interface SourceFields {
 export interface PingMessage extends SourceFields {
   readonly kind: "ping";
   readonly sequenceNumber: number;
-  /** The name of the intended recipient. If empty, the recipient responds whatever its name. */
+  /**
+   * The name of the intended recipient. If it is empty, any member that receives the ping responds.
+   */
   readonly node: string;
 }
 
@@ -47,7 +49,7 @@ export interface IndirectPingMessage extends SourceFields {
   readonly kind: "indirect-ping";
   /** The sequence number to echo in the ack or nack. */
   readonly sequenceNumber: number;
-  /** Raw IP of the member to be pinged, 4 or 16 bytes. */
+  /** The IP address of the member to ping, as 4 or 16 raw bytes. */
   readonly target: Uint8Array;
   /** The target's port. If 0, the recipient uses its own bind port. */
   readonly port: number;
@@ -86,7 +88,8 @@ export interface DeadMessage {
   /** The name of the member that declared the failure. It equals `node` for a graceful leave. */
   readonly from: string;
   /**
-   * The accuser's minimum suspicion timeout, if it differs from its profile's default.
+   * The minimum suspicion timeout, in milliseconds, of the member that declared the failure. It is
+   * present only if it differs from the default of that member's timing profile.
    *
    * Deviation: memberlist has no such field and ignores it.
    */
@@ -145,7 +148,7 @@ export interface PushPullNode {
   readonly versions: Uint8Array;
 }
 
-/** Concatenated, pre-encoded member records. */
+/** Member records for a push/pull that are already encoded as msgpack, one after another. */
 export interface EncodedNodes {
   readonly count: number;
   readonly bytes: Uint8Array;
@@ -156,7 +159,10 @@ export interface PushPullMessage {
   readonly kind: "push-pull";
   readonly isJoin: boolean;
   readonly nodes: readonly PushPullNode[];
-  /** Additional, pre-encoded records. Only outgoing messages use this field. */
+  /**
+   * Member records that are already encoded, and are sent in addition to `nodes`. Only outgoing
+   * messages use this field.
+   */
   readonly encodedNodes?: EncodedNodes;
   /** @deprecated This field is never set. `nodes` contains every valid record that was received. */
   readonly knownCount?: number;

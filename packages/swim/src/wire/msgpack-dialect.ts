@@ -59,7 +59,10 @@ export const prefix = {
 /** The one-byte encoding of nil. */
 export const NIL = 0xc0;
 
-/** The maximum nesting depth of unknown values. memberlist allows 1023 levels. */
+/**
+ * The maximum nesting depth of a value that is skipped or scanned, such as an unknown field.
+ * memberlist allows 1023 levels.
+ */
 export const MAX_DEPTH = 32;
 
 /**
@@ -110,7 +113,11 @@ export class MsgpackFields {
   readonly names: readonly string[];
   #sorted: SortedFields | undefined;
 
-  /** @param names - ASCII field names, in declaration order. */
+  /**
+   * Describes a record with the given fields.
+   *
+   * @param names - ASCII field names, in the order of the Go struct's declaration.
+   */
   constructor(names: readonly string[]) {
     this.names = names;
   }

@@ -12,10 +12,13 @@ import { decodeName } from "./utf8.ts";
 
 const float = new DataView(new ArrayBuffer(8));
 
-/** Shared by all empty byte strings. */
+/** A shared empty array, so that reading an empty byte string need not allocate. */
 const NO_BYTES = new Uint8Array(0);
 
-/** Skipping keeps no state between calls, so one scanner serves all readers. */
+/**
+ * The scanner that `skip` uses. All readers can share it, because `skip` resets it and finishes in
+ * one call.
+ */
 const skipper = new MsgpackScanner();
 
 /** Reads msgpack values sequentially from a byte array. @internal */
@@ -341,7 +344,13 @@ export class MsgpackReader {
     return width === 1 ? this.#take(1) : width === 2 ? this.#readBits16() : this.#readBits32();
   }
 
-  /** @param wide - the type byte of the 16-bit form. The 32-bit form uses `wide + 1`. */
+  /**
+   * Reads the element count from a map or array header, and checks it against the remaining input.
+   *
+   * @param narrow - the type byte of the short form, whose low four bits hold the count.
+   * @param wide - the type byte of the 16-bit form. The 32-bit form uses `wide + 1`.
+   * @param bytesEach - the minimum encoded size of one element.
+   */
   #readCount(narrow: number, wide: number, bytesEach: number): number {
     const first = this.#peek();
     let count = 0;

@@ -16,8 +16,8 @@ export class MsgpackScanner {
    */
   readonly #missing: number[] = [1];
   /**
-   * The height of the `#missing` stack. It is tracked separately as resizing an array is slow in
-   * V8.
+   * The height of the `#missing` stack. It is used instead of the array's length, because resizing
+   * an array is slow in V8.
    */
   #depth = 1;
   /** The number of bytes remaining in the current string, number or extension. */
@@ -103,7 +103,10 @@ const UNDEFINED_VALUE = 255;
 
 /** The width of the length field, indexed by type byte. */
 const SIZE_BYTES = new Uint8Array(256);
-/** The number of fixed payload bytes that the length field does not cover, indexed by type byte. */
+/**
+ * The fixed part of a value's size after its header, indexed by type byte. It is added to the
+ * value's length field, if there is one.
+ */
 const VALUE_BYTES = new Uint8Array(256);
 
 for (const [first, bytes] of [
@@ -128,7 +131,7 @@ for (let power = 0; power < 4; power += 1) {
   VALUE_BYTES[prefix.uint8 + power] = 1 << power;
   VALUE_BYTES[prefix.int8 + power] = 1 << power;
 }
-// Extensions have a type byte before their content.
+// A msgpack extension has one extra byte, its extension type, before its content.
 for (let power = 0; power < 5; power += 1) VALUE_BYTES[prefix.fixext1 + power] = 1 + (1 << power);
 for (const first of [prefix.ext8, prefix.ext16, prefix.ext32]) VALUE_BYTES[first] = 1;
 VALUE_BYTES[prefix.float32] = 4;

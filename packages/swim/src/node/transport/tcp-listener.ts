@@ -27,7 +27,7 @@ export interface TcpListenerHandler {
 }
 
 const FIRST_RETRY_MS = 5;
-const LAST_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 1_000;
 /** The length of the kernel's accept queue. The operating system may apply a lower cap. */
 const BACKLOG = 1_024;
 
@@ -47,7 +47,11 @@ export class TcpListener {
     this.#watch(server);
   }
 
-  /** @throws the system's error if the address cannot be bound. */
+  /**
+   * Starts listening on the address and port.
+   *
+   * @throws the system's error if the address cannot be bound.
+   */
   static async bind(options: TcpListenerOptions): Promise<TcpListener> {
     const server = openServer(options);
     server.listen(listenOptions(options, options.bindPort));
@@ -91,7 +95,7 @@ export class TcpListener {
   #backOff(error: Error): void {
     if (this.#isClosed || this.#retryTimer !== undefined) return;
     const retryMs = this.#retryMs;
-    this.#retryMs = Math.min(retryMs * 2, LAST_RETRY_MS);
+    this.#retryMs = Math.min(retryMs * 2, MAX_RETRY_MS);
     this.#server.close();
     this.#retryTimer = setTimeout(() => {
       this.#retryTimer = undefined;

@@ -1,6 +1,6 @@
 /**
- * Manages a member's TCP connections. Inbound streams get even IDs here, and outbound streams get
- * odd IDs from the core.
+ * Manages a member's TCP connections. This module assigns even stream IDs to inbound connections,
+ * and the protocol core assigns odd IDs to outbound connections.
  *
  * Protocol timeouts are enforced by the core. This module limits the number of connections and the
  * size of their write buffers. It also ensures that a closed connection is released even if the
@@ -26,9 +26,15 @@ export interface TcpStreamLimits {
   readonly streamWriteLimitBytes: number;
   /** The maximum number of unsent bytes across all streams. Default 256 MiB. */
   readonly totalWriteLimitBytes: number;
-  /** How long a closed stream may take to flush. Default 10 s. */
+  /**
+   * How long a closed stream may take to send its buffered data before it is reset, in
+   * milliseconds. Default 10,000.
+   */
   readonly flushTimeoutMs: number;
-  /** After flushing, how long to wait for the other side to close as well. Default 1 s. */
+  /**
+   * How long a closed stream waits for the peer to close its side too, once all data has been sent,
+   * in milliseconds. Default 1,000.
+   */
   readonly lingerMs: number;
 }
 
@@ -51,18 +57,27 @@ interface Stream {
   readonly id: StreamId;
   readonly socket: Socket;
   readonly remote: Endpoint;
-  /** The key into `#inboundBySource`. It is absent for outbound streams. */
+  /**
+   * The peer's IP address, which counts towards the per-source connection limit. It is absent for
+   * outbound streams.
+   */
   readonly source?: string;
   phase: StreamPhase;
-  /** Once this is set, the core receives no more events for the stream. */
+  /**
+   * Whether this side has closed or discarded the stream. From then on, socket events are not
+   * passed to the core.
+   */
   isClosing: boolean;
   hasRemoteEnded: boolean;
-  /** The dial, flush or linger timer, depending on the state of the stream. */
+  /**
+   * The timeout for what the stream is waiting for: connecting, flushing its data, or the peer
+   * closing its side.
+   */
   timer: NodeJS.Timeout | undefined;
 }
 
 /** The maximum delay that `setTimeout` supports. */
-const LONGEST_TIMER_MS = 0x7fff_ffff;
+const MAX_TIMER_MS = 0x7fff_ffff;
 
 export class TcpStreams {
   readonly #handler: TcpStreamHandler;
@@ -92,7 +107,7 @@ export class TcpStreams {
       address: unmappedAddress(socket.remoteAddress ?? ""),
       port: socket.remotePort ?? 0,
     };
-    const reason = this.#refusal(socket, remote);
+    const reason = this.#rejectionReason(socket, remote);
     if (reason !== undefined) {
       socket.on("error", ignoreError);
       socket.resetAndDestroy();
@@ -130,7 +145,7 @@ export class TcpStreams {
     const stream = this.#add({ id, socket, remote: target, phase: "dial" });
     stream.timer = setTimeout(
       () => this.#fail(stream, dialTimeout(target)),
-      Math.min(timeoutMs, LONGEST_TIMER_MS),
+      Math.min(timeoutMs, MAX_TIMER_MS),
     );
     socket.once("connect", () => {
       clearTimeout(stream.timer);
@@ -147,7 +162,7 @@ export class TcpStreams {
     const waitingBytes = stream.socket.writableLength + bytes.length;
     if (
       waitingBytes > this.#limits.streamWriteLimitBytes ||
-      this.#totalWaitingBytes() + bytes.length > this.#limits.totalWriteLimitBytes
+      this.#totalBufferedBytes() + bytes.length > this.#limits.totalWriteLimitBytes
     ) {
       const message = `write tcp ${endpointText(stream.remote)}: ${waitingBytes} buffered bytes would exceed the limit`;
       this.#discard(stream);
@@ -166,8 +181,8 @@ export class TcpStreams {
     const { socket } = stream;
     clearTimeout(stream.timer);
     stream.timer = setTimeout(() => this.#discard(stream), this.#limits.flushTimeoutMs);
-    // Discard further input. Closing a socket with unread data resets the connection, which could
-    // make the peer lose our response.
+    // Keep reading, and discard the input. Closing a socket that has unread data resets the
+    // connection, which could make the peer lose our response.
     socket.resume();
     socket.end(() => {
       if (stream.hasRemoteEnded) {
@@ -204,7 +219,7 @@ export class TcpStreams {
     });
   }
 
-  #refusal(socket: Socket, remote: Endpoint): RefusalReason | undefined {
+  #rejectionReason(socket: Socket, remote: Endpoint): RejectionReason | undefined {
     // `remoteAddress` is undefined if the peer has already disconnected.
     if (this.#isClosed || socket.remoteAddress === undefined) return "gone";
     if (this.#inboundCount >= this.#limits.inboundStreamLimit) return "inbound-stream-limit";
@@ -248,7 +263,10 @@ export class TcpStreams {
     if (isUnexpected) this.#emit({ kind: "failed", streamId: stream.id, failure });
   }
 
-  /** Reports a failure asynchronously, because a transport must not re-enter the driver. */
+  /**
+   * Reports a failure asynchronously. The driver is still inside its call to the transport, and a
+   * transport must never call back into the driver synchronously.
+   */
   #failLater(streamId: StreamId, failure: StreamFailure): void {
     this.#failing.add(streamId);
     setImmediate(() => {
@@ -266,9 +284,9 @@ export class TcpStreams {
     clearTimeout(stream.timer);
     if (stream.source !== undefined) {
       this.#inboundCount -= 1;
-      const left = (this.#inboundBySource.get(stream.source) ?? 1) - 1;
-      if (left === 0) this.#inboundBySource.delete(stream.source);
-      else this.#inboundBySource.set(stream.source, left);
+      const remaining = (this.#inboundBySource.get(stream.source) ?? 1) - 1;
+      if (remaining === 0) this.#inboundBySource.delete(stream.source);
+      else this.#inboundBySource.set(stream.source, remaining);
     }
     const { socket } = stream;
     // Ignore further events, but keep an error listener so that a late error does not throw.
@@ -279,7 +297,7 @@ export class TcpStreams {
     if (this.#streams.size === 0) this.#drained?.();
   }
 
-  #totalWaitingBytes(): number {
+  #totalBufferedBytes(): number {
     let bytes = 0;
     for (const stream of this.#streams.values()) bytes += stream.socket.writableLength;
     return bytes;
@@ -290,7 +308,7 @@ export class TcpStreams {
   }
 }
 
-type RefusalReason = Extract<TransportReport, { kind: "stream-refused" }>["reason"] | "gone";
+type RejectionReason = Extract<TransportReport, { kind: "stream-refused" }>["reason"] | "gone";
 
 function ignoreError(): void {
   // The connection has already been discarded, so there is nothing left to report.

@@ -26,7 +26,11 @@ import type { Clock } from "../runtime/clock.ts";
  * virtual clock on a simulated transport.
  */
 export interface TransportHandler {
-  /** @param receivedAtMs - when the packet was read, before it was decoded. */
+  /**
+   * Receives an inbound datagram.
+   *
+   * @param receivedAtMs - when the packet was read, before it was decoded.
+   */
   handleDatagram(datagram: Datagram, receivedAtMs: number): void;
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void;
   handleStream(event: StreamEvent, nowMs: number): void;
@@ -35,7 +39,9 @@ export interface TransportHandler {
 
 /** A diagnostic report about the sockets, for logs and metrics. */
 export type TransportReport =
-  /** A connection was closed unread because a limit was reached. */
+  /**
+   * An inbound connection was closed without being read, because a connection limit was reached.
+   */
   | {
       readonly kind: "stream-refused";
       readonly remote: Endpoint;
@@ -62,16 +68,23 @@ export interface TransportSimulation {
 
 /** The network transport for a member's datagrams and streams. */
 export interface Transport {
-  /** Set only by simulated transports. */
+  /**
+   * The virtual clock, random number generator and resolver that the member uses instead of the
+   * system's. Only simulated transports set it.
+   */
   readonly simulation?: TransportSimulation;
   /** The local address and port, which datagrams and streams share. */
   readonly localEndpoint: Endpoint;
-  /** Sets the handler and starts delivering to it. Called once. */
+  /**
+   * Sets the handler and starts passing it datagrams and stream events. The driver calls this
+   * method once.
+   */
   start(handler: TransportHandler): void;
   /**
    * Sends a datagram.
    *
-   * @param isCopy - if true, a send failure need not be reported. See `core/directive.ts`.
+   * @param isCopy - true for a redundant copy of an update, sent to speed up gossip. A failure to
+   *   send such a copy need not be reported.
    */
   sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy?: boolean): void;
   /** Opens a connection. An `opened` or `failed` event follows. */

@@ -53,7 +53,11 @@ export class UdpSocket {
     socket.on("error", (error) => this.#handler?.handleSocketFailure(error));
   }
 
-  /** @throws the system's error if the address cannot be bound. */
+  /**
+   * Creates a socket and binds it to the address and port.
+   *
+   * @throws the system's error if the address cannot be bound.
+   */
   static async bind(options: UdpSocketOptions): Promise<UdpSocket> {
     const { bindAddress, bindPort } = options;
     const isIpv6 = bindAddress.includes(":");
@@ -64,7 +68,8 @@ export class UdpSocket {
       lookup: (hostname, _options, callback) => callback(null, hostname, isIpv6 ? 6 : 4),
     });
     try {
-      // Subscribe first, because the synchronous `lookup` lets `bind` emit the event immediately.
+      // Subscribe before calling `bind`. Our `lookup` is synchronous, so `bind` can emit
+      // `listening` before it returns.
       const listening = once(socket, "listening");
       // Bind exclusively, so that members in `node:cluster` workers do not share a port.
       socket.bind({ address: bindAddress, port: bindPort, exclusive: true });
@@ -95,7 +100,8 @@ export class UdpSocket {
     this.#handler = handler;
     this.#socket.on("message", (bytes: Buffer, remote: RemoteInfo) => {
       const receivedAtMs = performance.now();
-      // No copy is needed, because Node allocates a new buffer for every datagram.
+      // `bytes` is passed on without copying, because Node allocates a new buffer for every
+      // datagram.
       const address = this.#isIpv6 ? unmappedAddress(remote.address) : remote.address;
       const source = { address, port: remote.port };
       handler.handleDatagram({ bytes, source }, receivedAtMs);
@@ -105,7 +111,8 @@ export class UdpSocket {
   /**
    * Sends a datagram. Failures are reported to the handler asynchronously.
    *
-   * @param isCopy - if true, omits the send callback, which would cost an extra tick.
+   * @param isCopy - true for a redundant copy of an update, whose send errors need not be reported.
+   *   It is sent without a completion callback, which saves an extra tick.
    */
   send(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     if (this.#isClosed) return;
@@ -130,7 +137,7 @@ export class UdpSocket {
     });
   }
 
-  /** Idempotent. */
+  /** Closes the socket. Idempotent. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -147,7 +154,10 @@ export class UdpSocket {
     return isIPv4(plain) ? plain : undefined;
   }
 
-  /** Reports a failure asynchronously, because a transport must not re-enter the driver. */
+  /**
+   * Reports a failure asynchronously. The driver is still inside its call to the transport, and a
+   * transport must never call back into the driver synchronously.
+   */
   #fail(target: Endpoint, message: string): void {
     setImmediate(() => {
       if (!this.#isClosed) this.#report(target, message);
